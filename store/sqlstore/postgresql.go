@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -86,11 +87,21 @@ func classifyPostgreSQL(err error) class {
 	case errors.As(err, &connect), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return other // the server is away, or the caller's time is up
 	case errors.As(err, &pg):
+		if metRollback(pg) {
+			return raceLost
+		}
 		return classifySQLState(pg.Code)
 	case broken(err):
 		return connectionLost
 	}
 	return other
+}
+
+// metRollback knows a lost race that PostgreSQL reports as an internal error: the statement changed a
+// row that others refer to, while the row's last writer was rolling back. Callers who come at once to a
+// full account do that. The error has no code of its own, and its text is never translated.
+func metRollback(err *pgconn.PgError) bool {
+	return err.Code == "XX000" && strings.HasPrefix(err.Message, "new multixact has more than one updating member")
 }
 
 // classifySQLState goes by the codes of PostgreSQL's appendix A, which CockroachDB uses too, and

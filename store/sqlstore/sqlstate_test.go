@@ -68,3 +68,19 @@ func TestSQLStates(t *testing.T) {
 		}
 	}
 }
+
+func TestRaceWithARollbackIsTriedAgain(t *testing.T) {
+	s := openMigrated(t, onPostgreSQL.Copy(t))
+	runs := 0
+	err := s.transact(t.Context(), "test", func(q tx) error {
+		if runs++; runs > 1 {
+			return nil
+		}
+		_, err := q.ExecContext(t.Context(), `DO $$BEGIN RAISE EXCEPTION
+			'new multixact has more than one updating member: 0 3[4876 (nokeyupd), 4879 (keysh), 4886 (nokeyupd)]' USING ERRCODE = 'XX000'; END$$`)
+		return err
+	})
+	if err != nil || runs != 2 {
+		t.Errorf("%d runs, want 2: %v", runs, err)
+	}
+}
