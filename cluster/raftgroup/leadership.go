@@ -53,10 +53,19 @@ func (l *leadership) observe(event any) {
 
 // agree takes over what Raft says now, for what it said before it was observed. Raft
 // is asked under the lock, so that an observation made since is not undone.
-func (l *leadership) agree(ask func() (raft.ServerAddress, raft.ServerID)) {
+func (l *leadership) agree(r interface {
+	State() raft.RaftState
+	LeaderWithID() (raft.ServerAddress, raft.ServerID)
+}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if _, leader := ask(); l.leader != leader {
+	_, leader := r.LeaderWithID()
+	// A last heartbeat may cross the hand-over of the lead. Raft then names the old leader for
+	// as long as this server stays a candidate.
+	if r.State() == raft.Candidate {
+		leader = ""
+	}
+	if l.leader != leader {
 		l.replace(leader)
 	}
 }

@@ -32,3 +32,19 @@ func TestLeaderThatWasLost(t *testing.T) {
 		l.close()
 	})
 }
+
+// candidate is Raft after a heartbeat of the leader "a" has crossed its hand-over.
+type candidate struct{}
+
+func (candidate) State() raft.RaftState                             { return raft.Candidate }
+func (candidate) LeaderWithID() (raft.ServerAddress, raft.ServerID) { return "a", "a" }
+
+func TestCandidateHasNoLeader(t *testing.T) {
+	l := newLeadership(time.Second)
+	defer l.close()
+	l.observe(raft.LeaderObservation{LeaderID: "a"})
+	l.agree(candidate{})
+	if leader, _, _ := l.now(); leader != "" {
+		t.Errorf("%s leads", leader)
+	}
+}

@@ -50,7 +50,7 @@ func (g *Group) supervise(ctx context.Context) {
 
 func (s *supervisor) look(ctx context.Context, now time.Time) {
 	g := s.g
-	g.leadership.agree(g.raft.LeaderWithID)
+	g.leadership.agree(g.raft)
 	g.goOn()
 	if err := s.learnGroup(); err != nil {
 		g.logger.Error("the Raft group's id could not be written to the disk", "error", err)
