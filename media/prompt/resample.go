@@ -107,13 +107,18 @@ func triple(pcm []int16, e edge) []int16 {
 	return out[3*delay:]
 }
 
+// dot is most of what a node computes as it starts. It keeps four sums, so that no addition waits for the one before.
 func dot(taps, samples []float64) float64 {
-	samples = samples[:len(taps)]
-	sum := 0.0
-	for i, tap := range taps {
-		sum += tap * samples[i]
+	var a, b, c, d float64
+	i := 0
+	for ; i+4 <= len(taps); i += 4 {
+		t, s := (*[4]float64)(taps[i:i+4]), (*[4]float64)(samples[i:i+4])
+		a, b, c, d = a+t[0]*s[0], b+t[1]*s[1], c+t[2]*s[2], d+t[3]*s[3]
 	}
-	return sum
+	for ; i < len(taps); i++ {
+		a += taps[i] * samples[i]
+	}
+	return a + b + c + d
 }
 
 // widen returns the clip with n samples of what lies beyond on either side, and

@@ -46,7 +46,7 @@ func (v variant) compile() (string, error) {
 	args := []string{"build"}
 	if v.race {
 		name += "-race"
-		args = append(args, "-race", "-gcflags=modernc.org/sqlite/lib=-race=false") // as scripts/test does, which says why
+		args = append(args, "-race", "-gcflags=modernc.org/sqlite/lib=-race=false", "-gcflags=golang.org/x/crypto/blowfish=-race=false") // as scripts/test does, which says why
 	}
 	if v.faults {
 		name += "-faults"

@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -19,9 +20,11 @@ type words struct {
 	lang    string // empty: English
 }
 
+var loadPrompts = sync.OnceValues(func() (*prompt.Library, error) { return prompt.Load() })
+
 func loadWords(t *testing.T) words {
 	t.Helper()
-	library, err := prompt.Load()
+	library, err := loadPrompts()
 	must(t, err)
 	return words{t: t, library: library}
 }
