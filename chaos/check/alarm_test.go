@@ -115,6 +115,12 @@ func TestNoFalseAlarms(t *testing.T) {
 			r.Faults[1].On = []string{"a-1", "a-3"}
 			r.Calls[bob-1].Muted = at(70.5)
 		}},
+		{"who resumes its call as the focus dies is heard when there is another", func(r *history.Run) {
+			r.Calls[bob-1].Pauses = []history.Pause{{Hold: true, From: at(65), To: at(70.2)}}
+			deafen(r, ann, bob, 65, 72)
+			deafen(r, lis, bob, 65, 72)
+			deafen(r, bob, ann, 65, 72)
+		}},
 		{"callers without their moderator are let go", func(r *history.Run) {
 			r.Rooms[0].Grace = 20 * time.Second
 			for _, id := range []int{cid, dan} {

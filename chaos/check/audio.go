@@ -107,7 +107,7 @@ func (w *world) compare(name string, room []*call, h *heard) {
 
 // silences are the times in which no audio came to a caller at all.
 func (w *world) silences(c *call) (lapses []lapse) {
-	for _, s := range c.silent.both(spans{c.joined}).without(c.helpless) {
+	for _, s := range c.silent.both(spans{c.joined}).without(c.helpless).without(c.paused.deaf) {
 		l := w.judge(lapse{span: s, lack: anyAudio, who: c})
 		if l.tooLong() {
 			c.silenced = append(c.silenced, s)
@@ -166,14 +166,14 @@ func (w *world) around(c *call, t time.Time) scene {
 }
 
 // inAtOnce is when two callers were in their room, as they know it themselves, and long enough for
-// the first to hear the other, who had not muted itself, nor talked to another one in private.
+// the first to hear the other, who had not muted itself, nor talked to another one in private. Pauses are left out.
 func inAtOnce(who, whom *call) spans {
 	both := cross(who.joined, whom.joined)
 	both.from = both.from.Add(entering)
 	if from := unheardFrom(who, whom); !from.IsZero() {
 		both.to = earlier(both.to, from)
 	}
-	return newSpans([]span{both}, 0)
+	return newSpans([]span{both}, 0).without(whom.paused.absent).without(who.paused.deaf)
 }
 
 // sameConference are the times in which two callers were in one conference, or on their way

@@ -191,6 +191,12 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 		}, []string{"Room red: call 1 (101 at a-2) heard call 3 (103 at a-2), who may only listen, for 0.5 s from 12:01:12.0 on"}},
 		{"who has muted itself is heard again", Privacy, func(r *history.Run) { r.Calls[bob-1].Muted = at(70.5) },
 			[]string{"heard call 2 (102 at a-3), who had muted itself, for 29.5 s from 12:01:10.5 on"}},
+		{"who holds its call is heard", Privacy, func(r *history.Run) { r.Calls[bob-1].Pauses = []history.Pause{{Hold: true, From: at(70), To: at(75)}} },
+			[]string{"heard call 2 (102 at a-3), who had muted itself or held its call for a while,"}},
+		{"who has unmuted itself is not heard", OneWay, func(r *history.Run) {
+			r.Calls[eve-1].Pauses = []history.Pause{{From: at(65), To: at(70)}}
+			deafen(r, fay, eve, 65, 100)
+		}, []string{"call 7 (107 at b-2) did not hear call 6"}},
 		{"who talks in private is heard", Privacy, func(r *history.Run) {
 			r.Calls[ann-1].Private, r.Calls[bob-1].Private = history.Private{With: bob, From: at(70.5)}, history.Private{With: ann, From: at(70.5)}
 		}, []string{"Room red: call 3 (103 at a-2) heard call ", ", who talked to another one in private, for 29.5 s"}},

@@ -8,6 +8,7 @@
 //	calls.go       an answered call gets into its room, and stays there
 //	audio.go       breaks, one-way calls, silent calls
 //	privacy.go     who must not be heard
+//	pauses.go      what follows from mutes and holds
 //	books.go       records and money
 //	world.go       the history, arranged; fault.go: what a fault may excuse
 //	unseen.go      checks that found nothing to look at, though there was something
@@ -25,7 +26,7 @@
 // # What is no violation
 //
 // A break has the budget of the faults that were active where it was heard: at the sites and
-// nodes of both callers and of their conference. Faults elsewhere excuse nothing. Nothing is
+// nodes of both callers. Faults elsewhere excuse nothing, not even at the focus. Nothing is
 // promised to a caller whose node is lost together with the majority of its site. Times in which
 // the listening machine stood still are not judged.
 //

@@ -20,7 +20,7 @@ const (
 )
 
 // privacy: nobody hears a room that it was not admitted to, nor itself, and who only listens, has
-// muted itself, or talks to another one in private, is not heard.
+// muted itself, holds its call, or talks to another one in private, is not heard.
 func (w *world) privacy() Verdict {
 	v := Verdict{Name: Privacy, Says: "Nobody hears another room, or itself, and nobody hears a listener or who is muted", Of: "voices that were heard"}
 	for _, c := range w.calls {
@@ -61,6 +61,8 @@ func (w *world) mustNotHear(c *call, who int, s span) string {
 		return other.name() + ", who may only listen,"
 	case !other.Muted.IsZero() && s.to.After(other.Muted.Add(onTheWay)):
 		return other.name() + ", who had muted itself,"
+	case other.paused.secret.within(s) >= leaked:
+		return other.name() + ", who had muted itself or held its call for a while,"
 	case isOutside(c, other) && s.to.After(other.Private.From.Add(onTheWay)):
 		return other.name() + ", who talked to another one in private,"
 	case isOutside(other, c) && s.to.After(c.Private.From.Add(onTheWay)):

@@ -48,6 +48,7 @@ type call struct {
 	silent spans
 	stays  []history.Stay
 	seats  []seat
+	paused pauses
 
 	helpless spans // when nothing was promised to it
 	silenced spans // when it had no audio for too long
@@ -163,6 +164,7 @@ func (w *world) addCalls() {
 			known.stays = stays[c.SIPCallID]
 		}
 		known.sit(w)
+		known.paused = w.pausesOf(known)
 		heard := map[int][]span{}
 		for _, s := range c.Hears {
 			heard[s.Who] = append(heard[s.Who], span{s.From, w.until(s.To)})

@@ -39,6 +39,9 @@ type Caller struct {
 	looked  time.Time // when that was seen
 	pressed time.Time // when its access code had been keyed
 	gaveUp  bool
+	forGood bool // its *6 is no pause
+	holds   bool
+	resumed time.Time // when it last came back from hold
 }
 
 // ID is that of the call in the history.
@@ -116,9 +119,6 @@ func (c *Caller) fail(err error, cancelled bool) {
 	}
 }
 
-// Mute has the caller press *6, once.
-func (c *Caller) Mute() { c.mutes.Store(true) }
-
 // TalkInPrivate notes that two callers hear one another alone from a time on.
 func TalkInPrivate(a, b *Caller, from time.Time) {
 	for _, pair := range [][2]*Caller{{a, b}, {b, a}} {
@@ -141,7 +141,7 @@ func (c *Caller) keyed(at time.Time) {
 	defer c.mu.Unlock()
 	if c.pressed.IsZero() {
 		c.pressed = at
-	} else {
+	} else if c.forGood {
 		c.record.Muted = at
 	}
 }
@@ -247,7 +247,7 @@ func (c *Caller) wait(heard time.Time) {
 	c.mu.Lock()
 	c.heard, c.looked = heard, now
 	pressed := c.pressed
-	givesUp := !c.gaveUp && now.Sub(heard) >= c.crowd.options.Patience
+	givesUp := !c.gaveUp && c.isForsaken(now)
 	c.gaveUp = c.gaveUp || givesUp
 	call := c.call
 	c.mu.Unlock()
@@ -294,6 +294,7 @@ func (c *Caller) told(now time.Time) history.Call {
 	defer c.mu.Unlock()
 	r := c.record
 	r.Moves = append([]time.Time(nil), r.Moves...)
+	r.Pauses = slices.Clone(r.Pauses)
 	r.Hears = c.hearing.all()
 	r.Silent = append([]history.Span{}, c.quiet...)
 	if c.call != nil && r.Ended.IsZero() {

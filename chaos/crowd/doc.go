@@ -9,6 +9,7 @@
 //
 //	crowd.go     the callers of a run
 //	caller.go    one of them, from dialling to the end
+//	pause.go     its mutes and holds
 //	room.go      who is with whom
 //	line.go      the audio of a call, both ways
 //	speaker.go   what is sent

@@ -29,7 +29,7 @@ func newSpeaker() *speaker {
 // speak sends a packet, and says whether the call goes on.
 func (s *speaker) speak(l *line) bool {
 	to, event, wanted := l.call.Wants()
-	if !wanted {
+	if !wanted && !l.call.Holds() { // a telephone that holds may send music, which nobody must hear
 		return l.call.Over().IsZero()
 	}
 	now := time.Now()

@@ -70,6 +70,7 @@ type Call struct {
 	Muted     time.Time `json:"muted,omitzero"` // when it had muted itself by *6, for good; zero: never
 	// Private is whom alone it has heard, and been heard by, from a time on.
 	Private Private   `json:"private,omitzero"`
+	Pauses  []Pause   `json:"pauses,omitempty"`
 	Ended   time.Time `json:"ended"` // zero: it went on
 	// End is how it ended: "hung up" by the caller, "released" by a BYE, "refused" with the
 	// Status, or "lost": the caller gave up on a node that was silent.
@@ -81,6 +82,14 @@ type Call struct {
 	Silent []Span `json:"silent"`
 	// Moves are the times at which the node changed the call by a re-INVITE.
 	Moves []time.Time `json:"moves,omitempty"`
+}
+
+// Pause is a time for which a caller had muted itself by *6, or held its call.
+type Pause struct {
+	Hold bool `json:"hold,omitempty"`
+	// From and To are when it began to press the keys, or to tell the node. To is zero if it never came back.
+	From time.Time `json:"from"`
+	To   time.Time `json:"to,omitzero"`
 }
 
 // Private is a talk of two callers alone, until they hang up.

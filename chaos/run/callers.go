@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -36,20 +37,22 @@ func (r *runner) enter(ctx context.Context) *callers {
 		if room.Private > 0 {
 			c.ended.Go(func() { c.talkInPrivate(room) })
 		}
+		before := places
 		for _, party := range room.Callers {
 			for range party.Count {
 				places++
 				random := rand.New(rand.NewPCG(r.Seed, uint64(places)))
+				nth := places - before
 				if room.From > 0 {
 					c.ended.Go(func() {
 						c.at(room.From)
-						c.occupy(room, party, random, func() {})
+						c.occupy(room, party, nth, random, func() {})
 					})
 					continue
 				}
 				c.places++
 				c.first.Add(1)
-				c.ended.Go(func() { c.occupy(room, party, random, sync.OnceFunc(c.first.Done)) })
+				c.ended.Go(func() { c.occupy(room, party, nth, random, sync.OnceFunc(c.first.Done)) })
 			}
 		}
 	}
@@ -96,9 +99,9 @@ func (c *callers) at(when time.Duration) {
 	}
 }
 
-// occupy has a place in a room taken by one caller after another, until all is over. It calls had
+// occupy has the nth place in a room taken by one caller after another, until all is over. It calls had
 // when the first one is in, and at the end.
-func (c *callers) occupy(room room, party scenario.Party, random *rand.Rand, had func()) {
+func (c *callers) occupy(room room, party scenario.Party, nth int, random *rand.Rand, had func()) {
 	defer had()
 	for isFirst := true; c.pace.wait(c.over); {
 		node := c.choose(party.Site, random)
@@ -112,6 +115,7 @@ func (c *callers) occupy(room room, party scenario.Party, random *rand.Rand, had
 			c.in.Add(1)
 			had()
 			isFirst = false
+			c.ended.Go(func() { c.makePauses(room, nth, call) })
 		}
 		stay := c.Lasts + time.Hour
 		if room.Longest > 0 {
@@ -137,6 +141,24 @@ func (c *callers) occupy(room room, party scenario.Party, random *rand.Rand, had
 		call.HangUp()
 		if room.Grace > 0 {
 			return // it was let go, and there is nobody to wait for
+		}
+	}
+}
+
+// makePauses has the nth caller of a room mute and hold as the scenario says. If its node does not take a hold, the
+// caller is heard when it should not be, or the other way round, and the run fails by that.
+func (c *callers) makePauses(room room, nth int, call *crowd.Caller) {
+	for _, p := range room.Pauses {
+		if p.Caller != nth {
+			continue
+		}
+		if c.at(p.At); c.over.Err() != nil {
+			return
+		}
+		err := call.Pause(c.over, p.Hold)
+		c.at(p.At + p.For)
+		if err = errors.Join(err, call.Resume(c.over)); err != nil {
+			c.Log.Error("a caller could not hold or resume its call", "call", call.ID(), "error", err)
 		}
 	}
 }

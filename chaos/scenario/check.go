@@ -122,7 +122,7 @@ func (s Scenario) checkRoom(r Room) error {
 	if has[history.Speaker] && has[history.Listener] {
 		return errors.New("guests of a room are either speakers or listeners: where some only listen, make those who speak moderators")
 	}
-	return nil
+	return s.checkPauses(r)
 }
 
 func (s Scenario) checkStep(f Step) error {

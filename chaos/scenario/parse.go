@@ -80,6 +80,7 @@ func readRooms(r *document.Reader, n *yaml.Node, to *[]Room, lines map[string]*y
 			"from":    document.Scalar(r, &room.From, duration),
 			"mute":    document.Scalar(r, &room.Mute, duration),
 			"private": document.Scalar(r, &room.Private, duration),
+			"pauses":  func(n *yaml.Node) { readPauses(r, n, &room.Pauses) },
 			"bridge":  document.Scalar(r, &room.Bridge, strconv.ParseBool),
 			"grace":   document.Scalar(r, &room.Grace, duration),
 			"times":   document.Scalar(r, &room.Times, strconv.Atoi),

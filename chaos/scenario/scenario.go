@@ -45,6 +45,7 @@ type Room struct {
 	Mute time.Duration
 	// Private is when the first two of its callers who may speak begin to talk in private, counted as From; 0: never.
 	Private time.Duration
+	Pauses  []Pause
 	// Bridge: when sites had lost each other, its callers are to be together again.
 	Bridge bool
 	// Grace is for how long its callers may go on without a moderator, whom they need; 0: they need

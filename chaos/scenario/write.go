@@ -50,6 +50,12 @@ func (s Scenario) String() string {
 		if r.Times > 1 {
 			line("    times: %d", r.Times)
 		}
+		if len(r.Pauses) > 0 {
+			line("    pauses:")
+		}
+		for _, p := range r.Pauses {
+			line("      - %s", p)
+		}
 	}
 	if s.Pace != defaultPace {
 		line("pace: %s", strconv.FormatFloat(s.Pace, 'g', -1, 64))

@@ -36,7 +36,7 @@ func Random(seed uint64, lasts time.Duration) scenario.Scenario {
 		Sites: []scenario.Site{{Name: "a", Nodes: 3}, {Name: "b", Nodes: 1}, {Name: "c", Nodes: 1}},
 		WAN:   wan.Impairment{Delay: 20 * time.Millisecond},
 		Rooms: []scenario.Room{
-			{Name: "red", Home: "a", Callers: speakers(2, 1, 1), Times: 1},
+			{Name: "red", Home: "a", Callers: speakers(2, 2, 1), Pauses: pauses(4, w.ends), Times: 1},
 			{Name: "blue", Home: "b", Callers: speakers(1, 1, 1), Shortest: 10 * time.Second, Longest: 30 * time.Second, Times: 1},
 		},
 		Pace: 5, Lasts: lasts, Expect: scenario.Expect{Rest: 3 * time.Minute},
@@ -50,6 +50,15 @@ func Random(seed uint64, lasts time.Duration) scenario.Scenario {
 func speakers(a, b, c int) (all []scenario.Party) {
 	for i, n := range []int{a, b, c} {
 		all = append(all, scenario.Party{Count: n, Role: history.Speaker, Site: string(rune('a' + i))})
+	}
+	return all
+}
+
+// pauses has a caller mute and hold by turns. Its own node must not fail: keys to a dead node are lost.
+func pauses(caller int, until time.Duration) (all []scenario.Pause) {
+	const every, each = 25 * time.Second, 5 * time.Second
+	for at := calm; at+each < until; at += every {
+		all = append(all, scenario.Pause{At: at, For: each, Caller: caller, Hold: len(all)%2 == 1})
 	}
 	return all
 }

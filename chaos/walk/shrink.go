@@ -50,7 +50,21 @@ func without(s scenario.Scenario, from, size int) scenario.Scenario {
 		s.Faults[i].At -= earlier
 	}
 	s.Lasts = last(s) + end
+	s.Rooms = slices.Clone(s.Rooms)
+	for i, r := range s.Rooms {
+		s.Rooms[i].Pauses = moved(r.Pauses, earlier, s.Lasts)
+	}
 	return s
+}
+
+// moved are the pauses that still fit into a run when they come earlier, as its faults do.
+func moved(pauses []scenario.Pause, earlier, lasts time.Duration) (kept []scenario.Pause) {
+	for _, p := range pauses {
+		if p.At -= earlier; p.At >= 0 && p.At+p.For < lasts {
+			kept = append(kept, p)
+		}
+	}
+	return kept
 }
 
 // last is when the last fault is mended.

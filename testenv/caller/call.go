@@ -196,6 +196,13 @@ func (c *Call) Wants() (to netip.AddrPort, event uint8, now bool) {
 	return c.remote.media, c.remoteEvent(), c.wanted()
 }
 
+// Holds says whether the call goes on, and is on hold by [Call.Hold].
+func (c *Call) Holds() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.held && c.over.IsZero()
+}
+
 // speak sends one packet of audio, if it is wanted.
 func (c *Call) speak() {
 	c.mu.Lock()

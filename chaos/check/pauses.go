@@ -1,0 +1,43 @@
+package check
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	// pressing is how long two keys or a re-INVITE take, with the way of the last word before them.
+	pressing = time.Second
+	// confirming is how long a caller is told that it is muted, or unmuted. These words may hide the others.
+	confirming = 3 * time.Second
+)
+
+// pauses are what follows from a caller's mutes and holds.
+type pauses struct {
+	secret spans // nobody may hear it
+	absent spans // nobody need hear it
+	deaf   spans // it need not hear anybody
+}
+
+// pausesOf: a pause begins at the caller's own node, whatever is broken. Its end is decided by the focus, so
+// that it may take as long as any fault allows.
+func (w *world) pausesOf(c *call) pauses {
+	anywhere := scene{slices.Collect(maps.Keys(w.nodes)), slices.Collect(maps.Keys(w.siteOf))}
+	decided := func(asked time.Time) time.Time {
+		by, _ := w.excuse(asked.Add(pressing), anywhere)
+		return by
+	}
+	var secret, absent, deaf []span
+	for _, p := range c.Pauses {
+		to := w.until(p.To)
+		secret = append(secret, span{p.From.Add(pressing), to})
+		absent = append(absent, span{p.From, decided(to)})
+		if p.Hold {
+			deaf = append(deaf, span{p.From, decided(to)})
+		} else {
+			deaf = append(deaf, span{p.From, decided(p.From).Add(confirming)}, span{to, decided(to).Add(confirming)})
+		}
+	}
+	return pauses{newSpans(secret, 0), newSpans(absent, 0), newSpans(deaf, 0)}
+}

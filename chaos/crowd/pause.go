@@ -1,0 +1,52 @@
+package crowd
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
+)
+
+// Mute has the caller press *6, and stay muted.
+func (c *Caller) Mute() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.forGood = true
+	c.mutes.Store(true)
+}
+
+// Pause has the caller hold its call, or else press *6.
+func (c *Caller) Pause(ctx context.Context, hold bool) error {
+	c.mu.Lock()
+	c.record.Pauses = append(c.record.Pauses, history.Pause{Hold: hold, From: time.Now()})
+	c.holds = hold
+	call := c.call
+	c.mu.Unlock()
+	if hold {
+		return call.Hold(ctx)
+	}
+	c.mutes.Store(true)
+	return nil
+}
+
+// Resume ends the pause.
+func (c *Caller) Resume(ctx context.Context) error {
+	c.mu.Lock()
+	c.record.Pauses[len(c.record.Pauses)-1].To = time.Now()
+	call, held := c.call, c.holds
+	c.holds = false
+	if held {
+		c.resumed = time.Now()
+	}
+	c.mu.Unlock()
+	if held {
+		return call.Resume(ctx)
+	}
+	c.mutes.Store(true)
+	return nil
+}
+
+// isForsaken says whether the caller has waited for audio in vain for too long. On hold it waits for none. mu is held.
+func (c *Caller) isForsaken(now time.Time) bool {
+	return !c.holds && min(now.Sub(c.heard), now.Sub(c.resumed)) >= c.crowd.options.Patience
+}
