@@ -28,33 +28,35 @@ func (w *way) WriteMsg(m sip.Message) error {
 	return w.flow.WriteMsg(m)
 }
 
-// attend sees to a request that went by TCP until there is a response.
+// attend sees to a request that went by TCP until there is a response. It looks at once: after a cut, the
+// connection may be stuck on an earlier request, which TCP repeats ever more seldom.
 func (e *Endpoint) attend(t *clientTx, w *way, c *tcpConn) {
 	tick := time.NewTicker(stuck.After) // it is the kernel that keeps time here
 	defer tick.Stop()
-	for {
+	for !t.heard.Load() {
+		if c.forgotten.Load() || e.isStuck(c.conn) {
+			c = e.resend(t, w, c)
+		}
 		select {
 		case <-t.Done():
 			return
 		case <-tick.C:
 		}
-		if t.heard.Load() {
-			return
-		}
-		if !c.forgotten.Load() && !e.isStuck(c.conn) {
-			continue
-		}
-		next, err := e.anew(t.Origin(), c)
-		if err != nil {
-			continue // the link is cut: the connection may live when that is mended
-		}
-		if !c.forgotten.Swap(true) { // it is read all the same: perhaps it was slow only
-			e.logger.Info("a SIP connection is dead, perhaps because a firewall forgot it; requests use another one", "peer", c.far)
-		}
-		w.last.Store(next)
-		_ = next.WriteMsg(t.Origin()) // what fails now is found out in the next turn
-		c = next
 	}
+}
+
+// resend sends a request by another connection if there is one, and returns the one that it went by last.
+func (e *Endpoint) resend(t *clientTx, w *way, c *tcpConn) *tcpConn {
+	next, err := e.anew(t.Origin(), c)
+	if err != nil {
+		return c // the link is cut: the connection may live when that is mended
+	}
+	if !c.forgotten.Swap(true) { // it is read all the same: perhaps it was slow only
+		e.logger.Info("a SIP connection is dead, perhaps because a firewall forgot it; requests use another one", "peer", c.far)
+	}
+	w.last.Store(next)
+	_ = next.WriteMsg(t.Origin()) // what fails now is found out in the next turn
+	return next
 }
 
 // anew finds or makes another connection to where a request goes. Who is behind a NAT cannot be
