@@ -1,15 +1,18 @@
 package conference
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A conference is recorded at its own node. Others with callers of it keep the last seconds in memory. Which of them goes on with
-// the recording when that node is lost has what was said since.
+// The focus writes a recording. Other nodes with callers of the conference keep its last seconds in memory. When the focus is
+// lost, the next one begins its segment with them. If the next focus has had no callers, one of the others writes these seconds
+// as a segment of their own.
 
 // recent are the last seconds of a recording that another node writes.
 type recent struct {
@@ -32,6 +35,14 @@ func (b *Branch) remember() {
 		return // this node goes on with it in a moment
 	}
 	rec := v.roster.Recording()
+	if b.recent != nil && b.recent.by != v.focus && len(b.views) > 1 {
+		if v.roster.Len() == 0 {
+			return // the next focus records when its first caller is back
+		}
+		if before := b.views[len(b.views)-2]; rec.ID == b.recent.of && before.witness(v.focus) == h.config.Place {
+			b.writeRecent(before.roster.Recording())
+		}
+	}
 	wanted := rec.On() && v.focus != h.config.Place && h.config.Recorder != nil
 	if b.recent != nil && (!wanted || b.recent.of != rec.ID || b.recent.by != v.focus) {
 		b.forgetRecent()
@@ -48,6 +59,37 @@ func (b *Branch) remember() {
 	}
 	b.mixer.SetTap(b.recent)
 	h.recents.Store(rec.ID, b)
+}
+
+// witness is the node that writes what the next focus has not heard; zero if that has heard it all. Every node finds
+// the same one.
+func (v *view) witness(next store.Place) (first store.Place) {
+	for _, m := range v.roster.Members() {
+		if m.Node == next {
+			return store.Place{}
+		}
+		first = cmp.Or(first, m.Node)
+	}
+	return first
+}
+
+// writeRecent writes what was said since the focus was lost. The segment has the number of the one that it completes. The
+// lock is held.
+func (b *Branch) writeRecent(rec roster.Recording) {
+	said, missing := b.takeRecent(rec.ID)
+	if said == nil {
+		return
+	}
+	h, row := b.host, recordingRow(b.room, rec)
+	h.putRecording(row)
+	h.recordings.Add(1)
+	s := h.config.Recorder.Start(recording.Spec{Recording: row, Number: rec.Segment, Conference: rec.Conference, Before: said, Missing: missing,
+		Ended: func(s store.RecordingSegment) {
+			defer h.recordings.Done()
+			h.putSegment(s)
+		}})
+	h.putSegment(s.Row())
+	s.Stop(store.RecordingMoved)
 }
 
 // forgetRecent is when nobody will ask for it any more. The lock is held.
@@ -79,12 +121,17 @@ func (h *Host) recall(id store.RecordingID) (*recording.Recent, time.Duration) {
 	b := found.(*Branch)
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	return b.takeRecent(id)
+}
+
+// takeRecent is recall with the lock held.
+func (b *Branch) takeRecent(id store.RecordingID) (*recording.Recent, time.Duration) {
 	r := b.recent
 	if r == nil || r.of != id {
 		return nil, 0
 	}
 	b.forgetRecent()
-	line, err := h.config.Voices.Line(lineTo(r.by))
+	line, err := b.host.config.Voices.Line(lineTo(r.by))
 	if err != nil || line.Lost() < signOfLife {
 		return nil, 0 // that node is alive, and writes
 	}

@@ -79,23 +79,23 @@ func (c *Conference) carryRecording(e roster.Event) {
 		}
 	case roster.RecordingStopped, roster.RecordingFailed:
 		c.stopSegment(e.Reason)
-		row := c.recordingRow(*e.Recording)
+		row := recordingRow(c.room, *e.Recording)
 		row.StoppedAt, row.StoppedBy, row.Reason = e.At, e.By, e.Reason
 		c.host.putRecording(row)
 	}
 }
 
 // recordingRow is what the store keeps of a recording.
-func (c *Conference) recordingRow(rec roster.Recording) store.Recording {
-	return store.Recording{ID: rec.ID, CustomerID: c.room.CustomerID, RoomID: c.room.ID, ConferenceID: rec.Conference, RoomName: c.room.Name,
-		Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent, Retention: c.room.Recording.Retention,
+func recordingRow(room *store.Room, rec roster.Recording) store.Recording {
+	return store.Recording{ID: rec.ID, CustomerID: room.CustomerID, RoomID: room.ID, ConferenceID: rec.Conference, RoomName: room.Name,
+		Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent, Retention: room.Recording.Retention,
 		StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By}
 }
 
 // beginSegment writes from now on into a new segment; one that is being written ends. The
 // lock is held.
 func (c *Conference) beginSegment(rec roster.Recording) {
-	h, row := c.host, c.recordingRow(rec)
+	h, row := c.host, recordingRow(c.room, rec)
 	h.putRecording(row)
 	h.recordings.Add(1)
 	before := c.segment

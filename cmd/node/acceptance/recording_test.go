@@ -69,8 +69,11 @@ func download(t *testing.T, ctx context.Context, n *node.Node, r recorded) (mixe
 	dir := t.TempDir()
 	command(t, ctx, n, "recordings", "download", r.ID, "--tracks", "--dir", dir)
 	tracks = map[string]tone.Sound{}
-	for _, s := range r.Segments {
+	for i, s := range r.Segments {
 		name := filepath.Join(dir, fmt.Sprintf("%s-%03d", r.ID, s.Number))
+		if i > 0 && s.Number == r.Segments[i-1].Number {
+			name += "_2"
+		}
 		sound, err := tone.ReadWAV(name + ".wav")
 		must(t, err)
 		mixes = append(mixes, sound)
@@ -213,9 +216,15 @@ func listensOn(t *testing.T, ctx context.Context, p *baresip.Phone, more time.Du
 }
 
 // The node of a conference that is recorded is killed. The recording goes on
-// where the conference does, and when the node is back both parts are had from any node.
+// where the conference does, and when the node is back all parts are had from any node.
 func TestRecordingGoesOnElsewhere(t *testing.T) {
 	testenv.Long(t)
+	t.Parallel()
+	t.Run("callers at the home site", func(t *testing.T) { recordingGoesOn(t, true) })
+	t.Run("callers elsewhere alone", func(t *testing.T) { recordingGoesOn(t, false) })
+}
+
+func recordingGoesOn(t *testing.T, atHome bool) {
 	t.Parallel()
 	ctx := within(t, 300*time.Second)
 	c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
@@ -225,7 +234,11 @@ func TestRecordingGoesOnElsewhere(t *testing.T) {
 		return append(list, conference{})[0], len(list) == 1
 	})
 	others := slices.DeleteFunc([]string{"a1", "a2", "a3"}, func(n string) bool { return n == first.Focus.Node })
-	near := c.call(1, others[0])
+	at, segments := others[0], 2
+	if !atHome {
+		at, segments = "b1", 3 // b1 writes what the next focus has not heard
+	}
+	near := c.call(1, at)
 	must(t, far.Hears(ctx, tone.Caller(1), time.Second))
 	command(t, ctx, c.nodes["b1"], "recordings", "start", "Weekly")
 	must(t, far.Hears(ctx, tone.Caller(1), 3*time.Second))
@@ -233,7 +246,7 @@ func TestRecordingGoesOnElsewhere(t *testing.T) {
 	c.nodes[first.Focus.Node].Kill9()
 	await(t, ctx, "another segment is being written", func() ([]recorded, bool) {
 		list := recordings(t, ctx, c.nodes["b1"])
-		return list, len(list) == 1 && len(list[0].Segments) == 2
+		return list, len(list) == 1 && len(list[0].Segments) == segments
 	})
 	listensOn(t, ctx, far, 4*time.Second)
 	must(t, far.Hears(ctx, tone.Caller(1), 3*time.Second))
@@ -243,15 +256,15 @@ func TestRecordingGoesOnElsewhere(t *testing.T) {
 		t.Errorf("the files of a node that is off: %v\n%s", err, out)
 	}
 	must(t, c.nodes[first.Focus.Node].StartAgain())
-	r := finished(t, ctx, c.nodes["b1"], 0, 2)
+	r := finished(t, ctx, c.nodes["b1"], 0, segments)
 	if r.Reason != "stopped" || r.Segments[0].Reason != "node-failure" || r.Segments[0].Node.Node != first.Focus.Node || r.Segments[1].Node.Node == first.Focus.Node {
 		t.Errorf("%+v", r)
 	}
-	one := r.Segments[0]
-	if gap := r.Segments[1].StartedAt.Sub(one.StartedAt.Add(time.Duration(one.LengthSeconds * float64(time.Second)))); gap > time.Second {
-		t.Errorf("%v of the conference are in no segment: %+v", gap, r.Segments)
-	} else {
-		t.Logf("measured: the recording has a gap of %v", gap)
+	for i, before := range r.Segments[:segments-1] {
+		gap := r.Segments[i+1].StartedAt.Sub(before.StartedAt.Add(time.Duration(before.LengthSeconds * float64(time.Second))))
+		if t.Logf("measured: the recording has a gap of %v", gap); gap > time.Second {
+			t.Errorf("%v of the conference are in no segment: %+v", gap, r.Segments)
+		}
 	}
 	for _, by := range []string{"b1", first.Focus.Node, others[1]} {
 		mixes, _ := download(t, ctx, c.nodes[by], r)

@@ -116,19 +116,24 @@ func downloadRecording(c *connection) *cobra.Command {
 	var dir string
 	var tracks bool
 	cmd := &cobra.Command{Use: "download RECORDING", Short: "Download the files of a recording", Args: cobra.ExactArgs(1),
-		Long: "Downloads each segment into a file of its own, RECORDING-NUMBER.wav or .ogg; with --tracks\nthe participants' own files too.",
+		Long: "Downloads each segment into a file of its own, RECORDING-NUMBER.wav or .ogg; with --tracks\nthe participants' own files too. A second segment with the same number is RECORDING-NUMBER_2.",
 		RunE: c.run(func(t task) error {
 			r, err := client.Get[v1.RecordingDetail](t, t.node, client.Path("recordings", t.args[0]), nil)
 			if err != nil {
 				return err
 			}
+			times := map[int]int{}
 			for _, s := range r.Segments {
+				name := filepath.Join(dir, fmt.Sprintf("%s-%03d", r.ID, s.Number))
+				if times[s.Number]++; times[s.Number] > 1 {
+					name += fmt.Sprintf("_%d", times[s.Number])
+				}
 				whose := []string{""}
 				if tracks {
 					whose = append(whose, s.Tracks...)
 				}
 				for _, participant := range whose {
-					if err := download(t, dir, r.Recording, s, participant); err != nil {
+					if err := download(t, name, r.Recording, s, participant); err != nil {
 						return err
 					}
 				}
@@ -141,13 +146,13 @@ func downloadRecording(c *connection) *cobra.Command {
 }
 
 // download writes one file, which must not be there yet. One that breaks off is removed.
-func download(t task, dir string, r v1.Recording, s v1.RecordingSegment, participant string) (err error) {
-	q, name := url.Values{}, fmt.Sprintf("%s-%03d", r.ID, s.Number)
+func download(t task, name string, r v1.Recording, s v1.RecordingSegment, participant string) (err error) {
+	q := url.Values{}
 	if participant != "" {
 		q.Set("participant", participant)
 		name += "-" + participant
 	}
-	name = filepath.Join(dir, name+"."+r.Format)
+	name += "." + r.Format
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return fmt.Errorf("download segment %d: %w; choose another place with --dir", s.Number, err)
