@@ -195,6 +195,7 @@ func (c *call) Tick() {
 		c.meter(now)
 	case inConference:
 		c.watchFocus()
+		c.repeatCommands()
 		c.tickParting(now)
 		c.meter(now)
 	case entering:

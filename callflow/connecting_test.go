@@ -58,20 +58,31 @@ func TestConnected(t *testing.T) {
 			first.hears(tone.Caller(1), true)
 			second.hears(tone.Caller(0), true)
 			first.press("7")
-			p.eventually("the other telephone gets the key", func() bool {
-				keys := dtmf.NewDetector()
-				for frame := range slices.Chunk(second.newest(5*time.Second).Samples, 160) {
-					if d, heard := keys.Process(frame); heard && d == '7' {
-						return true
-					}
-				}
-				return false
-			})
+			second.getsKey('7')
+			second.press("1")
+			first.getsKey('1')
+			if n := p.nodes["a"].engine.Relayed(); n > 0 {
+				t.Errorf("%d packets were relayed", n)
+			}
 			second.hangUp(ctx)
 			<-first.ended
 			p.paid(map[string]string{personNumber: "0.05 hangup", secondNumber: "0.05 hangup"})
 		})
 	}
+}
+
+// getsKey waits until the handset has heard the tones of a key.
+func (h *handset) getsKey(want dtmf.Digit) {
+	h.Helper()
+	h.eventually("the other telephone gets the key", func() bool {
+		keys := dtmf.NewDetector()
+		for frame := range slices.Chunk(h.newest(5*time.Second).Samples, 160) {
+			if d, heard := keys.Process(frame); heard && d == want {
+				return true
+			}
+		}
+		return false
+	})
 }
 
 // Who hangs up while the other telephone rings has it ring no more.
@@ -163,10 +174,14 @@ func TestOneOfTwoIsTransferred(t *testing.T) {
 			_, err = p.nodes[node].engine.Connect(ctx, Connection{Account: accounts[0], First: personNumber, Second: secondNumber, By: "test"})
 			p.must(err)
 			p.must(first.Hears(ctx, tone.Caller(1), time.Second))
-			p.must(first.SendDigits(ctx, "7")) // as a telephone event
-			key, err := second.Await(ctx, baresip.KeyDown)
-			if p.must(err); key.Param != "7" {
-				t.Errorf("the key %q", key.Param)
+			for from, to := range map[*baresip.Phone]*baresip.Phone{first: second, second: first} {
+				p.must(from.SendDigits(ctx, "771")) // as telephone events
+				for _, want := range []string{"7", "7", "1"} {
+					key, err := to.Await(ctx, baresip.KeyDown)
+					if p.must(err); key.Param != want {
+						t.Errorf("the key %q, want %q", key.Param, want)
+					}
+				}
 			}
 			p.phone = third.Address()
 			p.must(first.Transfer(ctx, "sip:"+personNumber+"@example.com"))

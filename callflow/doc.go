@@ -38,6 +38,7 @@
 //
 //	passage.go       how the caller's audio gets into its conference
 //	forwarding.go    the ingress: calls the focus for its caller
+//	commands.go      the ingress: gives the focus its caller's mutes, holds and other commands
 //	guest.go         the focus: the caller of another node
 //	hosting.go       seats for such callers, and questions about them
 //	media_watch.go   whether the focus is still alive
@@ -78,7 +79,7 @@
 // the next focus, with the role and mutes that it had. Meanwhile callers hear one another.
 //
 // The call from the ingress to the focus has no audio. It has some only if one of the two nodes is of the release before, or
-// is an edge, or if two telephones are connected: then the ingress relays RTP, and the focus mixes.
+// is an edge: then the ingress relays RTP, and the focus mixes.
 //
 // # Taking over a call
 //

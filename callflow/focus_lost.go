@@ -214,7 +214,10 @@ func (c *call) arrive(leg *focusLeg, where sites.Assignment, conf store.Conferen
 // settleIn notes where the stay goes on. Who has not heard the others meanwhile is told that they are back.
 func (c *call) settleIn(in membership, where sites.Assignment, conf store.Conference, heard bool) {
 	c.traceMove(where, conf.ID)
-	c.moved(in, where, conf)
+	c.moved(where, conf)
+	if !heard && !c.leg.OnHold() {
+		in.Hold(false) // it may have resumed on its way back into a conference that still has it on hold
+	}
 	if !heard && !c.room.Pair { // of two who are connected each hears the other
 		in.Say(prompt.Reconnected)
 	}
@@ -222,7 +225,7 @@ func (c *call) settleIn(in membership, where sites.Assignment, conf store.Confer
 
 // reserveAndDial gets a caller who returns a seat at another node, and calls that.
 func (c *call) reserveAndDial(ctx context.Context, where sites.Assignment, a conference.Admission) (*focusLeg, store.Conference, error) {
-	got, err := c.engine.config.Foci.Reserve(ctx, where.Focus, Reservation{Admission: a, Name: narrowband(c.name), Term: c.stay.Participant.IngressTerm, Mixes: c.mixes()})
+	got, err := c.engine.config.Foci.Reserve(ctx, where.Focus, Reservation{Admission: a, Name: narrowband(c.name), Term: c.stay.Participant.IngressTerm, Mixes: c.engine.config.Host.Linked()})
 	if err != nil {
 		c.notTaken(where.Focus, err)
 		return nil, store.Conference{}, err
@@ -245,13 +248,10 @@ func (c *call) traceMove(where sites.Assignment, conf store.ConferenceID) {
 }
 
 // moved notes where the stay goes on.
-func (c *call) moved(m membership, where sites.Assignment, conf store.Conference) {
+func (c *call) moved(where sites.Assignment, conf store.Conference) {
 	c.stay.Move(conf, where.Focus, where.Epoch)
 	c.unheard = unheardKeys{}
 	c.journey.Returned(where.Focus, c.now())
-	if c.leg.OnHold() {
-		m.Hold(true)
-	}
 	c.keep()
 	c.log().Info("caller moved", "conference", conf.ID, "node", where.Focus.Node)
 }

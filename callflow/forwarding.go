@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -44,7 +43,7 @@ var errUnreachable = errors.New("the conference's node cannot be reached")
 // seat there, the money here, then the call itself. The error comes with the step that
 // failed.
 func (c *call) forward(ctx context.Context, where sites.Assignment, a conference.Admission) (step string, err error) {
-	got, err := c.engine.config.Foci.Reserve(ctx, where.Focus, Reservation{Admission: a, Name: narrowband(c.name), Mixes: c.mixes()})
+	got, err := c.engine.config.Foci.Reserve(ctx, where.Focus, Reservation{Admission: a, Name: narrowband(c.name), Mixes: c.engine.config.Host.Linked()})
 	if err != nil {
 		c.notTaken(where.Focus, err)
 		return "seat", err
@@ -118,15 +117,15 @@ type focusLeg struct {
 	lived       bool                 // gossip has said so; the call's goroutine's
 	standing    chan roster.Standing // of size 1: the latest
 	questions   questions
+	commands    commands
 }
 
 // questions are those to a focus that wait for their turn.
 type questions struct {
 	mu      sync.Mutex
 	waiting []func()
-	busy    bool                  // a goroutine asks them
-	wanted  []*conference.Command // by the caller, and not answered yet
-	over    bool                  // the focus is asked nothing more
+	busy    bool // a goroutine asks them
+	over    bool // the focus is asked nothing more
 }
 
 // maxQuestions is how many may wait. Further ones are dropped: the focus is lost, or will be given up.
@@ -328,33 +327,6 @@ func (l *focusLeg) nextQuestion() func() {
 	next := l.questions.waiting[0]
 	l.questions.waiting = l.questions.waiting[1:]
 	return next
-}
-
-// give gives the focus a command of the caller, in turn. It does not wait. What the focus does not answer is wanted of the next
-// one.
-func (l *focusLeg) give(k conference.Command) error {
-	l.questions.mu.Lock()
-	l.questions.wanted = append(l.questions.wanted, &k)
-	l.questions.mu.Unlock()
-	l.ask("a command", func(ctx context.Context, f Foci) error {
-		err := f.Command(ctx, l.node, l.participant, k)
-		if err != nil && !conference.Refuses(err) {
-			return err
-		}
-		l.questions.mu.Lock()
-		l.questions.wanted = slices.DeleteFunc(l.questions.wanted, func(w *conference.Command) bool { return w == &k })
-		l.questions.mu.Unlock()
-		l.caller.Refused(k, err)
-		return nil
-	})
-	return nil
-}
-
-// unanswered are the commands that the focus has not answered.
-func (l *focusLeg) unanswered() []*conference.Command {
-	l.questions.mu.Lock()
-	defer l.questions.mu.Unlock()
-	return slices.Clone(l.questions.wanted)
 }
 
 // Key, Hold, Say, Leave, Standing and Released make it a membership.

@@ -190,6 +190,15 @@ func (g *guest) stood(st roster.Standing) {
 // Pressed is a key in the conference.
 func (g *guest) Pressed(d byte, _ leg.Method) { g.seat.Key(d) }
 
+// command carries out what the guest wants. A conference that is leaving takes no more commands: the guest's
+// node may have taken its standing along already, and gives the command to the next focus.
+func (g *guest) command(k conference.Command) error {
+	if g.seat.Conference().Leaving() {
+		return conference.ErrNoSuch
+	}
+	return g.seat.Conference().Do(k)
+}
+
 // hold is what the guest's node tells of the telephone: media may be held for the time of a move.
 func (g *guest) hold(held bool) {
 	g.held = held

@@ -35,6 +35,7 @@ type handset struct {
 	mu       sync.Mutex
 	media    *session.Session
 	says     float64 // Hz; 0: it sends no RTP
+	voice    []int16 // a second of that
 	at       int     // sample of the tone
 	keys     []int16 // still to be sent
 	heard    tone.Sound
@@ -50,6 +51,7 @@ type handset struct {
 func (p *pair) handset(n int, pretended uint16) *handset {
 	p.Helper()
 	h := &handset{pair: p, says: tone.Caller(n), ended: make(chan signaling.End, 1), rang: make(chan bool, 8), talks: make(chan bool, 8), lifted: make(chan bool), heard: tone.Sound{Rate: 8000}}
+	h.voice = tone.Sine(8000, h.says, -20, time.Second).Samples // whole periods of whole Hz
 	first := uint16(loopback.Ports(p, 4))
 	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+3)
 	p.must(err)
@@ -116,6 +118,14 @@ func (h *handset) press(keys string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.keys = append(h.keys, tone.Keys(8000, keys, -10, 120*time.Millisecond, 120*time.Millisecond).Samples...)
+}
+
+// sendKeys sends keys by SIP INFO. A busy machine tears holes into tones, and one key becomes two.
+func (h *handset) sendKeys(keys string) {
+	h.Helper()
+	for _, digit := range []byte(keys) {
+		h.must(h.dialog.SendKey(h.Context(), digit))
+	}
 }
 
 func (h *handset) set(do func()) {
@@ -217,10 +227,9 @@ func (h *handset) Tick(now time.Duration, by *session.Traffic) {
 
 // tone is the next of what it says.
 func (h *handset) tone(n int) []int16 {
-	second := tone.Sine(8000, h.says, -20, time.Second).Samples // whole periods of whole Hz
 	at := h.at
-	h.at = (h.at + n) % len(second)
-	return second[at : at+n]
+	h.at = (h.at + n) % len(h.voice)
+	return h.voice[at : at+n]
 }
 
 // hears waits until the newest second has a tone, or has it not.

@@ -65,7 +65,7 @@ func (e *Engine) Reserve(ctx context.Context, r Reservation) (Reserved, error) {
 		return Reserved{}, err
 	}
 	e.cancel(r.Participant, nil) // an earlier node's
-	if mixed := r.Mixes && e.config.Host.Linked() && !r.Room.Pair; mixed {
+	if r.Mixes && e.config.Host.Linked() {
 		r.Mixer = r.From
 	}
 	seat, err := e.config.Host.Admit(ctx, r.Admission)
@@ -222,7 +222,7 @@ func (e *Engine) Command(ctx context.Context, from store.Place, p store.Particip
 		k.Participant = p // nobody does so for others
 	}
 	done := make(chan error, 1)
-	if err := e.tell(from, p, func(g *guest) { done <- g.seat.Conference().Do(k) }); err != nil {
+	if err := e.tell(from, p, func(g *guest) { done <- g.command(k) }); err != nil {
 		return err
 	}
 	select {
@@ -397,7 +397,7 @@ func (e *Engine) RefusedHandovers() uint64 { return e.refused.Load() }
 const (
 	// bridgeTime is how often is looked whether local conferences can go home, and watchTime how often the conferences of this
 	// node are compared with what the site says of their rooms.
-	bridgeTime = 250 * time.Millisecond
+	bridgeTime = 100 * time.Millisecond
 	watchTime  = time.Second
 )
 

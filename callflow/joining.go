@@ -276,6 +276,9 @@ func (c *call) enter(m membership, where sites.Assignment, step, detail string) 
 	}
 	c.seat, c.release, c.standing, c.phase, c.where = m, m.Released(), m.Standing(), inConference, where
 	c.step(step, ok, detail)
+	if c.leg.OnHold() {
+		m.Hold(true)
+	}
 	switch {
 	case where.Kind == was:
 	case where.Kind == store.KindLocal:

@@ -41,6 +41,7 @@ type keptCall struct {
 type keptMark struct {
 	leg      leg.Mark
 	reserved money.Amount
+	muted    bool
 }
 
 // keep tells the site what the call is now.
@@ -60,7 +61,7 @@ func (c *call) keep() {
 func (c *call) asData() keptCall {
 	now := c.now()
 	k := keptCall{State: c.leg.State(), Run: c.engine.config.Incarnation, Uptime: c.engine.uptime(now), Answered: now.Sub(c.answeredAt),
-		Call: c.row, Steps: c.seq, Number: c.number, Hops: c.hops, Where: c.where, Standing: c.has, Stranger: c.stranger}
+		Call: c.row, Steps: c.seq, Number: c.number, Hops: c.hops, Where: c.where, Standing: c.latest(), Stranger: c.stranger}
 	if c.room.ID != "" {
 		k.Found = &store.CodeMatch{Room: *c.room, Role: c.role}
 	} else {
@@ -81,7 +82,7 @@ func (c *call) asData() keptCall {
 }
 
 func (c *call) mark(of leg.Mark) keptMark {
-	m := keptMark{leg: of}
+	m := keptMark{leg: of, muted: c.latest().Muted}
 	if c.stay != nil {
 		m.reserved = c.stay.Reserved()
 	}
@@ -89,7 +90,7 @@ func (c *call) mark(of leg.Mark) keptMark {
 }
 
 // keepNews tells the site what has changed by the caller's telephone, which is where it is to be
-// reached and what was agreed on, and how much money is reserved for the stay.
+// reached, what was agreed on and whether it is muted, and how much money is reserved for the stay.
 func (c *call) keepNews() {
 	if c.engine.config.Custody != nil && c.phase != ended && c.kept != c.mark(c.leg.Mark()) {
 		c.keep()

@@ -134,7 +134,7 @@ func TestForwardedCallerHearsTheFarewell(t *testing.T) {
 
 func promptSound(t *testing.T, id prompt.ID) tone.Sound {
 	t.Helper()
-	library, err := prompt.Load()
+	library, err := loadPrompts()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,6 +55,7 @@ type pair struct {
 	site   *keeping
 	fails  chan error   // what asking for a seat fails with, one after the other
 	untold chan error   // and telling a standing
+	unsent chan error   // and giving a command
 	quiet  string       // when set: the only node for which that fails
 	seated atomic.Int64 // how often a seat was asked for
 	told   atomic.Int64
@@ -207,7 +208,12 @@ func (p from) Command(ctx context.Context, node store.Place, id store.Participan
 	if err := p.reach(node); err != nil {
 		return err
 	}
-	return p.at(node).Command(ctx, p.self, id, k)
+	select {
+	case err := <-p.unsent:
+		return err
+	default:
+		return p.at(node).Command(ctx, p.self, id, k)
+	}
 }
 func (p from) Say(_ context.Context, node store.Place, id store.ParticipantID, prompts []prompt.ID) error {
 	return p.at(node).Say(p.self, id, prompts)
@@ -301,18 +307,21 @@ func newOldPair(t testing.TB, balance money.Amount) *pair {
 
 func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old bool) *pair {
 	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]Handover{}}, nodes: map[string]*testNode{},
-		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8)}
+		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
 	p.focus.Store(&store.Place{Site: "here", Node: "b"})
 	p.store = sqltest.SQLite(t)
 	p.asked = &asked{Store: p.store}
 	p.fill(balance)
-	prompts, err := prompt.Load()
+	prompts, err := loadPrompts()
 	p.must(err)
 	for _, name := range []string{"a", "b", "c"} {
 		p.start(name, prompts)
 	}
 	return p
 }
+
+// loadPrompts takes longer than some tests do, so they share the result.
+var loadPrompts = sync.OnceValues(func() (*prompt.Library, error) { return prompt.Load() })
 
 func (p *pair) fill(balance money.Amount) {
 	ctx, now := p.Context(), time.Now().UTC()

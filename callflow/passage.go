@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
@@ -13,7 +14,7 @@ import (
 //
 // This node mixes its own callers, also if the conference is at another one: that decides, and the callers of both hear
 // one another by links between the nodes (conference.Branch). The caller's RTP is relayed to the conference's node only if
-// that is of the release before, or if two telephones are connected there.
+// that is of the release before, or if this node is an edge.
 
 // passage is what a call has of it.
 type passage struct {
@@ -40,9 +41,6 @@ func (p *passage) Agreed() {
 	}
 }
 
-// mixes says whether this node mixes the callers of a room, wherever its conference is.
-func (c *call) mixes() bool { return c.engine.config.Host.Linked() && !c.room.Pair }
-
 // comeHome has the caller hear what this node says to it, and nobody else.
 func (c *call) comeHome() {
 	c.rise()
@@ -52,10 +50,21 @@ func (c *call) comeHome() {
 // rise takes the caller's audio out of the conference that it hears here.
 func (c *call) rise() {
 	if c.mixed != nil {
+		c.has = c.latest()
 		c.mixed.Rise()
 		c.mixed = nil
 	}
 	c.leaveLost()
+}
+
+// latest is what the caller has in its conference. The branch knows of a mute before the call is told.
+func (c *call) latest() roster.Standing {
+	if c.mixed == nil {
+		return c.has
+	}
+	st := c.mixed.Latest(c.has)
+	st.Connected = c.has.Connected // the call acts when it is told of this
+	return st
 }
 
 // leaveLost leaves the conference that was lost.
@@ -73,12 +82,8 @@ func (c *call) hears(in *conference.Caller) {
 	if c.mixed = in; before != nil && before != in {
 		before.Rise()
 	}
-	if c.lost != nil {
-		for _, k := range c.lost.unanswered() {
-			in.Order(*k)
-		}
-		c.leaveLost()
-	}
+	c.carryCommands(in)
+	c.leaveLost()
 }
 
 // pass has the caller hear a conference at another node.
@@ -86,6 +91,7 @@ func (c *call) pass(leg *focusLeg, where sites.Assignment, step string, conf sto
 	if leg.caller != nil {
 		leg.caller.Sit(c.leg.Port(), c.name)
 		c.hears(leg.caller)
+		leg.caller.PressUnheard()
 	} else {
 		c.rise()
 		c.leg.Detach()

@@ -28,7 +28,7 @@ func TestAccountIsFullElsewhere(t *testing.T) {
 	p.focus.Store(&store.Place{Site: "here", Node: "a"})
 	h := p.handset(1, 0)
 	h.call(ctx, 1, "a")
-	h.press("6666#")
+	h.sendKeys("6666#")
 	h.hearsSaid(promptSound(t, prompt.AccountFull))
 	<-h.ended
 	p.must(first.Hangup(ctx))

@@ -114,11 +114,8 @@ func (c *call) part() {
 
 // returning is the caller as one who comes from a conference that another takes the place of.
 func (c *call) returning(where sites.Assignment) conference.Admission {
-	st := c.has
+	st := c.latest()
 	st.Bridged = c.where.Kind == store.KindLocal && where.Kind == store.KindMain
-	if c.mixed != nil && c.mixed.Silenced() {
-		st.Muted = true // as it has asked for, and nobody has answered
-	}
 	return conference.Admission{Room: *c.room, Role: st.Role, Participant: c.stay.Participant.ID, Caller: c.publicName(), Language: c.number.Language, Chosen: c.number.Chosen,
 		Kind: where.Kind, Epoch: where.Epoch, Run: where.Run, Alone: where.Alone, Standing: &st, Newcomer: c.stranger && st.Bridged, From: c.mixed}
 }

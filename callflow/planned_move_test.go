@@ -74,7 +74,7 @@ func TestCallerFollowsToASlowNode(t *testing.T) {
 	ctx, cancel := context.WithTimeout(p.Context(), time.Minute)
 	defer cancel()
 	phone := p.dial(ctx, 0, "a", baresip.Options{})
-	p.eventually("it is in the conference", func() bool { return p.in("b") == 1 })
+	p.has("b", "in", anyhow)
 	for range 3 { // it tries once a second
 		p.untold <- errUnreachable
 	}

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/store"
@@ -92,18 +91,7 @@ func movesAsItWas(p *pair, untold, muted bool) {
 	if muted {
 		p.must(away.SendDigits(ctx, "*6"))
 	}
-	p.eventually("it is at the other node, as it was", func() bool {
-		for _, conf := range p.nodes["c"].host.Conferences() {
-			for _, told := range p.nodes["c"].host.Running(conference.Question{Conference: conf.ID()}) {
-				events, err := conference.History(told.Events)
-				p.must(err)
-				for _, m := range roster.Replay(events).Members() {
-					return m.Muted == muted && !m.MutedByModerator
-				}
-			}
-		}
-		return false
-	})
+	p.has("c", "as it was", func(m *roster.Member) bool { return m.Muted == muted && !m.MutedByModerator })
 	p.must(away.Hangup(ctx))
 	p.must(near.Hangup(ctx))
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 2 })

@@ -106,7 +106,7 @@ func TestConferenceURI(t *testing.T) {
 	member := call("alice")
 	member.End = sipp.AwaitBye
 	in := sipp.Start(t, member)
-	p.eventually("she is in", func() bool { return p.in("b") == 1 })
+	p.has("b", "in", anyhow)
 	for name, c := range map[string]sipp.Caller{"stranger": stranger, "visitor": visitor} {
 		if result := sipp.Call(t, ctx, c); result.Successful != 1 {
 			t.Errorf("%s: %+v\n%s", name, result.Reasons, result.Errors)

@@ -47,6 +47,7 @@ type view struct {
 	homeward bool        // that is in the main one of its room
 	next     *store.Room // where who is left of two is to go; nil: nowhere
 	heard    int64       // the number of the last event, if another node is the focus
+	keyed    int64       // and that of the last key between two telephones
 	over     time.Time   // when another conference took its place; zero: none has
 }
 
@@ -123,7 +124,7 @@ func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
 		c.handset, c.unready = before.handset, unready
 		return
 	}
-	if hub := b.host.config.Voices; hub != nil && !b.room.Pair {
+	if hub := b.host.config.Voices; hub != nil {
 		c.speaker = hub.Speaker(string(c.id))
 		c.speaker.To(b.lines)
 		port.SetSpeaker(c.speaker)
@@ -256,7 +257,7 @@ func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 // modeOf is what the mixer does with a caller.
 func (b *Branch) modeOf(c *Caller) mixer.Mode {
 	m := b.mode(c.id)
-	if fault.Planted(fault.MuteLate) && c.returns {
+	if fault.Planted(fault.MuteLate) && c.had != nil {
 		if member := c.view.roster.Member(c.id); member != nil && b.host.config.Clock.Since(member.JoinedAt) < 2*time.Second {
 			m.Speaks = true
 		}

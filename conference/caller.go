@@ -23,7 +23,8 @@ type Caller struct {
 	voice    announcer              // for this participant alone
 	notify   atomic.Pointer[func()] // nil: nobody wants it
 	standing chan roster.Standing   // of size 1: the latest
-	returns  bool                   // it comes from a conference that this one takes the place of
+	had      *roster.Standing       // in the conference that this one takes the place of; nil: it is a newcomer
+	unheard  string                 // keys that that conference did not hear
 	from     *Caller                // in that one; nil: it was not here
 	rises    func()                 // gives up its part in a conference at another node; nil: it is at this one
 	risen    sync.Once
@@ -53,7 +54,7 @@ type handset struct {
 }
 
 func newCaller(a Admission, b *Branch, v *view, give func(Command) error) *Caller {
-	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, give: give, voice: b.announce.in(a.Chosen), returns: a.Standing != nil, from: a.From,
+	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, give: give, voice: b.announce.in(a.Chosen), had: a.Standing, unheard: a.Keys, from: a.From,
 		standing: make(chan roster.Standing, 1),
 		handset:  handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On()}}
 }

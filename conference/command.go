@@ -28,16 +28,18 @@ const (
 	RaiseHand     Verb = "hand"           // On
 	Leave         Verb = "leave"          // by a key
 	TalkAside     Verb = "talk-aside"     // Participant, To: the only one to hear it, empty for all; On: in private
+	PassKey       Verb = "pass-key"       // Digit, to the other one of two telephones
 )
 
 // Command is what a participant or the API wants of a conference. It names what is to be, and not a change, so
-// that it may come twice.
+// that it may come twice. Only PassKey may not.
 type Command struct {
 	Verb        Verb
 	Conference  store.ConferenceID
 	Participant store.ParticipantID `json:",omitempty"`
 	To          store.ParticipantID `json:",omitempty"`
 	On          bool                `json:",omitempty"`
+	Digit       byte                `json:",omitempty"`
 	Role        store.Role          `json:",omitempty"`
 	Recording   RecordingOptions    `json:",omitzero"`
 	Schedule    schedule.Schedule   `json:",omitzero"`
@@ -68,6 +70,11 @@ func (c *Conference) Do(k Command) error {
 
 // decisionOn is what a command asks the roster to decide.
 func (c *Conference) decisionOn(k Command) (decision, error) {
+	if k.Verb == PassKey {
+		return func(*roster.Roster, time.Time) ([]roster.Event, error) {
+			return nil, c.passKey(k.By.Participant, k.Digit)
+		}, nil
+	}
 	if k.Verb == Record {
 		rec, err := c.newRecordingAs(k.Recording)
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return r.StartRecording(now, rec, k.By) }, err

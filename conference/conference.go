@@ -40,6 +40,7 @@ type Conference struct {
 	followers map[store.Place]*follower
 	segment   *recording.Segment // of the recording that goes on; nil: there is none
 	seq       int64              // of the last event
+	keyed     int64              // of the last PassedKey
 	finished  bool
 	failed    atomic.Bool // something has panicked in it
 	why       string      // it ends, if that is known before its last caller has gone

@@ -134,7 +134,7 @@ func (h *Host) unfollow(of place, f *following) {
 
 // Sit takes the caller's audio in. It is heard, and hears, when the conference has it.
 func (c *Caller) Sit(port *mixer.Port, name mixer.Sound) {
-	if c.returns && c.from == nil {
+	if c.had != nil && c.from == nil {
 		port.Play(0, mixer.Pause(wakeTime)) // before it is told that it is back
 	}
 	if c.from != nil && c.from.branch != c.branch {
@@ -150,15 +150,29 @@ func (c *Caller) Sits() bool {
 	return c.branch.callers[c.id] == c
 }
 
-// Silenced says whether the caller has muted itself, and no conference has answered.
-func (c *Caller) Silenced() bool {
+// Latest is the caller's standing, or known if the conference has told none yet. A mute that the caller has asked for
+// counts, answered or not.
+func (c *Caller) Latest(known roster.Standing) roster.Standing {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
-	return c.mutes
+	if c.told != (roster.Standing{}) {
+		known = c.told
+		known.Leaving, known.Homeward, known.Next = false, false, nil
+	}
+	known.Muted = known.Muted || c.mutes
+	return known
+}
+
+// PressUnheard heeds the keys that the caller has pressed on its way here. Only then is it heard: one of them may be a mute.
+func (c *Caller) PressUnheard() {
+	for _, digit := range []byte(c.unheard) {
+		c.Key(digit)
+	}
+	c.set(func() { c.unready = false })
 }
 
 // Order has the conference do something that the caller has wanted of the last one.
-func (c *Caller) Order(k Command) { c.Refused(k, c.give(k)) }
+func (c *Caller) Order(k Command) { c.Refused(c.give(k)) }
 
 // Rise takes the caller's audio out, unless it is the next conference's already. Rising twice is harmless.
 func (c *Caller) Rise() {
@@ -183,6 +197,7 @@ func (h *Host) Hear(from store.Place, n News) error {
 	if err != nil {
 		return err
 	}
+	f.branch.passKeys(f.view, n.Keys...)
 	return f.branch.hear(f.view, n, events)
 }
 

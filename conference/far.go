@@ -24,7 +24,7 @@ type far struct {
 // connect has others heard here who may speak, and callers of this node where there are others. The lock is held.
 func (b *Branch) connect() {
 	hub := b.host.config.Voices
-	if hub == nil || b.room.Pair {
+	if hub == nil {
 		return
 	}
 	lines := map[store.Place]*link.Line{}

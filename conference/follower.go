@@ -3,6 +3,7 @@ package conference
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/contain"
@@ -23,6 +24,7 @@ type News struct {
 	Leaving  bool        `json:",omitempty"` // the conference goes on at another node
 	Homeward bool        `json:",omitempty"` // that is in the main one of its room
 	Next     *store.Room `json:",omitempty"`
+	Keys     []PassedKey `json:",omitempty"`
 	// Names are how participants are announced of whom the events tell, at 8 kHz.
 	Names map[store.ParticipantID][]int16 `json:"-"`
 }
@@ -46,6 +48,7 @@ type follower struct {
 	news    bool // there is something to tell
 	whole   bool // it is to be told what the conference is
 	waiting []store.ConferenceEvent
+	keys    []PassedKey
 }
 
 // followedBy has a node told of the conference while callers of it are in. The lock is held.
@@ -106,14 +109,14 @@ func (c *Conference) newsFor(f *follower) (n News, more bool) {
 		f.busy = false
 		return n, false
 	}
-	n = News{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole, Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next}
+	n = News{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole, Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
 	if f.whole {
 		n.First = c.seq + 1
 		n.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))
 	} else {
 		n.Names = c.branch.namesIn(f.waiting)
 	}
-	f.news, f.whole, f.waiting = false, false, nil
+	f.news, f.whole, f.waiting, f.keys = false, false, nil, nil
 	return n, true
 }
 
@@ -126,7 +129,8 @@ func (c *Conference) tellLater(f *follower, n News, err error) bool {
 		c.mu.Unlock()
 		return false
 	}
-	f.news = true
+	f.news, f.keys = true, slices.Concat(n.Keys, f.keys)
+	f.keys = f.keys[:min(len(f.keys), maxPassed)]
 	if f.waiting = append(n.Events[:len(n.Events):len(n.Events)], f.waiting...); n.Whole || errors.Is(err, ErrBehind) {
 		f.whole, f.waiting = true, nil
 	}

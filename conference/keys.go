@@ -15,7 +15,7 @@ import (
 // Key takes a digit that the participant pressed: '0' to '9', '*', '#'.
 func (c *Caller) Key(digit byte) {
 	if want := c.press(digit); want != nil {
-		c.Refused(*want, c.give(*want))
+		c.Order(*want)
 	}
 }
 
@@ -32,10 +32,7 @@ func (c *Caller) by(k Command) Command {
 }
 
 // Refused tells the participant that a key had no effect, and why; nothing if there was no error.
-func (c *Caller) Refused(k Command, err error) {
-	if err != nil && k.mutesItself() {
-		c.set(func() { c.mutes = false })
-	}
+func (c *Caller) Refused(err error) {
 	switch {
 	case errors.Is(err, roster.ErrHardMuted):
 		c.Say(prompt.MutedByModerator)
@@ -53,8 +50,7 @@ func (c *Caller) press(digit byte) *Command {
 		return nil
 	}
 	if b.room.Pair {
-		b.passKey(c, digit)
-		return nil
+		return new(c.by(Command{Verb: PassKey, Digit: digit}))
 	}
 	now := b.host.config.Clock.Now().UTC()
 	if c.dialling.takes(now) {
@@ -71,26 +67,29 @@ func (c *Caller) press(digit byte) *Command {
 	want := c.act(now, action)
 	if want != nil {
 		*want = c.by(*want)
-		if want.mutesItself() { // others may be at another node: this one does not wait for the conference
-			c.mutes = true
+		if action == store.ActionMuteSelf { // others may be at another node: this one does not wait for the conference
+			c.mutes = want.On
 			c.port.SetMode(b.modeOf(c))
 		}
 	}
 	return want
 }
 
-// mutesItself says whether a participant wants to be heard no more.
-func (k Command) mutesItself() bool {
-	return k.Verb == Mute && k.On && k.Participant == k.By.Participant
+// member is the caller as the roster has it or, until this node has heard that it is in, as it has come. The lock is held.
+func (c *Caller) member() *roster.Member {
+	if m := c.view.roster.Member(c.id); m != nil {
+		return m
+	}
+	m := &roster.Member{Role: c.role}
+	if had := c.had; had != nil {
+		m.Muted, m.MutedByModerator, m.HandRaised, m.Aside = had.Muted, had.MutedByModerator, had.HandRaised, had.Aside
+	}
+	return m
 }
 
 // act is press with the lock held, for a key that is complete.
 func (c *Caller) act(now time.Time, action store.Action) *Command {
-	r := c.view.roster
-	me := r.Member(c.id)
-	if me == nil {
-		me = &roster.Member{Role: c.role} // its node has not heard yet that it is in
-	}
+	r, me := c.view.roster, c.member()
 	switch action {
 	case store.ActionMuteSelf:
 		return &Command{Verb: Mute, On: !me.Muted && !me.MutedByModerator && !c.mutes}

@@ -49,15 +49,54 @@ func (c *Conference) giveUp(cause store.ReleaseCause) {
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return r.GiveUp(now, cause), nil })
 }
 
-// passKey has the other telephone get a key: a machine may ask for it. The lock is held.
-func (b *Branch) passKey(by *Caller, digit byte) {
-	d := dtmf.Digit(digit)
+// PassedKey is a key from one telephone to the other. It is no event, for it may be part of a PIN, and events are stored.
+type PassedKey struct {
+	Number int64 // from 1 on
+	By     store.ParticipantID
+	Digit  byte
+}
+
+// maxPassed is how many keys may wait to be told to one node. Further ones are dropped.
+const maxPassed = 32
+
+// passKey has the other telephone get a key, at whatever node: a machine may ask for it. The lock is held.
+func (c *Conference) passKey(by store.ParticipantID, digit byte) error {
+	if !c.room.Pair {
+		return roster.ErrForbidden
+	}
+	c.keyed++
+	k := PassedKey{c.keyed, by, digit}
+	c.branch.passKeys(c.view, k)
+	for _, f := range c.followers {
+		if len(f.keys) < maxPassed {
+			f.keys = append(f.keys, k)
+			c.tell(f)
+		}
+	}
+	return nil
+}
+
+// passKeys sends keys to the telephones of this node, each key once.
+func (b *Branch) passKeys(v *view, keys ...PassedKey) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, k := range keys {
+		if k.Number > v.keyed {
+			v.keyed = k.Number
+			b.sendKey(k)
+		}
+	}
+}
+
+// sendKey leaves out the telephone that has pressed the key. The lock is held.
+func (b *Branch) sendKey(k PassedKey) {
+	d := dtmf.Digit(k.Digit)
 	pcm, err := dtmf.Generate(d, prompt.Narrowband, keyTime, keyLevel)
 	if err != nil {
 		return // no telephone has such a key
 	}
 	for _, c := range b.callers {
-		if c != by {
+		if c.id != k.By {
 			c.port.Press(d, prompt.NewRecording(pcm, prompt.Narrowband))
 		}
 	}

@@ -30,7 +30,6 @@ type Seat struct {
 	mixer      store.Place // that node; zero: this one does
 	from       *Caller     // in the conference that it comes from; nil: it comes from none here
 	before     *roster.Standing
-	unheard    string // keys that the last conference did not hear
 	released   chan Release
 	told       atomic.Pointer[func()] // nil: nobody wants to know
 
@@ -48,7 +47,7 @@ type Release struct {
 }
 
 func newSeat(c *Conference, a Admission) *Seat {
-	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, unheard: a.Keys,
+	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing,
 		released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)
@@ -76,12 +75,12 @@ func (s *Seat) Enter(port *mixer.Port, name mixer.Sound) error {
 		before = c.succeed(s)
 		s.state, entered = seatIn, true
 		events = append(events, r.MixAt(now, s.id, s.mixer)...)
+		c.callOther(s)
 		if s.Caller == nil {
 			c.branch.name(s.id, name)
 			return events, nil
 		}
 		c.sit(s, port, name)
-		c.callOther(s)
 		if s.unheard == "" {
 			return events, nil
 		}
@@ -116,7 +115,7 @@ func (s *Seat) pressUnheard(r *roster.Roster, now time.Time) (last []roster.Even
 		if err == nil {
 			last, err = decide(r, now)
 		}
-		s.Refused(*want, err)
+		s.Refused(err)
 	}
 	s.set(func() { s.unready = false })
 	return last
