@@ -51,12 +51,12 @@ type Hub struct {
 	closed bool
 	lines  map[string]*Line
 	from   map[netip.AddrPort]*Line // by where they send from
-	voices map[ID]*Voice
+	voices map[ID][]*Voice          // a list is replaced, never changed
 }
 
 // NewHub makes one without links.
 func NewHub(c Config) *Hub {
-	h := &Hub{config: c, lines: map[string]*Line{}, from: map[netip.AddrPort]*Line{}, voices: map[ID]*Voice{}}
+	h := &Hub{config: c, lines: map[string]*Line{}, from: map[netip.AddrPort]*Line{}, voices: map[ID][]*Voice{}}
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h
 }
@@ -135,14 +135,19 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 		return
 	}
 	h.mu.RLock()
-	v := h.voices[id]
+	voices := h.voices[id]
 	h.mu.RUnlock()
-	if v == nil || v.from != l && v.from.detour.Load() != l {
-		return
+	taken, direct := false, false
+	for _, v := range voices {
+		if v.from == l || v.from.detour.Load() == l {
+			v.take(b[:headerLength], content[len(id):], now)
+			taken, direct = true, direct || v.from == l
+		}
 	}
-	v.take(b[:headerLength], content[len(id):], now)
-	h.taken.Add(1)
-	if v.from == l { // else it would never come to rest
+	if taken {
+		h.taken.Add(1)
+	}
+	if direct { // else it would never come to rest
 		l.passOn(b[:headerLength], content, now)
 	}
 }

@@ -228,3 +228,18 @@ func TestWindow(t *testing.T) {
 		}
 	}
 }
+
+// While a conference moves to a node, two mixers there expect the same voice. The one that stays goes on hearing it.
+func TestVoiceIsExpectedTwice(t *testing.T) {
+	n := newNodes(t, "a/1", "a/2")
+	s := n.hubs["a/1"].Speaker("p")
+	s.To([]*Line{n.line("a/1", "a/2")})
+	expect := func() *Voice { return n.hubs["a/2"].Expect("p", n.line("a/2", "a/1"), func() {}) }
+	stays, goes := expect(), expect()
+	for _, when := range []string{"beside the other", "after it"} {
+		if levels := n.says(s, stays, 8000, 10); levels[9] < 5000 {
+			t.Fatalf("%s: %.0f", when, levels)
+		}
+		goes.Close()
+	}
+}

@@ -2,6 +2,7 @@ package link
 
 import (
 	"encoding/binary"
+	"slices"
 	"sync"
 	"time"
 
@@ -46,11 +47,13 @@ type Voice struct {
 
 // Expect has a participant's voice taken from its node. wake is called when there is something to Read, after
 // a time in which there was not. It must not wait.
+//
+// Several may expect one participant: while a conference moves, a node can mix the old one and the new.
 func (h *Hub) Expect(participant string, from *Line, wake func()) *Voice {
 	v := &Voice{hub: h, id: IDOf(participant), from: from, wake: wake}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.voices[v.id] = v
+	h.voices[v.id] = append(slices.Clip(h.voices[v.id]), v)
 	return v
 }
 
@@ -58,7 +61,8 @@ func (h *Hub) Expect(participant string, from *Line, wake func()) *Voice {
 func (v *Voice) Close() {
 	v.hub.mu.Lock()
 	defer v.hub.mu.Unlock()
-	if v.hub.voices[v.id] == v {
+	left := slices.DeleteFunc(slices.Clone(v.hub.voices[v.id]), func(other *Voice) bool { return other == v })
+	if v.hub.voices[v.id] = left; len(left) == 0 {
 		delete(v.hub.voices, v.id)
 	}
 }
