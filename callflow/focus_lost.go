@@ -56,9 +56,9 @@ func (c *call) watchFocus() {
 	}
 	died := leg.hasDied(c.engine.config.Foci.Alive(leg.node))
 	silence, deaf := leg.silence(), c.deaf(leg)
-	lost := silence > c.engine.patience(leg) || silence > deadSilence && died || deaf
+	lost := silence > c.engine.patience(leg) || silence > deadSilence && died || deaf || leg.behind.Load()
 	if lost && !fault.Planted(fault.FocusUnwatched) && leg.release(store.CauseLost) {
-		c.log().Warn("the conference's node is lost", "node", leg.node.Node, "at", leg.node.Site, "silence", silence, "deaf", deaf)
+		c.log().Warn("the conference's node is lost", "node", leg.node.Node, "at", leg.node.Site, "silence", silence, "deaf", deaf, "behind", leg.behind.Load())
 		c.journey.Lost(leg.node, c.now())
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/ladder"
@@ -115,6 +116,7 @@ type focusLeg struct {
 	before      *focusLeg            // an older one of the caller, at another node; hosting.mu
 	cut         time.Time            // since when its site is; the call's goroutine's
 	lived       bool                 // gossip has said so; the call's goroutine's
+	behind      atomic.Bool          // the focus says that its news do not get here
 	standing    chan roster.Standing // of size 1: the latest
 	questions   questions
 	commands    commands

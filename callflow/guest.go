@@ -32,10 +32,11 @@ const (
 type guest struct {
 	line
 	participant store.ParticipantID
-	from        store.Place  // the node that has the call
-	term        uint64       // how often the call has been taken over; hosting.mu
-	mixed       bool         // by that node: there is no audio here
-	polled      atomic.Int64 // when that node last asked for a report, Unix ns; 0: never
+	from        store.Place      // the node that has the call
+	term        uint64           // how often the call has been taken over; hosting.mu
+	mixed       bool             // by that node: there is no audio here
+	kept        *conference.Seat // that its node has reserved; hosting.mu
+	polled      atomic.Int64     // when that node last asked for a report, Unix ns; 0: never
 
 	// Owned by the leg's goroutine, whichever that is just now.
 	leg.Idle
@@ -266,7 +267,7 @@ func (g *guest) finish() {
 func (g *guest) report() (r MediaReport, ok bool) {
 	media := g.leg.Live()
 	if media == nil {
-		return r, g.mixed
+		return MediaReport{Untold: g.kept.Untold()}, g.mixed
 	}
 	return MediaReport{Quality: qualityOf(media), Source: media.Source(), Silence: media.Silence(g.engine.config.Media.Now()), Unheard: media.Unheard()}, true
 }

@@ -168,7 +168,7 @@ func (e *Engine) take(p store.ParticipantID, g *guest) (*reserved, bool) {
 	}
 	delete(e.hosting.reserved, p)
 	kept.timer.Stop()
-	g.term, g.mixed = kept.term, kept.mixed
+	g.term, g.mixed, g.kept = kept.term, kept.mixed, kept.seat
 	g.polled.Store(e.config.Clock.Now().UnixNano())
 	e.hosting.callers[p] = g
 	return kept, true

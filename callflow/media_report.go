@@ -20,6 +20,8 @@ type MediaReport struct {
 	// Unheard is how much was sent to the caller since the last packet that arrived there, if it
 	// tells.
 	Unheard time.Duration `json:",omitzero"`
+	// Untold is for how long what the conference decides has not reached the node that mixes the caller.
+	Untold time.Duration `json:",omitempty"`
 }
 
 // lastReport is what the focus has told of a call of ours.

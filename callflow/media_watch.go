@@ -23,6 +23,9 @@ const (
 	// maxMissing is how often in a row a node may not know a call: its BYE is under way
 	// then, or it has been started anew.
 	maxMissing = 4
+	// maxUntold is how long a focus may fail to tell this node what it decides. A mute would not be in force here,
+	// and newcomers would not be heard.
+	maxUntold = 3 * time.Second
 )
 
 // nodeWatches are the nodes that are watched.
@@ -178,7 +181,8 @@ func (w *nodeWatch) take(l *focusLeg, reports map[store.ParticipantID]MediaRepor
 		return
 	}
 	l.last.note(r)
-	if _, watched := w.legs[l]; watched {
+	l.behind.Store(r.Untold > maxUntold)
+	if _, watched := w.legs[l]; watched && r.Untold == 0 { // else it is asked again in the next turn
 		w.legs[l] = now
 	}
 }

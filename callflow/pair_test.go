@@ -67,6 +67,7 @@ type pair struct {
 	silent netip.AddrPort // when set: where calls between nodes go, and nobody answers
 	parted atomic.Bool    // a and b have lost each other, but for RTP
 	lost   atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP
+	hushed atomic.Bool    // what the conference at b decides reaches no other node
 	full   atomic.Bool    // b refuses callers
 	healed atomic.Bool    // callers of local conferences may come home
 	mute   atomic.Bool    // the answer to who has a call rerouted gets lost
@@ -381,6 +382,9 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 		hosting.Tell = func(_ context.Context, node store.Place, news conference.News) error {
 			if err := (from{p, place}).reach(node); err != nil {
 				return err
+			}
+			if name == "b" && p.hushed.Load() {
+				return context.DeadlineExceeded
 			}
 			return p.nodes[node.Node].host.Hear(place, news)
 		}

@@ -52,3 +52,18 @@ func TestNodesOfASiteLoseEachOther(t *testing.T) {
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 3 })
 	p.nothingLeft()
 }
+
+// The focus answers, but what it decides does not get to the caller's node, as on a link that drops large
+// packets. The caller does not stay in a conference of which it knows nothing.
+func TestNewsOfTheFocusGetLost(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	h := p.joins(0, "a")
+	p.entered("a", 1)
+	p.focus.Store(&store.Place{Site: "here", Node: "c"})
+	p.hushed.Store(true)
+	h.sendKeys("*3")
+	p.has("c", "in", anyhow)
+	h.hangUp(t.Context())
+	p.nothingLeft()
+}

@@ -154,7 +154,7 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 		return nil, fmt.Errorf("participant %s: %w", s.id, ErrReturning)
 	}
 	if s.mixer != (store.Place{}) {
-		c.followedBy(s.mixer)
+		s.follower = c.followedBy(s.mixer)
 	}
 	return s, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/contain"
@@ -49,10 +50,11 @@ type follower struct {
 	whole   bool // it is to be told what the conference is
 	waiting []store.ConferenceEvent
 	keys    []PassedKey
+	since   atomic.Pointer[time.Time] // when the telling began that has not got through; nil: all has. It needs no lock
 }
 
 // followedBy has a node told of the conference while callers of it are in. The lock is held.
-func (c *Conference) followedBy(node store.Place) {
+func (c *Conference) followedBy(node store.Place) *follower {
 	f := c.followers[node]
 	if f == nil {
 		f = &follower{node: node, whole: true}
@@ -60,6 +62,17 @@ func (c *Conference) followedBy(node store.Place) {
 		c.tell(f)
 	}
 	f.seats++
+	return f
+}
+
+// Untold is for how long the node that mixes the participant could not be told what the conference has decided.
+func (s *Seat) Untold() time.Duration {
+	if s.follower != nil {
+		if since := s.follower.since.Load(); since != nil {
+			return s.conference.host.config.Clock.Since(*since)
+		}
+	}
+	return 0
 }
 
 // unfollowed is when a caller of a node has gone. The lock is held.
@@ -94,7 +107,10 @@ func (c *Conference) tell(f *follower) {
 			if c.contain(func() { n, more = c.newsFor(f) }) != nil || !more {
 				return
 			}
-			if err := c.host.send(f.node, n); err != nil && !c.tellLater(f, n, err) {
+			f.since.CompareAndSwap(nil, new(c.host.config.Clock.Now()))
+			if err := c.host.send(f.node, n); err == nil {
+				f.since.Store(nil)
+			} else if !c.tellLater(f, n, err) {
 				return
 			}
 		}

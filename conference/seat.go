@@ -28,6 +28,7 @@ type Seat struct {
 	role       store.Role
 	caller     string
 	mixer      store.Place // that node; zero: this one does
+	follower   *follower   // the same; nil: this one does
 	from       *Caller     // in the conference that it comes from; nil: it comes from none here
 	before     *roster.Standing
 	released   chan Release

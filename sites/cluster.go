@@ -100,8 +100,8 @@ func NewCluster(c Config) *Cluster {
 
 // Locate finds or makes the room's assignment for a new caller. It always has one: while the home
 // site cannot be reached the conference is a local one, and while this site has no quorum
-// this node hosts it, so that callers always talk. The assignment over is one no longer,
-// and is replaced by another of its kind; the zero Assignment is none.
+// this node hosts it, so that callers always talk. over is an assignment that has ended, or zero:
+// another of its kind replaces it.
 func (c *Cluster) Locate(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
 	return c.find(ctx, room, over, c.config.Welcomes)
 }
