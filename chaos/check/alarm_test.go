@@ -121,6 +121,10 @@ func TestNoFalseAlarms(t *testing.T) {
 			deafen(r, lis, bob, 65, 72)
 			deafen(r, bob, ann, 65, 72)
 		}},
+		{"a node dies as it answers a call", func(r *history.Run) {
+			r.Calls = append(r.Calls, history.Call{ID: fay + 1, Site: "a", Node: "a-1", Room: "111111", Role: history.Speaker, Status: 200,
+				Dialed: at(69.98), Answered: at(69.995), Joined: at(74), Ended: at(80), End: "hung up", Silent: []history.Span{{From: at(70), To: at(80)}}})
+		}},
 		{"callers without their moderator are let go", func(r *history.Run) {
 			r.Rooms[0].Grace = 20 * time.Second
 			for _, id := range []int{cid, dan} {

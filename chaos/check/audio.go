@@ -138,8 +138,11 @@ func (w *world) judge(l lapse) lapse {
 	at := w.around(l.who, l.from)
 	if l.whom != nil {
 		at = at.and(w.around(l.whom, l.from))
+		// A fault of the focus is no excuse, but for a newcomer: the focus must tell that it is in.
+		if home := w.home[l.who.room]; !l.from.After(later(l.who.joined.from, l.whom.joined.from).Add(entering)) {
+			at = at.and(scene{[]string{home}, w.nodes[home]})
+		}
 	}
-	// That the conference's own node is lost is no excuse: it only decides.
 	until, kind := w.excuse(l.from, at)
 	l.budget, l.after, l.lasted = until.Sub(l.from), kind, l.length()-w.stood.within(l.span)
 	return l

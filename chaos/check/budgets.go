@@ -58,7 +58,7 @@ func Defaults() Budgets {
 			// Nobody may notice these.
 			"rotate-keys": 0, "clock": 0, "database": 0, "names": 0, "forget": 0,
 		},
-		Partly: 12 * time.Second, Enter: 5 * time.Second, Unsure: 3 * time.Second, Return: 30 * time.Second, Trust: 30 * time.Second, MostTrust: 4 * time.Minute, Together: 5 * time.Second,
+		Partly: 12 * time.Second, Enter: 5 * time.Second, Unsure: 3 * time.Second, Return: 30 * time.Second, Trust: 30 * time.Second, MostTrust: 4 * time.Minute, Together: 3 * time.Second,
 		Record: 2 * time.Second, Heartbeat: 5 * time.Second, Unnoticed: time.Minute, Crowd: 8,
 	}
 }

@@ -26,7 +26,7 @@
 // # What is no violation
 //
 // A break has the budget of the faults that were active where it was heard: at the sites and
-// nodes of both callers. Faults elsewhere excuse nothing, not even at the focus. Nothing is
+// nodes of both callers. Faults at the focus count only for a newcomer, and at the end of a pause. Nothing is
 // promised to a caller whose node is lost together with the majority of its site. Times in which
 // the listening machine stood still are not judged.
 //

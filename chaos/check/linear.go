@@ -47,7 +47,7 @@ const (
 // linearizable: the answers to "who hosts the room" have an order in which each is right, and
 // which nobody could tell from the truth.
 func (w *world) linearizable() Verdict {
-	v := Verdict{Name: Answers, Says: "All sites' answers to who hosts a room fit together: nobody is told of an owner that is no more", Of: "answers"}
+	v := Verdict{Name: Answers, Says: "All sites' answers to who hosts a room fit together: nobody is told of a host that was replaced", Of: "answers"}
 	type registry struct{ room, site string }
 	asked := map[registry][]history.Locate{}
 	for _, l := range w.Locates {

@@ -209,15 +209,21 @@ func (c *call) sit(w *world) {
 	}
 }
 
+// copying is how long after the answer a call may be known to its own node alone.
+const copying = 50 * time.Millisecond
+
 // helpless are the times in which nothing can save a call: its node is away, and so is the
 // majority of its site that would give it to another. That lasts until the node has had
-// time to return.
+// time to return. Nor can anything save a call whose node is lost just as it answers.
 func (w *world) helpless(c *call) spans {
 	if slices.Contains(w.budgets.Lost, c.site) && len(w.Faults) > 0 {
 		return spans{{w.faults[0].from, w.until(time.Time{})}}
 	}
 	var times []span
 	for _, away := range w.away[c.Node] {
+		if away.from.Sub(c.Answered).Abs() < copying {
+			times = append(times, span{away.from, w.until(c.Ended)})
+		}
 		if both := w.noQuorum(c.site).both(spans{away}); len(both) > 0 {
 			times = append(times, span{both[0].from, both[len(both)-1].to.Add(w.budgets.Return)})
 		}

@@ -8,3 +8,5 @@ rooms:
 lasts: 50s
 faults:
   - at 10s for 20s: freeze focus of red
+expect:
+  calm: 200ms

@@ -8,3 +8,5 @@ rooms:
 lasts: 40s
 faults:
   - at 10s for 15s: kill focus of red
+expect:
+  calm: 200ms

@@ -8,3 +8,5 @@ rooms:
 lasts: 30s
 faults:
   - at 10s: kill focus of red
+expect:
+  calm: 200ms

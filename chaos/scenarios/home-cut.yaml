@@ -12,3 +12,5 @@ rooms:
 lasts: 1m30s
 faults:
   - at 10s for 30s: cut a b
+expect:
+  calm: 200ms

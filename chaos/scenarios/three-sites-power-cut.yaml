@@ -15,3 +15,5 @@ rooms:
 lasts: 30s
 faults:
   - at 10s: power-cut focus of red
+expect:
+  calm: 200ms

@@ -9,3 +9,5 @@ rooms:
 lasts: 45s
 faults:
   - at 10s for 12s: cut a b
+expect:
+  calm: 200ms
