@@ -210,6 +210,7 @@ func (c *call) Tick() {
 	}
 	c.keepNews()
 	if c.phase < leaving {
+		c.watchOwner()
 		c.watchMedia()
 		c.tickWatches(now)
 	}

@@ -87,7 +87,7 @@
 // SIP dialog, the media, the stay, and role and mutes (package custody). The new node sends the
 // telephone a re-INVITE in the same dialog. Each take-over raises the call's term by one, and
 // the focus and the store obey only the node with the highest. A node that stood still for a while
-// asks the group whether its calls are still its own.
+// asks the group whether its calls are still its own. One that cannot reach the group asks the telephones.
 //
 // # Traces
 //

@@ -118,8 +118,10 @@ type Config struct {
 	// Patience is how long a conference's node at a site may be silent before its callers are
 	// taken elsewhere; nil: 1.5 s.
 	Patience func(site string) time.Duration
-	Clock    clockwork.Clock
-	Logger   hclog.Logger
+	// Leaderless says whether this node knows no leader of its site's Raft group; nil: it is in no cluster.
+	Leaderless func() bool
+	Clock      clockwork.Clock
+	Logger     hclog.Logger
 }
 
 // maxTraces is how many trace writes may wait for the store. When that many do,

@@ -68,6 +68,7 @@ type pair struct {
 	parted atomic.Bool    // a and b have lost each other, but for RTP
 	lost   atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP
 	hushed atomic.Bool    // what the conference at b decides reaches no other node
+	unled  atomic.Bool    // no node knows a leader of the site
 	full   atomic.Bool    // b refuses callers
 	healed atomic.Bool    // callers of local conferences may come home
 	mute   atomic.Bool    // the answer to who has a call rerouted gets lost
@@ -401,7 +402,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 				<-p.stands
 			}
 			return dialog, answer, err
-		}, Custody: keeper{p.site, name}, Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() }, Restore: func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
+		}, Custody: keeper{p.site, name}, Leaderless: p.unled.Load, Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() }, Restore: func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 			return n.sip.Restore(ctx, st, h)
 		}, Realm: "test", Challenger: challenger, Guard: guard, Registry: codec.Standard(), Ports: ports, Media: n.media, MediaTimeout: mediaTimeout, Prompts: prompts,
 		Trunks: from{p, place}, Carriers: trunk.NewDesk(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),

@@ -67,3 +67,24 @@ func TestNewsOfTheFocusGetLost(t *testing.T) {
 	h.hangUp(t.Context())
 	p.nothingLeft()
 }
+
+// A node that is cut off from its site is not told that another has taken its call over. It learns so from the
+// telephone, and lets go without ending the call.
+func TestTelephoneTellsOfATakeOver(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	p.unled.Store(true)
+	h := p.handset(0, 0)
+	h.call(t.Context(), 0, "a")
+	p.eventually("it is kept", func() bool { _, ok := p.kept(); return ok })
+	a := p.nodes["a"].engine
+	id := p.take(t.Context(), "b")
+	h.sendKeys(testCode + "#")
+	p.eventually("the node that had it has let go", func() bool { return a.Calls() == 0 })
+	if got := a.TakeOvers(); got.Lost != 1 {
+		t.Errorf("it has ended call %s as its own: %+v", id, got)
+	}
+	p.entered("b", 1)
+	h.hangUp(t.Context())
+	p.nothingLeft()
+}

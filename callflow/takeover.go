@@ -129,6 +129,17 @@ func (c *call) isOurs() bool {
 	return custody.Mine(ctx, c.row.ID)
 }
 
+// watchOwner is for a node that is cut off from the others of its site. They take its calls over and cannot
+// tell it, so a telephone would get the audio of two nodes. The telephone knows.
+func (c *call) watchOwner() {
+	if alone := c.engine.config.Leaderless; alone != nil && c.isAnswered() && c.leg.HasStopped() && alone() {
+		c.leg.IfOvertaken(func() {
+			c.engine.taken.lost.Add(1)
+			c.lose("its telephone talks to another node")
+		})
+	}
+}
+
 // lose lets go of a call that another node has taken over while it could not be seen.
 func (c *call) lose(why string) {
 	if c.stay != nil {

@@ -14,8 +14,9 @@ const answerTime = 32 * time.Second
 
 // presence is what a silent telephone has said.
 type presence struct {
-	asked bool      // and has not answered yet
-	known time.Time // when it last knew the call; zero: it was never asked
+	asked   bool      // and has not answered yet
+	known   time.Time // when it last knew the call; zero: it was never asked
+	doubted time.Time // when it was last asked whether it talks to another node
 }
 
 // Watch looks whether the telephone is still there, and tells the application by Gone when it has given no
@@ -62,4 +63,36 @@ func (l *Leg) answered(err error, limit time.Duration) {
 	case rightly && quiet > limit: // else it was heard meanwhile
 		l.app.Gone(quiet, "silent, and asked in vain: "+err.Error())
 	}
+}
+
+const (
+	// stoppedAfter so long without RTP, a telephone may be sending it to another node.
+	stoppedAfter = 500 * time.Millisecond
+	// doubtEvery is how often it is asked then.
+	doubtEvery = 5 * time.Second
+)
+
+// HasStopped says whether RTP that should come has stopped coming.
+func (l *Leg) HasStopped() bool {
+	quiet, rightly := l.media.Quiet(l.config.Media.Now())
+	return quiet > stoppedAfter && !rightly
+}
+
+// IfOvertaken asks the telephone whether another node has gone on with its call, and if so calls do in turn. It
+// does not wait.
+func (l *Leg) IfOvertaken(do func()) {
+	now := l.config.Clock.Now()
+	if now.Sub(l.presence.doubted) < doubtEvery {
+		return
+	}
+	l.presence.doubted = now
+	l.runs.Go(func() {
+		ctx, cancel := context.WithTimeout(l.open, doubtEvery)
+		defer cancel()
+		_ = l.contain(func() {
+			if l.Dialog().Overtaken(ctx) {
+				l.Do(do)
+			}
+		})
+	})
 }

@@ -206,6 +206,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		calls.Foci, calls.Handovers = n.cluster.Foci(), n.cluster.Handovers()
 		calls.CallsOut = n.cluster.CallsOut
 		calls.Custody, calls.Began, calls.Patience = n.cluster.Custody(), n.cluster.Began, n.cluster.Patience
+		calls.Leaderless = func() bool { return n.cluster.Raft().Leader == "" }
 		calls.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 			return n.sip.Restore(ctx, st, h)
 		}
