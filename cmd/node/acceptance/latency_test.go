@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -21,6 +22,8 @@ type talker struct {
 	speak atomic.Bool
 	said  atomic.Int64 // when it sent the first packet of the tone; ns, 0: it is silent
 	heard atomic.Int64 // when the first packet with a tone came, after heard was 0
+	tones atomic.Int64 // packets with a tone
+	gap   atomic.Int64 // the longest time between two of them, in ns
 }
 
 // talker calls a node, and is in the room.
@@ -53,13 +56,19 @@ func (c *cluster) talker(at string) *talker {
 // talk sends a packet for each that comes, until the call's socket is closed.
 func (w *talker) talk(voice *caller.Voice) {
 	b, packet := make([]byte, 2048), []byte(nil)
-	for {
+	for last := time.Now(); ; {
 		n, err := w.call.Media().Read(b)
 		if err != nil {
 			return
 		}
-		if n > 12 && w.heard.Load() == 0 && slices.ContainsFunc(b[12:n], func(s byte) bool { return pcap.PCMU.Decode(s) > 300 }) {
-			w.heard.Store(time.Now().UnixNano())
+		if n > 12 && slices.ContainsFunc(b[12:n], func(s byte) bool { return pcap.PCMU.Decode(s) > 300 }) {
+			now := time.Now()
+			w.heard.CompareAndSwap(0, now.UnixNano())
+			w.tones.Add(1)
+			if gap := int64(now.Sub(last)); gap > w.gap.Load() {
+				w.gap.Store(gap)
+			}
+			last = now
 		}
 		speaks := w.speak.Load()
 		voice.Mute(!speaks)
@@ -84,7 +93,7 @@ func TestMouthToEar(t *testing.T) {
 	for _, ear := range []struct{ where, node string }{{"one node", "a1"}, {"two nodes", "a2"}, {"two sites", "b1"}} {
 		w := c.talker(ear.node)
 		var took []time.Duration
-		for range 15 {
+		for range 16 {
 			mouth.speak.Store(false)
 			mouth.said.Store(0)
 			quiet := func() (int64, bool) { // a second without a tone
@@ -103,9 +112,48 @@ func TestMouthToEar(t *testing.T) {
 			await(t, ctx, "the tone at "+ear.where, func() (int64, bool) { return w.heard.Load(), w.heard.Load() != 0 })
 			took = append(took, time.Duration(w.heard.Load()-mouth.said.Load()))
 		}
+		took = took[1:] // the first tone has waited for the ear to key in its code
 		slices.Sort(took)
 		t.Logf("measured: from mouth to ear at %s: %v, at most %v", ear.where, took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
 		must(t, w.call.HangUp(ctx))
 	}
 	must(t, mouth.call.HangUp(ctx))
+}
+
+// One caller speaks while the focus is killed, or frozen. Callers of its node, and of another one, hear it on. The
+// longest gap is told, to the packet.
+func TestGapWhenTheFocusIsLost(t *testing.T) {
+	testenv.Long(t)
+	for how, signal := range map[string]syscall.Signal{"killed": syscall.SIGKILL, "frozen": syscall.SIGSTOP} {
+		t.Run(how, func(t *testing.T) {
+			ctx := within(t, 180*time.Second)
+			c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
+			mouth := c.talker("b1")
+			focus, others := c.focus("b1", "a1", "a2", "a3")
+			ears := map[string]*talker{"the same node": c.talker("b1"), "another node": c.talker(others[0])}
+			listen := func() {
+				for where, w := range ears {
+					enough := w.tones.Load() + 200
+					await(t, ctx, "the tone at "+where, func() (int64, bool) { return w.tones.Load(), w.tones.Load() >= enough })
+				}
+			}
+			mouth.speak.Store(true)
+			listen()
+			for _, w := range ears {
+				w.gap.Store(0)
+			}
+			must(t, syscall.Kill(c.nodes[focus].PID(), signal))
+			await(t, ctx, "the next conference", func() ([]conference, bool) {
+				open := c.open("b1")
+				return open, len(open) == 1 && open[0].Focus.Node != focus
+			})
+			listen()
+			c.nodes[focus].Kill9()
+			for where, w := range ears {
+				t.Logf("measured: focus %s: longest gap at %s: %v", how, where, (time.Duration(w.gap.Load()) - 20*time.Millisecond).Round(time.Millisecond))
+				must(t, w.call.HangUp(ctx))
+			}
+			must(t, mouth.call.HangUp(ctx))
+		})
+	}
 }

@@ -53,7 +53,13 @@ func (w *world) dial(at, code string, hz int) (one, error) {
 // hear waits until each hears all the others.
 func (w *world) hear(all ...one) {
 	w.Helper()
-	w.each(all, all, func(ctx context.Context, a, b one) error { return a.AwaitTone(ctx, b.tone, steady) })
+	w.heard(all, all...)
+}
+
+// heard waits until each of the first hears all the others.
+func (w *world) heard(by []one, others ...one) {
+	w.Helper()
+	w.each(by, others, func(ctx context.Context, a, b one) error { return a.AwaitTone(ctx, b.tone, steady) })
 }
 
 // deaf waits until none of the first hears any of the others.
