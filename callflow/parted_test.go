@@ -3,6 +3,7 @@ package callflow
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -86,5 +87,33 @@ func TestTelephoneTellsOfATakeOver(t *testing.T) {
 	}
 	p.entered("b", 1)
 	h.hangUp(t.Context())
+	p.nothingLeft()
+}
+
+// A link flaps, and a caller returns to the conference that it had given up. Only then does its node learn that its
+// old seat was left. The caller stays in.
+func TestReturnToTheSameConference(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	var old atomic.Pointer[focusLeg]
+	p.held = func() {
+		if leg := old.Swap(nil); leg != nil {
+			p.hushed.Store(true)
+			p.nodes["b"].engine.hosted(leg.participant).kept.Leave(store.CauseMoved)
+		}
+	}
+	away, near := p.joins(0, "a"), p.joins(1, "b")
+	near.hearsAnew(tone.Caller(0))
+	leg := p.leg("a")
+	old.Store(leg)
+	leg.release(store.CauseLost)
+	p.eventually("it has its new seat", func() bool { return !leg.caller.Sits() })
+	p.hushed.Store(false)
+	for range 2 { // the news come within the first
+		near.hearsAnew(tone.Caller(0))
+		away.hearsAnew(tone.Caller(1))
+	}
+	away.hangUp(t.Context())
+	near.hangUp(t.Context())
 	p.nothingLeft()
 }

@@ -185,7 +185,7 @@ func (b *Branch) take(v *view, n news) {
 	}
 	for _, e := range n.events {
 		switch c := b.callers[e.Participant]; {
-		case e.Kind == roster.Left && c != nil && c.view == v:
+		case e.Kind == roster.Left && c != nil && c.view == v && !c.outlasts(e):
 			b.remove(c)
 		case e.Kind == roster.Ended:
 			for _, c := range maps.Clone(b.callers) {
@@ -199,6 +199,12 @@ func (b *Branch) take(v *view, n news) {
 		}
 	}
 	b.settle()
+}
+
+// outlasts says whether the caller stays in the mixer though an event says that it has left. One who has come back to a
+// conference at another node may only now hear of its last seat's end. If it is this seat's, the focus hangs up.
+func (c *Caller) outlasts(left roster.Event) bool {
+	return c.rises != nil && c.had != nil && roster.Lost(left.Cause)
 }
 
 // isMove says whether an event is about a conference that goes on elsewhere: who has left it so is there, or on the way.

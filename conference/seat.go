@@ -175,6 +175,9 @@ func (s *Seat) isIn() bool {
 // Released still tells the end, without prompts. Leaving twice is harmless.
 func (s *Seat) Leave(cause store.ReleaseCause) {
 	_ = s.conference.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
+		if s.state == seatOut {
+			return nil, nil // the participant may have another seat by now
+		}
 		return r.Leave(now, s.id, cause, roster.By{Participant: s.id}), nil
 	})
 }
