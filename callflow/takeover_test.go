@@ -126,6 +126,9 @@ func TestTakenCallHasOneNode(t *testing.T) {
 			t.Fatalf("%d records of a stay that goes on", n)
 		}
 	}
+	if told := p.nodes["b"].host.Mixers(p.room.ID); len(told) > 0 {
+		t.Errorf("%v have no callers, and are still told of the conference", told)
+	}
 	near := p.dial(ctx, 1, "b", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
 	p.must(caller.Hears(ctx, tone.Caller(1), time.Second))

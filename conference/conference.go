@@ -202,7 +202,11 @@ func (c *Conference) succeed(s *Seat) (before *Seat) {
 	delete(c.heirs, s.id)
 	before = c.seats[s.id]
 	c.seats[s.id] = s
-	if before != nil && !before.leave(store.CauseMoved) {
+	if before == nil {
+		return nil
+	}
+	c.unfollowed(before.mixer)
+	if !before.leave(store.CauseMoved) {
 		before.state = seatOut // it was reserved only
 	}
 	return before

@@ -108,9 +108,11 @@ func (c *Conference) tell(f *follower) {
 				return
 			}
 			f.since.CompareAndSwap(nil, new(c.host.config.Clock.Now()))
-			if err := c.host.send(f.node, n); err == nil {
+			err := c.host.send(f.node, n)
+			if err == nil || errors.Is(err, ErrNoSuch) { // a node that has no caller yet misses nothing
 				f.since.Store(nil)
-			} else if !c.tellLater(f, n, err) {
+			}
+			if err != nil && !c.tellLater(f, n, err) {
 				return
 			}
 		}

@@ -108,7 +108,7 @@ func (c *call) hadSeat() bool {
 func (w *world) company(c *call) (first time.Time) {
 	called := span{c.Dialed, w.until(c.Ended)}
 	for _, other := range w.inRoom[c.room] {
-		if other == c || !other.met || other.Role == history.Listener {
+		if other == c || !other.met || other.Role == history.Listener || w.justMissed(c, other) {
 			continue
 		}
 		there := newSpans([]span{cross(other.joined, called)}, 0)
@@ -122,6 +122,11 @@ func (w *world) company(c *call) (first time.Time) {
 		}
 	}
 	return first
+}
+
+// justMissed says whether a call had its seat in time, and another one left before it could be heard.
+func (w *world) justMissed(c, other *call) bool {
+	return len(c.seats) > 0 && c.seats[0].from.Sub(c.Dialed) < w.budgets.Enter && other.joined.to.Before(c.seats[0].from.Add(time.Second))
 }
 
 // at are the times in which a call was in a conference.
