@@ -51,10 +51,6 @@ type view struct {
 	over     time.Time   // when another conference took its place; zero: none has
 }
 
-// overTime is how long callers are heard of whom only a conference knows that another has taken the place of: as long
-// as any of them may take to get there.
-const overTime = 15 * time.Second
-
 // news is what a branch is told.
 type news struct {
 	events   []roster.Event
@@ -196,20 +192,10 @@ func (b *Branch) take(v *view, n news) {
 		}
 		if e.Kind == roster.Left && v == b.last() {
 			delete(b.names, e.Participant)
+			b.strike(e)
 		}
 	}
 	b.settle()
-}
-
-// outlasts says whether the caller stays in the mixer though an event says that it has left. One who has come back to a
-// conference at another node may only now hear of its last seat's end. If it is this seat's, the focus hangs up.
-func (c *Caller) outlasts(left roster.Event) bool {
-	return c.rises != nil && c.had != nil && roster.Lost(left.Cause)
-}
-
-// isMove says whether an event is about a conference that goes on elsewhere: who has left it so is there, or on the way.
-func isMove(e roster.Event) bool {
-	return e.Kind == roster.Ended || e.Kind == roster.Left && e.Cause == store.CauseMoved
 }
 
 // leavers are those who leave by events that are about to be followed.
@@ -270,27 +256,4 @@ func (b *Branch) modeOf(c *Caller) mixer.Mode {
 	}
 	return mixer.Mode{Speaks: m.Speaks && !c.silenced(), Hears: m.Hears && !c.held, Music: m.Music && !c.held,
 		Aside: m.Aside.To != "", To: b.portOf(m.Aside.To), Private: m.Aside.Private}
-}
-
-// turn has the branch follow another conference, from which its callers come to that one.
-func (b *Branch) turn(to *view) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.last().over = b.host.config.Clock.Now()
-	b.views = append(b.views, to)
-}
-
-// tidy forgets the conferences that nobody comes from any more.
-func (b *Branch) tidy(now time.Time) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.keepLines()
-	first := 0
-	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= overTime {
-		first++
-	}
-	if first > 0 {
-		b.views = append([]*view(nil), b.views[first:]...)
-		b.settle()
-	}
 }

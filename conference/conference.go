@@ -34,6 +34,7 @@ type Conference struct {
 
 	mu        sync.Mutex
 	branch    *Branch // the callers whom this node mixes
+	origin    origin  // to go on with, until the first of these sits
 	roster    *roster.Roster
 	seats     map[store.ParticipantID]*Seat // reserved, and in
 	heirs     map[store.ParticipantID]*Seat // reserved for participants who have a seat
@@ -166,15 +167,18 @@ func (c *Conference) mixing() *Branch {
 	return c.branch
 }
 
-// sit takes a participant's audio in. If it is the first here, and comes from another conference, all who do come along.
+// sit takes a participant's audio in. With the first one here, all come along who are still in the conference before.
 // The lock is held.
 func (c *Conference) sit(s *Seat, port *mixer.Port, name mixer.Sound) {
-	if from := s.from; from != nil && from.branch != c.branch {
-		if c.branch.isEmpty() && from.branch.comesAlong(from) {
-			c.adopt(from.branch)
-		} else {
-			from.branch.rise(from)
-		}
+	o := c.origin
+	if c.origin = (origin{}); s.from != nil {
+		o = origin{s.from.branch, s.from.view}
+	}
+	if o.branch != c.branch && c.branch.isEmpty() && o.comesAlong() {
+		c.adopt(o.branch)
+	}
+	if s.from != nil && s.from.branch != c.branch {
+		s.from.branch.rise(s.from)
 	}
 	s.branch = c.branch
 	c.branch.sit(s.Caller, port, name)

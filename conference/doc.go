@@ -14,6 +14,7 @@
 //	branch.go, caller.go              what callers of this node hear, and what they press
 //	far.go                            callers of other nodes, and how they are heard
 //	elsewhere.go                      callers of this node in conferences at others
+//	succession.go                     a branch that follows its callers to the next conference
 //	follower.go                       other nodes that mix callers of a conference of this one
 //	keypad.go, keys.go                keys that callers press
 //	callout.go                        a number that a moderator keys in, to have it called

@@ -93,8 +93,8 @@ func (h *Host) Attend(a Admission, focus store.Place, give func(Command) error) 
 	f := h.following[of]
 	if f == nil {
 		f = &following{view: newView(focus)}
-		if a.From != nil && a.From.branch.comesAlong(a.From) {
-			f.branch = a.From.branch
+		if o := h.originOf(a); o.comesAlong() {
+			f.branch = o.branch
 			f.branch.turn(f.view)
 		} else {
 			room := a.Room
@@ -108,17 +108,6 @@ func (h *Host) Attend(a Admission, focus store.Place, give func(Command) error) 
 	c := newCaller(a, f.branch, f.view, give)
 	c.rises = func() { h.unfollow(of, f) }
 	return c, nil
-}
-
-// comesAlong says whether a branch goes where one of its callers goes: it does if that caller is where the others are.
-func (b *Branch) comesAlong(c *Caller) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.last() != c.view {
-		return false
-	}
-	b.uses++
-	return true
 }
 
 // unfollow gives up a caller's part in a conference at another node.

@@ -240,6 +240,7 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 			return nil, false, ErrGone
 		}
 		c, created = newConference(h, a), true
+		c.origin = h.originOf(a)
 		h.rooms[of] = c
 	}
 	if a.Mixer == (store.Place{}) {
