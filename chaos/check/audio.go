@@ -162,7 +162,10 @@ func (c *call) in(t tenure, when span) bool {
 // of its site, which may have taken it over.
 func (w *world) around(c *call, t time.Time) scene {
 	at := scene{[]string{c.Site, c.site}, []string{c.Node}}
-	if slices.ContainsFunc(w.faults, func(f fault) bool { return f.from.Before(t) && f.hits(c.Node) }) {
+	moved := len(c.Moves) > 0 && c.Moves[0].Before(t.Add(w.budgets.Calm))
+	if slices.ContainsFunc(w.faults, func(f fault) bool {
+		return f.from.Before(t) && (slices.Contains(f.nodes, c.Node) || moved && f.parts(c.Node))
+	}) {
 		at.nodes = w.nodes[c.site]
 	}
 	return at

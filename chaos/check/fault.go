@@ -136,9 +136,9 @@ func (f fault) between(a, b string) bool {
 	return f.everywhere || a != b && (slices.Contains(f.links, link{a, b}) || slices.Contains(f.links, link{b, a}))
 }
 
-// hits says whether it is done to a node, or parts it from another.
-func (f fault) hits(node string) bool {
-	return slices.Contains(f.nodes, node) || slices.ContainsFunc(f.links, func(l link) bool { return l.from == node || l.to == node })
+// parts says whether it parts a node from another.
+func (f fault) parts(node string) bool {
+	return slices.ContainsFunc(f.links, func(l link) bool { return l.from == node || l.to == node })
 }
 
 // scene is where something happens: what is done elsewhere is no excuse.
