@@ -170,6 +170,9 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 			p.takeFar(now, m.scratch)
 		} else {
 			warm.Up(p.input.detector)
+			if missed := by.Skipped(); missed > 0 && p.speaker != nil {
+				p.speaker.Miss(missed)
+			}
 			line := by.Receive(p.media, now)
 			p.take(line, m.scratch, m.config.AutoGain)
 		}

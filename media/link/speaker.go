@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 )
 
-// Speaker is a caller of this node, as other nodes hear it. To may be called at any time, Say and Pause by the
+// Speaker is a caller of this node, as other nodes hear it. To may be called at any time, Say, Pause and Miss by the
 // tick of its mixer.
 type Speaker struct {
 	participant string
@@ -59,6 +59,9 @@ func (s *Speaker) Pause() {
 	s.ticks++
 	s.speaks = false
 }
+
+// Miss lets ticks pass that a busy node has left out. Without that, others would play all that follows later by so much.
+func (s *Speaker) Miss(ticks int) { s.ticks += uint32(ticks) }
 
 // Say sends 20 ms of its voice, at any rate that a call may have. Each coding is made once for all nodes.
 func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {

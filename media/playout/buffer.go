@@ -24,6 +24,8 @@ const (
 	// giveUp is how many packets in a row may come too late before the timeline
 	// is laid anew: the path, or the sender's clock, is another one.
 	giveUp = 5
+	// lasting is how many packets in a row must be slow to show that the path has become longer.
+	lasting = 10
 )
 
 // Config describes a stream. What is left zero has the default.
@@ -95,6 +97,7 @@ type Buffer struct {
 	pausing bool    // nothing is to come after what waits
 
 	late  int  // packets in a row that came too late
+	slow  int  // packets in a row that came half the bound or more after the base
 	odd   bool // the last packet was far off
 	wait  int  // frames before the delay may be shifted again
 	tried int  // frames for which a shift was wanted and found no good place
@@ -149,6 +152,9 @@ func (b *Buffer) Push(number uint16, timestamp uint32, payload []byte, arrival t
 	}
 	late := position+b.packet <= b.play+int64(b.filled)
 	b.delay.observe(b.clock-position, b.clock, late)
+	if b.slow++; b.delay.above(b.clock-position) < b.bound/2 {
+		b.slow = 0
+	}
 	if !late {
 		b.late = 0
 		b.enqueue(extended, position, payload)

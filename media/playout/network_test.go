@@ -385,3 +385,24 @@ func BenchmarkPushRead(b *testing.B) {
 		}
 	})
 }
+
+// A path becomes longer in two steps, by more than any delay that is allowed. What is missing is no more than
+// these steps take.
+func TestPathGrowsPastTheBound(t *testing.T) {
+	for _, steps := range [][2]int{{8, 4}, {10, 3}, {6, 6}, {8, 6}} {
+		packets := stream(speech(12), 160, func(i int) time.Duration {
+			frames := i % 3 / 2 // some jitter
+			if i >= 100 {
+				frames += steps[0]
+			}
+			if i >= 130 {
+				frames += steps[1]
+			}
+			return time.Duration(frames) * Frame
+		})
+		_, status, _ := play(newBuffer(), packets, 1)
+		if after := status[170:550]; count(after, Voice) != len(after) {
+			t.Errorf("steps of %v frames: of %d frames after them %d are heard", steps, len(after), count(after, Voice))
+		}
+	}
+}

@@ -70,7 +70,13 @@ func (b *Buffer) settle() {
 		// nothing that was received, nor play anything again.
 		b.play = max(b.end, min(b.clock-b.delay.base-b.delay.required, front.position))
 	}
-	if over := b.latency() - b.bound; over > 0 {
+	switch {
+	case b.latency() <= b.bound:
+	case b.slow >= lasting:
+		// No packet is as quick as the base any more. To cut would throw away each one that comes,
+		// until the base is forgotten.
+		b.delay.rebase()
+	default:
 		b.cut(b.latency() - b.delay.required)
 	}
 }

@@ -69,6 +69,9 @@ func (t *Traffic) Missed(ticks int) {
 	t.in.old = time.Duration(ticks)*FrameTime >= stall
 }
 
+// Skipped is what Missed was told.
+func (t *Traffic) Skipped() int { return t.missed }
+
 // Receive is [Session.Receive].
 func (t *Traffic) Receive(s *Session, now time.Duration) Line { return s.receive(now, t.in) }
 
