@@ -47,7 +47,10 @@ func (c *call) followIt(leaving bool) {
 		err = c.followTo() // a firewall may have forgotten the connection to the new focus; this one is new
 	}
 	if err != nil {
-		c.log().Info("the caller could not follow its conference at once; it is moved when the conference has gone", "error", err)
+		c.log().Info("the caller could not follow its conference at once; it is moved as after a loss", "error", err)
+		if leg, elsewhere := old.(*focusLeg); elsewhere && errors.Is(err, errUnreachable) {
+			leg.release(store.CauseMoved) // the old focus's BYE may not get through either
+		}
 		return
 	}
 	c.parting = &parting{seat: old, due: at.Add(partingTime)}

@@ -262,3 +262,14 @@ func TestEveryFaultHasItsBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestFaultOfAllLinksSlowsTheDatabase(t *testing.T) {
+	for text, want := range map[string]bool{"impair a, delay 150ms": true, "impair a, delay 150ms, only rtp": false, "impair a b, delay 150ms": false} {
+		r := healthy()
+		places, _, _ := strings.Cut(text, ",")
+		r.Faults = []history.Fault{{Kind: "impair", On: strings.Fields(places)[1:], Text: text, From: at(20), To: at(30)}}
+		if got := newWorld(r, Budgets{}).withoutDatabase(span{at(21), at(22)}); got != want {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}

@@ -133,6 +133,9 @@ func (w *world) letInAgain(c *call) time.Duration {
 	if w.broken(c.Dialed, c.joined.from, scene{[]string{c.site, w.home[c.room]}, w.nodes[c.site]}) {
 		return w.budgets.Heartbeat
 	}
+	if w.withoutDatabase(span{c.Dialed, c.joined.from}) {
+		return w.budgets.Unsure // who is alone can only guess when it came in
+	}
 	return 0
 }
 

@@ -196,12 +196,17 @@ const database = "db"
 // still have thought so.
 func (w *world) withoutDatabase(s span) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
-		hit := f.Kind == "database" || slices.ContainsFunc(f.On, func(on string) bool {
+		hit := f.Kind == "database" || w.isOfAllLinks(f) || slices.ContainsFunc(f.On, func(on string) bool {
 			from, to, _ := cutArrow(on)
 			return on == database || from == database || to == database
 		})
 		return hit && cross(span{f.from, f.to.Add(settling)}, s).length() > 0
 	})
+}
+
+// isOfAllLinks says whether a fault is done to all traffic of a site, and so to that with the database.
+func (w *world) isOfAllLinks(f fault) bool {
+	return slices.Contains(ofLinks, f.Kind) && len(f.On) == 1 && w.nodes[f.On[0]] != nil && !strings.Contains(f.Text, ", only ")
 }
 
 // started is when the nodes of a fault could start again: one that has lost its disk needs the
