@@ -220,8 +220,9 @@ func listensOn(t *testing.T, ctx context.Context, p *baresip.Phone, more time.Du
 func TestRecordingGoesOnElsewhere(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	t.Run("callers at the home site", func(t *testing.T) { recordingGoesOn(t, true) })
-	t.Run("callers elsewhere alone", func(t *testing.T) { recordingGoesOn(t, false) })
+	// Short names: they are part of the paths of baresip's recordings, which it cuts off.
+	t.Run("home", func(t *testing.T) { recordingGoesOn(t, true) })
+	t.Run("away", func(t *testing.T) { recordingGoesOn(t, false) })
 }
 
 func recordingGoesOn(t *testing.T, atHome bool) {
