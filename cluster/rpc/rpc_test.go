@@ -211,9 +211,19 @@ func TestBusy(t *testing.T) {
 			}
 		})
 	}
-	for range maxCalls {
-		<-entered
+	// On a busy machine the connection may be given up. Its calls end then, and come again.
+	serving := 0
+	serves := func(n int) {
+		for serving != n || len(entered)+len(ended) > 0 {
+			select {
+			case <-entered:
+				serving++
+			case <-ended:
+				serving--
+			}
+		}
 	}
+	serves(maxCalls)
 	if _, err := Call[question, answer](t.Context(), c, b.Identity(), "where", question{"r"}); !errors.Is(err, ErrBusy) {
 		t.Error(err)
 	}
@@ -225,9 +235,7 @@ func TestBusy(t *testing.T) {
 	}
 	cancel()
 	calls.Wait()
-	for range maxCalls {
-		<-ended
-	}
+	serves(0)
 }
 
 // A node that comes back elsewhere is found there.
