@@ -108,6 +108,9 @@ func triple(pcm []int16, e edge) []int16 {
 }
 
 // dot is most of what a node computes as it starts. It keeps four sums, so that no addition waits for the one before.
+// The race detector would take twenty times as long over it.
+//
+//go:norace
 func dot(taps, samples []float64) float64 {
 	var a, b, c, d float64
 	i := 0

@@ -43,10 +43,10 @@ func (v variant) compile() (string, error) {
 		return "", err
 	}
 	name := "conclave-" + filepath.Base(v.pkg)
-	args := []string{"build"}
+	args := []string{"build", "-ldflags=-w"}
 	if v.race {
 		name += "-race"
-		args = append(args, "-race", "-gcflags=modernc.org/sqlite/lib=-race=false", "-gcflags=golang.org/x/crypto/blowfish=-race=false") // as scripts/test does, which says why
+		args = append(args, "-race", "-gcflags=modernc.org/sqlite/lib=-race=false -dwarf=false", "-gcflags=golang.org/x/crypto/blowfish=-race=false -dwarf=false") // as scripts/test does, which says why
 	}
 	if v.faults {
 		name += "-faults"
@@ -57,12 +57,14 @@ func (v variant) compile() (string, error) {
 		return "", err
 	}
 	fresh := filepath.Join(dir, fmt.Sprintf("%s.%d", name, os.Getpid()))
+	path := filepath.Join(dir, name)
+	_ = os.Link(path, fresh) // if it is there and up to date, go need not link it again
+	defer os.Remove(fresh)   // a file that is renamed to itself keeps both names
 	command := exec.Command("go", append(args, "-o", fresh, v.pkg)...)
 	command.Dir = root
 	if output, err := command.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building %s: %w\n%s", v.pkg, err, output)
 	}
-	path := filepath.Join(dir, name)
 	if err := os.Rename(fresh, path); err != nil {
 		return "", err
 	}
