@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -29,23 +30,29 @@ type audio struct {
 	batches *ipv4.PacketConn
 
 	mu      sync.Mutex
-	callers map[uint16]*stream // by the node's port
+	callers map[path]*stream
 	slots   [slots][]*stream
 	window  Window   // of those who have left since it began, and of our own sending
 	ended   []*spool // of listeners who have hung up
 	closed  bool
 }
 
+// path tells the callers apart: by their own addresses, or behind one gateway port by the ports of the node.
+type path struct {
+	ours  netip.Addr
+	nodes uint16
+}
+
 func openAudio(o Options) (*audio, error) {
-	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: o.Local.AsSlice()})
+	conn, err := listenOnLoopback()
 	if err != nil {
 		return nil, fmt.Errorf("open a socket for RTP: %w", err)
 	}
-	if err = errors.Join(enlarge(conn), arrival.Note(conn)); err != nil {
+	if err = errors.Join(enlarge(conn), arrival.Note(conn), ipv4.NewPacketConn(conn).SetControlMessage(ipv4.FlagDst, true)); err != nil {
 		conn.Close()
 		return nil, fmt.Errorf("make a socket for RTP ready: %w", err)
 	}
-	return &audio{options: o, conn: conn, batches: ipv4.NewPacketConn(conn), callers: map[uint16]*stream{}}, nil
+	return &audio{options: o, conn: conn, batches: ipv4.NewPacketConn(conn), callers: map[path]*stream{}}, nil
 }
 
 // enlarge gives a socket a large receive buffer. What does not fit the system's bound
@@ -75,28 +82,29 @@ func (a *audio) close() {
 }
 
 // add begins the stream of a caller who has been answered just now.
-func (a *audio) add(seat *seat, port uint16, now time.Time) {
+func (a *audio) add(seat *seat, by path, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	to := &net.UDPAddr{IP: a.options.SIP.Addr().AsSlice(), Port: int(port)}
+	to := &net.UDPAddr{IP: a.options.SIP.Addr().AsSlice(), Port: int(by.nodes)}
 	s := newStream(seat, to, a.options.Codes[seat.room]+"#", now.Add(a.options.Settle))
+	s.from = sentFrom(by.ours)
 	if seat.listened {
 		s.heard = openSpool(seat, a.options.Dir)
 	}
-	a.callers[port] = s
+	a.callers[by] = s
 	slot := rand.IntN(slots)
 	a.slots[slot] = append(a.slots[slot], s)
 }
 
 // remove ends it. What was measured of it in this window stays.
-func (a *audio) remove(port uint16) {
+func (a *audio) remove(by path) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := a.callers[port]
+	s := a.callers[by]
 	if s == nil {
 		return
 	}
-	delete(a.callers, port)
+	delete(a.callers, by)
 	for i, list := range a.slots {
 		a.slots[i] = slices.DeleteFunc(list, func(other *stream) bool { return other == s })
 	}
@@ -176,7 +184,7 @@ func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (
 		m := &list[filled]
 		m.Buffers[0] = m.Buffers[0][:maxPacket]
 		m.Buffers[0] = m.Buffers[0][:s.next(m.Buffers[0])]
-		m.Addr = s.to
+		m.Addr, m.OOB = s.to, s.from
 		a.window.SenderLate.add(late)
 		filled++
 	}
@@ -215,7 +223,7 @@ func (a *audio) receive(ctx context.Context) error {
 		a.mu.Lock()
 		for _, m := range list[:n] {
 			if from, ok := m.Addr.(*net.UDPAddr); ok {
-				if s := a.callers[uint16(from.Port)]; s != nil {
+				if s := a.callers[path{sentTo(m.OOB[:m.NN]), uint16(from.Port)}]; s != nil {
 					s.take(m.Buffers[0][:m.N], time.Duration(arrival.Time(m.OOB[:m.NN]).UnixNano()))
 				}
 			}

@@ -2,23 +2,23 @@ package load
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"runtime"
 	"time"
+	"unsafe"
 
-	"golang.org/x/net/ipv4"
+	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
+
+	"github.com/conclave-voice/conclave/testenv/load/codecs"
 )
 
-// maxBare is how many sockets are measured with at most: the caches are as cold with more.
-const maxBare = 2000
-
-// Bare measures what the two system calls of a caller's tick cost on this machine, without
-// anything beside them: one datagram of G.711 is received, and one sent, each from a
-// socket of the caller's own on loopback. It is the processor's time, in the mean over all
-// callers and ticks, of a thread on the processor cpu (below 0: any). It takes as long as
-// span of that time, and as long again for the other end.
+// Bare measures what a caller's tick costs a bare loop on this machine: it receives the datagrams of all callers from one socket, and sends
+// each one back, 64 by one system call, every 20 ms. It does nothing with the audio. The result is the processor time of a thread on the
+// processor cpu (below 0: any), in the mean over all callers and the ticks of a span.
 func Bare(ctx context.Context, cpu, callers int, span time.Duration) (time.Duration, error) {
 	type result struct {
 		mean time.Duration
@@ -28,7 +28,7 @@ func Bare(ctx context.Context, cpu, callers int, span time.Duration) (time.Durat
 	go func() {
 		// Never unlocked: the thread, and the processor it is bound to, end with the goroutine.
 		runtime.LockOSThread()
-		mean, err := bareOn(ctx, cpu, min(max(callers, 1), maxBare), span)
+		mean, err := bareOn(ctx, cpu, max(callers, 1), span)
 		done <- result{mean, err}
 	}()
 	r := <-done
@@ -46,138 +46,102 @@ func bareOn(ctx context.Context, cpu, callers int, span time.Duration) (time.Dur
 			return 0, fmt.Errorf("processor %d: %w", cpu, err)
 		}
 	}
-	b, err := openBare(callers)
+	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return 0, err
 	}
-	defer b.close()
-	var used time.Duration
-	ticks := 0
-	for ; used < span || ticks < 2*callers; ticks += callers {
-		if ctx.Err() != nil {
+	defer conn.Close()
+	if err := enlarge(conn); err != nil {
+		return 0, err
+	}
+	stop, err := callBare(ctx, conn.LocalAddr().(*net.UDPAddr).AddrPort(), callers)
+	if err != nil {
+		return 0, err
+	}
+	mean, err := echo(ctx, conn, span)
+	return mean, errors.Join(err, stop())
+}
+
+// callBare has callers send to the loop, as they do to a node.
+func callBare(ctx context.Context, at netip.AddrPort, callers int) (stop func() error, err error) {
+	pcmu, err := codecs.Find("PCMU")
+	if err != nil {
+		return nil, err
+	}
+	a, err := openAudio(Options{SIP: at, Codes: []string{""}})
+	if err != nil {
+		return nil, err
+	}
+	alike := &seat{codec: pcmu, frames: [][]byte{make([]byte, 160)}}
+	for n := range callers {
+		a.add(alike, path{addressOf(n), at.Port()}, time.Now())
+	}
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return a.send(ctx) })
+	g.Go(func() error { return a.receive(ctx) })
+	return func() error { a.close(); return g.Wait() }, nil
+}
+
+// echo is the loop.
+func echo(ctx context.Context, conn *net.UDPConn, span time.Duration) (time.Duration, error) {
+	// A descriptor of its own, which the Go poller does not watch.
+	file, err := conn.File()
+	if err != nil {
+		return 0, err
+	}
+	fd, err := unix.FcntlInt(file.Fd(), unix.F_DUPFD_CLOEXEC, 0)
+	if err = errors.Join(err, file.Close(), conn.Close()); err != nil {
+		return 0, err
+	}
+	defer unix.Close(fd)
+	b, packets, before := newMessages(), 0, threadTime()
+	ticks := time.NewTicker(frame)
+	defer ticks.Stop()
+	for end := time.Now().Add(span); packets == 0 || time.Now().Before(end); {
+		select {
+		case <-ctx.Done():
 			return 0, ctx.Err()
+		case <-ticks.C:
 		}
-		if err := b.feed(); err != nil {
-			return 0, err
-		}
-		spent, err := b.tick()
-		if err != nil {
-			return 0, err
-		}
-		used += spent
-		if err := b.drain(); err != nil {
-			return 0, err
+		for n := batch; n == batch; packets += n {
+			n = b.move(unix.SYS_RECVMMSG, fd, batch)
+			b.move(unix.SYS_SENDMMSG, fd, n)
 		}
 	}
-	return used / time.Duration(ticks), nil
+	return (threadTime() - before) / time.Duration(packets), nil
 }
 
-// bare has a socket for each caller, connected to the other end.
-type bare struct {
-	sockets []int
-	peer    *net.UDPConn
-	batches *ipv4.PacketConn
-	list    []ipv4.Message // to the sockets, of any number
-	packet  []byte
+// messages are the arguments of recvmmsg(2) and sendmmsg(2), for packets of G.711.
+type messages struct {
+	headers [batch]struct {
+		unix.Msghdr
+		_ uint32 // the length
+	}
+	parts [batch]unix.Iovec
+	peers [batch]unix.RawSockaddrInet4
+	data  [batch][12 + 160]byte
 }
 
-func openBare(callers int) (*bare, error) {
-	peer, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		return nil, err
+func newMessages() *messages {
+	m := new(messages)
+	for i := range batch {
+		m.parts[i] = unix.Iovec{Base: &m.data[i][0], Len: 12 + 160}
+		m.headers[i].Msghdr = unix.Msghdr{Name: (*byte)(unsafe.Pointer(&m.peers[i])), Namelen: unix.SizeofSockaddrInet4, Iov: &m.parts[i], Iovlen: 1}
 	}
-	b := &bare{peer: peer, batches: ipv4.NewPacketConn(peer), packet: make([]byte, 12+160)}
-	if err := enlarge(peer); err != nil {
-		peer.Close()
-		return nil, err
-	}
-	to := &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: peer.LocalAddr().(*net.UDPAddr).Port}
-	for range callers {
-		address, err := b.open(to)
-		if err != nil {
-			b.close()
-			return nil, err
-		}
-		b.list = append(b.list, ipv4.Message{Buffers: [][]byte{make([]byte, 12+160)}, Addr: address})
-	}
-	return b, nil
+	return m
 }
 
-// open makes the socket of one caller, and returns its address.
-func (b *bare) open(to unix.Sockaddr) (*net.UDPAddr, error) {
-	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return nil, err
+// move makes one of these calls for up to n datagrams, and returns how many it has moved.
+func (m *messages) move(call uintptr, fd, n int) int {
+	moved, _, errno := unix.RawSyscall6(call, uintptr(fd), uintptr(unsafe.Pointer(&m.headers)), uintptr(n), unix.MSG_DONTWAIT, 0, 0)
+	if errno != 0 {
+		return 0
 	}
-	b.sockets = append(b.sockets, fd)
-	if err := unix.Connect(fd, to); err != nil {
-		return nil, err
-	}
-	local, err := unix.Getsockname(fd)
-	if err != nil {
-		return nil, err
-	}
-	in := local.(*unix.SockaddrInet4)
-	return &net.UDPAddr{IP: in.Addr[:], Port: in.Port}, nil
+	return int(moved)
 }
 
-func (b *bare) close() {
-	for _, fd := range b.sockets {
-		unix.Close(fd)
-	}
-	b.peer.Close()
-}
-
-// feed sends each socket a datagram.
-func (b *bare) feed() error {
-	for rest := b.list; len(rest) > 0; {
-		n, err := b.batches.WriteBatch(rest[:min(batch, len(rest))], 0)
-		if err != nil {
-			return err
-		}
-		rest = rest[n:]
-	}
-	return nil
-}
-
-// tick is what is measured: each socket receives a datagram and sends one.
-func (b *bare) tick() (time.Duration, error) {
-	var before, after unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &before); err != nil {
-		return 0, err
-	}
-	for _, fd := range b.sockets {
-		if _, err := unix.Read(fd, b.packet); err != nil {
-			return 0, fmt.Errorf("receive: %w", err)
-		}
-		if _, err := unix.Write(fd, b.packet); err != nil {
-			return 0, fmt.Errorf("send: %w", err)
-		}
-	}
-	if err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &after); err != nil {
-		return 0, err
-	}
-	return time.Duration(after.Nano() - before.Nano()), nil
-}
-
-// drain takes what the sockets have sent, as far as it found room.
-func (b *bare) drain() error {
-	list := make([]ipv4.Message, batch)
-	for i := range list {
-		list[i].Buffers = [][]byte{make([]byte, 2048)}
-	}
-	for left := len(b.sockets); left > 0; {
-		if err := b.peer.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
-			return err
-		}
-		n, err := b.batches.ReadBatch(list, 0)
-		if err, timeout := err.(net.Error); timeout && err.Timeout() {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		left -= n
-	}
-	return nil
+func threadTime() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &t) // every kernel has this clock
+	return time.Duration(t.Nano())
 }

@@ -23,7 +23,7 @@ type call struct {
 	id, tag string
 	state   state
 	to      string // of its requests
-	rtp     uint16 // the node's port, from its SDP
+	rtp     path
 
 	answered time.Time
 	request  string // the one that waits for a response

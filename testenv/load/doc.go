@@ -1,7 +1,7 @@
 // Package load puts many callers on a running node, and measures what they hear.
 //
 // It costs little beside the node on the same machine. One socket has the signalling of all
-// callers, and one their audio. The node sends each caller's audio from another port, which tells
+// callers, and one their audio. Each call has an address of its own on loopback, which tells
 // the callers apart. Packets are sent and received in batches, spread over the 20 ms of a frame.
 // The kernel notes when a packet arrives (SO_TIMESTAMPNS), so a late reader does not look like a
 // late node.
@@ -17,9 +17,10 @@
 //	churn.go     callers come and go
 //	phone.go     their signalling; call.go its messages
 //	audio.go     their RTP: sockets and batches; stream.go one caller's, spool.go what it hears
+//	addresses.go an address for each, at one socket
 //	window.go    what is measured from one moment to another
 //	attendance.go, hear.go   who was there when, and what listeners heard of it
 //	target.go    the node; api.go questions to it, figures.go what it says of itself,
 //	             recordings.go its recordings
-//	bare.go      what the bare system calls cost on this machine
+//	bare.go      what a bare loop costs on this machine
 package load

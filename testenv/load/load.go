@@ -14,7 +14,8 @@ import (
 // Options say what to put on the node.
 type Options struct {
 	SIP      netip.AddrPort // of the node, UDP
-	Local    netip.Addr     // ours; the node must be able to reach it
+	Local    netip.Addr     // ours, on loopback
+	OnePort  bool           // all callers send from one address and port, as some gateways do
 	Number   string         // what is dialled
 	Codes    []string       // an access code for each room, without the pound key
 	Callers  int

@@ -63,7 +63,10 @@ func (p *phone) dial(s *seat) {
 	c := &call{seat: s, id: fmt.Sprintf("load-%d-%d", s.n, time.Now().UnixNano()), tag: strconv.Itoa(s.n), to: "<" + p.uri() + ">"}
 	p.calls[c.id], p.seats[s.n] = c, c
 	p.count.Begun++
-	sdp := c.offer(p.options.Local.String(), p.audio.port())
+	if c.rtp.ours = p.options.Local; !p.options.OnePort {
+		c.rtp.ours = addressOf(p.count.Begun)
+	}
+	sdp := c.offer(c.rtp.ours.String(), p.audio.port())
 	p.request(c, c.message("INVITE", 1, p.local(), p.uri(), "Content-Type: application/sdp\r\n", sdp))
 }
 
@@ -191,7 +194,7 @@ func (p *phone) final(c *call, code int, text, first string) {
 		return
 	}
 	port, payloadType := mediaLine(text)
-	c.rtp, c.state, c.answered = port, talking, time.Now()
+	c.rtp.nodes, c.state, c.answered = port, talking, time.Now()
 	p.count.Answered++
 	p.count.Up++
 	if payloadType != int(c.seat.codec.PayloadType) || port == 0 {
@@ -199,7 +202,7 @@ func (p *phone) final(c *call, code int, text, first string) {
 		p.count.Failed++
 	}
 	p.attendance.came(c.seat, c.answered)
-	p.audio.add(c.seat, port, c.answered)
+	p.audio.add(c.seat, c.rtp, c.answered)
 }
 
 // asked answers a request of the node: it hangs up, or asks whether we are there.

@@ -22,6 +22,7 @@ const (
 // stream is the audio of one call, both ways.
 type stream struct {
 	seat *seat
+	from []byte // see sentFrom
 	to   *net.UDPAddr
 
 	// What is sent.

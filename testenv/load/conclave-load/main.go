@@ -36,7 +36,7 @@ type options struct {
 	limit              time.Duration
 	nodeCPU, callerCPU int
 	profiles           string
-	busy               bool
+	busy, onePort      bool
 	ports              ports
 }
 
@@ -59,6 +59,8 @@ have left, and judged: the tones of their room and no others, level, clipping, g
 	f.IntVar(&o.callerCPU, "caller-cpu", 1, "processor of the callers; -1: any")
 	f.StringVar(&o.profiles, "profiles", "", "`DIRECTORY` for the node's profiles: cpu, memory, goroutines")
 	f.BoolVar(&o.busy, "busy", false, "go on if the tool itself was late, because the machine does other things: memory and processor time are true, lateness is not")
+	f.StringVar(&o.ports.rtp, "rtp", p.rtp, "`FROM-TO`: the node's ports for RTP")
+	f.BoolVar(&o.onePort, "one-port", false, "all callers send from one address and port, so that each needs a port of the node")
 	root.AddCommand(holdCommand(o), rampCommand(o), soakCommand(o))
 	return root
 }
@@ -93,6 +95,6 @@ func (o *options) rampFlags(c *cobra.Command) {
 
 // bare measures the system calls beside a run with so many callers.
 func (o *options) bare(ctx context.Context, callers int) (time.Duration, error) {
-	const span = 300 * time.Millisecond
+	span := min(o.duration/4, 3*time.Second)
 	return load.Bare(ctx, o.nodeCPU, callers, span)
 }
