@@ -17,7 +17,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/console"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference"
@@ -26,6 +26,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -66,7 +67,7 @@ func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest 
 	go func() { done <- ticks.Run(ctx) }()
 	go func() { done <- host.Run(ctx) }()
 	t.Cleanup(func() { stop(); f.must(errors.Join(<-done, <-done)) })
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), 31000, 31999)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), 31000, 31999)
 	f.must(err)
 	known := origins{}
 	for _, role := range []store.Role{store.RoleModerator, store.RoleSpeaker} {

@@ -46,8 +46,7 @@ func (c *call) answer(ctx context.Context, in *signaling.Invite, number store.Ac
 		return false
 	}
 	if err := c.leg.Open(c.whereabouts()); err != nil {
-		c.log().Error("no RTP port could be opened for a call", "error", err)
-		c.refuse(in, refusal{status: 503, cause: store.CauseError, step: "media", detail: "no RTP port is free", retry: 30 * time.Second})
+		c.refuseForPort(in, err, 30*time.Second)
 		return false
 	}
 	if number.Application == store.ApplicationConference {

@@ -22,7 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/prompt"
-	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
@@ -98,7 +98,7 @@ type Config struct {
 	Challenger *screening.Challenger
 	Guard      *screening.Guard
 	Registry   *codec.Registry
-	Ports      *session.Ports
+	Ports      *sockets.Ports
 	Media      *engine.Engine
 	Prompts    *prompt.Library
 	Dialogue   dialogue.Config

@@ -193,6 +193,7 @@ func (l *focusLeg) open() (err error) {
 		return err
 	}
 	l.media.TrustSignalled()
+	l.sdp.local.SSRC = l.media.SSRC()
 	l.media.ExpectReports(focusReports)
 	l.sdp.told = termsOf(l.call.leg.Media().Agreed())
 	return nil

@@ -75,8 +75,7 @@ func (g *guest) answer(ctx context.Context, in *signaling.Invite) bool {
 		return true
 	}
 	if err := g.leg.Open(leg.Peer{Node: true}); err != nil {
-		g.Log().Error("no RTP port could be opened for a forwarded call", "error", err)
-		g.refuse(in, refusal{status: 503, cause: store.CauseError, step: "media", detail: "no RTP port is free", retry: refusedPause})
+		g.refuseForPort(in, err, refusedPause)
 		return false
 	}
 	g.leg.Media().ReportEvery(focusReports)

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -53,7 +54,7 @@ func (p *pair) handset(n int, pretended uint16) *handset {
 	h := &handset{pair: p, says: tone.Caller(n), ended: make(chan signaling.End, 1), rang: make(chan bool, 8), talks: make(chan bool, 8), lifted: make(chan bool), heard: tone.Sound{Rate: 8000}}
 	h.voice = tone.Sine(8000, h.says, -20, time.Second).Samples // whole periods of whole Hz
 	first := uint16(loopback.Ports(p, 4))
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+3)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+3)
 	p.must(err)
 	h.media, err = session.Open(ports, codec.Standard())
 	p.must(err)

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"net/netip"
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -56,10 +58,23 @@ func (l *line) describe(in *signaling.Invite) ([]byte, bool) {
 	if err == nil {
 		return description, true
 	}
+	if errors.Is(err, sockets.ErrNoPort) {
+		l.refuseForPort(in, err, portPause)
+		return nil, false
+	}
 	why := l.leg.Explain(err)
 	l.refuse(in, refusal{status: why.Status, cause: store.CauseRefused, step: "offer", detail: err.Error(),
 		headers: []signaling.Header{{Name: "Warning", Value: why.Warning}}})
 	return nil, false
+}
+
+// portPause is when a caller should try again who cannot be told from others. It is short: a proxy sends this node no calls at all for that time.
+const portPause = time.Second
+
+// refuseForPort refuses a call whose audio has no place.
+func (l *line) refuseForPort(in *signaling.Invite, why error, retry time.Duration) {
+	l.log().Error("a call is refused: give the node more ports with --rtp", "error", why)
+	l.refuse(in, refusal{status: 503, cause: store.CauseError, step: "media", detail: "no RTP port is free", retry: retry})
 }
 
 // pickUp answers an INVITE; false: the call has come to nothing.

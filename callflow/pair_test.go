@@ -29,7 +29,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
-	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -83,7 +83,7 @@ type testNode struct {
 	host   *conference.Host
 	sip    *signaling.Endpoint
 	media  *engine.Engine
-	ports  *session.Ports
+	ports  *sockets.Ports
 	voices *link.Hub
 }
 
@@ -353,7 +353,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	}
 	place := store.Place{Site: "here", Node: name}
 	first := uint16(loopback.Ports(p, 100))
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+99)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+99)
 	p.must(err)
 	challenger, err := screening.NewChallenger(screening.DefaultChallengerConfig("test"), clock)
 	p.must(err)

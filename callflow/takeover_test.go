@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"net"
 	"net/netip"
 	"slices"
 	"sync"
@@ -13,7 +14,6 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/cluster/registry"
-	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -303,9 +303,9 @@ func TestTakenCallWithoutAPort(t *testing.T) {
 	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
 	taker := p.nodes["b"].engine.config
 	for err := error(nil); err == nil; {
-		var s *session.Session
-		if s, err = session.Open(taker.Ports, taker.Registry); err == nil {
-			defer s.Close()
+		var other *net.UDPConn
+		if other, err = taker.Ports.Listen(); err == nil {
+			defer other.Close()
 		}
 	}
 	id := p.take(ctx, "b")

@@ -21,6 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -108,7 +109,7 @@ type hall struct {
 	t      *testing.T
 	host   *Host
 	engine *engine.Engine
-	ports  *session.Ports
+	ports  *sockets.Ports
 	clock  *clockwork.FakeClock
 	store  *memory
 	room   store.Room
@@ -122,7 +123,7 @@ func newHall(t *testing.T, change func(*Config, *store.Room)) *hall {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), 31000, 31999)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), 31000, 31999)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,6 +33,8 @@ const (
 	AsideHeard Fault = "aside-heard"
 	// WrongRoom: a caller gets into any conference that the node hosts already.
 	WrongRoom Fault = "wrong-room"
+	// CallersMixedUp: at a shared port, packets from an unknown address are given to the latest call.
+	CallersMixedUp Fault = "callers-mixed-up"
 	// PortLeaked: the RTP ports of a call that has ended stay taken.
 	PortLeaked Fault = "port-leaked"
 	// PanicEscapes: a panic in one call, conference or request ends the node.

@@ -3,6 +3,8 @@ package leg
 import (
 	"net/netip"
 	"time"
+
+	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
 // A node may take RTP at one address of each family, and have others in front of a NAT. The telephone's RTP
@@ -13,15 +15,23 @@ import (
 // nothing has come from there. Telephones and gateways send within a second of the answer.
 const UnheardTime = 10 * time.Second
 
-// answerAt takes the telephone's RTP, which an offer has at remote, where it can come to, and returns the
-// address that the answer tells.
-func (l *Leg) answerAt(remote netip.Addr) netip.AddrPort {
+// portTime is how long a new call waits for a port at which it can be told from others. They are found within a round trip and four packets.
+const portTime = 2 * time.Second
+
+// answerAt takes the telephone's RTP where it can come to, and returns the address that the answer to an offer tells.
+func (l *Leg) answerAt(offered offeranswer.Media, patience time.Duration) (netip.AddrPort, error) {
 	l.sdp.mu.Lock()
-	defer l.sdp.mu.Unlock()
-	if !remote.IsUnspecified() && remote != l.media.Agreed().Remote.Addr() {
+	if remote := offered.Remote.Addr(); !remote.IsUnspecified() && remote != l.media.Agreed().Remote.Addr() {
 		l.sdp.home = l.meet(remote)
 	}
-	return l.sdp.home
+	l.sdp.mu.Unlock()
+	if err := l.media.Meet(offered, patience); err != nil && patience > 0 { // a call that is under way stays where it is
+		return netip.AddrPort{}, err
+	}
+	l.sdp.mu.Lock()
+	defer l.sdp.mu.Unlock()
+	l.sdp.home = netip.AddrPortFrom(l.sdp.home.Addr(), l.media.Addr().Port())
+	return l.sdp.home, nil
 }
 
 // meet has the session speak the family of the telephone's RTP if that can be reached from here, else that
@@ -47,9 +57,14 @@ func (l *Leg) toldTo(seen ...netip.Addr) netip.AddrPort {
 
 // Shunned says, once, that the telephone is sent nothing where its SDP says: it may hear nothing.
 func (l *Leg) Shunned() (why string) {
-	if l.shunned || !l.media.GivenUp() {
+	switch {
+	case l.shunned:
 		return ""
+	case l.media.Clashes():
+		why = "another call has " + l.media.Agreed().Remote.String() + " at the same port of this node, so this one has no audio: give the node more ports with --rtp"
+	case l.media.GivenUp():
+		why = "nothing comes from " + l.media.Agreed().Remote.Addr().String() + ", where the caller's SDP has it: no audio is sent there until something does"
 	}
-	l.shunned = true
-	return "nothing comes from " + l.media.Agreed().Remote.Addr().String() + ", where the caller's SDP has it: no audio is sent there until something does"
+	l.shunned = why != ""
+	return why
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
@@ -33,7 +34,7 @@ func (a *app) Log() hclog.Logger        { return hclog.NewNullLogger() }
 func open(t *testing.T, p Peer) (*Leg, *app) {
 	t.Helper()
 	first := uint16(loopback.Ports(t, 2))
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+1, netip.IPv6Loopback())
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+1, netip.IPv6Loopback())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ var ErrUnusableAnswer = errors.New("the answer to our offer is unusable")
 // offer to a call that came without.
 func (l *Leg) Describe(in *signaling.Invite) ([]byte, error) {
 	if offer := in.Offer(); offer != nil {
-		return l.Offer(offer)
+		return l.answer(offer, portTime)
 	}
 	return l.LocalOffer()
 }

@@ -36,6 +36,7 @@ type Mark struct {
 	target  string
 	peer    netip.AddrPort
 	version uint64
+	ssrc    uint32
 }
 
 // Mark is what the leg is like now.
@@ -43,7 +44,11 @@ func (l *Leg) Mark() Mark { return l.State().Mark() }
 
 // Mark is that of the state.
 func (st State) Mark() Mark {
-	return Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, version: st.Version}
+	m := Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, version: st.Version}
+	if st.Peer != nil && st.Peer.Learned {
+		m.ssrc = st.Peer.SSRC
+	}
+	return m
 }
 
 // Resume calls the telephone, in the dialog that it had with another node, from here. host is where its
@@ -51,7 +56,7 @@ func (st State) Mark() Mark {
 func (l *Leg) Resume(ctx context.Context, st State, host netip.Addr) error {
 	peer := Peer{Peer: session.Peer{Host: host}}
 	if st.Peer != nil {
-		peer.Heard, peer.Patience = st.Peer.Heard, st.Peer.Patience
+		peer.Heard, peer.SSRC, peer.Patience = st.Peer.Heard, st.Peer.SSRC, st.Peer.Patience
 	}
 	if err := l.Open(peer); err != nil { // the telephone is told at least, and does not listen to nothing
 		dialog, unknown := l.config.Restore(ctx, st.Dialog, deaf{handler{Leg: l}})

@@ -15,13 +15,14 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // Config is what legs need of their node.
 type Config struct {
 	Dial     func(context.Context, signaling.DialRequest, signaling.DialogHandler) (*signaling.Dialog, []byte, error)
 	Restore  func(context.Context, signaling.DialogState, signaling.DialogHandler) (*signaling.Dialog, error)
-	Ports    *session.Ports
+	Ports    *sockets.Ports
 	Registry *codec.Registry
 	Media    *engine.Engine
 	Clock    clockwork.Clock

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/dtmf"
@@ -17,6 +18,7 @@ type negotiation struct {
 	formats []codec.Format    // that are offered and taken
 	local   offeranswer.Local // our latest description
 	peer    Peer
+	ssrc    uint32
 	held    bool
 	home    netip.AddrPort // where this node takes the telephone's RTP, as that is told
 }
@@ -25,7 +27,7 @@ type negotiation struct {
 func (n *negotiation) begin(l *Leg, p Peer) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.formats, n.peer = l.config.Registry.Formats(), p
+	n.formats, n.peer, n.ssrc = l.config.Registry.Formats(), p, l.media.SSRC()
 	n.home = l.meet(netip.Addr{})
 }
 
@@ -35,7 +37,7 @@ func (n *negotiation) next(addr netip.AddrPort) offeranswer.Local {
 		n.local.SessionID = rand.Uint64() >> 2 // fits the signed 64 bits that some peers read it into
 	}
 	n.local.Version++
-	n.local.Addr = addr
+	n.local.Addr, n.local.SSRC = addr, n.ssrc
 	return n.local
 }
 
@@ -66,7 +68,10 @@ func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 }
 
 // Offer answers a re-INVITE or UPDATE, and puts what is agreed into force.
-func (l *Leg) Offer(offer []byte) ([]byte, error) {
+func (l *Leg) Offer(offer []byte) ([]byte, error) { return l.answer(offer, 0) }
+
+// answer answers any offer. Only a new call has the patience to wait for a port.
+func (l *Leg) answer(offer []byte, patience time.Duration) ([]byte, error) {
 	if l.media == nil {
 		return l.silent()
 	}
@@ -78,7 +83,11 @@ func (l *Leg) Offer(offer []byte) ([]byte, error) {
 		return nil, err
 	}
 	// The telephone's address is known now, and may be better met at another of ours.
-	if at := l.answerAt(agreed.Remote.Addr()); at != local.Addr {
+	at, err := l.answerAt(agreed, patience)
+	if err != nil {
+		return nil, err
+	}
+	if at != local.Addr {
 		local.Addr = at
 		if answer, agreed, err = offeranswer.Answer(offer, formats, local); err != nil {
 			return nil, err

@@ -48,6 +48,7 @@ func (l *Leg) firstOffer(peer netip.Addr, codecs []string) ([]byte, error) {
 	if err := l.media.Face(peer); err != nil {
 		return nil, fmt.Errorf("offer audio to %s: %w", peer, err)
 	}
+	l.media.Expect(session.Peer{Host: peer, Patience: UnheardTime}) // early media may come from there
 	formats := slices.DeleteFunc(l.config.Registry.Formats(), func(f codec.Format) bool {
 		return len(codecs) > 0 && !slices.ContainsFunc(codecs, func(name string) bool { return strings.EqualFold(name, f.Name) })
 	})

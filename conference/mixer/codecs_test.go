@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // party is the far end of a call with any codec: it says a tone and keeps what it hears.
@@ -36,13 +37,13 @@ type party struct {
 // tone, through sockets, jitter buffers and the mixer.
 func TestEveryCodec(t *testing.T) {
 	registry := codec.All(MaxRate, false)
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), 25000, 25999)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), 25000, 25999)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range registry.Codecs() {
 		t.Run(fmt.Sprintf("%s-%d", c.Name, c.SampleRate), func(t *testing.T) {
-			m, by := New(Config{}), session.NewTraffic()
+			m, by := New(Config{}), session.NewTraffic(sockets.OneByOne)
 			other, _ := registry.Lookup("PCMU", 8000)
 			a, b := newParty(t, registry, ports, c, 700), newParty(t, registry, ports, other, 400)
 			for _, p := range []*party{a, b} {
@@ -67,7 +68,7 @@ func TestEveryCodec(t *testing.T) {
 	}
 }
 
-func newParty(t *testing.T, registry *codec.Registry, ports *session.Ports, c codec.Codec, freq float64) *party {
+func newParty(t *testing.T, registry *codec.Registry, ports *sockets.Ports, c codec.Codec, freq float64) *party {
 	t.Helper()
 	s, err := session.Open(ports, registry)
 	if err != nil {

@@ -14,13 +14,14 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // lab is a mixer with callers on real sockets.
 type lab struct {
 	t        testing.TB
 	registry *codec.Registry
-	ports    *session.Ports
+	ports    *sockets.Ports
 	mixer    *Mixer
 	callers  []*caller
 	ticks    int
@@ -48,15 +49,11 @@ func newLab(t testing.TB, music Sound) *lab {
 }
 
 func newLabOf(t testing.TB, config Config) *lab {
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), 35000, 39999)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), 35000, 39999)
 	if err != nil {
 		t.Fatal(err)
 	}
-	by, err := session.NewBatchedTraffic()
-	if err != nil {
-		t.Log("every packet is sent by itself: ", err)
-		by = session.NewTraffic()
-	}
+	by := session.NewTraffic(sockets.Messages)
 	t.Cleanup(func() { by.Close() })
 	return &lab{t: t, registry: codec.Standard(), ports: ports, mixer: New(config), by: by}
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/codectest"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -151,7 +152,7 @@ func (k *take) over() store.RecordingSegment {
 
 func port(t *testing.T) *mixer.Port {
 	t.Helper()
-	ports, err := session.NewPorts(netip.MustParseAddr("127.0.0.1"), 36000, 36999)
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), 36000, 36999)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,8 +55,7 @@ spec:
       labels: {app.kubernetes.io/name: conclave, app.kubernetes.io/instance: munich}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8080"}
     spec:
-      # RTP has thousands of ports, and addresses are written into SIP and SDP: a node has those
-      # of its machine.
+      # Addresses are written into SIP and SDP: a node has those of its machine.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       affinity:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // FrameTime is the tick: what every caller's packets hold by default.
@@ -36,8 +37,8 @@ type Ticker interface {
 type Engine struct {
 	start   time.Time
 	workers []*worker
-	traffic func() *session.Traffic // makes each worker its own
-	spent   func() time.Duration    // processor time of a worker's thread
+	sending sockets.Method
+	spent   func() time.Duration // processor time of a worker's thread
 
 	ticks, late, skipped atomic.Uint64
 	own                  atomic.Uint64
@@ -61,16 +62,15 @@ type worker struct {
 // Option is about an engine that is made.
 type Option func(*Engine)
 
-// WithTraffic has make give each worker its traffic, which the worker closes in the end.
-// Without this, every datagram is sent at once.
-func WithTraffic(make func() *session.Traffic) Option { return func(e *Engine) { e.traffic = make } }
+// Sending says how the workers send. Without it, every datagram is sent at once.
+func Sending(m sockets.Method) Option { return func(e *Engine) { e.sending = m } }
 
 // New makes an engine with n workers; 0 means one for each processor.
 func New(n int, options ...Option) *Engine {
 	if n <= 0 {
 		n = runtime.GOMAXPROCS(0)
 	}
-	e := &Engine{start: time.Now(), traffic: session.NewTraffic, spent: threadTime}
+	e := &Engine{start: time.Now(), sending: sockets.OneByOne, spent: threadTime}
 	for _, o := range options {
 		o(e)
 	}
@@ -123,7 +123,7 @@ func (w *worker) next(now time.Duration) time.Duration {
 // that lateness does not add up and the packets of a call leave evenly.
 func (e *Engine) work(ctx context.Context, w *worker) error {
 	ownThread()
-	by := e.traffic()
+	by := session.NewTraffic(e.sending)
 	defer by.Close()
 	timer := time.NewTimer(0)
 	defer timer.Stop()

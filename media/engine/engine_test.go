@@ -9,6 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -157,7 +158,7 @@ func TestWhoseLatenessItIs(t *testing.T) {
 		}{{FrameTime / 100, 0}, {FrameTime / 2, 50 * 3}} {
 			e := New(1)
 			e.spent = e.Now // nobody else is there
-			w, by := e.workers[0], session.NewTraffic()
+			w, by := e.workers[0], session.NewTraffic(sockets.OneByOne)
 			w.add(busy(c.takes))
 			for range 100 { // until it is known how long a tick takes
 				time.Sleep(FrameTime - c.takes)

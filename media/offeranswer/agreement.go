@@ -56,6 +56,7 @@ const StaticNoise = 13
 type Local struct {
 	Addr      netip.AddrPort // where we receive RTP
 	RTCP      uint16         // the port of RTCP, on the same host (RFC 3605); 0: the one above Addr
+	SSRC      uint32         // of what we send (RFC 5576); 0: it is not told
 	SessionID uint64         // constant for the life of a dialog
 	Version   uint64         // grows by one whenever our description changes
 	Refused   Refused        // what the dialog has beside our stream; an answer takes it from the offer
@@ -75,7 +76,9 @@ type Media struct {
 	// Remote is where the peer receives RTP. An unspecified address with PeerOnHold is hold as
 	// in RFC 2543; without, it is not known: the peer is where its RTP comes from.
 	Remote     netip.AddrPort
-	RemoteRTCP netip.AddrPort // RFC 3605, or one port above Remote
+	RemoteRTCP netip.AddrPort // RFC 3605, or one port above Remote, or with Mux that itself
+	Mux        bool           // RTCP uses the ports of RTP (RFC 5761)
+	RemoteSSRC uint32         // of what the peer sends, if it has named just one (RFC 5576); else 0
 	Direction  Direction
 	PacketTime time.Duration // how much audio a packet that we send holds, up to codec.MaxPacketTime
 	PeerOnHold bool          // the peer does not want to hear us

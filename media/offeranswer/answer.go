@@ -48,7 +48,7 @@ func (d *description) choose(formats []codec.Format) (*section, Media, error) {
 
 // agree settles codec, events, packet time and direction of one stream.
 func agree(s stream, formats []codec.Format) (Media, bool) {
-	agreed := Media{Remote: s.remote, RemoteRTCP: s.remoteRTCP}
+	agreed := Media{Remote: s.remote, RemoteRTCP: s.remoteRTCP, RemoteSSRC: s.ssrc}
 	found := false
 	for _, p := range s.payloads {
 		for _, f := range formats {
@@ -68,12 +68,18 @@ func agree(s stream, formats []codec.Format) (Media, bool) {
 			agreed.ComfortNoise = p.number
 		}
 	}
+	if s.mux && !likeRTCP(uint8(agreed.Format.PayloadType)) && !likeRTCP(agreed.DTMF) && !likeRTCP(agreed.ComfortNoise) {
+		agreed.Mux, agreed.RemoteRTCP = true, s.remote
+	}
 	agreed.PacketTime = packetTime(s, agreed.Format.Frame())
 	agreed.XR, agreed.Sequel = s.metrics, s.sequel
 	agreed.Direction = s.direction.Mirror()
 	agreed.PeerOnHold = !agreed.Direction.Sends() || s.heldByAddress
 	return agreed, true
 }
+
+// likeRTCP says whether packets of a payload type could be taken for RTCP (RFC 5761 section 4).
+func likeRTCP(payloadType uint8) bool { return payloadType >= 64 && payloadType <= 95 }
 
 // event finds the type of telephone events. They count time by the clock of the audio
 // beside them (RFC 4733 section 2.1); some peers offer one type for each clock, and some

@@ -10,7 +10,7 @@ import (
 // came without an offer. The direction is d, for example SendOnly to hold.
 func Offer(formats []codec.Format, l Local, d Direction) ([]byte, error) {
 	formats, events := l.Numbers.number(formats)
-	return writeOffer(formats, l, Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true})
+	return writeOffer(formats, l, Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true, Mux: true})
 }
 
 // OfferSame describes just what another leg has agreed on, so that its packets can be

@@ -252,3 +252,27 @@ func TestOfferOnBehalfOfAnother(t *testing.T) {
 		t.Errorf("agreed\n%+v, want\n%+v\n%s", got, want, text)
 	}
 }
+
+func TestMultiplexingAndSSRC(t *testing.T) {
+	for _, c := range []struct {
+		lines string
+		mux   bool
+		ssrc  uint32
+	}{
+		{"", false, 0},
+		{"a=rtcp-mux\na=rtcp:5000\n", true, 0},
+		{"a=rtcp-mux\na=rtpmap:72 telephone-event/8000\n", false, 0},
+		{"a=ssrc:4294967295 cname:x\na=ssrc:4294967295 label:y\n", false, 4294967295},
+		{"a=ssrc:1 cname:x\na=ssrc:2 cname:x\n", false, 0},
+		{"a=ssrc:none\n", false, 0},
+	} {
+		ours := Local{Addr: netip.MustParseAddrPort("192.0.2.1:20000"), SSRC: 255}
+		answer, agreed, err := Answer([]byte("v=0\nc=IN IP4 192.0.2.2\nm=audio 4000 RTP/AVP 0 72\n"+c.lines), codec.Standard().Formats(), ours)
+		if err != nil || agreed.Mux != c.mux || (agreed.RemoteRTCP == agreed.Remote) != c.mux || agreed.RemoteSSRC != c.ssrc {
+			t.Errorf("%q: %+v, %v", c.lines, agreed, err)
+		}
+		if text := string(answer); strings.Contains(text, "a=rtcp-mux\r\n") != c.mux || !strings.Contains(text, "a=ssrc:255 cname:000000ff\r\n") {
+			t.Errorf("%q is answered by\n%s", c.lines, text)
+		}
+	}
+}

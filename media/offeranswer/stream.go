@@ -28,6 +28,8 @@ type stream struct {
 	packetTime         time.Duration
 	maxPacketTime      time.Duration
 	metrics            bool // wanted in extended reports
+	mux                bool
+	ssrc               uint32
 	sequel             Sequel
 	payloads           []payload // in the peer's order
 }
@@ -64,7 +66,8 @@ func (d *description) stream(m *section) (stream, error) {
 	s.maxPacketTime = d.milliseconds(m, "maxptime")
 	wanted, _ := d.attribute(m, extendedReports) // what else it may ask for is not sent
 	s.metrics = slices.Contains(strings.Fields(wanted), voipMetrics)
-	s.sequel = d.sequel(m)
+	_, s.mux = d.attribute(m, "rtcp-mux")
+	s.ssrc, s.sequel = m.ssrc(), d.sequel(m)
 	s.payloads, err = d.payloads(m)
 	return s, err
 }
@@ -123,6 +126,22 @@ func (d *description) direction(m *section) Direction {
 		}
 	}
 	return SendRecv
+}
+
+// ssrc is the source that the a=ssrc lines describe; 0 if there is none, or more than one.
+func (s *section) ssrc() (ssrc uint32) {
+	for _, a := range s.attributes {
+		if a.key != "ssrc" {
+			continue
+		}
+		first, _, _ := strings.Cut(a.value, " ")
+		n, err := strconv.ParseUint(first, 10, 32)
+		if err != nil || ssrc != 0 && uint32(n) != ssrc {
+			return 0
+		}
+		ssrc = uint32(n)
+	}
+	return ssrc
 }
 
 // sequel reads that; zero if there is none, or none that can be read.

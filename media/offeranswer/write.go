@@ -11,7 +11,7 @@ import (
 
 // write describes our end: the session, and the audio stream with the given formats among
 // those that were refused. Of m it takes the payload types of events and comfort noise, the
-// packet time, extended reports, the sequel and the direction.
+// packet time, multiplexing, extended reports, the sequel and the direction.
 func write(l Local, transport string, formats []codec.Format, m Media, others Refused) []byte {
 	var b bytes.Buffer
 	line := func(format string, values ...any) { fmt.Fprintf(&b, format+"\r\n", values...) }
@@ -26,6 +26,12 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	if l.RTCP != 0 && l.RTCP != l.Addr.Port()+1 {
 		line("a=rtcp:%d", l.RTCP)
 	}
+	if m.Mux {
+		line("a=rtcp-mux")
+	}
+	if l.SSRC != 0 {
+		line("a=ssrc:%d cname:%s", l.SSRC, CNAME(l.SSRC))
+	}
 	line("a=ptime:%d", m.PacketTime/time.Millisecond)
 	line("a=maxptime:%d", codec.MaxPacketTime/time.Millisecond)
 	if m.XR {
@@ -38,6 +44,9 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	b.WriteString(others.After)
 	return b.Bytes()
 }
+
+// CNAME names a source of ours, in SDP and RTCP, by a value that tells nothing (RFC 7022).
+func CNAME(ssrc uint32) string { return fmt.Sprintf("%08x", ssrc) }
 
 // writeCodecs writes an m= line with its payload types, and what each of them is.
 func writeCodecs(line func(string, ...any), media string, formats []codec.Format, m Media) {

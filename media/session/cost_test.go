@@ -7,14 +7,14 @@ import (
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // BenchmarkTick is a tick of one PCMU caller, with real sockets on loopback: a packet of
-// the caller is received and decoded, and one is encoded and sent. BenchmarkSystemCalls is
-// what the kernel asks for the same.
+// the caller is received and decoded, and one is encoded and sent.
 func BenchmarkTick(b *testing.B) {
 	there, ours, s := benchCall(b)
-	by, frame := NewTraffic(), make([]int16, 160)
+	by, frame := NewTraffic(sockets.OneByOne), make([]int16, 160)
 	out := make([]byte, 2048)
 	packet := make([]byte, 12+160)
 	packet[0] = 0x80
@@ -38,31 +38,6 @@ func BenchmarkTick(b *testing.B) {
 	}
 }
 
-// BenchmarkSystemCalls receives one datagram and sends one.
-func BenchmarkSystemCalls(b *testing.B) {
-	there, ours, s := benchCall(b)
-	in, out := newBatch(), make([]byte, 2048)
-	packet := make([]byte, 12+160)
-	for b.Loop() {
-		b.StopTimer()
-		if _, err := there.WriteToUDPAddrPort(packet, ours); err != nil {
-			b.Fatal(err)
-		}
-		b.StartTimer()
-		if _, _, ok := in.one(s.rtp); !ok {
-			b.Fatal("nothing came")
-		}
-		if err := s.rtp.send(packet, s.source.target()); err != nil {
-			b.Fatal(err)
-		}
-		b.StopTimer()
-		if _, _, err := there.ReadFromUDPAddrPort(out); err != nil {
-			b.Fatal(err)
-		}
-		b.StartTimer()
-	}
-}
-
 // benchCall is a session that has agreed on PCMU with a socket.
 func benchCall(b *testing.B) (there *net.UDPConn, ours netip.AddrPort, s *Session) {
 	there, err := net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.AddrPortFrom(loopback, 0)))
@@ -70,7 +45,7 @@ func benchCall(b *testing.B) (there *net.UDPConn, ours netip.AddrPort, s *Sessio
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { there.Close() })
-	ports, err := NewPorts(loopback, 34000, 34999)
+	ports, err := sockets.NewPorts(loopback, 34000, 34999)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -1,14 +1,9 @@
-// Package session is one caller's media: its RTP and RTCP sockets, the codec that was negotiated,
-// and whose packets are taken.
+// Package session is one caller's media: its RTP and RTCP, the codec that was negotiated, and
+// whose packets are taken.
 //
-// A [Session] has no goroutine. Its owner calls Receive, Read and Send in each 20 ms tick.
-// Receive empties the sockets, which the kernel has filled since the last tick, so no packet
-// causes a wake-up. The sockets are non-blocking, and unknown to the Go poller.
-//
-// System calls are half of what a caller costs. So the sessions of one goroutine share a
-// [Traffic], which sends up to 64 datagrams in one system call (package uring). From a steady
-// peer, Receive reads one datagram per tick: asking whether there are more would cost another
-// call (receive.go).
+// A [Session] has no goroutine. Its owner calls Receive, Read and Send in each 20 ms tick, by the
+// [Traffic] that all sessions of its goroutine share. It has a place at a port, where other
+// sessions may be too (place.go, package sockets).
 //
 // # Whose packets are taken
 //
@@ -49,6 +44,6 @@
 //
 // # Locks
 //
-// Each session has one mutex, held for the length of a method. It is the innermost lock of the
-// media path.
+// Each session has one mutex, held for the length of a method. Only those of package sockets are
+// taken under it.
 package session

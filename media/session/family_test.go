@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // newPeer6 is newPeer by IPv6.
@@ -29,7 +30,7 @@ func newPeer6(t *testing.T) *peer {
 // A session speaks the family of its peer, and changes it while datagrams wait to be sent.
 func TestSessionOfBothFamilies(t *testing.T) {
 	old, now := newPeer(t), newPeer6(t)
-	ports, err := NewPorts(loopback, 32000, 32999, netip.IPv6Loopback())
+	ports, err := sockets.NewPorts(loopback, 32000, 32999, netip.IPv6Loopback())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,6 +71,9 @@ func TestSessionOfBothFamilies(t *testing.T) {
 	talk(old)
 	by.Send(s, make([]int16, 160)) // waits while the session moves
 	talk(now)
+	if n := len(old.receive(old.rtp)); n != 1 {
+		t.Errorf("%d packets have come of the one that waited", n)
+	}
 	talk(old)
 	for peer, want := range map[string]bool{"127.0.0.9": true, "::1": true, "2001:db8::7": false} {
 		if got := ports.Reaches(netip.MustParseAddr(peer)); got != want {

@@ -11,7 +11,9 @@ import (
 	"github.com/pion/rtcp"
 
 	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/demux"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // link is a network between two sessions, over real sockets: it delays all, and loses RTP.
@@ -19,7 +21,8 @@ import (
 type link struct {
 	t     *testing.T
 	ends  [2]*Session
-	near  [2][2]*socket // RTP and RTCP that face each end
+	near  [2]*sockets.Endpoint // that face each end
+	in    *sockets.Reader
 	queue []onTheWay
 	loss  [2]float64 // of RTP that leaves each end
 	delay time.Duration
@@ -38,8 +41,8 @@ type onTheWay struct {
 // newLink connects two sessions that agree on a codec, each with its direction.
 func newLink(t *testing.T, name string, xr [2]bool, directions [2]offeranswer.Direction) *link {
 	t.Helper()
-	l := &link{t: t, rand: rand.New(rand.NewPCG(7, 11))}
-	ports, err := NewPorts(loopback, 35000, 35999)
+	l := &link{t: t, in: sockets.NewReader(), rand: rand.New(rand.NewPCG(7, 11))}
+	ports, err := sockets.NewPorts(loopback, 35000, 35999)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,17 +51,14 @@ func newLink(t *testing.T, name string, xr [2]bool, directions [2]offeranswer.Di
 		if l.ends[i], err = Open(ports, registry); err != nil {
 			t.Fatal(err)
 		}
-		rtp, rtcp, err := ports.open()
-		if err != nil {
+		if l.near[i], err = ports.Open(loopback, demux.Peer{}); err != nil {
 			t.Fatal(err)
 		}
-		l.near[i] = [2]*socket{rtp, rtcp}
 	}
 	t.Cleanup(func() {
 		for i := range l.ends {
 			l.ends[i].Close()
-			l.near[i][0].close()
-			l.near[i][1].close()
+			l.near[i].Close()
 		}
 	})
 	for _, f := range registry.Formats() {
@@ -67,7 +67,7 @@ func newLink(t *testing.T, name string, xr [2]bool, directions [2]offeranswer.Di
 		}
 		for i, s := range l.ends {
 			apply(t, s, offeranswer.Media{Format: f, PacketTime: FrameTime, Direction: directions[i], XR: xr[i],
-				Remote: l.near[i][0].local, RemoteRTCP: l.near[i][1].local}, 0)
+				Remote: l.near[i].Addr(), RemoteRTCP: netip.AddrPortFrom(loopback, l.near[i].Addr().Port()+1)}, 0)
 		}
 	}
 	return l
@@ -99,16 +99,12 @@ func (l *link) run(d time.Duration) {
 
 // carry takes what was sent, and delivers what is due.
 func (l *link) carry() {
-	in := newBatch()
-	for from := range l.near {
-		for port, s := range l.near[from] {
-			for {
-				datagram, _, ok := in.one(s)
-				if !ok {
-					break
-				}
-				l.take(from, port, bytes.Clone(datagram))
-			}
+	for from, near := range l.near {
+		for _, d := range near.RTP(l.in, maxDrain) {
+			l.take(from, 0, bytes.Clone(d.Data))
+		}
+		for _, d := range near.RTCP(l.in, maxDrain) {
+			l.take(from, 1, bytes.Clone(d.Data))
 		}
 	}
 	kept := l.queue[:0]
@@ -118,7 +114,11 @@ func (l *link) carry() {
 			continue
 		}
 		to := l.ends[p.to].Addr()
-		if err := l.near[p.to][p.port].send(p.data, netip.AddrPortFrom(to.Addr(), to.Port()+uint16(p.port))); err != nil {
+		send := l.near[p.to].Send
+		if p.port == 1 {
+			send = l.near[p.to].SendRTCP
+		}
+		if err := send(p.data, netip.AddrPortFrom(to.Addr(), to.Port()+uint16(p.port))); err != nil {
 			l.t.Fatal(err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/playout"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // After a stall of the node its callers hear a pause, and not everything later for the
@@ -15,7 +16,7 @@ func TestMissedTicksAreNoDelay(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
 	apply(t, s, p.media(offeranswer.SendRecv), 0)
-	by := NewTraffic()
+	by := NewTraffic(sockets.OneByOne)
 	defer by.Close()
 	shared, err := s.NewShared()
 	if err != nil {

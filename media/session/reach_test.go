@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // A peer whose SDP names an address that this socket cannot reach is sent nothing until its
@@ -19,7 +20,7 @@ func TestUnreachableAddress(t *testing.T) {
 			name string
 			out  func(testing.TB) *Traffic
 		}{
-			{"at once", func(testing.TB) *Traffic { return NewTraffic() }},
+			{"at once", func(testing.TB) *Traffic { return NewTraffic(sockets.OneByOne) }},
 			{"by the ring", newTraffic},
 		} {
 			t.Run(name+" "+by.name, func(t *testing.T) {

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"net/netip"
+	"sync"
 	"time"
 
 	"github.com/pion/rtp"
 
 	"github.com/conclave-voice/conclave/media/playout"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
@@ -16,8 +18,15 @@ var errClosed = errors.New("the media session is closed")
 
 // Receive takes in what has arrived since the last tick, and sends a report when
 // one is due. now is the time since the engine's start. Who has many sessions has a
-// [Traffic], which does this without making room first.
-func (s *Session) Receive(now time.Duration) { s.receive(now, newBatch()) }
+// [Traffic].
+func (s *Session) Receive(now time.Duration) {
+	by := spare.Get().(*Traffic)
+	defer spare.Put(by)
+	by.Flush()
+	s.receive(now, by)
+}
+
+var spare = sync.Pool{New: func() any { return NewTraffic(sockets.OneByOne) }}
 
 // Line is what who ticks a session wants to know of it each time: one look for all.
 type Line struct {
@@ -26,75 +35,29 @@ type Line struct {
 	Digits bool // [Session.Digit] has some
 }
 
-func (s *Session) receive(now time.Duration, b *batch) Line {
+func (s *Session) receive(now time.Duration, by *Traffic) Line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.closed {
 		s.warm()
-		if b.old || !s.steady.one() || !s.takeOne(b, now) {
-			s.drain(b, now)
+		for _, d := range s.place.RTP(by.reader(now), by.limit()) {
+			s.takeRTP(&by.packet, d.Data, d.From, now)
 		}
-		if b.old && s.decode.buffer != nil {
+		if by.in.Stalled && s.decode.buffer != nil {
 			s.decode.buffer.Reset()
 		}
-		s.control(now, b)
+		s.control(now, by)
 	}
 	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Digits: s.digits.held > 0}
 }
 
 // warm brings in what this tick needs of the session.
 func (s *Session) warm() {
-	warm.Up(s.rtp)
 	warm.Up(&s.source)
 	warm.Up(&s.decode)
 	warm.Up(&s.encode)
 	if s.decode.buffer != nil {
 		s.decode.buffer.Warm()
-	}
-}
-
-// drain takes what has arrived.
-func (s *Session) drain(b *batch, now time.Duration) {
-	taken, audio := 0, true
-	for range b.limit() / batchSize {
-		n := b.receive(s.rtp)
-		for i := range n {
-			datagram, from := b.datagram(i)
-			audio = s.takeRTP(&b.packet, datagram, from, now) && audio
-		}
-		taken += n
-		if n < batchSize {
-			break
-		}
-	}
-	s.steady.note(taken == 1 && audio)
-}
-
-// takeOne takes one datagram. It is false if that was none of the peer's audio, behind which
-// audio may wait.
-func (s *Session) takeOne(b *batch, now time.Duration) bool {
-	datagram, from, ok := b.one(s.rtp)
-	audio := ok && s.takeRTP(&b.packet, datagram, from, now)
-	s.steady.note(audio)
-	return audio || !ok
-}
-
-// steady is for how many ticks exactly one packet of audio has come in each. From a peer
-// that is steady one datagram is asked for, which costs two thirds of asking whether there
-// are more. Should there be one, it has come early, and is taken in the next tick, in which
-// it was due. Now and then there is a look at all, should the way have become shorter.
-type steady int
-
-// steadyTicks make a peer steady, and are how often all is taken from one that is.
-const steadyTicks = 10
-
-// one says whether to ask for one datagram in this tick.
-func (s steady) one() bool { return s%steadyTicks != 0 && s > steadyTicks }
-
-// note takes in a tick.
-func (s *steady) note(one bool) {
-	if *s++; !one {
-		*s = 0
 	}
 }
 
@@ -104,16 +67,15 @@ func (s *steady) note(one bool) {
 const controlTime = time.Second
 
 // control takes the peer's reports, rates what arrives, and sends our report when it is due.
-func (s *Session) control(now time.Duration, b *batch) {
+func (s *Session) control(now time.Duration, by *Traffic) {
 	if now >= s.reports.look {
 		s.reports.look = now + jittered(cmp.Or(s.reports.expect, controlTime))
 		s.source.look(now)
-		n := b.receive(s.rtcp)
-		clock := time.Now()
-		for i := range n {
-			datagram, from := b.datagram(i)
-			age := b.age(i, clock)
-			s.takeRTCP(datagram, from, now-age, clock.Add(-age))
+		s.clashes = s.clashes && s.place.Clashes()
+		for _, d := range s.place.RTCP(by.reader(now), maxDrain) {
+			clock := time.Now()
+			age := max(clock.Sub(d.Arrival()), 0)
+			s.takeRTCP(d.Data, d.From, now-age, clock.Add(-age))
 		}
 	}
 	s.meter(now)
@@ -131,10 +93,14 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 		s.stats.Malformed++
 		return false
 	}
-	h := &packet.Header
+	h, known := &packet.Header, from == s.source.locked
 	if !s.source.accept(from, h.SSRC, h.SequenceNumber, now) {
 		s.stats.Strays++
 		return false
+	}
+	if !known && from == s.source.locked {
+		s.source.peer.SSRC, s.source.peer.Learned = h.SSRC, from != s.source.signalled
+		s.tellPort()
 	}
 	s.stats.Received++
 	s.last = now
@@ -154,24 +120,21 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 	return true
 }
 
-// takeRTP takes in a datagram. It says whether it was audio of the peer.
-func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now time.Duration) bool {
+// takeRTP takes in a datagram.
+func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now time.Duration) {
 	if !s.accept(packet, b, from, now) {
-		return false
+		return
 	}
-	h := &packet.Header
-	if s.agreed.DTMF != 0 && h.PayloadType == s.agreed.DTMF {
+	switch h := &packet.Header; {
+	case s.agreed.DTMF != 0 && h.PayloadType == s.agreed.DTMF:
 		s.takeEvent(packet)
-		return false
-	}
-	if isNoise(s.agreed, h.PayloadType) {
+	case isNoise(s.agreed, h.PayloadType):
 		s.decode.comfort.take(packet.Payload, s.decode.rate)
 		s.decode.buffer.Pause(h.SequenceNumber)
-		return false
+	default:
+		s.decode.comfort.audio()
+		s.decode.buffer.Push(h.SequenceNumber, h.Timestamp, packet.Payload, now)
 	}
-	s.decode.comfort.audio()
-	s.decode.buffer.Push(h.SequenceNumber, h.Timestamp, packet.Payload, now)
-	return true
 }
 
 // expected says whether the payload type was agreed.

@@ -8,6 +8,7 @@ import (
 	"github.com/pion/rtp"
 
 	"github.com/conclave-voice/conclave/media/dtmf"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // Relay passes RTP between two sessions that agreed on the same codec, without
@@ -71,12 +72,8 @@ func (r *Relay) Tick(now time.Duration, by *Traffic) {
 // passOn passes on what has arrived at from; if to is nil, nobody hears it.
 func passOn(from *end, to *Session, now time.Duration, by *Traffic, count *atomic.Uint64) {
 	passed := uint64(0)
-	for range by.in.limit() {
-		h, payload, more := from.fetch(by.in, now)
-		if !more {
-			break
-		}
-		if len(payload) > 0 && to != nil {
+	for _, d := range from.arrived(now, by) {
+		if h, payload := from.read(d, now, by); len(payload) > 0 && to != nil {
 			to.relay(h, payload, now, by)
 			passed++
 		}
@@ -87,7 +84,7 @@ func passOn(from *end, to *Session, now time.Duration, by *Traffic, count *atomi
 	from.mu.Lock()
 	defer from.mu.Unlock()
 	if !from.closed {
-		from.control(now, by.in)
+		from.control(now, by)
 	}
 }
 
@@ -99,28 +96,30 @@ type relayed struct {
 	codec string // of the session that it came to
 }
 
-// fetch takes one datagram into b. The payload lies there; it is empty if it is not to be
-// passed on. more is false when there is none left.
-func (s *end) fetch(b *batch, now time.Duration) (h relayed, payload []byte, more bool) {
+// arrived is what has come since the last tick.
+func (s *end) arrived(now time.Duration, by *Traffic) []sockets.Datagram {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return h, nil, false
+		return nil
 	}
-	datagram, from, ok := b.one(s.rtp)
-	if !ok {
-		return h, nil, false
-	}
-	packet := &b.packet
-	if !s.accept(packet, datagram, from, now) {
-		return h, nil, true
+	return s.place.RTP(by.reader(now), by.limit())
+}
+
+// read takes a datagram in. The payload is empty if it is not to be passed on.
+func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relayed, payload []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	packet := &by.packet
+	if s.closed || !s.accept(packet, d.Data, d.From, now) {
+		return h, nil
 	}
 	h = s.described(packet)
 	// For our reports; nothing is decoded here.
 	switch {
-	case b.old && !h.event:
+	case by.in.Stalled && !h.event:
 		s.decode.buffer.Skip(h.SequenceNumber)
-		return h, nil, true
+		return h, nil
 	case h.noise:
 		s.decode.buffer.Skip(h.SequenceNumber)
 	case !h.event:
@@ -128,14 +127,14 @@ func (s *end) fetch(b *batch, now time.Duration) (h relayed, payload []byte, mor
 	default:
 		s.decode.buffer.Skip(h.SequenceNumber)
 		if s.taken.Known(h.SequenceNumber, h.Timestamp, h.Marker, packet.Payload) {
-			return h, nil, true
+			return h, nil
 		}
 		// So that this end, when the relay is over, does not take it for a new one.
 		if digit, first := s.decode.events.Packet(h.SequenceNumber, h.Timestamp, h.Marker, packet.Payload); first {
 			s.pressed = append(s.pressed[max(0, len(s.pressed)+1-maxPresses):], Press{digit, now})
 		}
 	}
-	return h, packet.Payload, true
+	return h, packet.Payload
 }
 
 // described says of a packet what who passes it on has to know. The lock is held.

@@ -30,11 +30,7 @@ func newRelayPair(t *testing.T) *relayPair {
 	}
 	t.Cleanup(b.Close)
 	r := &relayPair{t: t, caller: newPeer(t), focus: newPeer(t), a: a, b: b, relay: NewRelay(a, b, new(atomic.Uint64))}
-	if r.by, err = NewBatchedTraffic(); err != nil {
-		t.Log("every packet is sent by itself: ", err)
-		r.by = NewTraffic()
-	}
-	t.Cleanup(func() { r.by.Close() })
+	r.by = newTraffic(t)
 	apply(t, a, r.caller.media(offeranswer.SendRecv), 0)
 	m := r.focus.media(offeranswer.SendRecv)
 	m.DTMF = 96 // the two sides number telephone events differently

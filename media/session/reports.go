@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/pion/rtcp"
+
+	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
 // reportInterval is RFC 3550's minimum for a session of two (section 6.2), where no other is
@@ -93,18 +95,9 @@ func (s *Session) reception(now time.Duration) rtcp.ReceptionReport {
 	return block
 }
 
-// description names us by a value that tells nothing (RFC 7022).
+// description names us.
 func (s *Session) description() rtcp.Packet {
-	return rtcp.NewCNAMESourceDescription(s.encode.header.SSRC, cname(s.encode.header.SSRC))
-}
-
-func cname(ssrc uint32) string {
-	const digits = "0123456789abcdef"
-	b := make([]byte, 8)
-	for i := range b {
-		b[i] = digits[ssrc>>(4*i)&15]
-	}
-	return string(b)
+	return rtcp.NewCNAMESourceDescription(s.encode.header.SSRC, offeranswer.CNAME(s.encode.header.SSRC))
 }
 
 func (s *Session) sendBye() {
@@ -123,8 +116,11 @@ func (s *Session) sendCompound(packets ...rtcp.Packet) {
 		return
 	}
 	for _, rtp := range [...]netip.AddrPort{s.source.to, s.source.also} {
-		to := s.rtcpBeside(rtp)
-		if to.IsValid() && !to.Addr().IsUnspecified() && s.rtcp.send(b, to) != nil {
+		to, send := s.rtcpBeside(rtp), s.place.SendRTCP
+		if s.agreed.Mux {
+			to, send = rtp, s.place.Send
+		}
+		if to.IsValid() && !to.Addr().IsUnspecified() && !s.clashes && send(b, to) != nil {
 			s.stats.SendErrors++
 		}
 	}

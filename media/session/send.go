@@ -1,7 +1,6 @@
 package session
 
 import (
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -61,7 +60,7 @@ func (s *Session) catchUp(by *Traffic) {
 
 // sending says whether the peer is to hear us, and it is known where.
 func (s *Session) sending() bool {
-	return s.agreed.Direction.Sends() && !heldByAddress(s.agreed) && !s.source.to.Addr().IsUnspecified()
+	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(s.agreed) && !s.source.to.Addr().IsUnspecified()
 }
 
 // heldByAddress is hold as in RFC 2543: there is nowhere to send to (RFC 3264 section 8.4).
@@ -110,7 +109,7 @@ func (s *Session) putAfter(wait time.Duration, n int, by *Traffic) {
 
 // sendOff sends a datagram to where the peer is, or to both places where it may be.
 func (s *Session) sendOff(b []byte, by *Traffic) {
-	if err := by.put(s, b); err != nil {
+	if err := by.writer.Send(s.place, b, s.source.target()); err != nil {
 		s.stats.SendErrors++
 	} else {
 		s.stats.Sent++
@@ -118,25 +117,15 @@ func (s *Session) sendOff(b []byte, by *Traffic) {
 		s.reports.packets++
 	}
 	if s.source.also.IsValid() {
-		_ = s.rtp.send(b, s.source.also) // it counts once
+		_ = s.place.Send(b, s.source.also) // it counts once
 	}
-}
-
-// unsent are packets that put has counted and a Traffic could not send, until the session
-// takes note of them: a Traffic takes no session's lock.
-type unsent struct{ packets, octets atomic.Uint32 }
-
-// notSent tells of a packet of so many octets, header and all.
-func (s *Session) notSent(length int) {
-	s.unsent.packets.Add(1)
-	s.unsent.octets.Add(uint32(length - headerLength))
 }
 
 // settle corrects what was counted by what was not sent.
 func (s *Session) settle() {
-	n := s.unsent.packets.Swap(0)
+	n, octets := s.place.Unsent()
 	s.stats.Sent -= uint64(n)
 	s.stats.SendErrors += uint64(n)
 	s.reports.packets -= n
-	s.reports.octets -= s.unsent.octets.Swap(0)
+	s.reports.octets -= octets - n*headerLength
 }

@@ -2,44 +2,43 @@ package session
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/pion/rtp"
 
 	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/demux"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/quality"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // FrameTime is the length of a tick, and of a frame of audio.
 const FrameTime = 20 * time.Millisecond
 
 const (
-	maxPacket    = 2048 // octets of the largest datagram that is read whole
-	maxDrain     = 32   // datagrams read per tick: 1,600 a second, 32 times what a caller sends; more stay in the kernel and are dropped there
-	maxBacklog   = 4096 // the same after a stall: more than a socket holds
-	maxDigits    = 32   // digits waiting to be taken; more are dropped and counted
-	maxFrame     = 960  // samples of 20 ms at 48 kHz
-	maxPayload   = 1024 // octets of the largest payload that is sent: 60 ms of 64 kbit/s has 480
+	maxDrain     = 32                             // packets taken in a tick: 32 times what a caller sends; more wait in the inbox, or find it full
+	maxBacklog   = 4096                           // the same after a stall: more than an inbox holds
+	maxDigits    = 32                             // digits waiting to be taken; more are dropped and counted
+	maxFrame     = 960                            // samples of 20 ms at 48 kHz
+	maxPayload   = sockets.MaxSent - headerLength // octets of the largest payload that is sent: 60 ms of 64 kbit/s has 480
 	headerLength = 12
 )
 
 // Session is one caller's RTP and RTCP. All methods are safe for concurrent use.
 type Session struct {
-	ports    *Ports
+	ports    *sockets.Ports
 	registry *codec.Registry
-	rtp      *socket
-	rtcp     *socket
 
-	users    atomic.Int32 // of the sockets: this session until it is closed, and each datagram that waits
-	unsent   unsent
 	mu       sync.Mutex
+	place    *sockets.Endpoint
 	closed   bool
+	clashes  bool // see Clashes
 	agreed   offeranswer.Media
 	source   source
 	decode   decoding
@@ -49,7 +48,6 @@ type Session struct {
 	reports  reports
 	metering metering
 	stats    Counts
-	steady   steady
 	later    *later        // nil: none had to wait yet
 	last     time.Duration // when the last packet was taken, or the format agreed
 	newest   newest        // the last packet that was no telephone event
@@ -99,8 +97,17 @@ type Counts struct {
 	PeerJitter     time.Duration
 }
 
-// Addr is where this session receives RTP.
-func (s *Session) Addr() netip.AddrPort { return s.rtp.local }
+// Open takes a place at a port. Nothing is sent, and everything that arrives is a stray, until Apply.
+func Open(ports *sockets.Ports, registry *codec.Registry) (*Session, error) {
+	first, _ := ports.Facing(netip.Addr{})
+	place, err := ports.Open(first, demux.Peer{})
+	if err != nil {
+		return nil, fmt.Errorf("open a media session: %w", err)
+	}
+	s := &Session{ports: ports, registry: registry, place: place}
+	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: uint16(rand.Uint32())}
+	return s, nil
+}
 
 // Apply puts a negotiation into force. What can go on goes on: our SSRC and
 // sequence numbers always, the jitter buffer if the codec is the same.
@@ -125,6 +132,10 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	}
 	s.encode.follow(m.Sequel, s.agreed.Sequel)
 	s.agreed = m
+	s.tellPort()
+	if m.Mux {
+		s.place.Multiplex()
+	}
 	s.last = now
 	s.reports.start(now)
 	s.settle()
@@ -225,6 +236,7 @@ func (s *Session) TrustSignalled() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.source.exact = true
+	s.tellPort()
 }
 
 // Expect says what is known of the peer, so that it cannot have audio sent to others. Call it before
@@ -233,6 +245,7 @@ func (s *Session) Expect(p Peer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.source.peer, s.source.left = p, p.Patience
+	s.tellPort()
 }
 
 // Expected is the same as of now, for another node that goes on with the call.
@@ -278,8 +291,7 @@ func (s *Session) Stats() Stats {
 	return st
 }
 
-// Close says goodbye by RTCP and gives the ports back, once no datagram of the session waits
-// in a Traffic any more. Closing twice is harmless.
+// Close says goodbye by RTCP and gives the place at the port up. Closing twice is harmless.
 func (s *Session) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -292,19 +304,7 @@ func (s *Session) Close() {
 	}
 	s.sendBye()
 	s.release()
-	s.letGo()
-}
-
-// hold keeps the sockets open until letGo.
-func (s *Session) hold() { s.users.Add(1) }
-
-func (s *Session) letGo() {
-	if s.users.Add(-1) > 0 {
-		return
-	}
-	s.rtp.close()
-	s.rtcp.close()
-	s.ports.closed(s.rtp.local.Port())
+	s.place.Close()
 }
 
 // digitQueue keeps digits in the order they came. It is bounded: a peer that

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bytes"
 	"net"
 	"net/netip"
 	"os"
@@ -9,10 +10,12 @@ import (
 
 	"github.com/pion/rtcp"
 	"github.com/pion/rtp"
+	"golang.org/x/sys/unix"
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/playout"
+	"github.com/conclave-voice/conclave/media/sockets"
 	testports "github.com/conclave-voice/conclave/testenv/loopback"
 )
 
@@ -78,23 +81,26 @@ func (p *peer) report(s *Session, blocks ...rtcp.ReceptionReport) {
 // receive takes what has arrived on a socket; on loopback it is there as soon as
 // it has been sent.
 func (p *peer) receive(c *net.UDPConn) [][]byte {
+	raw, err := c.SyscallConn()
+	if err != nil {
+		p.t.Fatal(err)
+	}
 	var list [][]byte
 	buf := make([]byte, 2000)
-	for {
-		if err := c.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
-			p.t.Fatal(err)
+	err = raw.Control(func(fd uintptr) {
+		for n, err := unix.Read(int(fd), buf); err == nil; n, err = unix.Read(int(fd), buf) {
+			list = append(list, bytes.Clone(buf[:n]))
 		}
-		n, err := c.Read(buf)
-		if err != nil {
-			return list
-		}
-		list = append(list, append([]byte(nil), buf[:n]...))
+	})
+	if err != nil {
+		p.t.Fatal(err)
 	}
+	return list
 }
 
-func open(t *testing.T) (*Session, *Ports) {
+func open(t *testing.T) (*Session, *sockets.Ports) {
 	t.Helper()
-	ports, err := NewPorts(loopback, 32000, 32999)
+	ports, err := sockets.NewPorts(loopback, 32000, 32999)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -297,13 +303,13 @@ func TestReports(t *testing.T) {
 // What was opened is given back.
 func TestCloseGivesPortsAndDescriptorsBack(t *testing.T) {
 	first := uint16(testports.Ports(t, 20)) // that nobody else has
-	ports, err := NewPorts(loopback, first, first+19)
+	ports, err := sockets.NewPorts(loopback, first, first+19)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := descriptors(t)
 	var all []*Session
-	for range 10 {
+	for range 30 {
 		s, err := Open(ports, codec.Standard())
 		if err != nil {
 			t.Fatal(err)
@@ -313,8 +319,8 @@ func TestCloseGivesPortsAndDescriptorsBack(t *testing.T) {
 		}
 		all = append(all, s)
 	}
-	if _, err := Open(ports, codec.Standard()); err == nil {
-		t.Error("an eleventh session found ports")
+	if ports.InUse() != 10 || ports.Calls() != 30 {
+		t.Errorf("%d calls at %d pairs, want 30 at 10", ports.Calls(), ports.InUse())
 	}
 	for _, s := range all {
 		s.Close()
@@ -346,7 +352,7 @@ func TestForeignPortIsPassedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer other.Close()
-	ports, err := NewPorts(loopback, uint16(first), uint16(first)+3)
+	ports, err := sockets.NewPorts(loopback, uint16(first), uint16(first)+3)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -364,7 +370,7 @@ func TestTickAllocatesNothing(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
 	apply(t, s, p.media(offeranswer.SendRecv), 0)
-	by, frame := NewTraffic(), make([]int16, 160)
+	by, frame := NewTraffic(sockets.OneByOne), make([]int16, 160)
 	step := func() {
 		by.Receive(s, 0)
 		s.Read(frame)
@@ -386,7 +392,7 @@ func FuzzDatagram(f *testing.F) {
 	f.Add([]byte{0x81, 200, 0, 6, 0, 0, 0, 7, 0, 0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1})
 	// An extended report with VoIP metrics, a receiver reference time, and DLRR.
 	f.Add(append([]byte{0x80, 207, 0, 16, 0, 0, 0, 7, 4, 0, 0, 2, 0, 0, 0, 1, 0, 0, 0, 1, 5, 0, 0, 3, 0, 0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1, 7, 0, 0, 8}, make([]byte, 32)...))
-	ports, err := NewPorts(loopback, 34000, 34999)
+	ports, err := sockets.NewPorts(loopback, 34000, 34999)
 	if err != nil {
 		f.Fatal(err)
 	}

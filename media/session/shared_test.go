@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 // careful is PCMU as a codec with memory that is told of losses: its state is how many
@@ -53,7 +54,7 @@ func newSharers(t *testing.T, n int, packet time.Duration) *sharers {
 		sh.encoder = careful{e, new(int), new(float64)}
 		return sh.encoder, err
 	}
-	ports, err := NewPorts(loopback, 32000, 32999)
+	ports, err := sockets.NewPorts(loopback, 32000, 32999)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,6 +111,9 @@ func TestShared(t *testing.T) {
 			}
 		}
 		for i := range sharers.list {
+			if s := sharers.list[i]; s.later != nil {
+				s.sendLater() // the last packet waits for its time
+			}
 			got := sharers.first(i)
 			if len(got) != c.packets {
 				t.Fatalf("%v: session %d sent %d packets", c.packet, i, len(got))

@@ -3,27 +3,21 @@ package session
 import (
 	"bytes"
 	"fmt"
+	"net/netip"
 	"slices"
 	"sync"
 	"testing"
 
 	"github.com/pion/rtp"
-	"golang.org/x/sys/unix"
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
-	"github.com/conclave-voice/conclave/media/uring"
+	"github.com/conclave-voice/conclave/media/sockets"
 )
 
 func newTraffic(t testing.TB) *Traffic {
 	t.Helper()
-	if err := uring.Probe(); err != nil {
-		t.Skip("no io_uring here: ", err)
-	}
-	by, err := NewBatchedTraffic()
-	if err != nil {
-		t.Fatal(err)
-	}
+	by := NewTraffic(sockets.Ring)
 	t.Cleanup(func() {
 		if err := by.Close(); err != nil {
 			t.Error(err)
@@ -40,10 +34,7 @@ type talker struct {
 
 func talkers(t *testing.T, n int) (list []talker) {
 	t.Helper()
-	ports, err := NewPorts(loopback, 32000, 32999)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ports := rangeOf(t, 8)
 	for range n {
 		s, err := Open(ports, codec.Standard())
 		if err != nil {
@@ -73,12 +64,13 @@ func TestTrafficDeliversAsSendDoes(t *testing.T) {
 		name string
 		out  func(testing.TB) *Traffic
 	}{
-		{"one by one", func(testing.TB) *Traffic { return NewTraffic() }},
-		{"in batches", newTraffic},
+		{"one by one", func(testing.TB) *Traffic { return NewTraffic(sockets.OneByOne) }},
+		{"by io_uring", newTraffic},
+		{"by sendmmsg", func(testing.TB) *Traffic { return NewTraffic(sockets.Messages) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			const ticks = 5
-			by, list := c.out(t), talkers(t, together+together/2) // it fills within a tick
+			by, list := c.out(t), talkers(t, 96) // it fills within a tick
 			for i := range ticks {
 				for k, s := range list {
 					by.Send(s.Session, frameOf(k, i))
@@ -117,93 +109,27 @@ func TestTrafficDeliversAsSendDoes(t *testing.T) {
 	}
 }
 
-// A session that is closed while a datagram of it waits keeps its descriptor and its ports
-// until that has left: whoever opens a socket meanwhile sends nothing of it.
-func TestTrafficKeepsSocketsOpenUntilFlush(t *testing.T) {
-	by, list := newTraffic(t), talkers(t, 2)
-	s, other := list[0], list[1]
-	fd := s.rtp.fd
-	by.Send(s.Session, frameOf(0, 0))
-	by.Send(other.Session, frameOf(1, 0))
-	s.Close()
-	if _, err := unix.Getsockname(fd); err != nil {
-		t.Fatal("the socket was closed with a datagram waiting: ", err)
-	}
-	if n := s.ports.InUse(); n != 2 {
-		t.Errorf("%d pairs of ports in use before the flush, want 2", n)
-	}
-	fresh, err := Open(s.ports, codec.Standard())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer fresh.Close()
-	if fresh.rtp.fd == fd || fresh.rtcp.fd == fd {
-		t.Fatal("the descriptor was given to another session")
-	}
-	by.Flush()
-	if n := s.ports.InUse(); n != 2 { // other's, and fresh's
-		t.Errorf("%d pairs of ports in use after the flush, want 2", n)
-	}
-	if _, err := unix.Getsockname(fd); err != unix.EBADF {
-		t.Errorf("the socket is open after the flush: %v", err)
-	}
-	for k, talker := range list {
-		got := talker.peer.receive(talker.peer.rtp)
-		var p rtp.Packet
-		if len(got) != 1 || p.Unmarshal(got[0]) != nil || p.SSRC != talker.encode.header.SSRC {
-			t.Errorf("peer %d got %d packets, want one of its session", k, len(got))
-		}
-	}
-	if by.Send(s.Session, frameOf(0, 1)); len(by.waiting) != 0 {
-		t.Error("a closed session put something in")
-	}
-}
-
-// reluctant is a ring that sends one datagram of a batch, and refuses the rest.
-type reluctant struct{ first func() error }
-
-func (r *reluctant) Send(_ uint32, fd int, data []byte, to *unix.RawSockaddrInet6, toLength uint32) bool {
-	if r.first == nil {
-		r.first = func() error { return sendTo(fd, data, to, toLength) }
-	}
-	return true
-}
-
-func (r *reluctant) Submit() (int, []uring.Failure, error) { return 1, nil, r.first() }
-
-func (r *reluctant) Close() error { return nil }
-
 // What could not be sent is counted as when it is sent at once, and stops nothing else.
 func TestTrafficCountsWhatWasNotSent(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		out  func(testing.TB) *Traffic
-	}{
-		{"by the ring", newTraffic},
-		{"when the ring takes only the first", func(testing.TB) *Traffic { return &Traffic{ring: &reluctant{}, waiting: make([]outgoing, 0, together)} }},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			by, list := c.out(t), talkers(t, 3)
-			for k, s := range list {
-				by.Send(s.Session, frameOf(k, 0))
-			}
-			by.waiting[1].to.Family = unix.AF_INET6 // of an IPv4 socket
-			by.Flush()
-			for k, s := range list {
-				sent, failed := uint64(1), uint64(0)
-				if k == 1 {
-					sent, failed = 0, 1
-				}
-				if n := len(s.peer.receive(s.peer.rtp)); n != int(sent) {
-					t.Errorf("peer %d got %d packets, want %d", k, n, sent)
-				}
-				st := s.Stats()
-				if st.Sent != sent || st.SendErrors != failed || s.reports.packets != uint32(sent) || s.reports.octets != uint32(160*sent) {
-					t.Errorf("session %d: %d sent, %d errors, reports of %d packets, %d octets; want %d and %d",
-						k, st.Sent, st.SendErrors, s.reports.packets, s.reports.octets, sent, failed)
-				}
-			}
-		})
+	by, list := newTraffic(t), talkers(t, 3)
+	list[1].source.to = netip.AddrPortFrom(loopback, 0) // which the kernel refuses
+	for k, s := range list {
+		by.Send(s.Session, frameOf(k, 0))
+	}
+	by.Flush()
+	for k, s := range list {
+		sent, failed := uint64(1), uint64(0)
+		if k == 1 {
+			sent, failed = 0, 1
+		}
+		if n := len(s.peer.receive(s.peer.rtp)); n != int(sent) {
+			t.Errorf("peer %d got %d packets, want %d", k, n, sent)
+		}
+		st := s.Stats()
+		if st.Sent != sent || st.SendErrors != failed || s.reports.packets != uint32(sent) || s.reports.octets != uint32(160*sent) {
+			t.Errorf("session %d: %d sent, %d errors, reports of %d packets, %d octets; want %d and %d",
+				k, st.Sent, st.SendErrors, s.reports.packets, s.reports.octets, sent, failed)
+		}
 	}
 }
 

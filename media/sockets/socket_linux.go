@@ -1,4 +1,4 @@
-package session
+package sockets
 
 import (
 	"encoding/binary"
@@ -10,8 +10,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const errAddressInUse = unix.EADDRINUSE
-
 // expeditedForwarding marks voice for routers that give it precedence (RFC
 // 3246, RFC 4594): DSCP 46 in the upper six bits of the traffic class.
 const expeditedForwarding = 46 << 2
@@ -19,15 +17,10 @@ const expeditedForwarding = 46 << 2
 // socket is a bound, non-blocking UDP socket outside the Go poller. The poller
 // would wake a thread for each packet; here the owner looks once per tick. The
 // system calls are raw: they never block, so the scheduler need not be told.
-//
-// It is not safe for concurrent use: the session's lock guards it.
 type socket struct {
-	fd    int
-	local netip.AddrPort        // where it was opened; the port is for good
-	at    netip.Addr            // where it is bound now, see move
-	to    unix.RawSockaddrInet6 // or an IPv4 address: where the last datagram went
-	toKey netip.AddrPort        // what is in to
-	toLen uint32
+	fd      int
+	local   netip.AddrPort
+	drained uint64 // the round in which it was last emptied, under the lock of its pair
 }
 
 func openSocket(addr netip.AddrPort) (*socket, error) {
@@ -49,18 +42,34 @@ func openSocket(addr netip.AddrPort) (*socket, error) {
 		unix.Close(fd)
 		return nil, fmt.Errorf("bind UDP %s: %w", addr, err)
 	}
-	return &socket{fd: fd, local: addr, at: addr.Addr()}, nil
+	if addr.Port() == 0 {
+		bound, _ := unix.Getsockname(fd)
+		if a, ok := bound.(*unix.SockaddrInet4); ok {
+			addr = netip.AddrPortFrom(addr.Addr(), uint16(a.Port))
+		}
+	}
+	return &socket{fd: fd, local: addr}, nil
 }
 
-// move has the socket go on as another one, which is not to be used any more. The descriptor stays the
-// same, for a Traffic may be about to send by it.
-func (s *socket) move(to *socket) error {
-	defer to.close()
-	if err := unix.Dup3(to.fd, s.fd, unix.O_CLOEXEC); err != nil {
-		return fmt.Errorf("go on at %s: %w", to.local, err)
+// Buffer is what a shared socket asks for in each direction. Linux grants twice of it, but without CAP_NET_ADMIN no more than twice
+// of net.core.rmem_max and wmem_max.
+const Buffer = 4 << 20
+
+// enlarge makes room for the packets of many calls, and returns the size of the smaller buffer.
+func (s *socket) enlarge() int {
+	grow := func(forced, option int) int {
+		if unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, forced, Buffer) != nil {
+			_ = unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, option, Buffer) // what it has got is asked for
+		}
+		size, _ := unix.GetsockoptInt(s.fd, unix.SOL_SOCKET, option)
+		return size
 	}
-	s.at, s.toKey = to.at, netip.AddrPort{}
-	return nil
+	return min(grow(unix.SO_RCVBUFFORCE, unix.SO_RCVBUF), grow(unix.SO_SNDBUFFORCE, unix.SO_SNDBUF))
+}
+
+// noteArrival has the kernel note when each datagram arrives.
+func (s *socket) noteArrival() {
+	_ = unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, unix.SO_TIMESTAMPNS, 1) // without it a time is as coarse as the look at the socket
 }
 
 func sockaddr(a netip.AddrPort) unix.Sockaddr {
@@ -70,78 +79,50 @@ func sockaddr(a netip.AddrPort) unix.Sockaddr {
 	return &unix.SockaddrInet6{Port: int(a.Port()), Addr: a.Addr().As16()}
 }
 
-// receive takes one datagram if there is one. A datagram longer than buf is cut. The kernel
-// writes into sender who sent it.
-func (s *socket) receive(buf []byte, sender *unix.RawSockaddrAny) (n int, from netip.AddrPort, ok bool) {
-	size := uint32(unix.SizeofSockaddrAny)
-	r, _, errno := unix.RawSyscall6(unix.SYS_RECVFROM, uintptr(s.fd),
-		uintptr(unsafe.Pointer(&buf[0])), uintptr(len(buf)), unix.MSG_DONTWAIT,
-		uintptr(unsafe.Pointer(sender)), uintptr(unsafe.Pointer(&size)))
-	if errno != 0 {
-		// EAGAIN: nothing there. ECONNREFUSED and the like report an ICMP error
-		// of an earlier send; the session's media time-out deals with that.
-		return 0, netip.AddrPort{}, false
-	}
-	return int(r), addrPort(sender), true
-}
-
-// addrPort reads an address that the kernel has written.
-func addrPort(from *unix.RawSockaddrAny) netip.AddrPort {
-	switch from.Addr.Family {
-	case unix.AF_INET:
-		a := (*unix.RawSockaddrInet4)(unsafe.Pointer(from))
-		return netip.AddrPortFrom(netip.AddrFrom4(a.Addr), networkOrder(a.Port))
-	case unix.AF_INET6:
-		a := (*unix.RawSockaddrInet6)(unsafe.Pointer(from))
-		return netip.AddrPortFrom(netip.AddrFrom16(a.Addr).Unmap(), networkOrder(a.Port))
-	}
-	return netip.AddrPort{}
-}
-
-// errUnreachable: an address of a family that the socket does not speak.
-var errUnreachable = errors.New("the socket cannot reach an address of this family")
-
 // send gives one datagram to the kernel. What the kernel cannot take is lost, as
 // on any network; the peer's receiver reports tell.
 func (s *socket) send(b []byte, to netip.AddrPort) error {
-	address, length, err := s.address(to)
-	if err != nil {
+	var a address
+	if err := a.set(to, s.local.Addr()); err != nil {
 		return err
 	}
-	return sendTo(s.fd, b, address, length)
-}
-
-func sendTo(fd int, b []byte, to *unix.RawSockaddrInet6, toLength uint32) error {
-	_, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, uintptr(fd),
+	_, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, uintptr(s.fd),
 		uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL,
-		uintptr(unsafe.Pointer(to)), uintptr(toLength))
+		uintptr(unsafe.Pointer(&a.raw)), uintptr(a.length))
 	if errno != 0 {
 		return errno
 	}
 	return nil
 }
 
-// address is to as the kernel wants it. It is valid until the next call.
-func (s *socket) address(to netip.AddrPort) (address *unix.RawSockaddrInet6, length uint32, err error) {
-	if to != s.toKey {
-		if err := s.aim(to); err != nil {
-			return nil, 0, err
-		}
-		s.toKey = to
-	}
-	return &s.to, s.toLen, nil
+// address is one as the kernel has it.
+type address struct {
+	raw    unix.RawSockaddrInet6 // or that of IPv4
+	length uint32
 }
 
-func (s *socket) aim(to netip.AddrPort) error {
-	addr := to.Addr().Unmap()
-	switch local := s.at; {
+func (a *address) inet4() *unix.RawSockaddrInet4 {
+	return (*unix.RawSockaddrInet4)(unsafe.Pointer(&a.raw))
+}
+
+func (a *address) addrPort() netip.AddrPort {
+	if a.raw.Family == unix.AF_INET {
+		return netip.AddrPortFrom(netip.AddrFrom4(a.inet4().Addr), networkOrder(a.raw.Port))
+	}
+	return netip.AddrPortFrom(netip.AddrFrom16(a.raw.Addr).Unmap(), networkOrder(a.raw.Port))
+}
+
+var errUnreachable = errors.New("the socket cannot reach an address of this family")
+
+// set writes where a socket at a local address is to send.
+func (a *address) set(to netip.AddrPort, local netip.Addr) error {
+	switch addr := to.Addr().Unmap(); {
 	case local.Is4() && addr.Is4():
-		a := (*unix.RawSockaddrInet4)(unsafe.Pointer(&s.to))
-		*a = unix.RawSockaddrInet4{Family: unix.AF_INET, Port: networkOrder(to.Port()), Addr: addr.As4()}
-		s.toLen = unix.SizeofSockaddrInet4
+		*a.inet4() = unix.RawSockaddrInet4{Family: unix.AF_INET, Port: networkOrder(to.Port()), Addr: addr.As4()}
+		a.length = unix.SizeofSockaddrInet4
 	case local.Is6() && (addr.Is6() || addr.Is4() && local.IsUnspecified()): // which takes both, IPv4 as ::ffff:a.b.c.d
-		s.to = unix.RawSockaddrInet6{Family: unix.AF_INET6, Port: networkOrder(to.Port()), Addr: addr.As16()}
-		s.toLen = unix.SizeofSockaddrInet6
+		a.raw = unix.RawSockaddrInet6{Family: unix.AF_INET6, Port: networkOrder(to.Port()), Addr: addr.As16()}
+		a.length = unix.SizeofSockaddrInet6
 	default:
 		return errUnreachable
 	}

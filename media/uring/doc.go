@@ -1,5 +1,5 @@
 // Package uring sends the datagrams of many sockets in one system call, through the kernel's
-// io_uring(7). Each caller has its own socket, and sendmmsg(2) serves only one.
+// io_uring(7). Some callers need a socket of their own, and sendmmsg(2) serves only one.
 //
 // A [Ring] is used as a batch, not for asynchronous work. Each send is told not to wait
 // (MSG_DONTWAIT), so all are done or have failed when [Ring.Submit] returns. The kernel then

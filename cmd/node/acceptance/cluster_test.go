@@ -30,7 +30,7 @@ type cluster struct {
 type flags []string
 
 // startCluster sets a cluster up from nothing with the program's commands: sites with
-// the names of their nodes, the first site first. Each node is ready.
+// the names of their nodes, the first site first. One named "edge" has that role. Each node is ready.
 func startCluster(t *testing.T, ctx context.Context, sites ...[]string) *cluster {
 	t.Helper()
 	return startClusterWith(t, ctx, nil, sites...)
@@ -59,12 +59,16 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 			address := loopback.Address(loopback.Ports(t, 4))
 			flags := []string{"--store", dsn, "--cluster-dir", dir, "--cluster", address, "--founders", strings.Join(names, ",")}
 			flags = append(flags, more...)
+			ports := 4 // a pair for links, and one for all calls
+			if name == "edge" {
+				flags, ports = append(flags, "--role", "edge"), 2
+			}
 			if join == "" {
 				join = address
 			} else {
 				flags = append(flags, "--join", join)
 			}
-			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true})
+			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: ports})
 		}
 	}
 	for _, n := range c.nodes {

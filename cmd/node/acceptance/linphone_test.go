@@ -13,9 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// bothFamilies is a machine that reaches the world by IPv4 and by IPv6, as far as its programs
-// can tell. Linphone there offers an IPv6 address, and calls by IPv4 all the same.
-func bothFamilies(t *testing.T, ctx context.Context) *netns.Namespace {
+// namespaces last as long as the test.
+func namespaces(t *testing.T, ctx context.Context) *netns.Set {
 	t.Helper()
 	tools.NeedNamespaces(t)
 	set, err := netns.New(ctx)
@@ -25,7 +24,14 @@ func bothFamilies(t *testing.T, ctx context.Context) *netns.Namespace {
 			t.Error(err)
 		}
 	})
-	machine, err := set.Add(ctx, "both")
+	return set
+}
+
+// bothFamilies is a machine that reaches the world by IPv4 and by IPv6, as far as its programs
+// can tell. Linphone there offers an IPv6 address, and calls by IPv4 all the same.
+func bothFamilies(t *testing.T, ctx context.Context) *netns.Namespace {
+	t.Helper()
+	machine, err := namespaces(t, ctx).Add(ctx, "both")
 	must(t, err)
 	must(t, machine.Sysctl("net/ipv6/conf/all/disable_ipv6", "0"))
 	must(t, machine.IP(ctx, "link add eth0 type veth peer name world", "link set world up", "link set eth0 up",

@@ -55,7 +55,7 @@ func TestAlone(t *testing.T) {
 		t.Errorf("%+v", findings)
 	}
 	expect(t, findings, "ports", OK, "--sip", "are free")
-	expect(t, findings, "ports", OK, "10 ports for RTP are free, for 5 callers")
+	expect(t, findings, "ports", OK, "10 ports for RTP are free")
 	expect(t, findings, "data", OK, "fsync")
 	expect(t, findings, "codecs", OK, "PCMU")
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/media/uring"
 )
 
@@ -25,8 +26,6 @@ const (
 	syncs             = 9 // of which the middle one counts
 	// spareFiles are those that a node has open besides its callers'; most are connections to its API.
 	spareFiles = 5120
-	// sipBuffer is what the node asks for (package signaling).
-	sipBuffer = 4 << 20
 )
 
 // data looks at the directory that the node keeps its journal in.
@@ -116,13 +115,17 @@ func limits(_ context.Context, p *patient) {
 	} else {
 		p.add("limits", Warning, "ulimit -e 30"+unit+"LimitNICE=-10", "the threads that mix audio may not come before others (nice): it is late when the machine is busy")
 	}
-	if most, err := number("/proc/sys/net/core/rmem_max"); err == nil {
+	for _, limit := range []struct{ name, what string }{{"rmem_max", "read"}, {"wmem_max", "sent"}} {
+		most, err := number("/proc/sys/net/core/" + limit.name)
+		if err != nil {
+			continue
+		}
 		level := OK
-		if most < sipBuffer {
+		if most < sockets.Buffer {
 			level = Warning
 		}
-		p.add("limits", level, fmt.Sprintf("sysctl -w net.core.rmem_max=%d, and a file in /etc/sysctl.d with it", sipBuffer),
-			"a socket may keep %d KiB of SIP that has not been read; a burst of calls needs %d", most>>10, sipBuffer>>10)
+		p.add("limits", level, fmt.Sprintf("sysctl -w net.core.%s=%d, and a file in /etc/sysctl.d with it", limit.name, sockets.Buffer),
+			"a socket may keep %d KiB that have not been %s; bursts of calls and shared RTP ports need %d", most>>10, limit.what, sockets.Buffer>>10)
 	}
 }
 
@@ -148,7 +151,7 @@ func number(file string) (int, error) {
 func kernel(_ context.Context, p *patient) {
 	if err := uring.Probe(); err != nil {
 		p.add("kernel", Warning, "sysctl kernel.io_uring_disabled must be 0, the kernel 6.1 or later, and neither a container's seccomp profile nor ulimit -l in the way",
-			"io_uring cannot be used, so that audio costs more processor time: %v", err)
+			"io_uring cannot be used, so that callers with a port of their own cost more processor time: %v", err)
 		return
 	}
 	p.add("kernel", OK, "", "io_uring sends the audio of many callers at once")

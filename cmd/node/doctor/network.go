@@ -125,7 +125,7 @@ func (p *patient) audioPorts() {
 	case taken > 0:
 		p.add("ports", Warning, "name others with --rtp, if it stays so", "%d of the %d ports for RTP cannot be had", taken, all)
 	default:
-		p.add("ports", OK, "", "%d ports for RTP are free, for %d callers", all, all/2)
+		p.add("ports", OK, "", "%d ports for RTP are free", all)
 	}
 	text, err := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range")
 	var low, high int

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/api/callback"
 	"github.com/conclave-voice/conclave/api/console"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
@@ -106,7 +106,9 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("conferences", "Conferences that this node hosts.", func() float64 { return float64(n.host.Load().Conferences) })
 	gauge("participants", "Seats taken in conferences of this node.", func() float64 { return float64(n.host.Load().Seats) })
 	gauge("draining", "1 while the node, or its site, is out of use.", func() float64 { return flag(n.draining.Load().On) })
-	gauge("rtp_port_pairs_in_use", "RTP port pairs in use.", func() float64 { return float64(n.ports.InUse()) })
+	gauge("rtp_port_pairs_in_use", "RTP port pairs that have calls.", func() float64 { return float64(n.ports.InUse()) })
+	gauge("rtp_sessions", "Calls that have a place at an RTP port.", func() float64 { return float64(n.ports.Calls()) })
+	counter("rtp_unclaimed_total", "Packets at RTP ports that were of no call, or could have been of several.", func() float64 { return float64(n.ports.Unclaimed()) })
 	gauge("dialogs", "SIP dialogs.", func() float64 { return float64(n.sip.Stats().Dialogs) })
 	gauge("unsettled", "Stays whose settlement waits in memory, for the journal cannot keep it.", func() float64 { return float64(n.billing.Unsettled()) })
 	gauge("forwarded_calls_mixed", "Callers in conferences at other nodes whom this node mixes.", func() float64 { mixed, _ := n.calls.Forwarded(); return float64(mixed) })

@@ -38,7 +38,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
-	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
@@ -68,7 +68,7 @@ type Node struct {
 	recovery   *billing.Recovery
 	codecs     *codec.Registry
 	media      *engine.Engine
-	ports      *session.Ports
+	ports      *sockets.Ports
 	billing    *billing.Service
 	radius     *radius.Client // nil: there is no external billing
 	heart      *billing.Heart
@@ -149,7 +149,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	for _, a := range s.sip[1:] {
 		other = append(other, a.Addr())
 	}
-	if n.ports, err = session.NewPorts(s.sip[0].Addr(), s.rtpFirst, s.rtpLast, other...); err != nil {
+	if n.ports, err = sockets.NewPorts(s.sip[0].Addr(), s.rtpFirst, s.rtpLast, other...); err != nil {
 		return fmt.Errorf("--rtp: %w", err)
 	}
 	n.ports.Public = s.public
@@ -163,7 +163,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		return err
 	}
 	n.openCodecs()
-	n.media = engine.New(0, n.traffic()...)
+	n.media = engine.New(0, engine.Sending(n.sending()))
 	if err := n.makeBilling(s); err != nil {
 		return err
 	}
@@ -179,6 +179,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if err := n.openVoices(); err != nil {
 		return err
 	}
+	n.ports.Hold()
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
 		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.strained.Load, Clock: n.clock, Logger: n.logger.Named("conference"),
@@ -395,6 +396,9 @@ func (n *Node) close() {
 	}
 	if n.voices != nil {
 		n.voices.Close()
+	}
+	if n.ports != nil {
+		n.ports.Close()
 	}
 	if n.profiles != nil {
 		n.profiles.Close()

@@ -65,7 +65,7 @@ func keys() []key {
 
 		text(sectionNetwork, "sip", "`HOST:PORT` for SIP, UDP and TCP. The host is written into SIP and SDP: name the one that callers reach. To serve IPv4 and IPv6 name one of each, such as 192.0.2.10:5060,[2001:db8::10]:5060; other nodes use the first", func(c *server.Config) *string { return &c.SIP }),
 		text(sectionNetwork, "public", "`ADDRESS` that a 1:1 NAT in front of this machine gives it, as AWS and GCP do, or one of each family, separated by a comma; it must translate the ports of sip and rtp to themselves. Callers are told it in place of the host of sip, unless their own address is private: they are then in the machine's network, as other nodes are. Empty: there is no NAT", func(c *server.Config) *string { return &c.Public }),
-		text(sectionNetwork, "rtp", "`FROM-TO`: ports for RTP, two for each caller, on the hosts of sip", func(c *server.Config) *string { return &c.RTP }),
+		text(sectionNetwork, "rtp", "`FROM-TO`: ports for RTP on the hosts of sip. Callers share them: 8 are enough, unless gateways send all calls from one port", func(c *server.Config) *string { return &c.RTP }),
 		text(sectionNetwork, "http", "`HOST:PORT` for the API, the console, health and metrics", func(c *server.Config) *string { return &c.HTTP }),
 		text(sectionNetwork, "tls-cert", "`FILE` with the certificate, and those that it was signed by, in PEM: http then speaks HTTPS. The node takes a new one while it runs. Empty: plain HTTP, by which tokens and codes can be read on the way", func(c *server.Config) *string { return &c.TLSCert }),
 		text(sectionNetwork, "tls-key", "`FILE` with the key of tls-cert, in PEM", func(c *server.Config) *string { return &c.TLSKey }),
@@ -122,7 +122,7 @@ func keys() []key {
 			f.BoolVar(&c.AutoGain, "auto-gain", c.AutoGain, "bring those who speak to one loudness, by -6 to +15 dB; false: leave them as they are")
 		}},
 		number(sectionAudio, "comfort-noise", "`LEVEL` in dBm0, -90 to -40, of the noise under a conference, so that one in which nobody speaks is not taken to be dead; 0: none", func(c *server.Config) *int { return &c.ComfortNoise }),
-		text(sectionAudio, "send-batching", "`HOW` audio leaves: auto (of up to 64 callers by one system call, which costs less, where the machine lets the node use io_uring; the log tells) or off (of each by itself)", func(c *server.Config) *string { return &c.SendBatching }),
+		text(sectionAudio, "send-batching", "`HOW` audio leaves: auto (of up to 64 callers by one system call, which costs less: sendmmsg or io_uring, whichever is faster here; the log tells) or off (of each by itself)", func(c *server.Config) *string { return &c.SendBatching }),
 
 		text(sectionRecord, "recordings", "`DIRECTORY` for the files of recordings, best on a disk of its own; empty: recordings in the data directory", func(c *server.Config) *string { return &c.Recordings }),
 		number(sectionRecord, "recording-retention", "`DAYS` that recordings are kept after their end, where their room does not say how long, the same at all nodes. 0: until somebody removes them", func(c *server.Config) *int { return &c.RecordingRetention }),

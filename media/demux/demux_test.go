@@ -1,0 +1,166 @@
+package demux
+
+import (
+	"net/netip"
+	"testing"
+)
+
+var at = netip.MustParseAddrPort
+
+// port is a table whose calls have names.
+type port struct {
+	*Table[string]
+	t        *testing.T
+	sequence uint16
+}
+
+func newPort(t *testing.T) *port { return &port{Table: NewTable[string](), t: t} }
+
+func (p *port) add(name string, peer Peer) *Call[string] {
+	c := &Call[string]{Value: name}
+	p.Add(c, peer)
+	return c
+}
+
+// talks adds a call that has been found.
+func (p *port) talks(name string, peer Peer, from string, ssrc uint32) *Call[string] {
+	p.t.Helper()
+	peer.Source, peer.Heard = at(from), at(from).Addr()
+	c := p.add(name, peer)
+	p.gives(from, ssrc, name)
+	return c
+}
+
+// gives has a packet come, which is to be given to a call; "" is nobody.
+func (p *port) gives(from string, ssrc uint32, want string) {
+	p.t.Helper()
+	p.sequence++
+	got := ""
+	if c := p.RTP(Packet{at(from), ssrc, p.sequence}); c != nil {
+		got = c.Value
+	}
+	if got != want {
+		p.t.Errorf("a packet from %s with SSRC %d is given to %q, want %q", from, ssrc, got, want)
+	}
+}
+
+func gateway(address string) Peer { return Peer{Host: at(address).Addr(), Signalled: at(address)} }
+
+func behindNAT(signalsFrom string) Peer {
+	return Peer{Host: netip.MustParseAddr(signalsFrom), Signalled: at("192.168.1.2:4000")}
+}
+
+func TestTheHostTellsSoughtCallsApart(t *testing.T) {
+	p := newPort(t)
+	p.add("a", gateway("192.0.2.1:4000"))
+	p.add("b", gateway("192.0.2.2:4000"))
+	p.add("c", gateway("192.0.2.2:4002"))
+	p.gives("192.0.2.1:5000", 1, "a")
+	p.gives("192.0.2.2:5000", 2, "")
+	p.gives("192.0.2.3:5000", 3, "")
+	p.gives("192.0.2.2:4002", 4, "c")
+}
+
+func TestWhoSentBeforeACallIsNotThatCall(t *testing.T) {
+	p := newPort(t)
+	p.gives("192.0.2.1:5000", 1, "")
+	p.Remove(p.talks("gone", behindNAT("192.0.2.1"), "192.0.2.1:5002", 2))
+	p.add("new", behindNAT("192.0.2.1"))
+	for range 3 {
+		p.gives("192.0.2.1:5000", 1, "")
+		p.gives("192.0.2.1:5002", 2, "")
+		p.Age()
+	}
+	p.gives("192.0.2.1:5002", 3, "new") // the same telephone has dialled again
+}
+
+func TestEarlyMediaIsNobodyElses(t *testing.T) {
+	p := newPort(t)
+	p.add("phone", behindNAT("192.0.2.1"))
+	rings := p.add("rings", Peer{Host: netip.MustParseAddr("198.51.100.1")})
+	p.gives("198.51.100.2:4000", 1, "")
+	p.Remove(rings)
+	p.gives("198.51.100.2:4000", 1, "")
+	p.gives("192.0.2.1:5000", 2, "phone")
+}
+
+func TestAStreamIsFollowed(t *testing.T) {
+	p := newPort(t)
+	p.talks("a", behindNAT("192.0.2.1"), "192.0.2.1:5000", 1)
+	p.talks("b", behindNAT("192.0.2.1"), "192.0.2.1:5002", 2)
+	p.gives("192.0.2.1:6000", 3, "") // either may have begun anew
+	p.gives("192.0.2.1:5000", 1, "a")
+	p.gives("192.0.2.1:6000", 3, "b")
+	p.add("new", behindNAT("192.0.2.1"))
+	p.gives("192.0.2.1:7000", 1, "a")
+	p.gives("198.51.100.1:7000", 1, "a")
+}
+
+func TestCallsThatAreTakenOverAreKnownBySSRC(t *testing.T) {
+	p := newPort(t)
+	for i, name := range []string{"a", "b"} {
+		peer := behindNAT("192.0.2.1")
+		peer.Heard, peer.HeardSSRC = peer.Host, uint32(1+i)
+		p.add(name, peer)
+	}
+	p.gives("192.0.2.1:5000", 2, "b")
+	p.gives("192.0.2.1:5002", 1, "a")
+	p.gives("198.51.100.1:5000", 1, "")
+}
+
+func TestAnSDPTakesNoStreamFromAnother(t *testing.T) {
+	p := newPort(t)
+	p.talks("first", gateway("192.0.2.1:4000"), "192.0.2.1:4000", 1)
+	thief := gateway("192.0.2.1:4000")
+	thief.SSRC = 1
+	if c := p.add("thief", thief); !p.Clashes(c) {
+		t.Error("it does not clash")
+	}
+	p.gives("192.0.2.1:4000", 1, "first")
+	p.gives("192.0.2.1:4000", 2, "")
+}
+
+func TestASecondStreamFromOneAddress(t *testing.T) {
+	p := newPort(t)
+	p.talks("a", gateway("192.0.2.1:4000"), "192.0.2.1:4000", 1)
+	p.gives("192.0.2.1:4000", 2, "a") // a transfer behind the gateway
+	p.add("rings", Peer{Host: netip.MustParseAddr("192.0.2.1")})
+	for range 2 * proof {
+		p.gives("192.0.2.1:4000", 3, "")
+		p.gives("192.0.2.1:4000", 2, "a")
+	}
+	for range proof - 1 {
+		p.gives("192.0.2.1:4000", 4, "")
+	}
+	p.gives("192.0.2.1:4000", 4, "a")
+}
+
+func TestNodesAreToldApartBySSRC(t *testing.T) {
+	p := newPort(t)
+	p.add("a", Peer{Exact: true, Signalled: at("10.0.0.1:20000"), SSRC: 1})
+	b := p.add("b", Peer{Exact: true})
+	p.gives("10.0.0.1:20000", 2, "")
+	p.Update(b, Peer{Exact: true, Signalled: at("10.0.0.1:20000"), SSRC: 2})
+	p.gives("10.0.0.1:20000", 2, "b")
+	p.gives("10.0.0.1:20000", 1, "a")
+	if p.RTCP(at("10.0.0.1:20001"), 2) != b || p.RTCP(at("10.0.0.2:20001"), 2) != nil {
+		t.Error("reports are not told apart")
+	}
+}
+
+func TestNothingIsLeft(t *testing.T) {
+	p := newPort(t)
+	c := p.talks("a", behindNAT("192.0.2.1"), "192.0.2.1:5000", 1)
+	p.Remove(c)
+	for i := range uint32(3 * maxStrangers) {
+		p.gives("198.51.100.1:9", i, "")
+	}
+	if n := len(p.strangers.recent); n > maxStrangers {
+		t.Errorf("%d strangers are remembered", n)
+	}
+	p.Age()
+	p.Age()
+	if n := p.Len() + len(p.sought) + len(p.holders) + len(p.hosts) + len(p.ssrcs) + len(p.byAddress) + len(p.byStream) + len(p.strangers.older); n != 0 {
+		t.Errorf("left: %+v", p.Table)
+	}
+}

@@ -1,0 +1,101 @@
+package session
+
+import (
+	"fmt"
+	"net/netip"
+	"time"
+
+	"github.com/conclave-voice/conclave/media/demux"
+	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/sockets"
+)
+
+// Addr is where this session receives RTP.
+func (s *Session) Addr() netip.AddrPort {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.place.Addr()
+}
+
+// Told is where peers who are seen at these addresses are told to send their RTP; with none of them, it is Addr.
+func (s *Session) Told(peers ...netip.Addr) netip.AddrPort {
+	at := s.Addr()
+	return netip.AddrPortFrom(s.ports.Public.Told(at.Addr(), peers...), at.Port())
+}
+
+// SSRC is that of what the session sends.
+func (s *Session) SSRC() uint32 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.encode.header.SSRC
+}
+
+// Face has the session go on at the node's address of a peer's family. What is on its way to the other address is lost. With an
+// error it stays where it is.
+func (s *Session) Face(peer netip.Addr) error {
+	own, ok := s.ports.Facing(peer)
+	if !ok {
+		return fmt.Errorf("no address of this node is of the family of %s", peer)
+	}
+	if own == s.Addr().Addr() {
+		return nil
+	}
+	place, err := s.ports.Open(own, demux.Peer{})
+	if err != nil {
+		return err
+	}
+	return s.moveTo(place)
+}
+
+// Meet finds the port for a peer that has made an offer. Call it before the answer is written, and then Apply. It may wait as long as
+// it has patience; after an error with patience, the session is of no use any more.
+func (s *Session) Meet(offered offeranswer.Media, patience time.Duration) error {
+	s.mu.Lock()
+	place, peer, first := s.place, s.peer(), s.decode.rate == 0
+	stays := s.closed || heldByAddress(offered) || offered.Remote == peer.Signalled && !s.clashes
+	s.mu.Unlock()
+	peer.Signalled, peer.RTCP, peer.SSRC = offered.Remote, offered.RemoteRTCP, offered.RemoteSSRC
+	peer.Source, peer.Previous = netip.AddrPort{}, netip.AddrPort{}
+	// Within a call, the port changes only if it must: not all telephones follow.
+	if stays || !first && place.Fit(peer) <= demux.Likely {
+		return nil
+	}
+	better, err := s.ports.Place(place, peer, patience)
+	if err != nil || better == place {
+		return err
+	}
+	return s.moveTo(better)
+}
+
+func (s *Session) moveTo(place *sockets.Endpoint) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		place.Close()
+		return errClosed
+	}
+	s.settle()
+	s.place.Close()
+	s.place, s.source.locked, s.source.previous = place, netip.AddrPort{}, netip.AddrPort{}
+	return nil
+}
+
+// Clashes says whether the peer is neither heard nor sent anything, for it cannot be told from that of another call at the same port.
+func (s *Session) Clashes() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.clashes && s.agreed.Direction.Sends()
+}
+
+// peer is what tells the peer's packets from others.
+func (s *Session) peer() demux.Peer {
+	from := &s.source
+	return demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact,
+		Signalled: from.signalled, Source: from.locked, Previous: from.previous, RTCP: s.agreed.RemoteRTCP, SSRC: s.agreed.RemoteSSRC}
+}
+
+// tellPort is called when that has changed.
+func (s *Session) tellPort() {
+	s.place.Expect(s.peer())
+	s.clashes = s.place.Clashes()
+}

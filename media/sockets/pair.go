@@ -1,0 +1,163 @@
+package sockets
+
+import (
+	"encoding/binary"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/media/demux"
+)
+
+const (
+	// maxRoom is for how many calls a pair has room while there are others. With more, a packet is no cheaper, and workers wait
+	// for one another.
+	maxRoom = 256
+	// bufferPerCall is how much of a socket's buffer a call needs: for four packets, which the kernel may count as 2 KiB each.
+	bufferPerCall = 8 << 10
+	// strangersTime is for how long at least a stream that is no call's is remembered.
+	strangersTime = 10 * time.Second
+)
+
+// pair is the sockets for RTP and RTCP, and the calls that share them.
+type pair struct {
+	ports     *Ports
+	rtp, rtcp *socket
+	room      int
+
+	// Under the lock of ports.
+	users int  // endpoints, until what they have sent has left
+	held  bool // it stays open without them
+
+	mu    sync.Mutex // also guards the inboxes of the calls
+	table *demux.Table[inboxes]
+	aged  time.Time
+}
+
+func newPair(p *Ports, at netip.AddrPort) (*pair, error) {
+	rtp, err := openSocket(at)
+	if err != nil {
+		return nil, err
+	}
+	rtcp, err := openSocket(netip.AddrPortFrom(at.Addr(), at.Port()+1))
+	if err != nil {
+		rtp.close()
+		return nil, err
+	}
+	rtcp.noteArrival()
+	return &pair{ports: p, rtp: rtp, rtcp: rtcp, room: maxRoom, table: demux.NewTable[inboxes](), aged: time.Now()}, nil
+}
+
+// fit is how well the peer of a call fits in, and how many other calls there are. e may be nil.
+func (pr *pair) fit(e *Endpoint, peer demux.Peer) (fit demux.Fit, others int) {
+	pr.mu.Lock()
+	defer pr.mu.Unlock()
+	if e == nil || e.pair != pr || e.withdrawn {
+		return pr.table.Fit(nil, peer), pr.table.Len()
+	}
+	return pr.table.Fit(&e.call, peer), pr.table.Len() - 1
+}
+
+// keepOrAdmit is the place of a call at this pair. The lock of ports is held.
+func (pr *pair) keepOrAdmit(e *Endpoint, peer demux.Peer) *Endpoint {
+	if e.pair == pr && pr.update(e, peer) {
+		return e
+	}
+	return pr.admit(peer)
+}
+
+// admit makes a place. The lock of ports is held.
+func (pr *pair) admit(peer demux.Peer) *Endpoint {
+	if pr.users++; pr.users == 2 { // thousands of ports with one call each must not have large buffers
+		pr.rtcp.enlarge()
+		pr.room = min(pr.rtp.enlarge()/bufferPerCall, maxRoom)
+	}
+	pr.ports.calls.Add(1)
+	e := &Endpoint{pair: pr}
+	e.users.Store(1)
+	if pr.ports.reader == nil {
+		pr.ports.reader = NewReader()
+	}
+	pr.mu.Lock()
+	defer pr.mu.Unlock()
+	pr.drain(pr.rtp, pr.ports.reader) // what has come until now is not the newcomer's
+	pr.table.Add(&e.call, peer)
+	return e
+}
+
+// update is false if the call has left.
+func (pr *pair) update(e *Endpoint, peer demux.Peer) bool {
+	pr.mu.Lock()
+	defer pr.mu.Unlock()
+	if !e.withdrawn {
+		pr.table.Update(&e.call, peer)
+	}
+	return !e.withdrawn
+}
+
+// withdraw has a call get no more packets.
+func (pr *pair) withdraw(e *Endpoint) {
+	pr.mu.Lock()
+	defer pr.mu.Unlock()
+	if !e.withdrawn {
+		e.withdrawn = true
+		pr.table.Remove(&e.call)
+		pr.ports.news.give()
+	}
+}
+
+// Bounds of how many packets are read of a socket in a tick, so that a flood leaves time for the rest of it.
+const (
+	drainAtLeast = 512 // more than a socket holds that was not enlarged
+	drainPerCall = 8
+	maxBacklog   = 32 << 10 // after a stall: more than any socket holds
+)
+
+// drain takes what has arrived at one of the sockets to the inboxes. The lock is held.
+func (pr *pair) drain(s *socket, r *Reader) {
+	limit := drainAtLeast + drainPerCall*pr.table.Len()
+	if r.Stalled || pr.table.Len() == 0 {
+		limit = maxBacklog
+	}
+	for n := together; n == together && limit > 0; limit -= n {
+		n = r.receive(s)
+		for i := range n {
+			pr.deliver(s, r, i)
+		}
+	}
+}
+
+// deliver takes one datagram to its inbox. What is neither RTP nor RTCP is counted by a call that has the pair to itself.
+func (pr *pair) deliver(s *socket, r *Reader, i int) {
+	b, from := r.datagram(i)
+	var c *demux.Call[inboxes]
+	control := s == pr.rtcp || isRTCP(b)
+	switch {
+	case isRTCP(b):
+		c = pr.table.RTCP(from, binary.BigEndian.Uint32(b[4:]))
+	case !control && len(b) >= 12 && b[0]>>6 == 2:
+		c = pr.table.RTP(demux.Packet{From: from, Sequence: binary.BigEndian.Uint16(b[2:]), SSRC: binary.BigEndian.Uint32(b[8:])})
+	default:
+		c = pr.table.Only()
+	}
+	switch {
+	case c == nil:
+		pr.ports.unclaimed.Add(1)
+	case control:
+		c.Value.rtcp.put(b, from, r.arrival(i).UnixNano())
+	default:
+		c.Value.rtp.put(b, from, 0)
+	}
+}
+
+// isRTCP tells it from RTP at the same port (RFC 5761 section 4). Only the types that begin a report count, for a peer that
+// does not multiplex may use the others for audio.
+func isRTCP(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 200 && b[1] <= 207 }
+
+// age has the table forget strangers who have gone. The lock is held.
+func (pr *pair) age() {
+	if time.Since(pr.aged) >= strangersTime {
+		pr.aged = time.Now()
+		pr.table.Age()
+	}
+}

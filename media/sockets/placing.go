@@ -1,0 +1,137 @@
+package sockets
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/media/demux"
+)
+
+// While the range has free pairs, a call shares one only where that is as safe as a pair of its own. When it has none, the call
+// goes where it is best told from the others.
+
+// Open gives a call a place at an address of the node, before the peer's SDP is known.
+func (p *Ports) Open(own netip.Addr, peer demux.Peer) (*Endpoint, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	pr, err := p.openPair(own)
+	if err != nil {
+		if pr, _ = p.leastBad(own, nil, peer); pr == nil {
+			return nil, err
+		}
+	}
+	return pr.admit(peer), nil
+}
+
+// Place finds the best place for a call whose peer has made an offer. That may be the one that it has; if not, the caller closes
+// that. Where others must be found first, it waits for them as long as it has patience.
+func (p *Ports) Place(e *Endpoint, peer demux.Peer, patience time.Duration) (*Endpoint, error) {
+	over := time.NewTimer(patience)
+	defer over.Stop()
+	for waits := patience > 0; ; {
+		news := p.news.next()
+		if placed, err := p.place(e, peer, waits); placed != nil || err != nil {
+			return placed, err
+		}
+		select {
+		case <-news:
+		case <-over.C:
+			waits = false
+		}
+	}
+}
+
+// place is one try. It gives neither a place nor an error if it is better to wait.
+func (p *Ports) place(e *Endpoint, peer demux.Peer, waits bool) (*Endpoint, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	own := e.Addr().Addr()
+	// A hidden peer is whoever sends first, so its port should be one that no stranger knows.
+	if !peer.Hidden() {
+		if pr := p.fullestClear(own, e, peer); pr != nil {
+			return pr.keepOrAdmit(e, peer), nil
+		}
+	}
+	if fit, others := e.pair.fit(e, peer); fit == demux.Clear && others == 0 {
+		return e.pair.keepOrAdmit(e, peer), nil
+	}
+	pr, full := p.openPair(own)
+	if full == nil {
+		return pr.admit(peer), nil
+	}
+	pr, fit := p.leastBad(own, e, peer)
+	switch {
+	case fit == demux.Never:
+		return nil, fmt.Errorf("%w: each has a call from %s already, and no SSRC in the SDP tells them apart", full, peer.Signalled)
+	case waits && fit >= demux.Hinders && (peer.Hidden() || !p.symmetric(peer.Signalled.Addr())):
+		e.pair.withdraw(e) // else those who wait would wait for one another
+		return nil, nil
+	case fit == demux.NotYet:
+		return nil, fmt.Errorf("%w: each waits for the first audio of another caller behind a NAT", full)
+	}
+	return pr.keepOrAdmit(e, peer), nil
+}
+
+// fullestClear is the pair with the most calls that has room for a peer, and no doubt about it: few sockets are cheaper than many.
+func (p *Ports) fullestClear(own netip.Addr, e *Endpoint, peer demux.Peer) (best *pair) {
+	most := 0
+	for _, pr := range p.open {
+		if pr.rtp.local.Addr() != own || pr.users <= most {
+			continue
+		}
+		if fit, others := pr.fit(e, peer); fit == demux.Clear && others > most && others < pr.room {
+			best, most = pr, others
+		}
+	}
+	return best
+}
+
+// leastBad is the pair where a peer fits best, and of these the one with the fewest calls.
+func (p *Ports) leastBad(own netip.Addr, e *Endpoint, peer demux.Peer) (best *pair, bestFit demux.Fit) {
+	fewest := 0
+	for _, pr := range p.open {
+		if pr.rtp.local.Addr() != own {
+			continue
+		}
+		if fit, others := pr.fit(e, peer); best == nil || fit < bestFit || fit == bestFit && others < fewest {
+			best, bestFit, fewest = pr, fit, others
+		}
+	}
+	return best, bestFit
+}
+
+// symmetric says whether a host has shown that it sends from the ports in its SDPs.
+func (p *Ports) symmetric(host netip.Addr) bool {
+	return slices.ContainsFunc(p.open, func(pr *pair) bool {
+		pr.mu.Lock()
+		defer pr.mu.Unlock()
+		return pr.table.Symmetric(host)
+	})
+}
+
+// signal wakes all who wait for it. The zero value is ready.
+type signal struct {
+	mu    sync.Mutex
+	given chan struct{} // nil: nobody waits
+}
+
+func (s *signal) next() <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.given == nil {
+		s.given = make(chan struct{})
+	}
+	return s.given
+}
+
+func (s *signal) give() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.given != nil {
+		close(s.given)
+		s.given = nil
+	}
+}

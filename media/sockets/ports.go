@@ -1,0 +1,169 @@
+package sockets
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/conclave-voice/conclave/media/addresses"
+)
+
+// ErrNoPort says that a call can be told from the others at no port of the range.
+var ErrNoPort = errors.New("no free RTP port")
+
+// Ports is a range of UDP ports in pairs: RTP on an even one and RTCP on the next (RFC 3550 section 11). It is safe for
+// concurrent use.
+type Ports struct {
+	// Public are what callers from outside are told in place of the addresses; nil: no NAT is in
+	// front of the node. It is set before the first call.
+	Public addresses.Public
+
+	addrs []netip.Addr // one of a family at most; calls begin at the first
+	first int          // even
+	size  int          // in pairs
+
+	calls     atomic.Int64
+	unclaimed atomic.Uint64
+	news      signal // a call was found, or has left
+
+	mu     sync.Mutex
+	open   []*pair
+	taken  map[netip.AddrPort]bool      // by a pair or by Listen
+	rests  map[netip.AddrPort]time.Time // until when peers may still send to a pair that was closed
+	reader *Reader                      // for what has come before a call; nil: none was needed yet
+}
+
+// NewPorts serves the pairs within from to to (both inclusive) on addr, and on an address of the
+// other family, if the node has one.
+func NewPorts(addr netip.Addr, from, to uint16, other ...netip.Addr) (*Ports, error) {
+	first := int(from) + int(from)%2
+	size := (int(to) - first + 1) / 2
+	if from < 1024 || size < 1 {
+		return nil, fmt.Errorf("RTP port range %d-%d: need at least one even port and the one above it, from 1024 up", from, to)
+	}
+	return &Ports{addrs: append([]netip.Addr{addr}, other...), first: first, size: size, taken: map[netip.AddrPort]bool{}, rests: map[netip.AddrPort]time.Time{}}, nil
+}
+
+// few is up to how many pairs a range is held as a whole.
+const few = 32
+
+// Hold keeps the ports of a small range open until Close, also without calls. The next caller will get one of them, so the node
+// must know who sends there already: after a crash, all who were in a call.
+func (p *Ports) Hold() {
+	if p.size > few {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, own := range p.addrs {
+		for pr, err := p.openPair(own); err == nil; pr, err = p.openPair(own) {
+			pr.held = true
+		}
+	}
+}
+
+// Close ends Hold.
+func (p *Ports) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, pr := range slices.Clone(p.open) {
+		pr.held = false
+		p.closeIfUnused(pr)
+	}
+}
+
+// Calls is how many calls have a place.
+func (p *Ports) Calls() int { return int(p.calls.Load()) }
+
+// InUse is how many pairs have calls.
+func (p *Ports) InUse() (n int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, pr := range p.open {
+		n += min(pr.users, 1)
+	}
+	return n
+}
+
+// Unclaimed counts the packets that were of no call, or could have been of several.
+func (p *Ports) Unclaimed() uint64 { return p.unclaimed.Load() }
+
+// Reaches says whether a peer can be sent RTP from an address of this node.
+func (p *Ports) Reaches(peer netip.Addr) bool {
+	own, ok := p.Facing(peer)
+	return ok && (len(p.addrs) == 1 || addresses.Reaches(own, peer)) // with one there is no choice
+}
+
+// Facing is the node's address of a peer's family. If it has none, it is its first.
+func (p *Ports) Facing(peer netip.Addr) (own netip.Addr, ok bool) {
+	for _, own := range p.addrs {
+		if peer.IsValid() && own.Is4() == peer.Is4() {
+			return own, true
+		}
+	}
+	return p.addrs[0], false
+}
+
+// Listen takes a port for something else that other nodes are to reach, for as long as the program runs.
+func (p *Ports) Listen() (conn *net.UDPConn, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	err = p.take(p.addrs[0], func(at netip.AddrPort) (err error) {
+		conn, err = net.ListenUDP("udp", net.UDPAddrFromAddrPort(at))
+		return err
+	})
+	return conn, err
+}
+
+// openPair opens one more. The lock is held.
+func (p *Ports) openPair(own netip.Addr) (pr *pair, err error) {
+	err = p.take(own, func(at netip.AddrPort) (err error) {
+		pr, err = newPair(p, at)
+		return err
+	})
+	if err == nil {
+		p.open = append(p.open, pr)
+	}
+	return pr, err
+}
+
+// take has a free pair bound. Which one is random, so that a stranger cannot guess it. A port that another program holds is
+// passed over. The lock is held.
+func (p *Ports) take(own netip.Addr, bind func(netip.AddrPort) error) error {
+	start, now := rand.IntN(p.size), time.Now()
+	for i := range 2 * p.size { // the second time round, those that rest will do
+		at := netip.AddrPortFrom(own, uint16(p.first+2*((start+i)%p.size)))
+		if p.taken[at] || i < p.size && now.Before(p.rests[at]) {
+			continue
+		}
+		err := bind(at)
+		if err == nil {
+			p.taken[at] = true
+		}
+		if !errors.Is(err, syscall.EADDRINUSE) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w between %d and %d", ErrNoPort, p.first, p.first+2*p.size-1)
+}
+
+// closeIfUnused gives a pair back to the range. The lock is held.
+func (p *Ports) closeIfUnused(pr *pair) {
+	if pr.users > 0 || pr.held {
+		return
+	}
+	pr.rtp.close()
+	pr.rtcp.close()
+	delete(p.taken, pr.rtp.local)
+	if pr.table.Used() {
+		p.rests[pr.rtp.local] = time.Now().Add(strangersTime)
+	}
+	p.open = slices.DeleteFunc(p.open, func(o *pair) bool { return o == pr })
+}
