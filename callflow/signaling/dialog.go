@@ -44,18 +44,18 @@ type DialogHandler interface {
 type DialogState struct {
 	CallID              string
 	LocalTag, RemoteTag string
-	LocalCSeq           uint32 // of our last request; 0: none yet
+	LocalCSeq           uint32 `json:",omitzero"` // of our last request; 0: none yet
 	RemoteCSeq          uint32 // of the peer's last request
 	RemoteCSeqKnown     bool
 	LocalURI, RemoteURI string   // From and To without tags, as name-addr
 	RemoteTarget        string   // URI
-	RouteSet            []string // Route values in the order of sending
-	LocalContact        string   // Contact value; Restore makes its own
+	RouteSet            []string `json:",omitzero"` // Route values in the order of sending
+	LocalContact        string   `json:",omitzero"` // Contact value; Restore makes its own
 	Focus               bool     `json:",omitzero"` // it says isfocus
-	Initiator           bool     // we sent the INVITE
+	Initiator           bool     `json:",omitzero"` // we sent the INVITE
 	Network             string   // "UDP" or "TCP"
 	Local, Peer         netip.AddrPort
-	PeerUpdates         bool          // the peer takes UPDATE
+	PeerUpdates         bool          `json:",omitzero"` // the peer takes UPDATE
 	SessionExpires      time.Duration // 0: no session timer
 	WeRefresh           bool
 	Refreshed           time.Time // last refresh of the session

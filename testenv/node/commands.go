@@ -47,7 +47,11 @@ func (n *Node) Command(ctx context.Context, args ...string) (string, error) {
 	cmd.Env = append(os.Environ(), "CONCLAVE_API="+n.API(), "CONCLAVE_TOKEN="+n.options.Token)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
-	if err := cmd.Run(); err != nil {
+	err := n.options.In.Start(cmd)
+	if err == nil {
+		err = cmd.Wait()
+	}
+	if err != nil {
 		return out.String(), fmt.Errorf("node %s: %w: %s", strings.Join(args, " "), err, errs.String())
 	}
 	return out.String(), nil
