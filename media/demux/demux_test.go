@@ -84,6 +84,15 @@ func TestEarlyMediaIsNobodyElses(t *testing.T) {
 	p.gives("192.0.2.1:5000", 2, "phone")
 }
 
+func TestEarlyMediaFromTheGatewayOfAnotherCall(t *testing.T) {
+	p := newPort(t)
+	rings := p.add("rings", Peer{Host: netip.MustParseAddr("198.51.100.1")})
+	p.add("comes in", gateway("198.51.100.2:4000"))
+	p.gives("198.51.100.2:4002", 1, "")
+	p.Update(rings, gateway("198.51.100.2:4002"))
+	p.gives("198.51.100.2:4002", 1, "rings")
+}
+
 func TestAStreamIsFollowed(t *testing.T) {
 	p := newPort(t)
 	p.talks("a", behindNAT("192.0.2.1"), "192.0.2.1:5000", 1)

@@ -32,8 +32,13 @@ func (t *Table[T]) stranger(p Packet) *Call[T] {
 	if seen.likelyOrphan {
 		return nil
 	}
-	// A first stream, from where it is expected.
-	if c, n := one(t.sought, func(c *Call[T]) bool { return c.joined < began && (c.peer.at(host) || c.peer.anywhere()) }); n > 1 || n == 1 && c.peer.at(host) {
+	// A first stream, from where it is expected. But a gateway may as well send the early media of a call that it has not answered.
+	if c, n := one(t.sought, func(c *Call[T]) bool { return c.joined < began && (c.peer.at(host) || c.peer.anywhere()) }); n > 1 {
+		return nil
+	} else if n == 1 && c.peer.at(host) {
+		if !c.peer.Hidden() && slices.ContainsFunc(t.sought, func(o *Call[T]) bool { return o != c && o.joined < began && !o.peer.Answered() }) {
+			return nil
+		}
 		return c
 	}
 	if seen.orphan {
