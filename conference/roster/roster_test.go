@@ -469,3 +469,20 @@ func TestReturn(t *testing.T) {
 		t.Error("who was unmuted is not the one who speaks")
 	}
 }
+
+// A moderator is back first after a cut, and mutes all. That includes who is still on the way.
+func TestMuteAllReachesWhoReturnsLater(t *testing.T) {
+	now := time.Unix(1000, 0)
+	r, _ := Start(now, Settings{})
+	_, _ = r.Return(now, "host", "", Standing{Role: store.RoleModerator})
+	_, _ = r.SetAllMuted(now, true, By{Participant: "host"})
+	for id, st := range map[store.ParticipantID]Standing{
+		"guest":            {Role: store.RoleSpeaker},
+		"second host":      {Role: store.RoleModerator},
+		"allowed to speak": {Role: store.RoleSpeaker, AllMuted: true},
+	} {
+		if _, err := r.Return(now, id, "", st); err != nil || r.Member(id).MutedByModerator != (id == "guest") {
+			t.Errorf("%s: %+v, %v", id, r.Member(id), err)
+		}
+	}
+}

@@ -86,6 +86,9 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	if st.Bridged {
 		s.bridge(&st)
 	}
+	if r.allMuted && !st.AllMuted && st.Role != store.RoleModerator { // a moderator was back first, and has muted all
+		st.MutedByModerator = true
+	}
 	if st.Locked && !r.locked || st.AllMuted && !r.allMuted || st.Open && !r.open || !st.EndsAt.IsZero() && r.endAt.IsZero() {
 		s.emit(Event{Kind: Restored, Standing: &Standing{Locked: st.Locked || r.locked, AllMuted: st.AllMuted || r.allMuted, Open: st.Open || r.open, EndsAt: st.EndsAt}})
 	}
