@@ -15,7 +15,7 @@ import (
 // negotiation is the state of offer and answer. The dialog and the application both negotiate.
 type negotiation struct {
 	mu      sync.Mutex
-	formats []codec.Format    // that are offered and taken
+	formats []codec.Format    // that are offered and taken; nil: all
 	local   offeranswer.Local // our latest description
 	peer    Peer
 	ssrc    uint32
@@ -27,8 +27,16 @@ type negotiation struct {
 func (n *negotiation) begin(l *Leg, p Peer) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.formats, n.peer, n.ssrc = l.config.Registry.Formats(), p, l.media.SSRC()
+	n.peer, n.ssrc = p, l.media.SSRC()
 	n.home = l.meet(netip.Addr{})
+}
+
+// formats are those that are offered and taken. The lock is held.
+func (l *Leg) formats() []codec.Format {
+	if l.sdp.formats == nil {
+		return l.config.Registry.Formats() // a copy for each call would be a tenth of its memory
+	}
+	return l.sdp.formats
 }
 
 // next is a new version of our description. The lock is held.
@@ -76,7 +84,7 @@ func (l *Leg) answer(offer []byte, patience time.Duration) ([]byte, error) {
 		return l.silent()
 	}
 	l.sdp.mu.Lock()
-	local, formats := l.sdp.again(), l.sdp.formats
+	local, formats := l.sdp.again(), l.formats()
 	l.sdp.mu.Unlock()
 	answer, agreed, err := offeranswer.Answer(offer, formats, local)
 	if err != nil {
@@ -125,7 +133,7 @@ func (l *Leg) LocalOffer() ([]byte, error) {
 	}
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
-	return offeranswer.Offer(l.sdp.formats, l.sdp.again(), offeranswer.SendRecv)
+	return offeranswer.Offer(l.formats(), l.sdp.again(), offeranswer.SendRecv)
 }
 
 // RemoteAnswer reads the answer to an offer of ours.
@@ -134,7 +142,7 @@ func (l *Leg) RemoteAnswer(answer []byte) error {
 		return nil
 	}
 	l.sdp.mu.Lock()
-	formats := l.sdp.formats
+	formats := l.formats()
 	l.sdp.mu.Unlock()
 	agreed, err := offeranswer.ReadAnswer(answer, formats, offeranswer.SendRecv)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 )
 
 // What a caller may use of the node's memory by Go's own accounting, without garbage, soon
-// after it has come in: there are still the transactions of its INVITE. Two thirds of it are
-// used; where packets come in bursts the jitter buffers need some more.
+// after it has come in: there are still the transactions of its INVITE. Where
+// packets come in bursts the jitter buffers need some more.
 const (
 	heapLimit  = 24_000 // octets
 	stackLimit = 4_000  // fewer than one goroutine
