@@ -266,7 +266,8 @@ func (g *guest) finish() {
 func (g *guest) report() (r MediaReport, ok bool) {
 	media := g.leg.Live()
 	if media == nil {
-		return MediaReport{Untold: g.kept.Untold()}, g.mixed
+		voice := directionOf(g.engine.config.Host.VoiceRating(g.participant))
+		return MediaReport{Quality: Quality{Inbound: voice}, Untold: g.kept.Untold()}, g.mixed
 	}
 	return MediaReport{Quality: qualityOf(media), Source: media.Source(), Silence: media.Silence(g.engine.config.Media.Now()), Unheard: media.Unheard()}, true
 }

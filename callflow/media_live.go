@@ -29,6 +29,9 @@ func (e *Engine) Qualities(ctx context.Context, callers []store.ParticipantID) m
 		}
 		if leg != nil && leg.media != nil {
 			away[leg.node] = append(away[leg.node], leg)
+		} else if q, rated := known[p]; leg != nil && rated {
+			q.Inbound = q.Inbound.onward(leg.last.voice())
+			known[p] = q
 		}
 	}
 	e.joinFar(ctx, known, away)

@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -119,8 +120,11 @@ func (d Direction) score() store.Score {
 
 // collect keeps what was told of a leg that is over.
 func (c *call) collect(l *focusLeg) {
-	if l.media == nil {
-		return // this node has mixed the caller
+	if l.media == nil { // this node has mixed the caller
+		if voice := l.last.voice(); voice.known() {
+			c.linked = new(cmp.Or(c.linked, &Direction{}).then(voice))
+		}
+		return
 	}
 	r, relay := l.last.get().Quality, l.media.Stats()
 	if c.far == nil {
@@ -144,6 +148,9 @@ func (c *call) quality() Quality {
 		return Quality{} // it was taken over, and there was no port for it
 	}
 	q := qualityOf(c.leg.Media())
+	if c.linked != nil {
+		q.Inbound = q.Inbound.onward(*c.linked)
+	}
 	if c.far == nil {
 		return q
 	}

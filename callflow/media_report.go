@@ -28,7 +28,8 @@ type MediaReport struct {
 type lastReport struct {
 	mu      sync.Mutex
 	report  MediaReport
-	missing int // how often in a row the focus did not know the call
+	earlier Direction // of the voice, before the focus began to rate it anew, as after a mute
+	missing int       // how often in a row the focus did not know the call
 }
 
 func (h *lastReport) get() MediaReport {
@@ -40,7 +41,17 @@ func (h *lastReport) get() MediaReport {
 func (h *lastReport) note(r MediaReport) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if r.Inbound.Rated < h.report.Inbound.Rated {
+		h.earlier = h.earlier.then(h.report.Inbound)
+	}
 	h.report, h.missing = r, 0
+}
+
+// voice is how well the voice of a caller whom this node mixes has come to the focus.
+func (h *lastReport) voice() Direction {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.earlier.then(h.report.Inbound)
 }
 
 // missed notes that the focus does not know the call, and returns how often in a row.

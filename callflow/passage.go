@@ -30,6 +30,7 @@ type passage struct {
 	relay    *session.Relay           // to the node of the conference; nil: the caller is mixed here
 	relayed  atomic.Pointer[focusLeg] // whose focus is to know what the caller's telephone agrees on; nil: none
 	far      *Quality                 // what other nodes have told of the relayed stay; nil: it was not relayed
+	linked   *Direction               // and of its voice on the links to them; nil: nothing
 
 	lostBefore uint64 // packets, until the caller was first relayed
 }
@@ -71,6 +72,7 @@ func (c *call) latest() roster.Standing {
 func (c *call) leaveLost() {
 	if c.lost != nil {
 		c.hangUpAt(c.lost, store.CauseMoved)
+		c.collect(c.lost)
 		c.lost.close()
 		c.lost = nil
 	}

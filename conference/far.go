@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/link"
+	"github.com/conclave-voice/conclave/media/quality"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -87,6 +88,14 @@ func (c *Caller) Apart() time.Duration {
 		}
 	}
 	return 0
+}
+
+// VoiceRating is how well the voice of a participant whom another node mixes comes to this one.
+func (h *Host) VoiceRating(id store.ParticipantID) quality.Figures {
+	if h.config.Voices == nil {
+		return quality.Figures{}
+	}
+	return h.config.Voices.Rating(string(id))
 }
 
 // lineTo is how links name a node.

@@ -6,6 +6,7 @@
 //
 //	speaker.go   a caller of this node, as others hear it
 //	voice.go     a caller of another node, as this one hears it
+//	rating.go    how well it is heard
 //	line.go      the way to one node
 //	keep.go      whether voices arrive, and the way by a third node if they do not
 //	seal.go      datagrams

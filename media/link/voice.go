@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/media/playout"
+	"github.com/conclave-voice/conclave/media/quality"
 )
 
 // Loudness is what is known of a frame of a voice without listening to it.
@@ -43,6 +44,8 @@ type Voice struct {
 	buffer   *playout.Buffer // nil: it is silent
 	loudness Loudness
 	heard    time.Duration // when its last datagram came
+	meter    quality.Meter
+	rated    quality.Counts // of the buffer, when it was last rated
 }
 
 // Expect has a participant's voice taken from its node. wake is called when there is something to Read, after
@@ -89,9 +92,11 @@ func (v *Voice) push(c coding, sequence uint16, stamp uint32, content []byte, no
 			return false
 		}
 		v.buffer, v.coding = playout.New(playout.Config{Decoder: decoder, ClockRate: c.clock(), SampleRate: c.rate(), BitRate: bitRate}), c
+		v.rated = quality.Counts{}
 	}
 	v.heard, v.loudness = now, loudnessOf(content[0])
 	v.buffer.Push(sequence, stamp, content[1:], now)
+	v.rate(ratedPackets)
 	return begins
 }
 
@@ -103,8 +108,11 @@ const bitRate = 16 * wideband
 func (v *Voice) Read(pcm []int16, now time.Duration) (n int, sound bool, l Loudness) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.buffer == nil || now-v.heard > silence {
+	if v.buffer != nil && now-v.heard > silence {
+		v.rate(fewPackets)
 		v.buffer = nil
+	}
+	if v.buffer == nil {
 		return 0, false, l
 	}
 	n = v.coding.rate() / 50

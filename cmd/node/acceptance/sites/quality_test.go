@@ -61,10 +61,10 @@ func TestQualityOfAnImpairedLink(t *testing.T) {
 		w.until(by+" tells of the losses", func() bool {
 			q := w.qualities(by, room)
 			a, b := q["alpha"].Media.Inbound, q["beta"].Media.Inbound
-			return b.Loss > 0.1 && b.MOS >= 1 && a.MOS > b.MOS && q["alpha"].Media.Way == "" && q["beta"].Media.Way == "relay" && b.DelayMs > 0
+			return b.Loss > 0.1 && b.MOS >= 1 && a.MOS > b.MOS && q["alpha"].Media.Way == "" && q["beta"].Media.Way == "" && b.DelayMs > 0
 		})
 	}
-	if table := w.do("beta-1", "conferences", "quality", room); !strings.Contains(table, "IN-MOS") || !strings.Contains(table, "relay") {
+	if table := w.do("beta-1", "conferences", "quality", room); !strings.Contains(table, "IN-MOS") || strings.Contains(table, "relay") {
 		t.Error(table)
 	}
 	w.must(w.WAN().Clear(link, "rtp"))
