@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"runtime"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -22,23 +24,13 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// atOnce is how many labs run side by side. They wait more than they compute, but under
-// the race detector.
-func atOnce() string {
-	if node.RaceSeveral() {
-		return "2"
-	}
-	return "3"
-}
-
+// A lab has to keep time, and needs a third of a processor for that. With no more labs at once than processors, it gets that also
+// beside other work.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	chosen := false
-	flag.Visit(func(f *flag.Flag) { chosen = chosen || f.Name == "test.parallel" })
-	if !chosen {
-		if err := flag.Set("test.parallel", atOnce()); err != nil {
-			panic(err) // there is no such flag any more
-		}
+	parallel := flag.Lookup("test.parallel").Value
+	if err := parallel.Set(strconv.Itoa(min(parallel.(flag.Getter).Get().(int), runtime.NumCPU()))); err != nil {
+		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }
