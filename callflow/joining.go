@@ -276,8 +276,8 @@ func (c *call) enter(m membership, where sites.Assignment, step, detail string) 
 	}
 	c.seat, c.release, c.standing, c.phase, c.where = m, m.Released(), m.Standing(), inConference, where
 	c.step(step, ok, detail)
-	if c.leg.OnHold() {
-		m.Hold(true)
+	if held := c.leg.OnHold(); held || was == store.KindLocal && where.Kind == store.KindMain { // that may have it on hold from before the cut
+		m.Hold(held)
 	}
 	switch {
 	case where.Kind == was:

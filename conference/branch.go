@@ -112,6 +112,7 @@ func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
 	defer b.mu.Unlock()
 	before := b.callers[c.id]
 	b.callers[c.id], c.port = c, port
+	b.endBridging(c)
 	if name != nil {
 		b.names[c.id] = name
 	}
@@ -190,6 +191,9 @@ func (b *Branch) take(v *view, n news) {
 				}
 			}
 		}
+		if c := b.callers[e.Participant]; c != nil && c.view == v {
+			c.bridging = false
+		}
 		if e.Kind == roster.Left && v == b.last() {
 			delete(b.names, e.Participant)
 			b.strike(e)
@@ -225,12 +229,15 @@ func (b *Branch) settle() {
 		if m := c.view.roster.Member(c.id); m != nil && m.Muted {
 			c.mutes = false // the conference does
 		}
+		b.endBridging(c)
 		if c.to != "" || b.mode(c.id).Aside.To != "" {
 			b.address(c)
 		}
 		c.port.SetMode(b.modeOf(c))
 		c.tellRecorded()
-		c.tellStanding()
+		if !c.bridging {
+			c.tellStanding()
+		}
 	}
 }
 
@@ -254,6 +261,6 @@ func (b *Branch) modeOf(c *Caller) mixer.Mode {
 			m.Speaks = true
 		}
 	}
-	return mixer.Mode{Speaks: m.Speaks && !c.silenced(), Hears: m.Hears && !c.held, Music: m.Music && !c.held,
+	return mixer.Mode{Speaks: m.Speaks && !c.silenced() && !b.outdated(c), Hears: m.Hears && !c.held, Music: m.Music && !c.held,
 		Aside: m.Aside.To != "", To: b.portOf(m.Aside.To), Private: m.Aside.Private}
 }

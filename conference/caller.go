@@ -30,8 +30,9 @@ type Caller struct {
 	risen    sync.Once
 
 	// Guarded by the branch's lock.
-	port *mixer.Port
-	told roster.Standing // what went into standing last
+	port     *mixer.Port
+	told     roster.Standing // what went into standing last
+	bridging bool            // it comes from a local conference, and this one has decided nothing about it since
 	handset
 }
 
@@ -55,8 +56,8 @@ type handset struct {
 
 func newCaller(a Admission, b *Branch, v *view, give func(Command) error) *Caller {
 	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, give: give, voice: b.announce.in(a.Chosen), had: a.Standing, unheard: a.Keys, from: a.From,
-		standing: make(chan roster.Standing, 1),
-		handset:  handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On()}}
+		standing: make(chan roster.Standing, 1), bridging: a.Standing != nil && a.Standing.Bridged,
+		handset: handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On()}}
 }
 
 // silenced says whether the caller is not to be heard, whatever the conference says.

@@ -69,6 +69,7 @@ type away struct {
 	caller *Caller
 	seat   *Seat
 	port   *mixer.Port
+	local  bool // its conference counts as a local one
 }
 
 // join has a caller of one node come to the conference at another.
@@ -79,6 +80,7 @@ func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, fr
 	w := &away{id: id}
 	if from != nil {
 		st := <-from.caller.Standing()
+		st.Bridged = from.local
 		a.Standing, a.From, w.port = &st, from.caller, from.port
 	} else {
 		media, err := session.Open(hs.all[here].ports, codec.Standard())
@@ -224,5 +226,38 @@ func TestTheConferenceOutlivesItsFocus(t *testing.T) {
 			}
 			heard("when all are there")
 		})
+	}
+}
+
+// After a short cut the main conference has its callers' seats still. Who has muted itself meanwhile is heard at no time on the way back.
+func TestMuteOutlastsAShortCut(t *testing.T) {
+	hs := newHalls(t, "home", "2")
+	hs.join("p1", "home", "home", 7, nil)
+	both := []*away{hs.join("a", "2", "home", 7, nil), hs.join("b", "2", "home", 7, nil)}
+	both[1].knows(t, "three are in", func(r *roster.Roster) bool { return r.Len() == 3 })
+	for i, w := range both {
+		both[i] = hs.join(w.id, "2", "2", 8, w)
+		both[i].local = true
+		w.caller.Rise()
+	}
+	muted := both[1]
+	muted.caller.Key('*')
+	muted.caller.Key('6')
+	first := hs.join("a", "2", "home", 7, both[0])
+	hs.join("p2", "home", "home", 7, nil)
+	first.knows(t, "the seats were kept", func(r *roster.Roster) bool { return r.Len() == 4 })
+	if muted.mode().Speaks {
+		t.Error("it is heard as soon as another is back")
+	}
+	muted = hs.join("b", "2", "home", 7, muted)
+	if muted.mode().Speaks {
+		t.Error("it is heard when it is back")
+	}
+	muted.knows(t, "it is muted", func(r *roster.Roster) bool { return r.Member("b").Muted })
+	muted.caller.Key('*')
+	muted.caller.Key('6')
+	muted.knows(t, "it may speak", func(r *roster.Roster) bool { return !r.Member("b").Muted })
+	if !muted.mode().Speaks {
+		t.Error("it cannot take its mute back")
 	}
 }

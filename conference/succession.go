@@ -56,6 +56,26 @@ func (c *Caller) outlasts(left roster.Event) bool {
 	return c.rises != nil && c.had != nil && roster.Lost(left.Cause)
 }
 
+// outdated says whether the conference has a caller's seat from before a cut, and does not know yet that the caller was silenced since.
+func (b *Branch) outdated(c *Caller) bool {
+	if c.view == b.last() && !c.bridging {
+		return false
+	}
+	st, known := c.view.roster.Standing(c.id)
+	if c.bridging {
+		st, known = *c.had, true
+	}
+	kept := b.last().roster.Member(c.id)
+	return known && kept != nil && len(kept.Lacks(st)) > 0
+}
+
+// endBridging notes that the conference has the caller as it has come. The lock is held.
+func (b *Branch) endBridging(c *Caller) {
+	if c.bridging && c.view.roster.Member(c.id) != nil && !b.outdated(c) {
+		c.bridging = false
+	}
+}
+
 // isMove says whether an event is about a conference that goes on elsewhere: who has left it so is there, or on the way.
 func isMove(e roster.Event) bool {
 	return e.Kind == roster.Ended || e.Kind == roster.Left && e.Cause == store.CauseMoved

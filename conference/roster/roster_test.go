@@ -486,3 +486,23 @@ func TestMuteAllReachesWhoReturnsLater(t *testing.T) {
 		}
 	}
 }
+
+// The cut was so short that the main conference has kept the seats. What was decided in the local one holds all the same.
+func TestBridgeAfterAShortCut(t *testing.T) {
+	now := time.Unix(1000, 0)
+	for name, st := range map[string]Standing{
+		"muted itself":    {Role: store.RoleSpeaker, Muted: true},
+		"muted by a host": {Role: store.RoleSpeaker, MutedByModerator: true},
+		"all muted":       {Role: store.RoleSpeaker, AllMuted: true},
+		"made a listener": {Role: store.RoleListenOnly},
+		"talks aside":     {Role: store.RoleSpeaker, Aside: Aside{To: "other", Private: true}},
+	} {
+		r, _ := Start(now, Settings{})
+		_, _ = r.Join(now, "other", store.RoleSpeaker, "")
+		_, _ = r.Join(now, "guest", store.RoleSpeaker, "")
+		st.Bridged, st.Locked = true, true
+		if _, err := r.Return(now, "guest", "", st); err != nil || r.Mode("guest").Speaks || !r.Locked() || r.Len() != 2 {
+			t.Errorf("%s: %+v, locked %v, %v", name, r.Member("guest"), r.Locked(), err)
+		}
+	}
+}

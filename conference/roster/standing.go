@@ -69,6 +69,21 @@ func (s *step) bridge(st *Standing) {
 	st.Bridged = false
 }
 
+// Lacks are the events that would keep a member from being heard more than a standing allows.
+func (m *Member) Lacks(st Standing) (events []Event) {
+	if st.Role == store.RoleListenOnly && m.Role == store.RoleSpeaker {
+		events = append(events, Event{Kind: RoleChanged, Participant: m.ID, Role: st.Role})
+	}
+	if st.MutedByModerator && !m.MutedByModerator {
+		events = append(events, Event{Kind: ModMuted, Participant: m.ID})
+	}
+	// Who has begun to talk aside is muted, as when the other one is gone. So is a host who was made a listener.
+	if !m.Muted && (st.Muted || st.Aside.To != "" && st.Aside != m.Aside || st.Role == store.RoleListenOnly && m.Moderates()) {
+		events = append(events, Event{Kind: Muted, Participant: m.ID})
+	}
+	return events
+}
+
 // Return lets a participant in who was in the conference that this one takes the place
 // of. It had its place there: a lock and the limit of participants do not keep it out.
 // What the conference was, it is again with the first who returns.
@@ -76,7 +91,8 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	if r.ended {
 		return nil, ErrEnded
 	}
-	if r.Member(id) != nil {
+	kept := r.Member(id)
+	if kept != nil && !st.Bridged {
 		return nil, nil
 	}
 	s := r.step(now, By{Participant: id})
@@ -94,6 +110,12 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	}
 	if st.Schedule != nil && !r.rescheduled {
 		s.emit(Event{Kind: Rescheduled, Schedule: st.Schedule})
+	}
+	if kept != nil { // the cut was so short that its seat is still here, as it was before
+		for _, e := range kept.Lacks(st) {
+			s.emit(e)
+		}
+		return s.events, nil
 	}
 	st.Owner = st.Owner && r.owner() == nil
 	had := st
