@@ -187,8 +187,19 @@ func TestConsoleWithoutTheDatabase(t *testing.T) {
 
 // Whatever needs the database says that it does not answer, and not that something else is wrong.
 func TestOperationsNameTheDatabase(t *testing.T) {
+	t.Run("the first to find out", func(t *testing.T) { operationsNameTheDatabase(t, false) })
+	t.Run("when the node knows", func(t *testing.T) { operationsNameTheDatabase(t, true) })
+}
+
+func operationsNameTheDatabase(t *testing.T, known bool) {
 	f, _, _ := withoutDatabase(t)
+	d := f.config.Database
 	for name, op := range f.operations() {
+		d.mu.Lock()
+		if d.there, d.lost = context.WithCancel(t.Context()); known {
+			d.lost()
+		}
+		d.mu.Unlock()
 		method, path, _ := strings.Cut(name, " ")
 		path = fillIn(path, f.one) + queries(f.one)[op.OperationID]
 		status, body := f.ask("operator", method, path, bodies(f.one)[op.OperationID])
@@ -198,6 +209,8 @@ func TestOperationsNameTheDatabase(t *testing.T) {
 			if named {
 				t.Errorf("%s needs no database: %s", name, body)
 			}
+		case !known && op.Tags[0] == "Session" && status < http.StatusInternalServerError:
+			// A token has no session: that is answered before the database is asked.
 		default:
 			if !named && op.OperationID != "list-conferences" && op.OperationID != "get-session" && op.OperationID != "try-prompt" && op.OperationID != "list-sentences" {
 				t.Errorf("%s: %d %s", name, status, body)
