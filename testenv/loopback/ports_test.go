@@ -3,6 +3,7 @@ package loopback
 import (
 	"net"
 	"os/exec"
+	"slices"
 	"sync"
 	"testing"
 
@@ -26,10 +27,11 @@ func TestPortsAreEachTestsOwn(t *testing.T) {
 }
 
 func TestPortsComeBack(t *testing.T) {
-	var ours int
-	t.Run("user", func(t *testing.T) { ours = Ports(t, blockSize) })
-	if again := Ports(t, blockSize); again != ours {
-		t.Logf("another block: %d, not %d", again, ours) // an earlier test's sockets may linger in it
+	var first int
+	t.Run("user", func(t *testing.T) { first = Ports(t, blockSize) })
+	at := slices.IndexFunc(dealer.claims, func(c *claim) bool { return c.first == first })
+	if slices.Contains(dealer.claims[at].taken[:], true) {
+		t.Errorf("ports from %d on are taken after their test has ended", first)
 	}
 }
 
