@@ -49,6 +49,7 @@ func SettingsOf(r store.Room) Settings {
 type Roster struct {
 	settings    Settings
 	members     []*Member // by time of joining
+	byID        map[store.ParticipantID]*Member
 	locked      bool
 	allMuted    bool
 	open        bool      // not moderated, or a moderator has been in
@@ -91,13 +92,16 @@ func (r *Roster) Follow(events []Event) {
 func (r *Roster) Members() []*Member { return r.members }
 
 // Member finds one who is in; nil if there is none.
-func (r *Roster) Member(id store.ParticipantID) *Member {
-	for _, m := range r.members {
-		if m.ID == id {
-			return m
-		}
+func (r *Roster) Member(id store.ParticipantID) *Member { return r.byID[id] }
+
+func (r *Roster) add(m *Member) {
+	if r.byID == nil {
+		r.byID = map[store.ParticipantID]*Member{}
 	}
-	return nil
+	r.members = append(r.members, m)
+	if r.byID[m.ID] == nil {
+		r.byID[m.ID] = m
+	}
 }
 
 // Len is how many are in.
@@ -140,11 +144,11 @@ func (r *Roster) apply(e Event) {
 		r.open = !r.settings.Moderated
 		r.closesAt = closing(r.settings.Schedule, e.At)
 	case Joined:
-		r.members = append(r.members, &Member{ID: e.Participant, Caller: e.Caller, Role: e.Role,
+		r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: e.Role,
 			Owner: e.Owner, MutedByModerator: e.MutedByModerator, JoinedAt: e.At})
 	case Returned:
 		if st := e.Standing; st != nil {
-			r.members = append(r.members, &Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
+			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
 				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside, JoinedAt: e.At})
 			r.await(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
@@ -160,6 +164,7 @@ func (r *Roster) apply(e Event) {
 		}
 	case Left:
 		r.members = slices.DeleteFunc(r.members, func(m *Member) bool { return m.ID == e.Participant })
+		delete(r.byID, e.Participant)
 		r.await(e.At)
 	case OwnerChanged:
 		for _, m := range r.members {
