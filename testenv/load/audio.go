@@ -26,7 +26,7 @@ const (
 // audio has the RTP of all callers.
 type audio struct {
 	options Options
-	conn    *net.UDPConn
+	conn    *unpolled
 	batches *ipv4.PacketConn
 
 	mu      sync.Mutex
@@ -52,7 +52,11 @@ func openAudio(o Options) (*audio, error) {
 		conn.Close()
 		return nil, fmt.Errorf("make a socket for RTP ready: %w", err)
 	}
-	return &audio{options: o, conn: conn, batches: ipv4.NewPacketConn(conn), callers: map[path]*stream{}}, nil
+	quiet, err := unpoll(conn)
+	if err != nil {
+		return nil, fmt.Errorf("take the socket for RTP from the poller: %w", err)
+	}
+	return &audio{options: o, conn: quiet, batches: ipv4.NewPacketConn(quiet), callers: map[path]*stream{}}, nil
 }
 
 // enlarge gives a socket a large receive buffer. What does not fit the system's bound
@@ -79,6 +83,12 @@ func (a *audio) close() {
 		a.closed = true
 		a.conn.Close()
 	}
+}
+
+func (a *audio) isClosed() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.closed
 }
 
 // add begins the stream of a caller who has been answered just now.
@@ -150,7 +160,7 @@ func (a *audio) send(ctx context.Context) error {
 			time.Sleep(wait)
 		}
 		if err := a.sendSlot(slot, list, time.Since(next)); err != nil {
-			if errors.Is(err, net.ErrClosed) {
+			if a.isClosed() {
 				return nil
 			}
 			return fmt.Errorf("send RTP: %w", err)
@@ -213,9 +223,11 @@ func (a *audio) receive(ctx context.Context) error {
 		list[i].Buffers, list[i].OOB = [][]byte{make([]byte, 2048)}, make([]byte, arrival.Control)
 	}
 	for {
-		n, err := a.batches.ReadBatch(list, 0)
-		if err != nil {
-			if ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
+		n, err := a.batches.ReadBatch(list, unix.MSG_DONTWAIT)
+		if errors.Is(err, unix.EAGAIN) {
+			n = 0
+		} else if err != nil {
+			if ctx.Err() != nil || a.isClosed() {
 				return nil
 			}
 			return fmt.Errorf("read RTP: %w", err)

@@ -84,16 +84,12 @@ func callBare(ctx context.Context, at netip.AddrPort, callers int) (stop func() 
 
 // echo is the loop.
 func echo(ctx context.Context, conn *net.UDPConn, span time.Duration) (time.Duration, error) {
-	// A descriptor of its own, which the Go poller does not watch.
-	file, err := conn.File()
+	quiet, err := unpoll(conn)
 	if err != nil {
 		return 0, err
 	}
-	fd, err := unix.FcntlInt(file.Fd(), unix.F_DUPFD_CLOEXEC, 0)
-	if err = errors.Join(err, file.Close(), conn.Close()); err != nil {
-		return 0, err
-	}
-	defer unix.Close(fd)
+	defer quiet.Close()
+	fd := int(quiet.file.Fd())
 	b, packets, before := newMessages(), 0, threadTime()
 	ticks := time.NewTicker(frame)
 	defer ticks.Stop()

@@ -17,7 +17,7 @@
 //	churn.go     callers come and go
 //	phone.go     their signalling; call.go its messages
 //	audio.go     their RTP: sockets and batches; stream.go one caller's, spool.go what it hears
-//	addresses.go an address for each, at one socket
+//	addresses.go an address for each, at one socket; unpolled.go keeps that from the poller
 //	window.go    what is measured from one moment to another
 //	attendance.go, hear.go   who was there when, and what listeners heard of it
 //	target.go    the node; api.go questions to it, figures.go what it says of itself,
