@@ -26,6 +26,10 @@ func (a *analysis) take(pcm []int16) (level float32, hum bool) {
 	copy(a.past[:slow], a.past[slow:])
 	now := (*[slow]float32)(a.past[slow:])
 	if a.each == 1 {
+		if a.pass.rests(float32(pcm[0])) && *(*[frame - 1]int16)(pcm) == *(*[frame - 1]int16)(pcm[1:]) {
+			clear(now[:]) // digital silence, which in the A-law is not 0
+			return Least, pcm[0] != 0
+		}
 		whole, high := filter(&a.pass, (*[frame]int16)(pcm), now)
 		return levelOf(high / frame), high*humFactor < whole
 	}
@@ -96,6 +100,12 @@ func newHighPass() highPass {
 	k := math.Tan(math.Pi * corner / 8000)
 	norm := 1 / (1 + math.Sqrt2*k + k*k)
 	return highPass{b: float32(norm), a1: float32(2 * (k*k - 1) * norm), a2: float32((1 - math.Sqrt2*k + k*k) * norm)}
+}
+
+// rests says whether nothing would come out, if the input stayed at x.
+func (f *highPass) rests(x float32) bool {
+	const faded = 1e-30 // as a power
+	return f.x1 == x && f.x2 == x && f.y1*f.y1+f.y2*f.y2 < faded
 }
 
 // filter runs a frame through f and gives the sum of squares before and after. out is what

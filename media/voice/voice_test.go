@@ -3,6 +3,7 @@ package voice
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/conclave-voice/conclave/media/codec/codectest"
@@ -302,5 +303,23 @@ func BenchmarkDetector(b *testing.B) {
 				g.Next(d.Process(pcm), d.Noise())
 			}
 		})
+	}
+}
+
+// The filter is not run over digital silence. What it would have said is said all the same.
+func TestDigitalSilence(t *testing.T) {
+	for _, idle := range []int16{0, 8} { // of the µ-law and the A-law
+		word := frames(tone(8000, 5*frame, -20, 440), 8000)
+		pause := slices.Repeat([][]int16{slices.Repeat([]int16{idle}, frame)}, 10)
+		a, reference := analysis{each: 1, pass: newHighPass()}, newHighPass()
+		for i, pcm := range slices.Concat(word, pause, word) {
+			whole, high := filter(&reference, (*[frame]int16)(pcm), new([slow]float32))
+			if level, hum := a.take(pcm); level != levelOf(high/frame) || hum != (high*humFactor < whole) {
+				t.Errorf("frame %d, with pauses of %d: level %v, hum %v; the filter finds %v of %v", i, idle, level, hum, high, whole)
+			}
+			if i == len(word)+len(pause)-1 && !a.pass.rests(float32(idle)) {
+				t.Errorf("after 200 ms of %d the filter still runs", idle)
+			}
+		}
 	}
 }
