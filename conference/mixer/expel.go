@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/media/warm"
 )
 
 // each does something with all ports, one after the other, each of them locked. A port that
@@ -19,6 +20,7 @@ func (m *Mixer) each(do func(*Port)) {
 // rest does it with those whose turn has not come yet.
 func (m *Mixer) rest(do func(*Port)) {
 	for ; m.at < len(m.ports); m.at++ {
+		warm.Use(m.trail, m.ports[m.at])
 		m.ports[m.at].locked(do)
 	}
 }

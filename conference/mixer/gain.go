@@ -1,5 +1,7 @@
 package mixer
 
+import "github.com/conclave-voice/conclave/media/vector"
+
 // unity is a gain of 0 dB; gains are in 1/65536.
 const unity = 1 << 16
 
@@ -67,16 +69,15 @@ func (r ramp) scale(out, pcm []int16) {
 
 // mix puts pcm into out at the gain, adds that to sum, and gives its highest magnitude.
 func (r ramp) mix(sum, out []int32, pcm []int16) int {
-	sum, out = sum[:len(pcm)], out[:len(pcm)]
-	slope := r.slope()
-	var high, low int32
-	for i, v := range pcm {
-		v := int32(int(v) * r.at(i, slope) >> 16)
-		out[i] = v
-		sum[i] += v
-		high, low = max(high, v), min(low, v)
+	if r.from == r.to {
+		return vector.Mix(sum, out, pcm, r.to)
 	}
-	return int(max(high, -low))
+	n, slope := min(r.over, len(pcm)), r.slope()
+	for i, v := range pcm[:n] {
+		out[i] = int32(int(v) * r.at(i, slope) >> 16)
+		sum[i] += out[i]
+	}
+	return max(vector.Peak(out[:n]), vector.Mix(sum[n:], out[n:], pcm[n:], r.to))
 }
 
 // settling is the last part of a frame, 2.5 ms, that a fade to silence leaves empty: so

@@ -3,6 +3,7 @@ package mixer
 import (
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/vector"
 )
 
 // Where the codec has memory, one who is about to share the encoding of others goes on for
@@ -89,10 +90,7 @@ func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
 	still := !m.isTold(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
 	if still && m.calm && from == &m.full && p.input.mixed && p.rate == m.rate.now {
 		// What most speakers hear needs no more than this.
-		mix, own := m.full.wide()[:len(out)], p.input.own[:len(out)]
-		for i := range out {
-			out[i] = int16(int32(mix[i]) - own[i])
-		}
+		vector.Subtract(out, m.full.wide(), p.input.own)
 	} else {
 		m.compose(p, from, out)
 	}

@@ -1,5 +1,7 @@
 package mixer
 
+import "github.com/conclave-voice/conclave/media/vector"
+
 const (
 	// ceiling is the loudest sample that is let through as it is, -1.9 dBFS. Above it the
 	// whole mix is turned down.
@@ -50,16 +52,7 @@ func (l *limiter) idle() bool { return l.lowered == 0 }
 
 // limit is plan for one signal.
 func (l *limiter) limit(pcm []int32, rate int) ramp {
-	return l.plan(peakOf(pcm), func(over int) int { return firstOver(pcm, over) }, rate)
-}
-
-// peakOf is the highest magnitude.
-func peakOf(pcm []int32) int {
-	var high, low int32
-	for _, v := range pcm {
-		high, low = max(high, v), min(low, v)
-	}
-	return int(max(high, -low))
+	return l.plan(vector.Peak(pcm), func(over int) int { return firstOver(pcm, over) }, rate)
 }
 
 // firstOver is the index of the first sample whose magnitude is over a limit; len(pcm) if
@@ -77,9 +70,7 @@ func firstOver(pcm []int32, over int) int {
 func (r ramp) write(out []int16, pcm []int32) {
 	pcm = pcm[:len(out)]
 	if r.still() {
-		for i, v := range pcm {
-			out[i] = int16(v)
-		}
+		vector.Narrow(out, pcm)
 		return
 	}
 	slope := r.slope()

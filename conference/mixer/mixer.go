@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/media/noise"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/media/vector"
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
@@ -50,6 +51,7 @@ type Mixer struct {
 	limit   limiter
 	calm    bool             // neither the mix nor what a speaker hears of it is over the ceiling
 	scratch *session.Scratch // of this tick, as all samples
+	trail   *warm.Trail      // of the worker
 	narrow  []int16          // one frame at any rate, for whatever is done at the time
 	wide    []int32          // likewise
 	full    frame            // everybody's mix
@@ -131,6 +133,7 @@ func (m *Mixer) Announce(sounds ...Sound) {
 // of its worker. What panics with one port takes that one out, what panics with all takes
 // all out; each is told by an EventFailed.
 func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
+	warm.Use(by.Trail(), m)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.broken {
@@ -148,6 +151,11 @@ func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
 func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
 	m.tick++
 	m.letIn()
+	m.trail = by.Trail()
+	warm.UseSlice(m.trail, m.ports)
+	warm.UseSlice(m.trail, m.may)
+	warm.UseSlice(m.trail, m.heard)
+	warm.Use(m.trail, m.comfort)
 	m.scratch = by.Scratch()
 	m.narrow, m.wide = m.scratch.Narrow(maxFrame), m.scratch.Wide(maxFrame)
 	best := m.takeAll(now, by)
@@ -165,11 +173,10 @@ func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
 func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
 	m.each(func(p *Port) {
-		warm.Up(&p.input)
 		if p.far != nil {
 			p.takeFar(now, m.scratch)
 		} else {
-			warm.Up(p.input.detector)
+			warm.Use(m.trail, p.input.detector)
 			if missed := by.Skipped(); missed > 0 && p.speaker != nil {
 				p.speaker.Miss(missed)
 			}
@@ -249,7 +256,7 @@ func (m *Mixer) playMusic() {
 // mix less its own voice, may be louder than that: it counts too, so that one gain does
 // for all.
 func (m *Mixer) limitAll(sum []int32) {
-	all := peakOf(sum)
+	all := vector.Peak(sum)
 	peak := all
 	for _, p := range m.heard {
 		m.rate.smooth(p.input.own)

@@ -54,6 +54,9 @@ func NewTable[T any]() *Table[T] {
 // Len is how many calls there are.
 func (t *Table[T]) Len() int { return len(t.calls) }
 
+// Calls are all. The list must not be changed.
+func (t *Table[T]) Calls() []*Call[T] { return t.calls }
+
 // Used says whether any RTP has come.
 func (t *Table[T]) Used() bool { return t.now > 0 }
 

@@ -123,12 +123,12 @@ func New(config Config) *Buffer {
 	return b
 }
 
-// Warm brings what Push and Read need into the processor's cache.
-func (b *Buffer) Warm() {
-	warm.Up(b)
-	warm.Slice(b.queue.packets)
-	warm.Slice(b.queue.bytes)
-	warm.Slice(b.conceal.history)
+// Warm notes what Push and Read need in the processor's cache.
+func (b *Buffer) Warm(t *warm.Trail) {
+	warm.Use(t, b)
+	warm.UseSlice(t, b.queue.packets[:cap(b.queue.packets)])
+	warm.UseSlice(t, b.queue.bytes)
+	warm.UseSlice(t, b.conceal.history)
 }
 
 // Push takes a packet: sequence number, timestamp and payload as in RTP, and when

@@ -19,7 +19,7 @@ type comfort struct {
 
 // isNoise says whether a payload type is comfort noise: what was agreed on, or the static
 // type of RFC 3551, which some send without asking.
-func isNoise(m offeranswer.Media, payloadType uint8) bool {
+func isNoise(m *offeranswer.Media, payloadType uint8) bool {
 	if int(payloadType) == m.Format.PayloadType {
 		return false
 	}
@@ -35,7 +35,7 @@ type newest struct {
 
 // pauses says whether the peer need send nothing after it until it speaks: comfort noise, or what
 // G.729 (annex B) and G.723.1 (annex A) have in its place (RFC 3551 sections 4.5.6 and 4.5.3).
-func (n newest) pauses(m offeranswer.Media) bool {
+func (n newest) pauses(m *offeranswer.Media) bool {
 	switch {
 	case isNoise(m, n.payloadType):
 		return true

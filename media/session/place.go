@@ -52,7 +52,7 @@ func (s *Session) Face(peer netip.Addr) error {
 func (s *Session) Meet(offered offeranswer.Media, patience time.Duration) error {
 	s.mu.Lock()
 	place, peer, first := s.place, s.peer(), s.decode.rate == 0
-	stays := s.closed || heldByAddress(offered) || offered.Remote == peer.Signalled && !s.clashes
+	stays := s.closed || heldByAddress(&offered) || offered.Remote == peer.Signalled && !s.clashes
 	s.mu.Unlock()
 	peer.Signalled, peer.RTCP, peer.SSRC = offered.Remote, offered.RemoteRTCP, offered.RemoteSSRC
 	peer.Source, peer.Previous = netip.AddrPort{}, netip.AddrPort{}

@@ -39,7 +39,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.closed {
-		s.warm()
+		s.warm(by.Trail())
 		for _, d := range s.place.RTP(by.reader(now), by.limit()) {
 			s.takeRTP(&by.packet, d.Data, d.From, now)
 		}
@@ -51,13 +51,12 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Digits: s.digits.held > 0}
 }
 
-// warm brings in what this tick needs of the session.
-func (s *Session) warm() {
-	warm.Up(&s.source)
-	warm.Up(&s.decode)
-	warm.Up(&s.encode)
+// warm notes what a tick needs of the session.
+func (s *Session) warm(t *warm.Trail) {
+	warm.Use(t, &s.ticking)
+	warm.Use(t, &s.metering.next)
 	if s.decode.buffer != nil {
-		s.decode.buffer.Warm()
+		s.decode.buffer.Warm(t)
 	}
 }
 
@@ -128,7 +127,7 @@ func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now
 	switch h := &packet.Header; {
 	case s.agreed.DTMF != 0 && h.PayloadType == s.agreed.DTMF:
 		s.takeEvent(packet)
-	case isNoise(s.agreed, h.PayloadType):
+	case isNoise(&s.agreed, h.PayloadType):
 		s.decode.comfort.take(packet.Payload, s.decode.rate)
 		s.decode.buffer.Pause(h.SequenceNumber)
 	default:
@@ -139,11 +138,11 @@ func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now
 
 // expected says whether the payload type was agreed.
 func (s *Session) expected(pt uint8) bool {
-	return int(pt) == s.agreed.Format.PayloadType || (s.agreed.DTMF != 0 && pt == s.agreed.DTMF) || isNoise(s.agreed, pt)
+	return int(pt) == s.agreed.Format.PayloadType || (s.agreed.DTMF != 0 && pt == s.agreed.DTMF) || isNoise(&s.agreed, pt)
 }
 
 func (s *Session) takeEvent(packet *rtp.Packet) {
-	digit, ok := s.decode.events.Packet(packet.SequenceNumber, packet.Timestamp, packet.Marker, packet.Payload)
+	digit, ok := s.events.Packet(packet.SequenceNumber, packet.Timestamp, packet.Marker, packet.Payload)
 	if ok && !s.digits.push(digit) {
 		s.stats.DigitsDropped++
 	}

@@ -52,7 +52,7 @@ func NewRelay(a, b *Session, passed *atomic.Uint64) *Relay {
 func endOf(s *Session) end {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return end{Session: s, taken: s.decode.events}
+	return end{Session: s, taken: s.events}
 }
 
 // Pressed are the latest keys of the first session that were passed on to the second. If that was
@@ -130,7 +130,7 @@ func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relaye
 			return h, nil
 		}
 		// So that this end, when the relay is over, does not take it for a new one.
-		if digit, first := s.decode.events.Packet(h.SequenceNumber, h.Timestamp, h.Marker, packet.Payload); first {
+		if digit, first := s.events.Packet(h.SequenceNumber, h.Timestamp, h.Marker, packet.Payload); first {
 			s.pressed = append(s.pressed[max(0, len(s.pressed)+1-maxPresses):], Press{digit, now})
 		}
 	}
@@ -140,7 +140,7 @@ func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relaye
 // described says of a packet what who passes it on has to know. The lock is held.
 func (s *Session) described(packet *rtp.Packet) relayed {
 	event := s.agreed.DTMF != 0 && packet.PayloadType == s.agreed.DTMF
-	return relayed{Header: packet.Header, codec: s.agreed.Format.Name, event: event, noise: !event && isNoise(s.agreed, packet.PayloadType)}
+	return relayed{Header: packet.Header, codec: s.agreed.Format.Name, event: event, noise: !event && isNoise(&s.agreed, packet.PayloadType)}
 }
 
 // splice is how a relayed stream is laid into ours.

@@ -60,11 +60,11 @@ func (s *Session) catchUp(by *Traffic) {
 
 // sending says whether the peer is to hear us, and it is known where.
 func (s *Session) sending() bool {
-	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(s.agreed) && !s.source.to.Addr().IsUnspecified()
+	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(&s.agreed) && !s.source.to.Addr().IsUnspecified()
 }
 
 // heldByAddress is hold as in RFC 2543: there is nowhere to send to (RFC 3264 section 8.4).
-func heldByAddress(m offeranswer.Media) bool { return m.PeerOnHold && m.Remote.Addr().IsUnspecified() }
+func heldByAddress(m *offeranswer.Media) bool { return m.PeerOnHold && m.Remote.Addr().IsUnspecified() }
 
 // pause lets the media clock run while nothing is sent (RFC 3550 section 5.1).
 func (e *encoding) pause(step uint32) {

@@ -35,7 +35,14 @@ type Session struct {
 	ports    *sockets.Ports
 	registry *codec.Registry
 
-	mu       sync.Mutex
+	ticking
+	events   dtmf.Receiver
+	metering metering
+}
+
+// ticking is what each tick needs of a session. It is in one piece, for the processor's cache.
+type ticking struct {
+	mu       sync.Mutex // of the whole session
 	place    *sockets.Endpoint
 	closed   bool
 	clashes  bool // see Clashes
@@ -46,7 +53,6 @@ type Session struct {
 	digits   digitQueue
 	pressing pressing
 	reports  reports
-	metering metering
 	stats    Counts
 	later    *later        // nil: none had to wait yet
 	last     time.Duration // when the last packet was taken, or the format agreed
@@ -58,7 +64,6 @@ type decoding struct {
 	rate    int // Hz of the frames that Read gives; 0 before the first Apply
 	buffer  *playout.Buffer
 	decoder codec.Decoder // that of buffer
-	events  dtmf.Receiver
 	comfort comfort
 	ssrc    uint32
 	known   bool // ssrc is set
@@ -67,7 +72,7 @@ type decoding struct {
 // encoding is the sending half.
 type encoding struct {
 	pack   packer
-	kind   string  // what Shared encodings it can use
+	kind   Kind    // what Shared encodings it can use
 	memory bool    // the codec has some
 	shared *Shared // whose packets were sent last; nil: those of pack
 	header rtp.Header
@@ -104,7 +109,7 @@ func Open(ports *sockets.Ports, registry *codec.Registry) (*Session, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a media session: %w", err)
 	}
-	s := &Session{ports: ports, registry: registry, place: place}
+	s := &Session{ports: ports, registry: registry, ticking: ticking{place: place}}
 	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: uint16(rand.Uint32())}
 	return s, nil
 }
@@ -127,7 +132,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	s.encode.rest = evenly(perPacket, s.decode.rate/50)
 	s.encode.kind = kind(m)
 	s.encode.step = uint32(m.Format.ClockRate * int(m.PacketTime/time.Millisecond) / 1000)
-	if !heldByAddress(m) {
+	if !heldByAddress(&m) {
 		s.source.arm(m.Remote, now)
 	}
 	s.encode.follow(m.Sequel, s.agreed.Sequel)
@@ -227,7 +232,7 @@ func (s *Session) Quiet(now time.Duration) (quiet time.Duration, rightly bool) {
 	if s.decode.rate == 0 {
 		return 0, true
 	}
-	return now - max(s.last, s.reports.heard), s.agreed.PeerOnHold || !s.agreed.Direction.Receives() || s.newest.pauses(s.agreed)
+	return now - max(s.last, s.reports.heard), s.agreed.PeerOnHold || !s.agreed.Direction.Receives() || s.newest.pauses(&s.agreed)
 }
 
 // TrustSignalled has packets taken from the addresses in the peer's SDP alone: for

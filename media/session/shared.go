@@ -3,9 +3,11 @@ package session
 import (
 	"fmt"
 	"sync"
+	"unique"
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/warm"
 )
 
 // maxShared is how many packets a frame may end: 20 ms in packets of 5 ms, the shortest
@@ -23,7 +25,7 @@ const maxShared = 4
 // it: for that, Send must come before the Shared is given the next frame. On the way back,
 // see [Session.SendShared].
 type Shared struct {
-	kind    string
+	kind    Kind
 	before  int // samples that waited before the last frame
 	packets [maxShared]struct {
 		at, n int // of out
@@ -37,16 +39,18 @@ type Shared struct {
 	closed bool
 }
 
-// kind is what sessions must have in common to be sent the same payloads.
-func kind(m offeranswer.Media) string {
+// Kind is what sessions must have in common to be sent the same payloads.
+type Kind unique.Handle[string]
+
+func kind(m offeranswer.Media) Kind {
 	f := m.Format
-	return fmt.Sprintf("%s/%d/%d/%v;%s;%s", f.Name, f.ClockRate, f.SampleRate, m.PacketTime, f.Fmtp, f.Peer)
+	return Kind(unique.Make(fmt.Sprintf("%s/%d/%d/%v;%s;%s", f.Name, f.ClockRate, f.SampleRate, m.PacketTime, f.Fmtp, f.Peer)))
 }
 
 // Sharing says which Shared can send for this session: one of the same kind, in which as
 // many samples wait (packets of more than 20 ms end at different frames for different
-// sessions). stateful says that the codec has memory. The kind is empty before Apply.
-func (s *Session) Sharing() (kind string, waiting int, stateful bool) {
+// sessions). stateful says that the codec has memory. The kind is zero before Apply.
+func (s *Session) Sharing() (kind Kind, waiting int, stateful bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.encode.kind, s.encode.pack.pending, s.encode.memory
@@ -79,12 +83,12 @@ func (s *Session) NewShared() (*Shared, error) {
 }
 
 // Fits says whether the next frame's packets are for a session of this Sharing.
-func (sh *Shared) Fits(kind string, waiting int) bool {
+func (sh *Shared) Fits(kind Kind, waiting int) bool {
 	return sh.pack.pending == waiting && sh.kind == kind
 }
 
 // Served says whether the last frame's packets were for a session of this Sharing.
-func (sh *Shared) Served(kind string, waiting int) bool {
+func (sh *Shared) Served(kind Kind, waiting int) bool {
 	return sh.before == waiting && sh.kind == kind
 }
 
@@ -180,6 +184,7 @@ func copyState(to, from codec.Encoder) {
 func (s *Session) SendShared(sh *Shared) bool { return s.sendShared(sh, &Traffic{}) }
 
 func (s *Session) sendShared(sh *Shared, by *Traffic) bool {
+	warm.Use(by.Trail(), &s.ticking)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := &s.encode

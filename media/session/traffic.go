@@ -6,6 +6,7 @@ import (
 	"github.com/pion/rtp"
 
 	"github.com/conclave-voice/conclave/media/sockets"
+	"github.com/conclave-voice/conclave/media/warm"
 )
 
 // Traffic is what the sessions that one worker ticks receive and send by, in few system calls. One goroutine uses it, and calls
@@ -17,12 +18,15 @@ type Traffic struct {
 	out     [sockets.MaxSent]byte // the one that is being written, see room
 	writer  *sockets.Writer
 	scratch Scratch
+	trail   warm.Trail
 	missed  int // ticks that were left out before this one
 }
 
 // NewTraffic makes one that sends by a method. Close it.
 func NewTraffic(m sockets.Method) *Traffic {
-	return &Traffic{in: sockets.NewReader(), writer: sockets.NewWriter(m)}
+	t := &Traffic{in: sockets.NewReader(), writer: sockets.NewWriter(m)}
+	t.in.Trail = &t.trail
+	return t
 }
 
 // stall is how long a node must have stood still for what arrived meanwhile to be too old: it is
@@ -50,6 +54,9 @@ func (t *Traffic) Send(s *Session, pcm []int16) { s.send(pcm, t) }
 // SendShared is [Session.SendShared] by this Traffic.
 func (t *Traffic) SendShared(s *Session, sh *Shared) bool { return s.sendShared(sh, t) }
 
+// Trail is the memory that the worker's ticks use.
+func (t *Traffic) Trail() *warm.Trail { return &t.trail }
+
 // room is where the payload of the next datagram goes. Sessions share it, so that it is in the
 // processor's cache.
 func (t *Traffic) room() []byte { return t.out[headerLength:] }
@@ -74,6 +81,7 @@ func (t *Traffic) limit() int {
 // Flush sends what waits, and ends the tick.
 func (t *Traffic) Flush() {
 	t.writer.Flush()
+	t.trail.End()
 	t.now = -1
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/demux"
+	"github.com/conclave-voice/conclave/media/warm"
 )
 
 // Endpoint is one call's place at a pair of ports. It is safe for concurrent use, until it is closed.
@@ -52,6 +53,8 @@ func (e *Endpoint) RTP(r *Reader, most int) []Datagram {
 	e.pair.mu.Lock()
 	defer e.pair.mu.Unlock()
 	e.refill(e.pair.rtp, r)
+	warm.Use(r.Trail, e)
+	warm.UseSlice(r.Trail, e.call.Value.rtp)
 	return e.call.Value.rtp.take(&r.taken, most)
 }
 
@@ -73,6 +76,9 @@ func (e *Endpoint) RTCP(r *Reader, most int) []Datagram {
 func (e *Endpoint) refill(s *socket, r *Reader) {
 	if s.drained < r.round || e.pair.table.Len() == 1 {
 		s.drained = r.round
+		if s == e.pair.rtp {
+			e.pair.warm(r.Trail)
+		}
 		e.pair.drain(s, r)
 	}
 }

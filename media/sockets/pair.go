@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/media/demux"
+	"github.com/conclave-voice/conclave/media/warm"
 )
 
 const (
@@ -112,6 +113,14 @@ const (
 	drainPerCall = 8
 	maxBacklog   = 32 << 10 // after a stall: more than any socket holds
 )
+
+// warm notes where the packets of a tick go. They come in another order each time, so all inboxes are fetched before. The lock is held.
+func (pr *pair) warm(t *warm.Trail) {
+	for _, c := range pr.table.Calls() {
+		warm.Use(t, &c.Value)
+		warm.UseSlice(t, c.Value.rtp[:min(cap(c.Value.rtp), envelope+12+160)])
+	}
+}
 
 // drain takes what has arrived at one of the sockets to the inboxes. The lock is held.
 func (pr *pair) drain(s *socket, r *Reader) {

@@ -7,6 +7,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/conclave-voice/conclave/media/warm"
 )
 
 const (
@@ -20,6 +22,8 @@ const (
 type Reader struct {
 	// Stalled has sockets emptied however much they hold: the node has stood still.
 	Stalled bool
+	// Trail is told which endpoints are read. NewReader makes one.
+	Trail *warm.Trail
 
 	round   uint64
 	taken   taken
@@ -45,7 +49,7 @@ type timestamp struct {
 
 // NewReader makes one.
 func NewReader() *Reader {
-	r := &Reader{used: together}
+	r := &Reader{used: together, Trail: new(warm.Trail)}
 	for i := range r.headers {
 		r.parts[i].Base = &r.data[i][0]
 		r.parts[i].SetLen(maxDatagram)

@@ -2,28 +2,49 @@ package warm
 
 import "unsafe"
 
-const line = 64 // octets that the cache takes at once, on all that Conclave runs on
+const (
+	// ahead is how many steps before their use pieces are fetched: those of some three callers.
+	ahead = 32
+	// maxSteps is more than the tick of any worker has.
+	maxSteps = 1 << 18
+)
 
-// Up brings in what p points to; nil is nothing.
-func Up[T any](p *T) {
+// Trail is the memory that one goroutine uses in a tick, in order. The zero value is ready.
+type Trail struct {
+	steps []step // of this tick before at, and of the last one from there on
+	at    int
+}
+
+// step is a piece of memory. It has no pointer, so it keeps nothing alive.
+type step struct{ address, size uintptr }
+
+// Use notes that what p points to is used now.
+func Use[T any](t *Trail, p *T) {
 	if p != nil {
-		read(unsafe.Pointer(p), unsafe.Sizeof(*p))
+		t.pass(step{uintptr(unsafe.Pointer(p)), unsafe.Sizeof(*p)})
 	}
 }
 
-// Slice brings in the elements of s.
-func Slice[T any](s []T) {
-	if len(s) > 0 {
-		read(unsafe.Pointer(&s[0]), uintptr(len(s))*unsafe.Sizeof(s[0]))
-	}
+// UseSlice is Use for the elements of s.
+func UseSlice[T any](t *Trail, s []T) {
+	var element T
+	t.pass(step{uintptr(unsafe.Pointer(unsafe.SliceData(s))), uintptr(len(s)) * unsafe.Sizeof(element)})
 }
 
-// read is not inlined: else the compiler would see that nobody wants its result.
-//
-//go:noinline
-func read(p unsafe.Pointer, size uintptr) (all byte) {
-	for at := uintptr(0); at < size; at += line {
-		all |= *(*byte)(unsafe.Add(p, at))
+func (t *Trail) pass(s step) {
+	if next := t.at + ahead; next < len(t.steps) {
+		prefetch(t.steps[next].address, t.steps[next].size)
 	}
-	return all
+	switch {
+	case t.at < len(t.steps):
+		t.steps[t.at] = s
+	case t.at < maxSteps:
+		t.steps = append(t.steps, s)
+	default:
+		return
+	}
+	t.at++
 }
+
+// End ends a tick.
+func (t *Trail) End() { t.steps, t.at = t.steps[:t.at], 0 }

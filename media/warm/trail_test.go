@@ -1,22 +1,45 @@
 package warm
 
-import "testing"
+import (
+	"runtime"
+	"testing"
+	"weak"
+)
 
-// It leaves what it reads as it is, and takes what there is nothing of.
-func TestUp(t *testing.T) {
-	things := [3]struct {
-		name string
-		data [100]byte
-	}{{name: "a"}, {name: "b"}, {name: "c"}}
-	before := things
-	Up(&things)
-	Slice(things[1:])
-	if things != before {
-		t.Error("it has changed what it read")
+// A trail is as long as the last tick was, up to its bound. Going it again allocates nothing.
+func TestLengthOfATrail(t *testing.T) {
+	var trail Trail
+	var thing [100]byte
+	tick := func(steps int) {
+		for range steps {
+			Use(&trail, &thing)
+		}
+		trail.End()
 	}
-	Up[int](nil)
-	Slice([]int(nil))
-	if n := testing.AllocsPerRun(10, func() { Up(&things); Slice(things[:]) }); n != 0 {
+	for _, steps := range []int{0, 3, 1000, maxSteps + 5, 40} {
+		if tick(steps); len(trail.steps) != min(steps, maxSteps) {
+			t.Errorf("after a tick of %d steps it has %d", steps, len(trail.steps))
+		}
+	}
+	if n := testing.AllocsPerRun(10, func() { tick(1000) }); n != 0 {
 		t.Errorf("%v allocations", n)
+	}
+}
+
+// The memory of a caller who has left is freed, and the next tick passes where it was.
+func TestTrailKeepsNothingAlive(t *testing.T) {
+	var trail Trail
+	gone := new([4096]byte)
+	left := weak.Make(gone)
+	for range 2 * ahead {
+		UseSlice(&trail, gone[:])
+	}
+	trail.End()
+	runtime.GC()
+	if left.Value() != nil {
+		t.Error("it is still there")
+	}
+	for range 2 * ahead {
+		UseSlice(&trail, []byte(nil))
 	}
 }

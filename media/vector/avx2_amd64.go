@@ -1,0 +1,23 @@
+package vector
+
+import "golang.org/x/sys/cpu"
+
+// inBlocks is how many of n samples the assembly takes.
+func inBlocks(n int) int {
+	if !cpu.X86.HasAVX2 {
+		return 0
+	}
+	return n &^ 7
+}
+
+//go:noescape
+func mixBlocks(sum, out *int32, pcm *int16, n, gain int) int
+
+//go:noescape
+func peakBlocks(pcm *int32, n int) int
+
+//go:noescape
+func narrowBlocks(out *int16, pcm *int32, n int)
+
+//go:noescape
+func subtractBlocks(out, all *int16, own *int32, n int)

@@ -1,0 +1,107 @@
+#include "textflag.h"
+
+// In each loop AX counts the samples up to CX, which is a multiple of 8 and not 0.
+
+// HIGHEST puts the highest of the 8 numbers in Y0 into AX.
+#define HIGHEST \
+	VEXTRACTI128 $1, Y0, X1; \
+	VPMAXSD      X1, X0, X0; \
+	VPSHUFD      $0x4e, X0, X1; \
+	VPMAXSD      X1, X0, X0; \
+	VPSHUFD      $0xb1, X0, X1; \
+	VPMAXSD      X1, X0, X0; \
+	VMOVD        X0, AX
+
+// LOW_HALVES puts the low 16 bits of the 8 numbers at an address into X0. Y7 is zero.
+#define LOW_HALVES(address) \
+	VPBLENDW     $0x55, address, Y7, Y0; \
+	VEXTRACTI128 $1, Y0, X1; \
+	VPACKUSDW    X1, X0, X0
+
+// A sample times the gain needs more than 32 bits. So it is multiplied by the gain's whole part
+// and by its fraction, one after the other.
+TEXT ·mixBlocks(SB), NOSPLIT, $0-48
+	MOVQ         sum+0(FP), DX
+	MOVQ         out+8(FP), DI
+	MOVQ         pcm+16(FP), SI
+	MOVQ         n+24(FP), CX
+	MOVQ         gain+32(FP), BX
+	MOVWLZX      BX, AX
+	VMOVD        AX, X6
+	VPBROADCASTD X6, Y6          // the fraction
+	SHRQ         $16, BX
+	VMOVD        BX, X7
+	VPBROADCASTD X7, Y7          // the whole part
+	VPXOR        Y0, Y0, Y0      // the peak
+	XORQ         AX, AX
+
+loop:
+	VPMOVSXWD (SI)(AX*2), Y1
+	VPMULLD   Y6, Y1, Y2
+	VPSRAD    $16, Y2, Y2
+	VPMULLD   Y7, Y1, Y1
+	VPADDD    Y2, Y1, Y1
+	VMOVDQU   Y1, (DI)(AX*4)
+	VPADDD    (DX)(AX*4), Y1, Y2
+	VMOVDQU   Y2, (DX)(AX*4)
+	VPABSD    Y1, Y1
+	VPMAXSD   Y1, Y0, Y0
+	ADDQ      $8, AX
+	CMPQ      AX, CX
+	JB        loop
+	HIGHEST
+	MOVQ      AX, ret+40(FP)
+	VZEROUPPER
+	RET
+
+TEXT ·peakBlocks(SB), NOSPLIT, $0-24
+	MOVQ  pcm+0(FP), SI
+	MOVQ  n+8(FP), CX
+	VPXOR Y0, Y0, Y0
+	XORQ  AX, AX
+
+loop:
+	VPABSD  (SI)(AX*4), Y1
+	VPMAXSD Y1, Y0, Y0
+	ADDQ    $8, AX
+	CMPQ    AX, CX
+	JB      loop
+	HIGHEST
+	MOVQ    AX, ret+16(FP)
+	VZEROUPPER
+	RET
+
+TEXT ·narrowBlocks(SB), NOSPLIT, $0-24
+	MOVQ  out+0(FP), DI
+	MOVQ  pcm+8(FP), SI
+	MOVQ  n+16(FP), CX
+	VPXOR Y7, Y7, Y7
+	XORQ  AX, AX
+
+loop:
+	LOW_HALVES((SI)(AX*4))
+	VMOVDQU X0, (DI)(AX*2)
+	ADDQ    $8, AX
+	CMPQ    AX, CX
+	JB      loop
+	VZEROUPPER
+	RET
+
+TEXT ·subtractBlocks(SB), NOSPLIT, $0-32
+	MOVQ  out+0(FP), DI
+	MOVQ  all+8(FP), DX
+	MOVQ  own+16(FP), SI
+	MOVQ  n+24(FP), CX
+	VPXOR Y7, Y7, Y7
+	XORQ  AX, AX
+
+loop:
+	LOW_HALVES((SI)(AX*4))
+	VMOVDQU (DX)(AX*2), X1
+	VPSUBW  X0, X1, X1
+	VMOVDQU X1, (DI)(AX*2)
+	ADDQ    $8, AX
+	CMPQ    AX, CX
+	JB      loop
+	VZEROUPPER
+	RET

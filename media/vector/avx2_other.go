@@ -1,0 +1,12 @@
+//go:build !amd64
+
+package vector
+
+// There is no assembly for this processor, so nothing is done in blocks.
+
+func inBlocks(int) int { return 0 }
+
+func mixBlocks(sum, out *int32, pcm *int16, n, gain int) int { panic("unreachable") }
+func peakBlocks(pcm *int32, n int) int                       { panic("unreachable") }
+func narrowBlocks(out *int16, pcm *int32, n int)             { panic("unreachable") }
+func subtractBlocks(out, all *int16, own *int32, n int)      { panic("unreachable") }
