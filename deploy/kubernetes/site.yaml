@@ -11,6 +11,8 @@ data: # keys of docs/configuration.md
   # Any nodes of any sites; one that answers is enough.
   CONCLAVE_JOIN: munich-0.munich:7940,munich-1.munich:7940
   CONCLAVE_LOG_JSON: "true"
+  # Eight ports for audio instead of 20000-29999. docs/operations.md says which callers need more.
+  # CONCLAVE_RTP: 20000-20007
 ---
 # Names for the nodes, also for those that are not ready yet: they begin the site together.
 apiVersion: v1

@@ -3,6 +3,7 @@
 
 locals {
   callers_reach = coalesce(var.public_address, var.address) # is written into SIP and SDP
+  rtp           = lookup(var.settings, "rtp", "20000-29999")
 
   settings = merge({ for key, value in {
     site         = var.site
@@ -31,7 +32,7 @@ locals {
     table ip conclave_address {
       chain in {
         type filter hook prerouting priority raw
-        ip daddr ${var.address} udp dport { 5060, 20000-29999 } ip daddr set ${local.callers_reach}
+        ip daddr ${var.address} udp dport { 5060, ${local.rtp} } ip daddr set ${local.callers_reach}
         ip daddr ${var.address} tcp dport 5060 ip daddr set ${local.callers_reach}
       }
       chain out {

@@ -44,6 +44,11 @@ output "secrets" {
   value       = local.secrets
 }
 
+output "rtp" {
+  description = "The first and the last of the node's ports for audio."
+  value       = { from = tonumber(split("-", local.rtp)[0]), to = tonumber(split("-", local.rtp)[1]) }
+}
+
 output "sip" {
   description = "HOST:PORT that the node takes calls at."
   value       = "${local.callers_reach}:5060"

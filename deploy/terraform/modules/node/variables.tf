@@ -71,6 +71,10 @@ variable "settings" {
   description = "Further keys of docs/configuration.md, such as { max-calls = \"500\" }."
   type        = map(string)
   default     = {}
+  validation {
+    condition     = can(regex("^[0-9]+-[0-9]+$", lookup(var.settings, "rtp", "20000-29999")))
+    error_message = "settings: write rtp as FROM-TO, such as 20000-20007."
+  }
 }
 
 variable "credentials" {

@@ -3,6 +3,7 @@
 locals {
   nodes  = { for i, address in var.addresses : "${var.name}-${i + 1}" => address }
   public = { for i, address in var.public_addresses : "${var.name}-${i + 1}" => address }
+  rtp    = module.node["${var.name}-1"].rtp # all nodes have the same settings
 }
 
 module "node" {

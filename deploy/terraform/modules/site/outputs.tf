@@ -40,7 +40,7 @@ output "openings" {
   value = [
     { what = "SIP", protocol = "udp", from = 5060, to = 5060, sources = ["callers", "nodes"] },
     { what = "SIP over TCP", protocol = "tcp", from = 5060, to = 5060, sources = ["callers", "nodes"] },
-    { what = "RTP", protocol = "udp", from = 20000, to = 29999, sources = ["callers", "nodes"] },
+    { what = "RTP", protocol = "udp", from = local.rtp.from, to = local.rtp.to, sources = ["callers", "nodes"] },
     { what = "RPC, Raft, gossip", protocol = "tcp", from = 7940, to = 7943, sources = ["cluster"] },
     { what = "gossip", protocol = "udp", from = 7942, to = 7943, sources = ["cluster"] },
     { what = "API, health, metrics", protocol = "tcp", from = 8080, to = 8080, sources = ["operators"] },

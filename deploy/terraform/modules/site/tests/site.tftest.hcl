@@ -30,6 +30,23 @@ run "the_inventory_tells_how_to_reach_the_hosts" {
   }
 }
 
+run "few_ports_for_audio" {
+  command = plan
+  variables {
+    settings         = { rtp = "30000-30007" }
+    public_addresses = ["203.0.113.1", "203.0.113.2", "203.0.113.3"]
+    package          = { url = "https://example.org/conclave.deb", sha256 = sha256("") }
+  }
+  assert {
+    condition     = [for o in output.openings : "${o.from}-${o.to}" if o.what == "RTP"] == ["30000-30007"]
+    error_message = "the firewall opens other ports than the nodes use"
+  }
+  assert {
+    condition     = strcontains(output.nodes["paris-1"].cloud_init, "30000-30007 }")
+    error_message = "other ports than the node's are led to its public address"
+  }
+}
+
 run "mistakes_are_told" {
   command = plan
   variables {
