@@ -86,7 +86,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 		return nil, fmt.Errorf("--cluster-dir: %w", err)
 	}
 	c := &Cluster{self: bundle.Identity(), bundle: bundle, incarnation: uint64(run.Incarnation), logger: logger, clock: clock, givenUp: map[string]bool{},
-		revoked: revoked{out: map[store.Place]uint64{}}}
+		revoked: revoked{out: runs{}, cleared: runs{}}}
 	if c.config, err = config.check(run.Node); err != nil {
 		return nil, err
 	}

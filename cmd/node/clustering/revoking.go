@@ -29,33 +29,55 @@ type revoked struct {
 	sync.Mutex
 	heeded string // the lists by which connections were cut
 	// out are nodes that gossip may hold for live, by their runs: they have shown a revoked
-	// certificate.
-	out map[store.Place]uint64
+	// certificate. cleared are those that have shown a good one since the lists came.
+	out, cleared runs
+}
+
+// runs has an incarnation for each node.
+type runs map[store.Place]uint64
+
+func (r runs) has(m gossip.Member) bool {
+	run, found := r[store.Place{Site: m.Site, Node: m.Node}]
+	return found && run == m.Incarnation
 }
 
 func (r *revoked) isOut(m gossip.Member) bool {
 	r.Lock()
 	defer r.Unlock()
-	run, found := r.out[store.Place{Site: m.Site, Node: m.Node}]
-	return found && run == m.Incarnation
+	return r.out.has(m)
 }
 
-func (r *revoked) put(m gossip.Member, out bool) {
+// inDoubt says whether there are lists, and a node has not shown a good certificate yet.
+func (r *revoked) inDoubt(m gossip.Member) bool {
 	r.Lock()
 	defer r.Unlock()
-	if place := (store.Place{Site: m.Site, Node: m.Node}); out {
+	return r.heeded != "" && !r.cleared.has(m)
+}
+
+// put notes what a node has shown. A good certificate counts only if the lists are still those that it was checked by.
+func (r *revoked) put(m gossip.Member, out bool, lists string) (news bool) {
+	r.Lock()
+	defer r.Unlock()
+	news = out != r.out.has(m)
+	switch place := (store.Place{Site: m.Site, Node: m.Node}); {
+	case out:
 		r.out[place] = m.Incarnation
-	} else {
+		delete(r.cleared, place)
+	case lists == r.heeded:
+		r.cleared[place] = m.Incarnation
 		delete(r.out, place)
 	}
+	return news
 }
 
 // heed says whether the lists are others than before.
 func (r *revoked) heed(lists string) (changed bool) {
 	r.Lock()
 	defer r.Unlock()
-	changed = lists != r.heeded
-	r.heeded = lists
+	if changed = lists != r.heeded; changed {
+		r.heeded = lists
+		clear(r.cleared)
+	}
 	return changed
 }
 
@@ -80,9 +102,11 @@ func (c *Cluster) others() []certs.Identity {
 }
 
 // heedLists has the revocation lists take effect on what is there already: connections of the Raft
-// group, and nodes that gossip holds for live. RPC looks at each request itself.
+// group, and nodes that gossip holds for live. RPC looks at each request itself. A node that does not
+// answer is asked again the next time.
 func (c *Cluster) heedLists(ctx context.Context) {
-	changed := c.revoked.heed(string(c.bundle.Lists().PEM()))
+	lists := string(c.bundle.Lists().PEM())
+	changed := c.revoked.heed(lists)
 	if changed {
 		c.group.CutOff(func(s tls.ConnectionState) bool { return c.bundle.Revoked(s.PeerCertificates) != nil })
 		c.logger.Info("the revocation list has changed", "revoked", len(c.bundle.Lists().Revocations()))
@@ -92,18 +116,15 @@ func (c *Cluster) heedLists(ctx context.Context) {
 	var asked errgroup.Group
 	asked.SetLimit(showAtOnce)
 	for _, m := range c.gossip.Members() {
-		was := c.revoked.isOut(m)
-		if id := c.identity(m.Site, m.Node); id == c.self || !m.Alive || m.Left || !changed && !was {
+		if id := c.identity(m.Site, m.Node); id == c.self || !m.Alive || m.Left || !c.revoked.inDoubt(m) {
 			continue
 		}
 		asked.Go(func() error {
 			err := c.client.Ping(ctx, c.identity(m.Site, m.Node))
-			switch is := errors.Is(err, certs.ErrRevoked); {
-			case is && !was:
-				c.revoked.put(m, true)
+			if err == nil {
+				c.revoked.put(m, false, lists)
+			} else if errors.Is(err, certs.ErrRevoked) && c.revoked.put(m, true, lists) {
 				c.logger.Warn("a node is cut off, for its certificate is revoked", "node", m.Node, "site", m.Site)
-			case err == nil && was: // it has another certificate
-				c.revoked.put(m, false)
 			}
 			return nil
 		})
@@ -170,6 +191,7 @@ func (c *Cluster) spreadLists(ctx context.Context) (have int, lack []v1.SilentNo
 	var all errgroup.Group
 	all.SetLimit(showAtOnce)
 	have = 1
+	missed := false // a revoked node did not answer when the lists were heeded
 	for _, node := range c.others() {
 		all.Go(func() error {
 			place, err := v1.Place{Site: node.Site, Node: node.Node}, c.exchangeLists(ctx, c.client, node)
@@ -179,6 +201,7 @@ func (c *Cluster) spreadLists(ctx context.Context) (have int, lack []v1.SilentNo
 			case err == nil:
 				have++
 			case errors.Is(err, certs.ErrRevoked):
+				missed = true
 			case errors.Is(err, rpc.ErrNoMethod):
 				lack = append(lack, v1.SilentNode{Place: place, Problem: "it runs an earlier version, which knows no revocation: upgrade it"})
 			default:
@@ -188,6 +211,9 @@ func (c *Cluster) spreadLists(ctx context.Context) (have int, lack []v1.SilentNo
 		})
 	}
 	_ = all.Wait()
+	if missed {
+		c.heedLists(ctx)
+	}
 	return have, lack
 }
 

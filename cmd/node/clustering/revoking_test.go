@@ -1,6 +1,7 @@
 package clustering
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -20,6 +21,25 @@ func (n *network) revoke(r *running) string {
 	lists, err := certs.Revoke(n.authority, nil, certs.Revocation{Node: r.self, At: time.Now().Add(-time.Minute)})
 	n.must(err)
 	return string(lists.PEM())
+}
+
+// The revoked node gives no answer just when the list comes. It is cut off as soon as it answers.
+func TestARevokedNodeThatAnswersLate(t *testing.T) {
+	t.Parallel()
+	n := newNetwork(t)
+	n.start("a", "a1")
+	n.start("b", "b1")
+	n.together()
+	a1, stolen := n.nodes["a1"], n.nodes["b1"]
+	lists, err := a1.bundle.ReadLists([]byte(n.revoke(stolen)))
+	n.must(err)
+	over, cancel := context.WithCancel(t.Context())
+	cancel()
+	a1.takeLists(over, lists)
+	n.until("its calls are not trusted", func() bool {
+		a1.seekLists(t.Context())
+		return len(a1.SIPAddresses()) == 1
+	})
 }
 
 // A node is revoked while it runs: the others have new keys, which it does not get, and do nothing
