@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -345,12 +345,23 @@ func (p *pair) fill(balance money.Amount) {
 	p.must(err)
 }
 
+// logger is that of a node. A test that has failed shows what was written.
+func (p *pair) logger(name string) hclog.Logger {
+	var mu sync.Mutex
+	var text strings.Builder
+	p.Cleanup(func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if p.Failed() {
+			p.Logf("the log of node %s:\n%s", name, &text)
+		}
+	})
+	return hclog.New(&hclog.LoggerOptions{Name: name, Level: hclog.Debug, Output: &text, Mutex: &mu})
+}
+
 // start runs a node until the test ends.
 func (p *pair) start(name string, prompts *prompt.Library) {
-	clock, logger := clockwork.NewRealClock(), hclog.NewNullLogger()
-	if os.Getenv("CONCLAVE_TEST_LOGS") != "" {
-		logger = hclog.New(&hclog.LoggerOptions{Name: name, Level: hclog.Debug})
-	}
+	clock, logger := clockwork.NewRealClock(), p.logger(name)
 	place := store.Place{Site: "here", Node: name}
 	first := uint16(loopback.Ports(p, 100))
 	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+99)
