@@ -19,7 +19,8 @@ func TestLostParticipantIsCalledBack(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	p.room.CallBack = true
-	h := p.invited(ctx, "a")
+	ear := p.ear()
+	h := p.invite(ctx, "a", p.handset(0, ear.port))
 	h.lift()
 	p.confirms("a")
 	near := p.dial(ctx, 1, "b", baresip.Options{})
@@ -32,7 +33,7 @@ func TestLostParticipantIsCalledBack(t *testing.T) {
 	h.set(func() { h.gone = false })
 	<-h.rang
 	<-h.talks
-	h.hearsSaid(promptSound(t, prompt.CallLost))
+	ear.hearsSaid(promptSound(t, prompt.CallLost))
 	p.confirms("a")
 	p.entered("a", 1)
 	h.hears(tone.Caller(1), true)

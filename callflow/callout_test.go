@@ -20,7 +20,11 @@ const personNumber = "+4989123456"
 // invited has a node call a handset, which rings.
 func (p *pair) invited(ctx context.Context, node string) *handset {
 	p.Helper()
-	h := p.handset(0, 0)
+	return p.invite(ctx, node, p.handset(0, 0))
+}
+
+func (p *pair) invite(ctx context.Context, node string, h *handset) *handset {
+	p.Helper()
 	p.phone = h.sip.Addrs()[0].Addr.String()
 	_, err := p.nodes[node].engine.Invite(ctx, Invitation{Room: p.room, Number: personNumber, By: "test"})
 	p.must(err)
@@ -64,9 +68,10 @@ func TestCalledPersonIsTakenOver(t *testing.T) {
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	h := p.invited(ctx, "a")
+	ear := p.ear()
+	h := p.invite(ctx, "a", p.handset(0, ear.port))
 	h.lift()
-	h.hearsSaid(promptSound(t, prompt.AcceptCall))
+	ear.hearsSaid(promptSound(t, prompt.AcceptCall))
 	p.nodes["a"].engine.Lost(p.take(ctx, "b"))
 	p.eventually("the node that had it has let go", func() bool { return p.nodes["a"].engine.Calls() == 0 })
 	heard := h.newest(time.Hour).Duration()

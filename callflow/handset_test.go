@@ -14,7 +14,6 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/offeranswer"
-	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/testenv/loopback"
@@ -41,7 +40,6 @@ type handset struct {
 	at       int     // sample of the tone
 	keys     []int16 // still to be sent
 	heard    tone.Sound
-	arrived  []int16 // the same without the holes that a busy machine tears into it
 	version  uint64
 	refuses  int  // status of its answers to re-INVITEs; 0: it takes them
 	stubborn bool // it answers them, and its RTP goes to where it went
@@ -210,14 +208,11 @@ func (h *handset) Tick(now time.Duration, by *session.Traffic) {
 	}
 	var frame [320]int16
 	by.Receive(h.media, now)
-	n, status := h.media.Read(frame[:])
+	n, _ := h.media.Read(frame[:])
 	if n != 160 {
 		return
 	}
 	h.heard.Samples = append(h.heard.Samples, frame[:n]...)
-	if status == playout.Voice {
-		h.arrived = append(h.arrived, frame[:n]...)
-	}
 	if h.says == 0 {
 		return
 	}
@@ -269,31 +264,6 @@ func (h *handset) hearsWords(since time.Duration) {
 			heard.Samples = heard.Samples[400:]
 		}
 		return loud >= 10
-	})
-}
-
-// stretched is how alike a prompt is at least that the handset's own jitter buffer has
-// stretched and shortened; another prompt is far less so.
-const stretched = tone.Alike - 0.25
-
-// hearsSaid waits until a prompt has been said to it. It looks once for each second that
-// it has heard: looking costs time that the call needs.
-func (h *handset) hearsSaid(said tone.Sound) {
-	h.Helper()
-	looked, best := 0, 0.0
-	defer func() { h.Logf("what the handset has heard is %.0f %% alike", 100*best) }()
-	h.eventually("a handset hears what is said", func() bool {
-		h.mu.Lock()
-		all, n := tone.Sound{Rate: 8000, Samples: h.arrived}, len(h.arrived)
-		h.mu.Unlock()
-		if n-looked < 8000 && len(h.ended) == 0 {
-			return false
-		}
-		from := time.Duration(max(0, looked-len(said.Samples))) * time.Second / 8000
-		looked = n
-		_, likeness := tone.Find(tone.Join(all.Between(from, time.Hour), tone.Silence(8000, time.Second/2)), said)
-		best = max(best, likeness)
-		return best >= stretched
 	})
 }
 

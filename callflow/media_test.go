@@ -123,9 +123,11 @@ func TestForwardedCallerFallsSilent(t *testing.T) {
 // One who is put out of a conference hears why, at the node that took the call.
 func TestForwardedCallerHearsTheFarewell(t *testing.T) {
 	t.Parallel()
-	k := newTalk(newPair(t, 100*money.Unit), nil, 0)
+	p := newPair(t, 100*money.Unit)
+	ear := p.ear()
+	k := newTalk(p, nil, ear.port)
 	k.must(k.nodes["b"].host.Conferences()[0].Do(conference.Command{Verb: conference.Eject, Participant: k.leg("a").participant, By: conference.By{API: "test"}}))
-	k.away.hearsSaid(promptSound(t, prompt.Ejected))
+	ear.hearsSaid(promptSound(t, prompt.Ejected))
 	<-k.away.ended
 	if x := k.leave(); x.Cause != store.CauseEjected {
 		t.Errorf("%+v", x)

@@ -26,10 +26,11 @@ func TestAccountIsFullElsewhere(t *testing.T) {
 	first := p.dial(ctx, 0, "b", baresip.Options{})
 	p.entered("b", 1)
 	p.focus.Store(&store.Place{Site: "here", Node: "a"})
-	h := p.handset(1, 0)
+	ear := p.ear()
+	h := p.handset(1, ear.port)
 	h.call(ctx, 1, "a")
 	h.sendKeys("6666#")
-	h.hearsSaid(promptSound(t, prompt.AccountFull))
+	ear.hearsSaid(promptSound(t, prompt.AccountFull))
 	<-h.ended
 	p.must(first.Hangup(ctx))
 	p.eventually("one has a record", func() bool { return len(p.xdrs()) == 1 })
