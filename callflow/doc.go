@@ -18,6 +18,7 @@
 //	admission.go     whether the call is answered: call rule, password, called number
 //	answering.go     the answer, which may come after the prompts
 //	call.go          the state of one call, and what it does with each event
+//	languages.go     the language that the caller hears
 //	codes.go         access codes, and who guesses them
 //	schedule.go      callers who come when their room has no conference
 //	joining.go       focus, seat, money, and into the conference
@@ -36,6 +37,7 @@
 //
 // A conference at another node:
 //
+//	membership.go    the caller's place in a conference, here or there
 //	passage.go       how the caller's audio gets into its conference
 //	forwarding.go    the ingress: calls the focus for its caller
 //	commands.go      the ingress: gives the focus its caller's mutes, holds and other commands
@@ -49,9 +51,11 @@
 // A node that is lost, or a conference that moves:
 //
 //	focus_lost.go    the focus is lost: the ingress brings its callers back in
+//	unheard_keys.go  keys that were pressed while the focus was being lost
 //	doubt.go         nodes that earlier callers could not reach
 //	planned_move.go  the conference moves as planned: its callers follow
 //	takeover.go      the ingress is lost, or stops: another node goes on with the call
+//	kept.go          what the site keeps of a call for that
 //
 // media_quality.go, media_report.go, media_live.go and grades.go have the quality of calls, name.go the
 // names that callers record, and readable.go makes text from outside fit to be shown.
