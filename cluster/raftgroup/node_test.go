@@ -88,6 +88,13 @@ func (n *node) instance() registry.Instance {
 	return registry.Instance{Node: n.name, Incarnation: n.member.Incarnation}
 }
 
+// knowsItsGroup says whether the group's id is on the node's disk. A node that crashes before, and is removed, is not let in again.
+func (n *node) knowsItsGroup() bool {
+	n.site.mu.Lock()
+	defer n.site.mu.Unlock()
+	return n.member.Group != ""
+}
+
 // forwarder calls the other node's group, over the links of the test's network.
 type forwarder struct{ from *node }
 

@@ -316,7 +316,7 @@ func (s *site) up() {
 		for _, n := range running {
 			for _, other := range running {
 				known, _ := registered(n, other.name)
-				if known.Instance != other.instance() || known.Gone {
+				if known.Instance != other.instance() || known.Gone || !other.knowsItsGroup() {
 					return false
 				}
 			}

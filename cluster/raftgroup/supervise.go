@@ -248,11 +248,11 @@ func (s *supervisor) withoutOutsiders(live map[raft.ServerID]Member, servers []r
 			ours[id] = m
 			continue
 		}
-		if s.warned[id] == m.Group {
+		if group, warned := s.warned[id]; warned && group == m.Group {
 			continue
 		}
 		s.warned[id] = m.Group
-		s.g.logger.Error("a node of this site is in another Raft group and is left out; "+
+		s.g.logger.Error("a node of this site is in another Raft group, or does not know its own, and is left out; "+
 			"stop it, remove its Raft directory, and start it without seeds",
 			"node", m.Node, "its_group", m.Group, "our_group", s.g.disk.group)
 	}
