@@ -2,7 +2,6 @@ package callflow
 
 import (
 	"context"
-	"slices"
 	"testing"
 	"time"
 
@@ -57,9 +56,9 @@ func TestConnected(t *testing.T) {
 			second.lift()
 			first.hears(tone.Caller(1), true)
 			second.hears(tone.Caller(0), true)
-			first.press("7")
+			first.sendKeys("7")
 			second.getsKey('7')
-			second.press("1")
+			second.sendKeys("1")
 			first.getsKey('1')
 			if n := p.nodes["a"].engine.Relayed(); n > 0 {
 				t.Errorf("%d packets were relayed", n)
@@ -71,17 +70,15 @@ func TestConnected(t *testing.T) {
 	}
 }
 
-// getsKey waits until the handset has heard the tones of a key.
+// getsKey waits until the handset has got a key as a telephone event.
 func (h *handset) getsKey(want dtmf.Digit) {
 	h.Helper()
 	h.eventually("the other telephone gets the key", func() bool {
-		keys := dtmf.NewDetector()
-		for frame := range slices.Chunk(h.newest(5*time.Second).Samples, 160) {
-			if d, heard := keys.Process(frame); heard && d == want {
-				return true
-			}
+		d, got := h.media.Digit()
+		if got && d != want {
+			h.Errorf("it gets %c, not %c", d, want)
 		}
-		return false
+		return got
 	})
 }
 
