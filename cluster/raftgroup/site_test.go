@@ -61,6 +61,9 @@ func siteOfThree(t testing.TB) *site {
 	s := newSite(t, "n1", "n2", "n3")
 	s.voters("n1", "n2", "n3")
 	s.up()
+	for _, n := range s.running() {
+		s.eventually(n.name+" has written its group down", n.knowsItsGroup)
+	}
 	return s
 }
 
@@ -316,7 +319,7 @@ func (s *site) up() {
 		for _, n := range running {
 			for _, other := range running {
 				known, _ := registered(n, other.name)
-				if known.Instance != other.instance() || known.Gone || !other.knowsItsGroup() {
+				if known.Instance != other.instance() || known.Gone {
 					return false
 				}
 			}
