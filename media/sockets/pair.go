@@ -114,7 +114,7 @@ const (
 	maxBacklog   = 32 << 10 // after a stall: more than any socket holds
 )
 
-// warm notes where the packets of a tick go. They come in another order each time, so all inboxes are fetched before. The lock is held.
+// warm notes where the packets of a tick go. They come in any order, so all inboxes are fetched first. The lock is held.
 func (pr *pair) warm(t *warm.Trail) {
 	for _, c := range pr.table.Calls() {
 		warm.Use(t, &c.Value)

@@ -35,7 +35,7 @@ func openSocket(addr netip.AddrPort) (*socket, error) {
 	// Marking is a courtesy to the network, not a condition of the call.
 	if family == unix.AF_INET {
 		_ = unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_TOS, expeditedForwarding)
-		// Voice is never fragmented. A kernel that knows this need not number its packets (RFC 6864 section 4.1).
+		// Our packets fit any path, so they are never fragmented. Then the kernel need not number them (RFC 6864 section 4.1).
 		_ = unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DO)
 	} else {
 		_ = unix.SetsockoptInt(fd, unix.IPPROTO_IPV6, unix.IPV6_TCLASS, expeditedForwarding)
