@@ -42,7 +42,7 @@ func TestNodeThatHasCalledPeopleIsKilled(t *testing.T) {
 	_, err := rings.Await(ctx, baresip.Incoming)
 	must(t, err)
 	c.nodes[by].Kill9()
-	w.hears(ctx, in, prompt.Reconnected)
+	w.hearsOver(ctx, in, 0, prompt.Reconnected)
 	must(t, host.Hears(ctx, tone.Caller(1), time.Second))
 	must(t, asked.SendDigits(ctx, "1"))
 	must(t, host.Hears(ctx, tone.Caller(2), time.Second))

@@ -54,7 +54,7 @@ func TestIngressIsKilled(t *testing.T) {
 	must(t, far.HearsNone(ctx, time.Second, tone.Caller(2)))
 
 	c.nodes[ingress].Kill9()
-	w.hears(ctx, near, prompt.Reconnected)
+	w.hearsOver(ctx, near, 0, prompt.Reconnected)
 	must(t, near.Hears(ctx, tone.Caller(0), time.Second))
 	must(t, muted.Hears(ctx, tone.Caller(1), time.Second))
 	must(t, far.Hears(ctx, tone.Caller(1), time.Second))

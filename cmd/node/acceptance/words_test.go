@@ -51,6 +51,16 @@ func (w words) hears(ctx context.Context, p *baresip.Phone, ids ...prompt.ID) {
 	}
 }
 
+// hearsOver waits until a phone hears a prompt while another caller speaks. That one is turned down by 12 dB, and fills the
+// prompt's pauses: the prompt alone would be so little alike that a few lost packets hide it.
+func (w words) hearsOver(ctx context.Context, p *baresip.Phone, caller int, id prompt.ID) {
+	w.t.Helper()
+	said := w.sound(id)
+	if err := p.HearsSaid(ctx, tone.Mix(said, tone.Sine(said.Rate, tone.Caller(caller), -20-12, said.Duration()))); err != nil {
+		w.t.Fatalf("%v: %v", id, err)
+	}
+}
+
 // heard checks which prompts a phone has heard, and which not, since its first call.
 func (w words) heard(p *baresip.Phone, want bool, ids ...prompt.ID) {
 	w.t.Helper()
