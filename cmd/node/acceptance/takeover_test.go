@@ -23,6 +23,20 @@ func (c *cluster) focus(by string, site ...string) (focus string, others []strin
 	return first.Focus.Node, slices.DeleteFunc(slices.Clone(site), func(n string) bool { return n == first.Focus.Node })
 }
 
+// historyOnFailure has a test that fails show what the open conference has decided: keys and mutes are in no log.
+func (c *cluster) historyOnFailure(by string) {
+	id := c.open(by)[0].ID
+	c.Cleanup(func() {
+		if !c.Failed() {
+			return
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		defer cancel()
+		history, err := c.nodes[by].Command(ctx, "conferences", "history", id)
+		c.Logf("the conference (%v):\n%s", err, history)
+	})
+}
+
 // hungUp waits for the usage records of n stays, and wants no more, each ended by its caller.
 func (c *cluster) hungUp(by string, n int) {
 	c.Helper()
@@ -46,6 +60,7 @@ func TestIngressIsKilled(t *testing.T) {
 	w := loadWords(t)
 	far := c.call(0, "b1")
 	_, others := c.focus("b1", "a1", "a2", "a3")
+	c.historyOnFailure("b1")
 	ingress := others[0]
 	near, muted := c.call(1, ingress), c.call(2, ingress)
 	must(t, far.Hears(ctx, tone.Caller(1), time.Second))
