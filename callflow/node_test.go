@@ -1,0 +1,138 @@
+package callflow
+
+import (
+	"context"
+	"net"
+	"net/netip"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/dialogue"
+	"github.com/conclave-voice/conclave/callflow/ladder"
+	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/engine"
+	"github.com/conclave-voice/conclave/media/link"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/media/sockets"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv/loopback"
+)
+
+// testNode is one node of a pair.
+type testNode struct {
+	engine *Engine
+	host   *conference.Host
+	sip    *signaling.Endpoint
+	media  *engine.Engine
+	ports  *sockets.Ports
+	voices *link.Hub
+}
+
+// logger is that of a node. A test that has failed shows what was written.
+func (p *pair) logger(name string) hclog.Logger {
+	var mu sync.Mutex
+	var text strings.Builder
+	p.Cleanup(func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if p.Failed() {
+			p.Logf("the log of node %s:\n%s", name, &text)
+		}
+	})
+	return hclog.New(&hclog.LoggerOptions{Name: name, Level: hclog.Debug, Output: &text, Mutex: &mu})
+}
+
+// start runs a node until the test ends.
+func (p *pair) start(name string, prompts *prompt.Library) {
+	clock, logger := clockwork.NewRealClock(), p.logger(name)
+	place := store.Place{Site: "here", Node: name}
+	first := uint16(loopback.Ports(p, 100))
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+99)
+	p.must(err)
+	challenger, err := screening.NewChallenger(screening.DefaultChallengerConfig("test"), clock)
+	p.must(err)
+	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), clock)
+	p.must(err)
+	n, messages := &testNode{media: engine.New(1), ports: ports}, ladder.NewBook(name, clock)
+	p.nodes[name] = n
+	bill := billing.NewService(p.asked, p.policy, clock, logger)
+	hosting := conference.Config{Place: place, Incarnation: 1, Engine: n.media, Store: p.store, Prompts: prompts, Clock: clock, Logger: logger,
+		CallOut: func(want conference.CallOut) { n.engine.CallOut(want) }}
+	if !p.old {
+		conn, err := ports.Listen()
+		p.must(err)
+		n.voices = link.NewHub(link.Config{Conn: conn, Address: conn.LocalAddr().(*net.UDPAddr).AddrPort(), Now: n.media.Now, Logger: logger,
+			Near: func(string) bool { return true },
+			Greet: func(_ context.Context, node string, ours link.Terms) (link.Terms, error) {
+				there := store.Place{Site: "here", Node: node[len("here/"):]}
+				if err := (from{p, place}).reach(there); err != nil {
+					return link.Terms{}, err
+				}
+				return p.nodes[there.Node].voices.Meet("here/"+name, ours)
+			},
+			Ask: func(_ context.Context, node, of string) error {
+				return p.nodes[node[len("here/"):]].voices.PassOn("here/"+name, of)
+			}})
+		hosting.Voices = n.voices
+		hosting.Tell = func(_ context.Context, node store.Place, news conference.News) error {
+			if err := (from{p, place}).reach(node); err != nil {
+				return err
+			}
+			if name == "b" && p.hushed.Load() {
+				return context.DeadlineExceeded
+			}
+			return p.nodes[node.Node].host.Hear(place, news)
+		}
+		p.run(n.voices.Run)
+	}
+	n.host = conference.NewHost(hosting)
+	n.engine = New(Config{Place: place, Incarnation: 1, Catalogue: p.store, Callbacks: p.store, Traces: p.store, Messages: messages, Billing: bill, Locator: p, Host: n.host,
+		Foci: from{p, place}, Handovers: p.proofs, Dial: func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+			if p.held != nil {
+				p.held()
+			}
+			dialog, answer, err := n.sip.Dial(ctx, r, h)
+			if p.stands != nil {
+				<-p.stands
+			}
+			return dialog, answer, err
+		}, Custody: keeper{p.site, name}, Leaderless: p.unled.Load, Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() }, Restore: func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
+			return n.sip.Restore(ctx, st, h)
+		}, Realm: "test", Challenger: challenger, Guard: guard, Registry: codec.Standard(), Ports: ports, Media: n.media, MediaTimeout: mediaTimeout, Prompts: prompts,
+		Trunks: from{p, place}, Carriers: trunk.NewDesk(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),
+		Dialogue: dialogue.DefaultConfig(), Clock: clock, Logger: logger, Refuses: func() string {
+			if name == "b" && p.full.Load() {
+				return "it is full"
+			}
+			return ""
+		}})
+	addr := loopback.Address(loopback.Ports(p, 2))
+	n.sip, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}, {Network: "tcp", Addr: addr}}, Observe: messages.Observe, Logger: logger, Clock: clock}, n.engine)
+	p.must(err)
+	p.run(n.media.Run, bill.Run, n.host.Run, n.engine.Run, n.sip.Run)
+}
+
+// run runs parts until the test ends, and ends them from the last to the first.
+func (p *pair) run(parts ...func(context.Context) error) {
+	for _, part := range parts {
+		ctx, stop := context.WithCancel(context.Background())
+		var g errgroup.Group
+		g.Go(func() error { return part(ctx) })
+		p.Cleanup(func() {
+			stop()
+			if err := g.Wait(); err != nil {
+				p.Error(err)
+			}
+		})
+	}
+}
