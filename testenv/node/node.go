@@ -99,7 +99,7 @@ func (n *Node) start() {
 	n.process = process.Start(n.t, process.Command{
 		Name: n.options.Name, Path: n.path, Args: append(args, n.options.Flags...), In: n.options.In,
 		// Nodes and callers share one machine, on which audio is late at times, and the database too.
-		Env: append([]string{"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_STORE_PATIENCE=3s"}, n.options.Env...)})
+		Env: append([]string{"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_LOAD_RELIEF=false", "CONCLAVE_STORE_PATIENCE=3s"}, n.options.Env...)})
 }
 
 // SIP is the HOST:PORT of SIP over UDP and TCP.

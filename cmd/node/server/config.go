@@ -78,6 +78,7 @@ type Config struct {
 	MediaTimeout    time.Duration // a caller whose RTP stops for so long is released; 0: never
 	ForwardMedia    string        // forwardMedia, or what earlier releases knew besides
 	MaxMediaLoad    int           // percent of the processors' time for audio, above which callers are refused; 0: no limit
+	LoadRelief      bool          // calls are given to other nodes while their audio is late here
 	MaxCalls        int           // on this node; 0: no limit
 	MaxParticipants int           // in conferences on this node; 0: no limit
 
@@ -122,7 +123,7 @@ func DevConfig() Config {
 		Site: "local", Node: "node1", DataDir: defaultDataDir(),
 		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5",
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true,
-		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia,
+		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
 		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
 		RecordingMinFree: 512, FundsWarnings: "1m,10s", RadiusIdentifier: "conclave", RadiusUnanswered: 10 * time.Minute,

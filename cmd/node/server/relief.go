@@ -11,7 +11,7 @@ const relieveEvery = 2 * time.Second
 // costs next to nothing.
 func (n *Node) relieve(last time.Time) time.Time {
 	now := n.clock.Now()
-	if !n.broken.Load() || now.Sub(last) < relieveEvery {
+	if !n.config.LoadRelief || !n.broken.Load() || now.Sub(last) < relieveEvery {
 		return last
 	}
 	if given := n.calls.HandOver(1 + n.calls.Staying()/8); given > 0 {

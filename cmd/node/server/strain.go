@@ -19,7 +19,7 @@ const (
 	strainedFor = 2
 	calmFor     = 10
 	// lostShare is the share of ticks that may be left out before callers hear it. After lostFor
-	// such seconds in a row, a conference is given away (relief.go).
+	// such seconds in a row, calls are given away (relief.go).
 	lostShare = 0.1
 	lostFor   = 2
 	// calmShare of the limit counts as calm. So the node does not take the same callers again at
