@@ -15,6 +15,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/linphone"
 	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/pcap"
+	"github.com/conclave-voice/conclave/testenv/sipp"
 	"github.com/conclave-voice/conclave/testenv/tone"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
@@ -93,4 +95,33 @@ func TestEdgeWithFewPorts(t *testing.T) {
 	for i, p := range phones {
 		hearsExactly(t, ctx, p, 3, (i+1)%3, (i+2)%3)
 	}
+}
+
+// Two gateways send 120 calls each from one port, all with the same SSRC, and each into a room of its own. A telephone in each room
+// hears its gateway, and nothing of the other.
+func TestGatewaysWithOnePort(t *testing.T) {
+	testenv.Long(t)
+	const calls = 120
+	ctx := within(t, 3*time.Minute)
+	n := node.Start(t, node.Options{RTPPorts: 2*calls + 10}) // too few pairs for each call to have its own
+	must(t, n.WaitReady(ctx))
+	var listeners []*baresip.Phone
+	for i, code := range []string{"445566", "556677"} {
+		addRoom(t, ctx, n, code, code, "9"+code[1:], "--entry-sound", "none")
+		listeners = append(listeners, silent(t, "listener"+code))
+		dialIn(t, ctx, n, listeners[i], code+"#")
+		speech := pcap.New(pcap.PCMU).Sound(tone.Sine(8000, tone.Caller(i), -30, time.Minute))
+		sipp.Start(t, sipp.Caller{Target: n.SIP(), Number: number, Load: sipp.Load{Calls: calls, Rate: 15, Limit: calls},
+			Steps: []sipp.Step{sipp.Info(code + "#"), sipp.Play(speech)}})
+	}
+	joined(t, ctx, n, 2*calls+2)
+	for i, p := range listeners {
+		hearsExactly(t, ctx, p, 2, i)
+		all, err := p.Heard()
+		must(t, err)
+		if share := tone.Share(all.Samples, all.Rate, 0, all.Duration(), tone.Caller(1-i)); share > 0.02 { // prompts have some of each tone
+			t.Errorf("%s has heard the other gateway for %.0f %% of the time", p.Name(), 100*share)
+		}
+	}
+	must(t, n.AwaitMetric(ctx, "conclave_rtp_port_pairs_in_use", nil, func(v float64) bool { return v >= calls && v <= calls+5 }))
 }
