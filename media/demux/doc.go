@@ -5,6 +5,7 @@
 //	peer.go       what is known of the other end of a call
 //	table.go      packets from an address that a call has signalled or learned
 //	stranger.go   packets from other addresses
+//	secure.go     checks of ICE, and handshakes of DTLS
 //	fit.go        whether another call can be told from those at a port
 //
 // A call is sought until its first packets have come: a NAT or a gateway may send them from

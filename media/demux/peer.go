@@ -17,6 +17,7 @@ type Peer struct {
 	Previous  netip.AddrPort // and before, until there is a Source
 	SSRC      uint32         // that its SDP names
 	HeardSSRC uint32         // that it had when it was found, at another node perhaps
+	Ufrag     string         // by which its checks of ICE ask for the call; Signalled is then where they have come from
 	Exact     bool           // it sends just as its SDP says, as our nodes do
 }
 
@@ -24,7 +25,9 @@ type Peer struct {
 func (p *Peer) Answered() bool { return p.Signalled.IsValid() }
 
 // Sought says whether its packets may come from an address that is not known yet.
-func (p *Peer) Sought() bool { return !p.Source.IsValid() && !(p.Exact && p.Answered()) }
+func (p *Peer) Sought() bool {
+	return !p.Source.IsValid() && !(p.Exact && p.Answered()) && p.Ufrag == ""
+}
 
 // Hidden says whether its SDP is of no help in finding it, as behind a NAT.
 func (p *Peer) Hidden() bool {

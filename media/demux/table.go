@@ -42,13 +42,15 @@ type Table[T any] struct {
 	byAddress map[netip.AddrPort]*Call[T]
 	byStream  map[stream]*Call[T]
 
+	byUfrag map[string]*Call[T]
+
 	strangers strangers
 }
 
 // NewTable makes one without calls.
 func NewTable[T any]() *Table[T] {
 	return &Table[T]{holders: index[netip.AddrPort, T]{}, hosts: index[netip.Addr, T]{}, ssrcs: index[uint32, T]{},
-		byAddress: map[netip.AddrPort]*Call[T]{}, byStream: map[stream]*Call[T]{}}
+		byAddress: map[netip.AddrPort]*Call[T]{}, byStream: map[stream]*Call[T]{}, byUfrag: map[string]*Call[T]{}}
 }
 
 // Len is how many calls there are.
@@ -92,6 +94,9 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 			t.unroute(a)
 			t.holders.add(c, a)
 		}
+	}
+	if delete(t.byUfrag, c.peer.Ufrag); p.Ufrag != "" {
+		t.byUfrag[p.Ufrag] = c
 	}
 	t.hosts.remove(c, c.peer.hosts()...)
 	t.hosts.add(c, p.hosts()...)

@@ -61,6 +61,12 @@ type Local struct {
 	Version   uint64         // grows by one whenever our description changes
 	Refused   Refused        // what the dialog has beside our stream; an answer takes it from the offer
 	Numbers   Numbers        // that the dialog has had, for an offer
+	Profile   Profile        // likewise
+	Secrets   Secrets        // nil: no stream is encrypted
+	// Opportunistic has keys taken that come with RTP/AVP (RFC 8643). That is of use only where nobody can read the signalling.
+	Opportunistic bool
+
+	offered bool // what is read is the answer to our offer
 }
 
 // Media is what both ends have agreed on. It does not change; a re-INVITE makes
@@ -85,6 +91,8 @@ type Media struct {
 	XR         bool          // the peer wants VoIP metrics in extended reports (RFC 3611 section 5)
 	Refused    Refused       // the dialog's other streams
 	Sequel     Sequel        // the stream that ours is to go on with; zero: none but itself
+	Profile    Profile       // how it is encrypted; zero: not at all
+	Keys       Keys          // the peer's, for that
 }
 
 // Sequel has a sender's stream go on with another's: who has received that notices no change.

@@ -14,23 +14,23 @@ func Answer(offer []byte, formats []codec.Format, l Local) ([]byte, Media, error
 	if err != nil {
 		return nil, Media{}, err
 	}
-	m, agreed, err := d.choose(formats)
+	m, agreed, err := d.choose(formats, l)
 	if err != nil {
 		return nil, Media{}, err
 	}
-	return write(l, m.word(2), []codec.Format{agreed.Format}, agreed, agreed.Refused), agreed, nil
+	return write(l, m.word(2), []codec.Format{agreed.Format}, agreed, agreed.Refused, &agreed.Keys), agreed, nil
 }
 
 // choose picks the first stream with a codec that we have. An unreadable stream
 // spoils the description only if no other one serves.
-func (d *description) choose(formats []codec.Format) (*section, Media, error) {
-	failure := fmt.Errorf("%w: no audio stream over RTP/AVP that is not turned off", ErrNoCommonMedia)
+func (d *description) choose(formats []codec.Format, l Local) (*section, Media, error) {
+	failure := fmt.Errorf("%w: no audio stream over RTP or SRTP that is not turned off", ErrNoCommonMedia)
 	for i := range d.streams {
 		m := &d.streams[i]
 		if !m.usable() {
 			continue
 		}
-		s, err := d.stream(m)
+		s, err := d.stream(m, l)
 		if err != nil {
 			failure = err
 			continue
@@ -48,7 +48,7 @@ func (d *description) choose(formats []codec.Format) (*section, Media, error) {
 
 // agree settles codec, events, packet time and direction of one stream.
 func agree(s stream, formats []codec.Format) (Media, bool) {
-	agreed := Media{Remote: s.remote, RemoteRTCP: s.remoteRTCP, RemoteSSRC: s.ssrc}
+	agreed := Media{Remote: s.remote, RemoteRTCP: s.remoteRTCP, RemoteSSRC: s.ssrc, Profile: s.profile, Keys: s.keys}
 	found := false
 	for _, p := range s.payloads {
 		for _, f := range formats {

@@ -114,7 +114,11 @@ func (s *section) refused() string {
 	if formats == "" {
 		formats = "0"
 	}
-	return "m=" + kind + " 0 " + transport + " " + formats + "\r\n"
+	lines := "m=" + kind + " 0 " + transport + " " + formats + "\r\n"
+	if mid := s.mid(); mid != "" { // browsers take no answer without it
+		lines += "a=mid:" + mid + "\r\n"
+	}
+	return lines
 }
 
 // beside are the lines of all streams but one, as they stand in answers and later offers.

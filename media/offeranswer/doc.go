@@ -6,7 +6,7 @@
 //
 //   - It agrees on one codec: the first of the offer that the node has. So a peer never changes
 //     the codec in the middle of a call.
-//   - It takes the first audio stream with a plain RTP profile. It refuses all other streams with
+//   - It takes the first audio stream with RTP or SRTP (security.go). It refuses all other streams with
 //     port 0 (RFC 3264 section 6), and keeps their places in later offers ([Refused]).
 //   - It recognizes hold by a=sendonly, a=inactive or the older c=0.0.0.0 (section 8.4), and
 //     answers with the matching direction.

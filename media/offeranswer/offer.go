@@ -2,6 +2,7 @@ package offeranswer
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/conclave-voice/conclave/media/codec"
 )
@@ -10,14 +11,14 @@ import (
 // came without an offer. The direction is d, for example SendOnly to hold.
 func Offer(formats []codec.Format, l Local, d Direction) ([]byte, error) {
 	formats, events := l.Numbers.number(formats)
-	return writeOffer(formats, l, Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true, Mux: true})
+	return writeOffer(formats, l, Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true, Mux: true, Profile: l.Profile})
 }
 
 // OfferSame describes just what another leg has agreed on, so that its packets can be
 // passed on as they are: its codec, its packet time, and telephone events, extended reports
 // and a sequel only if it has them. The answer is read by ReadAnswer with m.Format alone.
 func OfferSame(m Media, l Local, d Direction) ([]byte, error) {
-	m.Direction = d
+	m.Direction, m.Profile = d, Profile{}
 	return writeOffer([]codec.Format{m.Format}, l, m)
 }
 
@@ -25,19 +26,28 @@ func writeOffer(formats []codec.Format, l Local, m Media) ([]byte, error) {
 	if len(formats) == 0 {
 		return nil, errors.New("make an offer: there is no codec to offer")
 	}
-	return write(l, "RTP/AVP", formats, m, l.Refused), nil
+	return write(l, m.Profile.transport(), formats, m, l.Refused, nil), nil
 }
 
-// ReadAnswer reads the answer to our own Offer of the same formats and
+// ReadAnswer reads the answer to our own plain Offer of the same formats and
 // direction.
 func ReadAnswer(answer []byte, formats []codec.Format, offered Direction) (Media, error) {
+	return Local{}.ReadAnswer(answer, formats, offered)
+}
+
+// ReadAnswer reads the answer to an Offer that was made for this end. It must be encrypted as that was.
+func (l Local) ReadAnswer(answer []byte, formats []codec.Format, offered Direction) (Media, error) {
 	d, err := read(answer)
 	if err != nil {
 		return Media{}, err
 	}
-	_, agreed, err := d.choose(formats)
+	l.Opportunistic, l.offered = false, true
+	_, agreed, err := d.choose(formats, l)
 	if err != nil {
 		return Media{}, err
+	}
+	if agreed.Profile.Keying != l.Profile.Keying {
+		return Media{}, fmt.Errorf("%w: %s was offered, and %s answered", ErrNoCommonMedia, l.Profile, agreed.Profile)
 	}
 	agreed.Direction = narrow(offered, agreed.Direction)
 	return agreed, nil

@@ -31,10 +31,12 @@ type stream struct {
 	mux                bool
 	ssrc               uint32
 	sequel             Sequel
+	profile            Profile
+	keys               Keys
 	payloads           []payload // in the peer's order
 }
 
-// usable says whether the line is audio over plain RTP that is not turned off.
+// usable says whether the line is audio over RTP or SRTP that is not turned off.
 func (s *section) usable() bool {
 	if !strings.EqualFold(s.word(0), "audio") || s.word(1) == "0" {
 		return false
@@ -43,15 +45,20 @@ func (s *section) usable() bool {
 	case "RTP/AVP", "RTP/AVPF", "RTP": // the last is meant as the first
 		return true
 	}
-	return false
+	return s.secure()
 }
 
 // stream reads an m= line that is usable.
-func (d *description) stream(m *section) (stream, error) {
-	var s stream
+func (d *description) stream(m *section, l Local) (s stream, err error) {
+	if s.profile, s.keys, err = d.security(m, l); err != nil {
+		return s, err
+	}
 	addr, known, err := d.address(m)
 	if err != nil {
 		return s, err
+	}
+	if s.profile.ICE { // its checks will tell
+		addr, known = netip.IPv4Unspecified(), false
 	}
 	first, _, _ := strings.Cut(m.word(1), "/") // PORT/COUNT has further pairs of ports above
 	port, err := strconv.ParseUint(first, 10, 16)

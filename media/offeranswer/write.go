@@ -11,8 +11,8 @@ import (
 
 // write describes our end: the session, and the audio stream with the given formats among
 // those that were refused. Of m it takes the payload types of events and comfort noise, the
-// packet time, multiplexing, extended reports, the sequel and the direction.
-func write(l Local, transport string, formats []codec.Format, m Media, others Refused) []byte {
+// packet time, multiplexing, extended reports, the sequel, the profile and the direction. peer is nil in an offer.
+func write(l Local, transport string, formats []codec.Format, m Media, others Refused, peer *Keys) []byte {
 	var b bytes.Buffer
 	line := func(format string, values ...any) { fmt.Fprintf(&b, format+"\r\n", values...) }
 	host := family(l.Addr.Addr()) + " " + l.Addr.Addr().String()
@@ -21,8 +21,10 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	line("s=Conclave")
 	line("c=IN %s", host)
 	line("t=0 0")
+	m.Profile.writeSession(line)
 	b.WriteString(others.Before)
 	writeCodecs(line, fmt.Sprintf("m=audio %d %s", l.Addr.Port(), transport), formats, m)
+	m.Profile.writeStream(line, l, peer)
 	if l.RTCP != 0 && l.RTCP != l.Addr.Port()+1 {
 		line("a=rtcp:%d", l.RTCP)
 	}

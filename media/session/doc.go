@@ -16,6 +16,9 @@
 // likeliest, then that host and the one that signals. All other packets are counted and dropped
 // undecoded. Where no NAT can be, only the address in the SDP counts ([Session.TrustSignalled]).
 //
+// An encrypted session (secure.go, package secure) first drops all that is not sealed by the peer's key. With ICE, the peer is
+// where its checks come from, and nowhere else.
+//
 // # Where packets go
 //
 // A peer may send from another address than its SDP names. Either it is behind a NAT, and can be

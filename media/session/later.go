@@ -1,6 +1,10 @@
 package session
 
-import "time"
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/media/sockets"
+)
 
 // A frame of 20 ms may end in the middle of a packet, as with packets of 30 ms. Sent when they
 // are full, these would leave 20 and 40 ms apart, which the peer takes for jitter. So some wait
@@ -51,7 +55,7 @@ func (e *encoding) pace(now, length time.Duration) time.Duration {
 // postpone has a datagram leave after a time that is less than a tick.
 func (s *Session) postpone(b []byte, wait time.Duration) {
 	if s.later == nil {
-		s.later = &later{data: make([]byte, 0, headerLength+maxPayload)}
+		s.later = &later{data: make([]byte, 0, sockets.MaxSent)}
 		s.later.timer = time.AfterFunc(wait, s.sendLater)
 	} else {
 		s.later.timer.Reset(wait)

@@ -53,9 +53,12 @@ func (s *Session) Meet(offered offeranswer.Media, patience time.Duration) error 
 	s.mu.Lock()
 	place, peer, first := s.place, s.peer(), s.decode.rate == 0
 	stays := s.closed || heldByAddress(&offered) || offered.Remote == peer.Signalled && !s.clashes
-	s.mu.Unlock()
 	peer.Signalled, peer.RTCP, peer.SSRC = offered.Remote, offered.RemoteRTCP, offered.RemoteSSRC
 	peer.Source, peer.Previous = netip.AddrPort{}, netip.AddrPort{}
+	if offered.Profile.ICE { // it is told from all others by its checks
+		peer = demux.Peer{Ufrag: s.channel().Ufrag()}
+	}
+	s.mu.Unlock()
 	// Within a call, the port changes only if it must: not all telephones follow.
 	if stays || !first && place.Fit(peer) <= demux.Likely {
 		return nil
@@ -90,8 +93,14 @@ func (s *Session) Clashes() bool {
 // peer is what tells the peer's packets from others.
 func (s *Session) peer() demux.Peer {
 	from := &s.source
-	return demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact,
+	p := demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact,
 		Signalled: from.signalled, Source: from.locked, Previous: from.previous, RTCP: s.agreed.RemoteRTCP, SSRC: s.agreed.RemoteSSRC}
+	if s.agreed.Profile.ICE {
+		if p.Ufrag, p.SSRC = s.encryption.Ufrag(), 0; from.nowhere() {
+			p.Signalled = netip.AddrPort{}
+		}
+	}
+	return p
 }
 
 // tellPort is called when that has changed.

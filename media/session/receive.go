@@ -41,7 +41,9 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 	if !s.closed {
 		s.warm(by.Trail())
 		for _, d := range s.place.RTP(by.reader(now), by.limit()) {
-			s.takeRTP(&by.packet, d.Data, d.From, now)
+			if b, ok := s.opened(d, now, by); ok {
+				s.takeRTP(&by.packet, b, d.From, now)
+			}
 		}
 		if by.in.Stalled && s.decode.buffer != nil {
 			s.decode.buffer.Reset()
@@ -67,6 +69,9 @@ const controlTime = time.Second
 
 // control takes the peer's reports, rates what arrives, and sends our report when it is due.
 func (s *Session) control(now time.Duration, by *Traffic) {
+	if s.encrypted() {
+		s.sendFlight()
+	}
 	if now >= s.reports.look {
 		s.reports.look = now + jittered(cmp.Or(s.reports.expect, controlTime))
 		s.source.look(now)

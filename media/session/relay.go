@@ -111,7 +111,10 @@ func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relaye
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	packet := &by.packet
-	if s.closed || !s.accept(packet, d.Data, d.From, now) {
+	if s.closed {
+		return h, nil
+	}
+	if b, ok := s.opened(d, now, by); !ok || !s.accept(packet, b, d.From, now) {
 		return h, nil
 	}
 	h = s.described(packet)
@@ -162,6 +165,9 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 	}
 	e.lay(&h)
 	next := e.header
+	if s.encrypted() && int16(h.SequenceNumber+e.splice.sequence-next.SequenceNumber) < 0 {
+		return // its number may have been used, and two packets under one number give the key stream away
+	}
 	e.header.SequenceNumber, e.header.Timestamp = h.SequenceNumber+e.splice.sequence, h.Timestamp+e.splice.timestamp
 	e.header.Marker, e.header.PayloadType = h.Marker, uint8(s.agreed.Format.PayloadType)
 	wait := time.Duration(0)

@@ -110,8 +110,15 @@ func (s *Session) sendBye() {
 
 // sendCompound sends to where RTP goes, or may have to go.
 func (s *Session) sendCompound(packets ...rtcp.Packet) {
+	if !s.reportable() {
+		return
+	}
 	b, err := rtcp.Marshal(packets)
-	if err != nil {
+	ok := err == nil
+	if ok && s.encrypted() {
+		b, ok = s.encryption.SealReport(b)
+	}
+	if !ok {
 		s.stats.SendErrors++
 		return
 	}
@@ -138,6 +145,13 @@ func (s *Session) rtcpBeside(rtp netip.AddrPort) netip.AddrPort {
 // takeRTCP reads the peer's reports. Only the host that RTP comes from is heard.
 // They came at the time arrival, which is now on the engine's clock.
 func (s *Session) takeRTCP(b []byte, from netip.AddrPort, now time.Duration, arrival time.Time) {
+	if s.encrypted() {
+		var ok bool
+		if b, ok = s.encryption.OpenReport(b); !ok {
+			s.stats.Strays++
+			return
+		}
+	}
 	packets, err := rtcp.Unmarshal(b)
 	if err != nil {
 		s.stats.Malformed++

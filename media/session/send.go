@@ -60,11 +60,14 @@ func (s *Session) catchUp(by *Traffic) {
 
 // sending says whether the peer is to hear us, and it is known where.
 func (s *Session) sending() bool {
-	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(&s.agreed) && !s.source.to.Addr().IsUnspecified()
+	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(&s.agreed) && !s.source.to.Addr().IsUnspecified() &&
+		(!s.encrypted() || s.encryption.Ready())
 }
 
 // heldByAddress is hold as in RFC 2543: there is nowhere to send to (RFC 3264 section 8.4).
-func heldByAddress(m *offeranswer.Media) bool { return m.PeerOnHold && m.Remote.Addr().IsUnspecified() }
+func heldByAddress(m *offeranswer.Media) bool {
+	return m.PeerOnHold && m.Remote.Addr().IsUnspecified() && !m.Profile.ICE
+}
 
 // pause lets the media clock run while nothing is sent (RFC 3550 section 5.1).
 func (e *encoding) pause(step uint32) {
@@ -109,11 +112,19 @@ func (s *Session) putAfter(wait time.Duration, n int, by *Traffic) {
 
 // sendOff sends a datagram to where the peer is, or to both places where it may be.
 func (s *Session) sendOff(b []byte, by *Traffic) {
+	octets := len(b) - headerLength
+	if s.encrypted() {
+		var sealed bool
+		if b, sealed = s.encryption.Seal(b); !sealed {
+			s.stats.SendErrors++
+			return
+		}
+	}
 	if err := by.writer.Send(s.place, b, s.source.target()); err != nil {
 		s.stats.SendErrors++
 	} else {
 		s.stats.Sent++
-		s.reports.octets += uint32(len(b) - headerLength)
+		s.reports.octets += uint32(octets)
 		s.reports.packets++
 	}
 	if s.source.also.IsValid() {

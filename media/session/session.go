@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/quality"
+	"github.com/conclave-voice/conclave/media/secure"
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
@@ -22,11 +23,11 @@ import (
 const FrameTime = 20 * time.Millisecond
 
 const (
-	maxDrain     = 32                             // packets taken in a tick: 32 times what a caller sends; more wait in the inbox, or find it full
-	maxBacklog   = 4096                           // the same after a stall: more than an inbox holds
-	maxDigits    = 32                             // digits waiting to be taken; more are dropped and counted
-	maxFrame     = 960                            // samples of 20 ms at 48 kHz
-	maxPayload   = sockets.MaxSent - headerLength // octets of the largest payload that is sent: 60 ms of 64 kbit/s has 480
+	maxDrain     = 32                                               // packets taken in a tick: 32 times what a caller sends; more wait in the inbox, or find it full
+	maxBacklog   = 4096                                             // the same after a stall: more than an inbox holds
+	maxDigits    = 32                                               // digits waiting to be taken; more are dropped and counted
+	maxFrame     = 960                                              // samples of 20 ms at 48 kHz
+	maxPayload   = sockets.MaxSent - headerLength - secure.Overhead // octets of the largest payload that is sent: 60 ms of 64 kbit/s has 480
 	headerLength = 12
 )
 
@@ -42,21 +43,22 @@ type Session struct {
 
 // ticking is what each tick needs of a session. It is in one piece, for the processor's cache.
 type ticking struct {
-	mu       sync.Mutex // of the whole session
-	place    *sockets.Endpoint
-	closed   bool
-	clashes  bool // see Clashes
-	agreed   offeranswer.Media
-	source   source
-	decode   decoding
-	encode   encoding
-	digits   digitQueue
-	pressing pressing
-	reports  reports
-	stats    Counts
-	later    *later        // nil: none had to wait yet
-	last     time.Duration // when the last packet was taken, or the format agreed
-	newest   newest        // the last packet that was no telephone event
+	mu         sync.Mutex // of the whole session
+	place      *sockets.Endpoint
+	closed     bool
+	clashes    bool // see Clashes
+	agreed     offeranswer.Media
+	source     source
+	decode     decoding
+	encode     encoding
+	digits     digitQueue
+	pressing   pressing
+	reports    reports
+	stats      Counts
+	encryption *encryption   // nil: it has always been plain
+	later      *later        // nil: none had to wait yet
+	last       time.Duration // when the last packet was taken, or the format agreed
+	newest     newest        // the last packet that was no telephone event
 }
 
 // decoding is the receiving half: of what was negotiated.
@@ -93,7 +95,7 @@ type Stats struct {
 // Counts are what a session keeps itself: of packets, but for the times.
 type Counts struct {
 	Received, Sent uint64
-	Strays         uint64 // from a source that is not the peer
+	Strays         uint64 // from a source that is not the peer, or not sealed by its key
 	Malformed      uint64 // not RTP, or a payload type that was not agreed
 	DigitsDropped  uint64
 	SendErrors     uint64
@@ -110,7 +112,8 @@ func Open(ports *sockets.Ports, registry *codec.Registry) (*Session, error) {
 		return nil, fmt.Errorf("open a media session: %w", err)
 	}
 	s := &Session{ports: ports, registry: registry, ticking: ticking{place: place}}
-	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: uint16(rand.Uint32())}
+	// A receiver of SRTP that misses the first packets must not miss that their numbers have run over (RFC 3711 section 3.3.1).
+	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: rand.N[uint16](1 << 15)}
 	return s, nil
 }
 
@@ -127,12 +130,18 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 			return err
 		}
 	}
+	if m.Profile.Keying != offeranswer.Plain {
+		if err := s.channel().Apply(m.Profile, m.Keys); err != nil {
+			return err
+		}
+	}
 	perPacket := s.decode.rate * int(m.PacketTime/time.Millisecond) / 1000
 	s.encode.pack.resize(perPacket, s.decode.rate/50)
 	s.encode.rest = evenly(perPacket, s.decode.rate/50)
 	s.encode.kind = kind(m)
 	s.encode.step = uint32(m.Format.ClockRate * int(m.PacketTime/time.Millisecond) / 1000)
-	if !heldByAddress(&m) {
+	s.source.exact = s.source.exact || m.Profile.ICE
+	if !heldByAddress(&m) && !(m.Profile.ICE && s.agreed.Profile.ICE) { // else the way that was checked holds until another one is
 		s.source.arm(m.Remote, now)
 	}
 	s.encode.follow(m.Sequel, s.agreed.Sequel)
@@ -309,6 +318,9 @@ func (s *Session) Close() {
 	}
 	s.sendBye()
 	s.release()
+	if s.encryption != nil {
+		s.encryption.Close()
+	}
 	s.place.Close()
 }
 

@@ -16,6 +16,7 @@ type Traffic struct {
 	now     time.Duration         // of the last tick
 	packet  rtp.Packet            // the one that is being read
 	out     [sockets.MaxSent]byte // the one that is being written, see room
+	plain   [sockets.MaxSent]byte // the one that was decrypted last
 	writer  *sockets.Writer
 	scratch Scratch
 	trail   warm.Trail
@@ -59,7 +60,7 @@ func (t *Traffic) Trail() *warm.Trail { return &t.trail }
 
 // room is where the payload of the next datagram goes. Sessions share it, so that it is in the
 // processor's cache.
-func (t *Traffic) room() []byte { return t.out[headerLength:] }
+func (t *Traffic) room() []byte { return t.out[headerLength : headerLength+maxPayload] }
 
 // reader is that of a tick.
 func (t *Traffic) reader(now time.Duration) *sockets.Reader {

@@ -1,6 +1,7 @@
 package sockets
 
 import (
+	"cmp"
 	"encoding/binary"
 	"net/netip"
 	"sync"
@@ -136,7 +137,7 @@ func (pr *pair) drain(s *socket, r *Reader) {
 	}
 }
 
-// deliver takes one datagram to its inbox. What is neither RTP nor RTCP is counted by a call that has the pair to itself.
+// deliver takes one datagram to its inbox. What is of no known kind is counted by a call that has the pair to itself.
 func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	b, from := r.datagram(i)
 	var c *demux.Call[inboxes]
@@ -146,6 +147,10 @@ func (pr *pair) deliver(s *socket, r *Reader, i int) {
 		c = pr.table.RTCP(from, binary.BigEndian.Uint32(b[4:]))
 	case !control && len(b) >= 12 && b[0]>>6 == 2:
 		c = pr.table.RTP(demux.Packet{From: from, Sequence: binary.BigEndian.Uint16(b[2:]), SSRC: binary.BigEndian.Uint32(b[8:])})
+	case !control && demux.IsSTUN(b):
+		c = cmp.Or(pr.table.STUN(b), pr.table.Only())
+	case !control && demux.IsDTLS(b):
+		c = cmp.Or(pr.table.DTLS(from), pr.table.Only())
 	default:
 		c = pr.table.Only()
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/media/uring"
 )
 
-// MaxSent is the largest datagram that a Writer takes.
-const MaxSent = 12 + 1024
+// MaxSent is the largest datagram that a Writer takes: header, payload, and the tag of SRTP.
+const MaxSent = 12 + 1024 + 16
 
 // Writer collects what one goroutine sends, for any endpoints, and gives it to the kernel in few system calls: when it is full, and
 // with Flush. A nil Writer sends each datagram at once.

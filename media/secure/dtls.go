@@ -1,0 +1,226 @@
+package secure
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"crypto/sha512"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"hash"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/pion/dtls/v3"
+	"github.com/pion/dtls/v3/pkg/crypto/selfsign"
+	"github.com/pion/logging"
+	"github.com/pion/srtp/v3"
+	"github.com/pion/transport/v5/deadline"
+
+	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/media/offeranswer"
+)
+
+const (
+	// handshakeTime bounds a handshake, and how long its last flight is repeated on request.
+	handshakeTime = 30 * time.Second
+	// flightTime is when a flight is first sent again. The second of RFC 6347 would be heard.
+	flightTime = 250 * time.Millisecond
+	// maxFlight is how many datagrams wait in each direction. More are lost, and come again.
+	maxFlight = 32
+	// maxRecord keeps datagrams below the size that every path takes.
+	maxRecord = 1000
+)
+
+// certificate is that of the process. Peers know it by its fingerprint alone, so neither name nor dates count.
+var certificate = sync.OnceValue(func() tls.Certificate {
+	c, err := selfsign.GenerateSelfSigned()
+	if err != nil {
+		panic(fmt.Errorf("make a certificate for DTLS: %w", err)) // only without random numbers
+	}
+	return c
+})
+
+var hashes = map[string]func() hash.Hash{"sha-256": sha256.New, "sha-384": sha512.New384, "sha-512": sha512.New}
+
+// fingerprint is that of a certificate, as SDP has it (RFC 8122 section 5).
+func fingerprint(name string, der []byte) string {
+	h := hashes[name]()
+	h.Write(der)
+	return name + " " + strings.ReplaceAll(fmt.Sprintf("% X", h.Sum(nil)), " ", ":")
+}
+
+// Fingerprint is that of our certificate.
+func (*Channel) Fingerprint() string { return fingerprint("sha-256", certificate().Certificate[0]) }
+
+// handshake is one that is under way. To pion it is the socket.
+type handshake struct {
+	in, out chan []byte
+	result  chan agreed
+	over    context.Context
+	end     context.CancelFunc
+	reading *deadline.Deadline
+	done    bool // the channel has taken the result
+}
+
+// agreed is what has come of a handshake.
+type agreed struct {
+	in      *opener
+	out     *sealer
+	masters *masters
+	err     error
+}
+
+func (c *Channel) beginHandshake(p offeranswer.Profile, peer string) {
+	h := &handshake{in: make(chan []byte, maxFlight), out: make(chan []byte, maxFlight), result: make(chan agreed, 1), reading: deadline.New()}
+	h.over, h.end = context.WithTimeout(context.Background(), handshakeTime)
+	c.shake = h
+	c.shakes.Go(func() {
+		defer h.end()
+		if err := contain.Do("DTLS", hclog.Default(), func() error { return h.run(p, peer) }); err != nil {
+			select {
+			case h.result <- agreed{err: fmt.Errorf("agree on keys by DTLS: %w", err)}:
+			default:
+			}
+		}
+	})
+}
+
+func (c *Channel) endHandshake() {
+	if c.shake != nil {
+		c.shake.end()
+		c.shake = nil
+	}
+}
+
+// Shake takes a datagram of the handshake. It is false if none is under way.
+func (c *Channel) Shake(record []byte) bool {
+	if c.shake == nil {
+		return false
+	}
+	select {
+	case c.shake.in <- bytes.Clone(record):
+	default:
+	}
+	return true
+}
+
+// Flight is the next datagram of the handshake that is to be sent; nil: there is none now. Call it in each tick: it also takes the keys
+// when they are there.
+func (c *Channel) Flight() []byte {
+	h := c.shake
+	if h == nil {
+		return nil
+	}
+	select {
+	case r := <-h.result:
+		if h.done = true; r.err == nil || c.in == nil {
+			c.in, c.out, c.masters, c.failure = r.in, r.out, r.masters, r.err
+		}
+	default:
+	}
+	select {
+	case record := <-h.out:
+		return record
+	default:
+	}
+	if h.done && (c.failure != nil || c.in.opened) {
+		c.endHandshake()
+	}
+	return nil
+}
+
+// run shakes hands, and then stays: the peer may have missed our last flight.
+func (h *handshake) run(p offeranswer.Profile, peer string) error {
+	conn, err := h.open(p, peer)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := conn.HandshakeContext(h.over); errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("the other end has not done its part within %v; a firewall may keep UDP from the ports of --rtp", handshakeTime)
+	} else if err != nil {
+		return err
+	}
+	keys, err := keysOf(conn, p.Client)
+	if err != nil {
+		return err
+	}
+	h.result <- keys
+	<-h.over.Done()
+	return nil
+}
+
+func (h *handshake) open(p offeranswer.Profile, peer string) (*dtls.Conn, error) {
+	both := []dtls.Option{
+		dtls.WithCertificates(certificate()), dtls.WithMTU(maxRecord), dtls.WithFlightInterval(flightTime),
+		dtls.WithSRTPProtectionProfiles(dtls.SRTP_AEAD_AES_128_GCM, dtls.SRTP_AES128_CM_HMAC_SHA1_80, dtls.SRTP_AEAD_AES_256_GCM, dtls.SRTP_AES128_CM_HMAC_SHA1_32),
+		dtls.WithLoggerFactory(&logging.DefaultLoggerFactory{DefaultLogLevel: logging.LogLevelDisabled}),
+		dtls.WithInsecureSkipVerify(true), // no authority has signed it: the fingerprint vouches for it
+		dtls.WithVerifyPeerCertificate(func(chain [][]byte, _ [][]*x509.Certificate) error {
+			name, _, _ := strings.Cut(peer, " ")
+			if len(chain) == 0 || hashes[name] == nil || !strings.EqualFold(fingerprint(name, chain[0]), peer) {
+				return errors.New("the certificate of the other end is not the one that its SDP names")
+			}
+			return nil
+		}),
+	}
+	var client []dtls.ClientOption
+	// A check of ICE has shown that the peer is at its address, and a cookie would cost a round trip.
+	server := []dtls.ServerOption{dtls.WithClientAuth(dtls.RequireAnyClientCert), dtls.WithInsecureSkipVerifyHello(p.ICE)}
+	for _, o := range both {
+		client, server = append(client, o), append(server, o)
+	}
+	if p.Client {
+		return dtls.ClientWithOptions(h, h.LocalAddr(), client...)
+	}
+	return dtls.ServerWithOptions(h, h.LocalAddr(), server...)
+}
+
+// keysOf are those of SRTP that a handshake has led to (RFC 5764 section 4.2).
+func keysOf(conn *dtls.Conn, client bool) (a agreed, err error) {
+	profile, chosen := conn.SelectedSRTPProtectionProfile()
+	state, done := conn.ConnectionState()
+	if !chosen || !done {
+		return a, errors.New("the other end has none of our ciphers for SRTP")
+	}
+	config := srtp.Config{Profile: srtp.ProtectionProfile(profile)} // both have the numbers of IANA
+	if err := config.ExtractSessionKeysFromDTLS(&state, client); err != nil {
+		return a, err
+	}
+	k := config.Keys
+	a = (&masters{config.Profile, slices.Concat(k.LocalMasterKey, k.LocalMasterSalt), slices.Concat(k.RemoteMasterKey, k.RemoteMasterSalt)}).open()
+	return a, a.err
+}
+
+func (h *handshake) ReadFrom(b []byte) (int, net.Addr, error) {
+	select {
+	case record := <-h.in:
+		return copy(b, record), h.LocalAddr(), nil
+	case <-h.reading.Done():
+		return 0, nil, context.DeadlineExceeded
+	}
+}
+
+// WriteTo drops the goodbye of a handshake that is over: a browser would end its media with it.
+func (h *handshake) WriteTo(b []byte, _ net.Addr) (int, error) {
+	if h.over.Err() == nil {
+		select {
+		case h.out <- bytes.Clone(b):
+		default:
+		}
+	}
+	return len(b), nil
+}
+
+func (h *handshake) SetReadDeadline(t time.Time) error { h.reading.Set(t); return nil }
+func (h *handshake) SetDeadline(t time.Time) error     { return h.SetReadDeadline(t) }
+func (h *handshake) SetWriteDeadline(time.Time) error  { return nil }
+func (h *handshake) LocalAddr() net.Addr               { return &net.UDPAddr{} }
+func (h *handshake) Close() error                      { return h.SetReadDeadline(time.Unix(1, 0)) }

@@ -1,0 +1,61 @@
+package secure
+
+import (
+	"crypto/rand"
+	"net/netip"
+	"strings"
+
+	"github.com/pion/stun/v4"
+
+	"github.com/conclave-voice/conclave/media/offeranswer"
+)
+
+// The node has an address that callers can reach, so it makes no checks itself. A check shows where the peer is, also
+// behind a NAT: it needs no STUN server.
+
+// ice is what both ends have told.
+type ice struct {
+	ours, theirs offeranswer.Credentials
+	found        bool // a check has come with these
+}
+
+// ICE are our credentials for a peer that has these.
+func (c *Channel) ICE(peer offeranswer.Credentials) offeranswer.Credentials {
+	var none offeranswer.Credentials
+	if restarts := peer != none && c.ice.theirs != none && peer != c.ice.theirs; restarts || c.ice.ours == none {
+		c.ice = ice{ours: offeranswer.Credentials{Ufrag: rand.Text()[:12], Password: rand.Text()}, theirs: peer}
+	}
+	return c.ice.ours
+}
+
+// Ufrag is the name by which checks ask for this call; empty: it has no ICE.
+func (c *Channel) Ufrag() string { return c.ice.ours.Ufrag }
+
+// Check answers a binding request; nil: it is not the peer's. chosen says that media is to take the way that it has come: it is
+// the first, or the peer has nominated it.
+func (c *Channel) Check(request []byte, from netip.AddrPort) (response []byte, chosen bool) {
+	var m stun.Message
+	var user stun.Username
+	integrity := stun.NewShortTermIntegrity(c.ice.ours.Password)
+	if c.Ufrag() == "" || stun.Decode(request, &m) != nil || m.Type != stun.BindingRequest ||
+		user.GetFrom(&m) != nil || !strings.HasPrefix(user.String(), c.Ufrag()+":") || integrity.Check(&m) != nil {
+		return nil, false
+	}
+	answer, err := stun.Build(&m, stun.BindingSuccess, &stun.XORMappedAddress{IP: from.Addr().AsSlice(), Port: int(from.Port())}, integrity, stun.Fingerprint)
+	if err != nil {
+		return nil, false
+	}
+	chosen = !c.ice.found || nominates(&m)
+	c.ice.found = true
+	return answer.Raw, chosen
+}
+
+// nominates looks at the attributes that are signed. Anybody can add others behind them (RFC 8489 section 14.5).
+func nominates(m *stun.Message) bool {
+	for _, a := range m.Attributes {
+		if a.Type == stun.AttrMessageIntegrity || a.Type == stun.AttrUseCandidate {
+			return a.Type == stun.AttrUseCandidate
+		}
+	}
+	return false
+}
