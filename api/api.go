@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/password"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
+	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/store"
@@ -44,6 +45,10 @@ type Config struct {
 	Carriers *trunk.Desk
 	// Inviter calls people into conferences.
 	Inviter Inviter
+	// Phones knows which telephones are registered; nil: nobody does.
+	Phones Phones
+	// LinkKeys sign links to rooms.
+	LinkKeys joinlink.Keys
 	// TestCalls makes calls to test carriers.
 	TestCalls TestCalls
 	// Webhooks is where customers may have events sent.
@@ -94,7 +99,7 @@ func New(c Config) http.Handler {
 	s.huma.UseMiddleware(s.audit, s.admit, s.receive)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callOuts, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users, s.tokens, s.people, s.sessions, s.links, s.provider, s.ownAccount,
-		s.rooms, s.invitations, s.conferences, s.participants, s.recordings, s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
+		s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings, s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 	} {
 		resource()
 	}

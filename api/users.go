@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -20,7 +23,7 @@ func (s *server) users() {
 	register(s, endpoint{method: http.MethodPatch, path: "/sip-users/{username}", id: "edit-sip-user", tag: "Callers",
 		summary: "Change a SIP user", doc: "Calls that go on are not touched.", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editUser)
 	register(s, endpoint{method: http.MethodDelete, path: "/sip-users/{username}", id: "remove-sip-user", tag: "Callers",
-		summary: "Remove a SIP user", doc: "Calls that go on are not touched.", access: operator, errors: []int{http.StatusNotFound}}, s.removeUser)
+		summary: "Remove a SIP user", doc: "Its telephones ring no more. Calls that go on are not touched.", access: operator, errors: []int{http.StatusNotFound}}, s.removeUser)
 }
 
 // InUser is a SIP user in a path.
@@ -37,6 +40,28 @@ func userView(u store.SIPUser) v1.SIPUser {
 	return v1.SIPUser{Username: u.Username, Realm: u.Realm, AccountID: string(u.AccountID)}
 }
 
+// Phones finds the registered telephones of users, by their names; a callflow.Engine.
+type Phones interface {
+	Phones(ctx context.Context, users []store.SIPUser) map[string][]registrar.Binding
+}
+
+// withPhones is userView for some users, with their telephones.
+func (s *server) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
+	if s.Phones == nil {
+		return userView
+	}
+	phones := s.Phones.Phones(ctx, users)
+	return func(u store.SIPUser) v1.SIPUser {
+		v := userView(u)
+		for _, b := range phones[u.Username] {
+			if u.Realm == s.Realm {
+				v.Phones = append(v.Phones, v1.Phone{Contact: b.URI, Agent: b.Agent, Source: b.Flow.Remote.String(), Transport: strings.ToLower(b.Flow.Network), Node: placeView(b.Node), Until: b.Until.Truncate(time.Second)})
+			}
+		}
+		return v
+	}
+}
+
 func userLabels(u *v1.SIPUser) []label { return []label{{u.AccountID, &u.AccountName}} }
 
 func (s *server) listUsers(ctx context.Context, in *struct {
@@ -48,7 +73,7 @@ func (s *server) listUsers(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(page, rows, store.SIPUser.Address, userView)
+	out := pageOf(page, rows, store.SIPUser.Address, s.withPhones(ctx, rows...))
 	return out, named(ctx, s, out.Body.Items, userLabels)
 }
 
@@ -60,7 +85,7 @@ func (s *server) getUser(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, userView(u), userLabels)
+	return answerNamed(ctx, s, s.withPhones(ctx, u)(u), userLabels)
 }
 
 func (s *server) putUser(ctx context.Context, in *struct {

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // refusal is a call that is not answered.
@@ -33,14 +35,19 @@ func (c *call) broken(in *signaling.Invite, step string, err error) {
 func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNumber, bool) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTime)
 	defer cancel()
+	if f := in.Flow(); f.Encrypted() || f.WebSocket() {
+		if err := c.engine.modern(); err != nil {
+			c.refuse(in, refusal{status: 503, cause: store.CauseRefused, step: "transport", detail: err.Error(), retry: time.Minute})
+			return store.AccessNumber{}, false
+		}
+	}
 	rules, err := c.engine.config.Catalogue.ListCallRules(ctx)
 	if err != nil {
 		c.broken(in, "rule", err)
 		return store.AccessNumber{}, false
 	}
 	called := c.engine.called(in)
-	caller := screening.Caller{Source: in.Source(), Transport: in.Transport(), Called: called,
-		Own: c.engine.config.Own != nil && c.engine.config.Own(in.Source().Addr())}
+	caller := c.engine.screened(in.Origin, called)
 	action, rule := screening.Decide(rules, caller)
 	detail := "no rule matches"
 	if rule != nil {
@@ -48,6 +55,9 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 	}
 	trusted, user := screening.FromTrusted(rules, caller), ""
 	switch {
+	case c.browser != nil && action != store.RuleRefuse:
+		c.step("rule", ok, detail)
+		return c.admitBrowser(ctx, in)
 	case action == store.RuleTrust:
 		c.step("rule", ok, detail)
 	case action == store.RuleDigest:
@@ -65,10 +75,16 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 	}
 	c.guesser = c.countedAs(in.Source().Addr(), user, trusted)
 	number, err := c.engine.config.Billing.AuthorizeNumber(ctx, called)
-	if errors.Is(err, billing.ErrUnknownNumber) && user != "" {
-		if room, rightful := c.engine.roomBy(ctx, in.RequestURI().User, user); rightful {
-			number, err = store.AccessNumber{Application: store.ApplicationConference, CodeSpace: room.CodeSpace, RoomID: room.ID, Language: room.Language}, nil
-			c.row.To = "room " + room.Name
+	if errors.Is(err, billing.ErrUnknownNumber) {
+		name, _ := url.PathUnescape(in.RequestURI().User)
+		callee, customer := c.engine.userNamed(ctx, name)
+		if known := false; customer != "" && user == "" { // an address does not tell whose colleague the caller is
+			if user, known = c.authenticate(ctx, in, trusted); !known {
+				return number, false
+			}
+		}
+		if inside, is := c.inside(ctx, name, user, callee, customer); is {
+			number, err = inside, nil
 		}
 	}
 	switch {
@@ -81,6 +97,34 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 	}
 	c.step("number", ok, string(number.Application))
 	return number, true
+}
+
+// screened is a request as call rules see it.
+func (e *Engine) screened(from signaling.Origin, called telephone.Number) screening.Caller {
+	return screening.Caller{Source: from.Source(), Transport: from.Transport(), Certified: from.Certified(), Called: called,
+		Own: e.config.Own != nil && e.config.Own(from.Source().Addr())}
+}
+
+// inside is what a SIP user may call beside access numbers: a room of its account by its id, and a user of its customer.
+func (c *call) inside(ctx context.Context, called, user string, callee store.SIPUser, of store.CustomerID) (store.AccessNumber, bool) {
+	if user == "" {
+		return store.AccessNumber{}, false
+	}
+	if room, rightful := c.engine.roomBy(ctx, called, user); rightful {
+		return c.numberOf(room), true
+	}
+	if _, own := c.engine.userNamed(ctx, user); of == "" || own != of {
+		return store.AccessNumber{}, false
+	}
+	c.row.From, c.row.To = user, callee.Username // whatever its From says
+	return store.AccessNumber{Number: callee.Username, Application: store.ApplicationForward,
+		Forwarding: store.Forwarding{AccountID: callee.AccountID, Contact: c.engine.addressOf(callee.Username)}}, true
+}
+
+// numberOf stands for the access number of a caller who has named a room.
+func (c *call) numberOf(room store.Room) store.AccessNumber {
+	c.row.To = "room " + room.Name
+	return store.AccessNumber{Application: store.ApplicationConference, CodeSpace: room.CodeSpace, RoomID: room.ID, Language: room.Language}
 }
 
 // password is what the digest credentials of a request are worth (RFC 3261 section 22).
@@ -126,7 +170,7 @@ func (e *Engine) passwordOf(ctx context.Context, r screening.Request, trusted bo
 // authenticate wants a password of the caller, and returns whose it is.
 func (c *call) authenticate(ctx context.Context, in *signaling.Invite, trusted bool) (user string, known bool) {
 	source := in.Source().Addr()
-	p, err := c.engine.passwordOf(ctx, screening.Request{Authorization: in.Header("Authorization"), Method: "INVITE", URI: in.RequestURIText(), Source: source}, trusted)
+	p, err := c.engine.passwordOf(ctx, screening.Request{Authorization: in.Header("Authorization"), Method: "INVITE", URI: in.URI(), Source: source}, trusted)
 	switch {
 	case err != nil:
 		c.broken(in, "digest", err)

@@ -61,6 +61,7 @@ type call struct {
 	guesser    screening.Guesser // for whom wrong codes count
 	hops       int               // Max-Forwards for a call on its behalf
 	term       uint64            // how often the call has been taken over; hosting.mu
+	browser    *browser          // nil: it is not from the join page
 	origin     Origin            // of its stay; hosting.mu
 	expired    atomic.Bool       // its time is over: no other node is to go on with it
 	handed     atomic.Int64      // when it last went from one node to another, Unix ns; 0: never
@@ -141,7 +142,13 @@ func (c *call) Ready() func() {
 		return func() { c.stood(st) }
 	default:
 	}
+	var back <-chan comeback
+	if c.browser != nil {
+		back = c.browser.back
+	}
 	select {
+	case b := <-back:
+		return func() { _ = c.welcomeBack(b) } // the trace has the error, and the page tries again
 	case r := <-c.release:
 		return func() { c.released(r) }
 	case <-c.stop:
@@ -167,7 +174,7 @@ func (c *call) Due() (next time.Time) {
 	if _, elsewhere := c.seat.(*focusLeg); elsewhere {
 		next = c.now().Add(focusWatch)
 	}
-	for _, t := range []time.Time{c.talk.Deadline(), c.phaseDeadline(), c.stayDeadline(), c.partingDue()} {
+	for _, t := range []time.Time{c.talk.Deadline(), c.phaseDeadline(), c.stayDeadline(), c.partingDue(), c.showDue()} {
 		if !t.IsZero() && (next.IsZero() || t.Before(next)) {
 			next = t
 		}
@@ -213,6 +220,7 @@ func (c *call) Tick() {
 		c.watchOwner()
 		c.watchMedia()
 		c.tickWatches(now)
+		c.show(now)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 // callBack has that done, once: who is lost again is not called again.
 func (c *call) callBack() {
 	lost := c.row.Cause == store.CauseLost || c.row.Cause == store.CauseMediaTimeout
-	if !lost || !c.room.CallBack || !c.hasBeenIn() || c.invitation != nil && c.invitation.Back != nil {
+	if !lost || c.browser != nil || !c.room.CallBack || !c.hasBeenIn() || c.invitation != nil && c.invitation.Back != nil {
 		return
 	}
 	number := "+" + c.row.To

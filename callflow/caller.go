@@ -13,14 +13,19 @@ import (
 func (e *Engine) rowOf(in *signaling.Invite) store.Call {
 	return store.Call{
 		ID: store.NewCallID(), SIPCallID: strings.Clone(in.CallID()), Direction: "in", To: readable(e.called(in).Key()),
-		Source: in.Source().String(), Transport: strings.ToLower(in.Transport()), Node: e.config.Place,
+		Source: in.Source().String(), Transport: transportOf(in.Flow()), Node: e.config.Place,
 		StartedAt: e.config.Clock.Now().UTC(),
 	}
 }
 
+func transportOf(f signaling.Flow) string { return strings.ToLower(f.Network) }
+
 // newCall notes who calls whom, by the caller's own word.
 func newCall(e *Engine, in *signaling.Invite) *call {
 	c := makeCall(e, e.rowOf(in))
+	if seat := seatOf(in); seat != "" {
+		c.browser = newBrowser(keptBrowser{Seat: seat})
+	}
 	c.hops = in.MaxForwards() - 1
 	c.step("invite", ok, c.row.Transport+" "+c.row.Source)
 	c.identify(in.From(), in)
@@ -29,7 +34,7 @@ func newCall(e *Engine, in *signaling.Invite) *call {
 
 // called is the number in the Request-URI. That of a tel URI has its parameters beside it.
 func (e *Engine) called(in *signaling.Invite) telephone.Number {
-	if uri := in.RequestURIText(); len(uri) > 4 && strings.EqualFold(uri[:4], "tel:") {
+	if uri := in.URI(); len(uri) > 4 && strings.EqualFold(uri[:4], "tel:") {
 		return e.config.Country.Read(uri)
 	}
 	return e.config.Country.Read(in.RequestURI().User)
@@ -82,6 +87,9 @@ func withheld(privacy []string, from signaling.Party) bool {
 
 // publicName is what other callers know the caller by.
 func (c *call) publicName() string {
+	if c.invitation != nil && c.invitation.phone != nil {
+		return c.row.To
+	}
 	if c.invitation != nil {
 		return c.engine.config.Country.Read("+" + c.row.To).String()
 	}

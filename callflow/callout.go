@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
@@ -61,7 +62,9 @@ type Invitation struct {
 	// Over is closed when the person is not wanted any more; nil: that does not happen.
 	Over <-chan struct{} `json:"-"`
 
-	tried []string // sites from which no carrier takes the call
+	tried []string           // sites from which no carrier takes the call
+	phone *registrar.Binding // that is called for the user who is Contact; nil: it is a URI
+	first func() bool        // says whether no other telephone of that user has answered
 }
 
 // Invite calls somebody. It returns when the call is allowed and paid for; the call's trace tells the rest.
@@ -338,6 +341,10 @@ func (e *Engine) callOut(want conference.CallOut) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), askTime)
 	defer cancel()
+	if user, is := e.userAt(ctx, want.Room.Forward.Contact, want.Room.CustomerID); is {
+		e.ringUser(ctx, in, want.Caller, user)
+		return
+	}
 	if want.Room.Forward.Contact != "" {
 		e.callContact(in, want.Caller)
 		return

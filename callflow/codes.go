@@ -27,7 +27,7 @@ func (c *call) lookup(code string) {
 	if c.engine.config.Guard.Strained(who) && !c.pause(strainedPause) {
 		return // the node stops: the call is asked again elsewhere
 	}
-	match, found, err := c.find(who, code)
+	match, found, err := c.find(who, code, "")
 	switch {
 	case err != nil:
 		c.log().Error("an access code could not be looked up", "error", err)
@@ -51,8 +51,9 @@ func (c *call) lookup(code string) {
 // the answer takes as long as that to a wrong code.
 const noCode = "none"
 
-// find looks a code up, and counts it. All codes of who is locked out are wrong.
-func (c *call) find(who screening.Guesser, code string) (match store.CodeMatch, found bool, err error) {
+// find looks a code up, and counts it. All codes of who is locked out are wrong, and so are those of other rooms than
+// one that is named.
+func (c *call) find(who screening.Guesser, code string, only store.RoomID) (match store.CodeMatch, found bool, err error) {
 	guard := c.engine.config.Guard
 	locked := guard.Locked(who)
 	if locked {
@@ -66,7 +67,7 @@ func (c *call) find(who screening.Guesser, code string) (match store.CodeMatch, 
 	}
 	ruling := screening.Ruling{Ignored: true}
 	if !locked {
-		ruling = guard.Judge(who, err == nil)
+		ruling = guard.Judge(who, err == nil && (only == "" || only == match.Room.ID))
 	}
 	switch {
 	case ruling.Ignored:

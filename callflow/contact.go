@@ -17,13 +17,7 @@ import (
 // callContact calls it. caller is who is shown.
 func (e *Engine) callContact(in Invitation, caller string) {
 	in.Contact = in.Room.Forward.Contact
-	now := e.config.Clock.Now()
-	c := makeCall(e, store.Call{ID: store.NewCallID(), CustomerID: in.Room.CustomerID, Direction: "out", From: caller, To: in.Contact, Node: e.config.Place, StartedAt: now.UTC()})
-	c.room, c.role, c.invitation, c.talk = &in.Room, in.Room.GuestRole, &in, talkWith(in.Room)
-	c.follow(e.config.Tracer.Call(c.row))
-	c.step("invitation", ok, in.By)
-	c.stay = e.config.Billing.Unpaid(store.Participant{ID: store.NewParticipantID(), RoomID: in.Room.ID, CustomerID: in.Room.CustomerID, AccountID: in.Room.AccountID,
-		CallID: c.row.ID, Role: c.role, Caller: in.Contact, Called: caller, Ingress: e.config.Place, Focus: e.config.Place, Incarnation: e.config.Incarnation, JoinedAt: now.Add(ringTime)})
+	c := e.contactCall(store.NewCallID(), caller, in)
 	if !e.begin(c) {
 		in.Told(store.CauseLimit)
 		return
@@ -32,11 +26,26 @@ func (e *Engine) callContact(in Invitation, caller string) {
 	c.dialOut()
 }
 
+// contactCall is a call to such a telephone, or to a registered one, before it is made.
+func (e *Engine) contactCall(id store.CallID, caller string, in Invitation) *call {
+	now := e.config.Clock.Now()
+	c := makeCall(e, store.Call{ID: id, CustomerID: in.Room.CustomerID, Direction: "out", From: caller, To: in.Contact, Node: e.config.Place, StartedAt: now.UTC()})
+	c.room, c.role, c.invitation, c.talk = &in.Room, in.Room.GuestRole, &in, talkWith(in.Room)
+	c.follow(e.config.Tracer.Call(c.row))
+	c.step("invitation", ok, in.By)
+	c.stay = e.config.Billing.Unpaid(store.Participant{ID: store.NewParticipantID(), RoomID: in.Room.ID, CustomerID: in.Room.CustomerID, AccountID: in.Room.AccountID,
+		CallID: c.row.ID, Role: c.role, Caller: in.Contact, Called: caller, Ingress: e.config.Place, Focus: e.config.Place, Incarnation: e.config.Incarnation, JoinedAt: now.Add(ringTime)})
+	return c
+}
+
 // ringContact calls the telephone, and then whom it redirects the call to.
 func (c *call) ringContact(ctx context.Context) bool {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer c.engine.config.Clock.AfterFunc(ringTime, func() { cancel(trunk.ErrRung) }).Stop()
+	if c.invitation.phone != nil {
+		return c.ringPhone(ctx)
+	}
 	uri, trusted := c.invitation.Contact, routing.Redirected(c.invitation.Contact, c.room.Forward.Trusted)
 	for {
 		err := c.leg.Dial(ctx, c.toContact(uri), nil)

@@ -18,6 +18,7 @@
 //	admission.go     whether the call is answered: call rule, password, called number
 //	answering.go     the answer, which may come after the prompts
 //	call.go          the state of one call, and what it does with each event
+//	browser.go       callers of the join page: link or code; scene.go tells the page who is in
 //	languages.go     the language that the caller hears
 //	codes.go         access codes, and who guesses them
 //	schedule.go      callers who come when their room has no conference
@@ -32,6 +33,8 @@
 //	visiting.go      tells SIP users of the conferences of their account's rooms
 //	steering.go      telephones of moderators that call somebody in, or take somebody out
 //	contact.go       forwards the calls to an account's number to its telephone
+//	registering.go   notes where the telephones of SIP users are
+//	ringing.go       rings all telephones of a SIP user
 //	rerouting.go     has another site call where no carrier is in reach
 //	abandon.go       the end of a call in which the program has panicked
 //
@@ -55,6 +58,7 @@
 //	doubt.go         nodes that earlier callers could not reach
 //	planned_move.go  the conference moves as planned: its callers follow
 //	takeover.go      the ingress is lost, or stops: another node goes on with the call
+//	comeback.go      a browser comes back to its call, at any node of the site
 //	kept.go          what the site keeps of a call for that
 //
 // media_quality.go, media_report.go, media_live.go and grades.go have the quality of calls, name.go the

@@ -12,12 +12,15 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
+	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/tracing"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
@@ -91,6 +94,14 @@ type Config struct {
 	Trunks   Trunks
 	Carriers *trunk.Desk
 	CallsOut func() error
+	// Modern says why calls may not be encrypted yet, and telephones not register; nil: they may.
+	Modern func() error
+	// Keys are the secrets that links to rooms are signed by, and keys of calls sealed by.
+	Keys joinlink.Keys
+	// TURN are servers for browsers that cannot send UDP; nil: there are none.
+	TURN *turn.Servers
+	// Registrars is for telephones that have registered at other nodes; nil: there are none.
+	Registrars Registrars
 	// Country is where numbers are called from that do not say of which country they are; the
 	// zero value: none.
 	Country    telephone.Country
@@ -151,6 +162,10 @@ type Engine struct {
 	visits  visits
 	doubts  doubts
 
+	bindings registrar.Table
+	ringers  ringers
+	scenes   scenes
+
 	refused atomic.Uint64 // forwarded calls without a valid proof
 	relayed atomic.Uint64 // RTP packets passed on
 
@@ -163,7 +178,14 @@ type Engine struct {
 // New makes an engine; call Run.
 func New(c Config) *Engine {
 	legs := leg.Config{Dial: c.Dial, Restore: c.Restore, Ports: c.Ports, Registry: c.Registry, Media: c.Media, Clock: c.Clock, Logger: c.Logger}
-	return &Engine{config: c, legs: legs, watches: nodeWatches{nodes: map[store.Place]*nodeWatch{}}, traces: outbox.New(maxTraces, c.Logger), calls: map[store.CallID]*call{},
+	if c.Custody != nil {
+		legs.ClusterKeys = c.Keys
+	}
+	if c.Modern != nil {
+		legs.Encrypts = func() bool { return c.Modern() == nil }
+	}
+	return &Engine{config: c, legs: legs, ringers: ringers{forks: map[store.CallID]*fork{}, making: map[store.CallID]context.CancelFunc{}},
+		watches: nodeWatches{nodes: map[store.Place]*nodeWatch{}}, traces: outbox.New(maxTraces, c.Logger), calls: map[store.CallID]*call{},
 		hosting: hosting{reserved: map[store.ParticipantID]*reserved{}, callers: map[store.ParticipantID]*guest{}, legs: map[store.ParticipantID]*focusLeg{}, own: map[store.ParticipantID]*call{}}}
 }
 
@@ -261,6 +283,13 @@ func (e *Engine) end(c *call) {
 	e.gone.Done()
 }
 
+func (e *Engine) modern() error {
+	if e.config.Modern == nil {
+		return nil
+	}
+	return e.config.Modern()
+}
+
 func (e *Engine) refuses() string {
 	if e.config.Refuses == nil {
 		return ""
@@ -273,6 +302,10 @@ func (e *Engine) refuses() string {
 func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	if proof := in.Header(handoverHeader); len(proof) > 0 {
 		e.serveHandover(ctx, in, proof[0])
+		return
+	}
+	if id, seat := headerOf(in, callHeader), seatOf(in); id != "" && seat != "" {
+		e.serveComeback(ctx, in, store.CallID(id), seat)
 		return
 	}
 	c := newCall(e, in)

@@ -46,7 +46,7 @@ func (f guessing) keysIn(code string, r signaling.DialRequest) bool {
 		f.Fatalf("not admitted: %d", status)
 	}
 	c.number.CodeSpace = "x"
-	_, found, err := c.find(c.guesser.At("x"), code)
+	_, found, err := c.find(c.guesser.At("x"), code, "")
 	f.must(err)
 	return found
 }

@@ -41,7 +41,9 @@ func (c *call) opening() []dialogue.Effect {
 		c.leave(store.CauseError, prompt.ServiceError)
 		return nil
 	}
-	c.room, c.role = &room, room.GuestRole
+	if c.room, c.role = &room, room.GuestRole; c.browser != nil {
+		c.role = c.browser.Role
+	}
 	c.fetchPrompts(room.CustomerID)
 	if c.isClosed() {
 		return nil

@@ -29,6 +29,7 @@ type keptCall struct {
 	Stay     *billing.StayState `json:",omitempty"` // nil: it is in no conference
 	Leaving  store.ReleaseCause `json:",omitempty"` // it hears its last words
 	Invited  *Invitation        `json:",omitempty"` // nil: the caller has called by itself
+	Browser  *keptBrowser       `json:",omitempty"` // nil: it is not from the join page
 	Stranger bool               `json:",omitempty"` // it has been in local conferences alone
 	// Times of day do not tell how long the call has lasted: the clocks of two nodes differ, and any
 	// may be set. So a node counts from when its process began, which the others know.
@@ -73,6 +74,9 @@ func (c *call) asData() keptCall {
 	}
 	if c.invitation != nil {
 		k.Invited = &Invitation{By: c.invitation.By, InviterNumber: c.invitation.InviterNumber, Contact: c.invitation.Contact, Back: c.invitation.Back}
+	}
+	if c.browser != nil {
+		k.Browser = &c.browser.keptBrowser
 	}
 	if c.phase == leaving {
 		k.Leaving = c.row.Cause

@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/contain"
@@ -32,6 +34,8 @@ type Custody interface {
 	Give(ctx context.Context, call store.CallID) bool
 	// Mine says whether a call is still this node's, as far as the site can be asked.
 	Mine(ctx context.Context, call store.CallID) bool
+	// Claim has calls take over a call of another node, if its state is rightful; false: the site has no such call.
+	Claim(ctx context.Context, calls custody.Calls, call store.CallID, rightful func(state []byte) bool) (bool, error)
 }
 
 const (
@@ -63,14 +67,14 @@ func (e *Engine) TakeOvers() TakeOvers {
 
 // give gives the call to another node; false if none takes it.
 func (c *call) give() bool {
-	custody := c.engine.config.Custody
-	if custody == nil || c.phase >= leaving {
+	keeper := c.engine.config.Custody
+	if keeper == nil || c.phase >= leaving {
 		return false
 	}
 	c.keep()
 	ctx, cancel := context.WithTimeout(context.Background(), giveTime)
 	defer cancel()
-	if !custody.Give(ctx, c.row.ID) {
+	if !keeper.Give(ctx, c.row.ID) {
 		return false
 	}
 	c.engine.taken.given.Add(1)
@@ -111,22 +115,22 @@ func (e *Engine) movable(most int) (list []*call) {
 	return list
 }
 
-// handOver gives the caller to another node.
+// handOver gives the caller to another node, if that can reach its telephone for sure.
 func (c *call) handOver() {
-	if c.phase == inConference && c.give() {
+	if f := c.leg.Dialog().Flow(); c.phase == inConference && !f.Encrypted() && !f.WebSocket() && c.give() {
 		c.vanish("this node is too busy, and another goes on")
 	}
 }
 
 // isOurs asks whose the call is, after a time in which this node did nothing.
 func (c *call) isOurs() bool {
-	custody := c.engine.config.Custody
-	if custody == nil {
+	keeper := c.engine.config.Custody
+	if keeper == nil {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), mineTime)
 	defer cancel()
-	return custody.Mine(ctx, c.row.ID)
+	return keeper.Mine(ctx, c.row.ID)
 }
 
 // watchOwner is for a node that is cut off from the others of its site. They take its calls over and cannot
@@ -165,7 +169,9 @@ func (c *call) vanish(why string) {
 		c.engine.unhold(c, c.stay.Participant.ID)
 	}
 	c.stay, c.gone, c.phase = nil, true, ended
-	c.leg.Dialog().Abandon()
+	if d := c.leg.Dialog(); d != nil && d.Abandon() && c.browser != nil {
+		d.Disconnect()
+	}
 }
 
 // Lost: another node has taken a call of this one over.
@@ -175,6 +181,9 @@ func (e *Engine) Lost(id store.CallID) {
 	e.mu.Unlock()
 	if c != nil {
 		e.taken.lost.Add(1)
+		if c.browser != nil {
+			c.browser.lose()
+		}
 		c.leg.Do(func() { c.lose("another node has taken it over") })
 	}
 }
@@ -217,6 +226,9 @@ func (e *Engine) revive(k keptCall) *call {
 	if k.Guesser != nil {
 		c.guesser = *k.Guesser
 	}
+	if k.Browser != nil {
+		c.browser = newBrowser(*k.Browser)
+	}
 	if k.Invited != nil {
 		c.invitation, c.talk = k.Invited, talkWith(*c.room)
 	}
@@ -249,12 +261,20 @@ func (e *Engine) adopt(c *call) bool {
 // answered, or will not.
 func (c *call) goOn(k keptCall, answered chan<- struct{}) {
 	began := c.now()
+	hasAnswered := sync.OnceFunc(func() { close(answered) })
 	err := contain.Do("take-over", c.engine.config.Logger, func() error {
+		if c.browser != nil {
+			hasAnswered() // nobody else waits for a page
+			return c.awaitBrowser()
+		}
 		ctx, cancel := context.WithTimeout(context.Background(), reachTime)
 		defer cancel()
 		return c.leg.Resume(ctx, k.State, c.signalsFrom())
 	})
-	close(answered)
+	if hasAnswered(); errors.Is(err, errOvertaken) {
+		c.vanish(err.Error())
+		return
+	}
 	kept := c.engine.keptAt(k)
 	// Of a caller who is gone, and whose node was gone before this one began, nobody here knows for
 	// how long. The store does, and has the next run of that node settle the stay.

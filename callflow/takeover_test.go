@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -51,6 +52,10 @@ func (k keeper) Release(call store.CallID) {
 }
 
 func (k keeper) Give(context.Context, store.CallID) bool { return false }
+
+func (k keeper) Claim(context.Context, custody.Calls, store.CallID, func([]byte) bool) (bool, error) {
+	return false, nil
+}
 
 func (k keeper) Mine(_ context.Context, call store.CallID) bool {
 	k.mu.Lock()

@@ -8,7 +8,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/callflow/conferenceinfo"
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -58,28 +57,11 @@ func (e *Engine) roomBy(ctx context.Context, id, user string) (store.Room, bool)
 func (e *Engine) ServeSubscribe(ctx context.Context, v signaling.Visitor) (signaling.Watcher, *signaling.Rejection) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTime)
 	defer cancel()
-	away := &signaling.Rejection{Status: 503, Headers: []signaling.Header{{Name: "Retry-After", Value: "10"}}}
-	rules, err := e.config.Catalogue.ListCallRules(ctx)
-	if err != nil {
-		return nil, away
+	user, refused := e.logIn(ctx, v.Origin, "SUBSCRIBE", v.User())
+	if refused != nil {
+		return nil, refused
 	}
-	caller := screening.Caller{Source: v.Source(), Transport: v.Transport(), Called: e.config.Country.Read(v.User())}
-	if action, _ := screening.Decide(rules, caller); action != store.RuleTrust && action != store.RuleDigest {
-		return nil, &signaling.Rejection{Status: 403}
-	}
-	p, err := e.passwordOf(ctx, screening.Request{Authorization: v.Authorization(), Method: "SUBSCRIBE", URI: v.URI(), Source: v.Source().Addr()}, screening.FromTrusted(rules, caller))
-	switch {
-	case err != nil:
-		return nil, away
-	case p.malformed:
-		return nil, &signaling.Rejection{Status: 400}
-	case !p.right:
-		if p.ruling.Locked > 0 {
-			e.config.Logger.Warn("too many wrong passwords: the user is locked out", "user", readable(p.user), "source", v.Source().Addr(), "for", p.ruling.Locked)
-		}
-		return nil, &signaling.Rejection{Status: 401, Headers: p.challenge}
-	}
-	room, rightful := e.roomBy(ctx, v.User(), p.user)
+	room, rightful := e.roomBy(ctx, v.User(), user)
 	if !rightful {
 		return nil, &signaling.Rejection{Status: 404}
 	}

@@ -127,6 +127,9 @@ const (
 	RuleRefuse RuleAction = "refuse"
 )
 
+// MutualTLS is the transport of a rule for peers that show the certificate of a carrier.
+const MutualTLS = "mtls"
+
 // CallRule decides how an incoming call is authorized. Rules are tried by
 // ascending Position; the first that matches in all its fields decides. No
 // match is a refusal.
@@ -134,7 +137,7 @@ type CallRule struct {
 	ID        RuleID
 	Position  int
 	Source    netip.Prefix // zero: any source
-	Transport string       // "udp", "tcp", "tls", "ws", "wss"; empty: any
+	Transport string       // "udp", "tcp", "tls", MutualTLS, "ws", "wss"; empty: any
 	Called    string       // a pattern over the called number, in whatever form it comes, or user name: "*" any run, "?" any one character; empty: any
 	Action    RuleAction
 }

@@ -286,9 +286,9 @@ func (r CallRule) Validate() error {
 		return invalid("action", r.Action, "write trust, digest or refuse")
 	}
 	switch r.Transport {
-	case "", "udp", "tcp", "tls", "ws", "wss":
+	case "", "udp", "tcp", "tls", MutualTLS, "ws", "wss":
 	default:
-		return invalid("transport", r.Transport, "write udp, tcp, tls, ws, wss, or nothing for any")
+		return invalid("transport", r.Transport, "write udp, tcp, tls, mtls, ws, wss, or nothing for any")
 	}
 	if r.Source.IsValid() && r.Source != r.Source.Masked() {
 		return invalid("source", r.Source, fmt.Sprintf("it has bits beyond its length; write %s", r.Source.Masked()))

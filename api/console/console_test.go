@@ -39,10 +39,10 @@ func TestPages(t *testing.T) {
 func TestPagesAreKept(t *testing.T) {
 	first := get(t, "/console/")
 	version := regexp.MustCompile(`src="(\w+)/app.js"`).FindStringSubmatch(first.Body.String())
-	if version == nil || first.Header().Get("Cache-Control") != fresh || !strings.Contains(first.Body.String(), "<style>") {
+	if version == nil || first.Header().Get("Cache-Control") != "no-cache" || !strings.Contains(first.Body.String(), "<style>") {
 		t.Fatalf("%v %s", first.Header(), first.Body)
 	}
-	for folder, want := range map[string]string{version[1]: lasting, strings.Repeat("0", len(version[1])): fresh} {
+	for folder, want := range map[string]string{version[1]: "public, max-age=31536000, immutable", strings.Repeat("0", len(version[1])): "no-cache"} {
 		if w := get(t, "/console/"+folder+"/views/home.js"); w.Code != http.StatusOK || w.Header().Get("Cache-Control") != want {
 			t.Errorf("%s: %d %v", folder, w.Code, w.Header())
 		}

@@ -1,10 +1,9 @@
-package console
+package static
 
 import (
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
-	"embed"
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
@@ -13,14 +12,7 @@ import (
 	"net/http"
 	"path"
 	"strings"
-	"sync"
 )
-
-//go:embed web
-var files embed.FS
-
-// Prefix is the path that the console is served under.
-const Prefix = "/console/"
 
 // policy lets a page load what is served here, ask the API of the same node, play what that sends, and nothing
 // else (Content Security Policy Level 3). The style stands in the page itself, and is named by its hash.
@@ -33,8 +25,12 @@ const (
 	fresh, lasting = "no-cache", "public, max-age=31536000, immutable"
 )
 
-// site is the console as it is sent.
-type site struct {
+// Site is some files as they are sent.
+type Site struct {
+	// Leads says which other names lead to the first page; nil: none does.
+	Leads func(name string) bool
+
+	prefix  string
 	pages   map[string]page // by name
 	version string          // of all files; they lie in a folder of this name, too, from which browsers keep them
 	policy  string
@@ -45,21 +41,19 @@ type page struct {
 	text, small []byte // small is the text by gzip
 }
 
-var loaded = sync.OnceValues(load)
-
-// Handler serves the console under Prefix.
-func Handler() http.Handler {
-	s, err := loaded()
+// MustLoad makes a site of the folder web, to be served under a prefix. The files are part of the program, and a test has loaded them.
+func MustLoad(files fs.FS, prefix string) *Site {
+	s, err := load(files, prefix)
 	if err != nil {
-		panic("console: " + err.Error()) // the files are part of the program, and a test has loaded them
+		panic("load the pages of " + prefix + ": " + err.Error())
 	}
 	return s
 }
 
 // load reads the files. The first page gets the style, which nothing can be shown without, and the version into
 // the addresses of what it loads.
-func load() (*site, error) {
-	s := &site{pages: map[string]page{}}
+func load(files fs.FS, prefix string) (*Site, error) {
+	s := &Site{prefix: prefix, pages: map[string]page{}}
 	all, texts := sha256.New(), map[string][]byte{}
 	err := fs.WalkDir(files, "web", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -93,19 +87,19 @@ func load() (*site, error) {
 	return s, nil
 }
 
-func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	name, keep := path.Clean("/" + r.URL.Path[len(Prefix):])[1:], fresh
+func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	name, keep := path.Clean("/" + r.URL.Path[len(s.prefix):])[1:], fresh
 	if inner, found := strings.CutPrefix(name, s.version+"/"); found {
 		name, keep = inner, lasting
 	} else if folder, inner, found := strings.Cut(name, "/"); found && len(folder) == len(s.version) && s.pages[name].kind == "" {
 		name = inner // of the first page of another node, while versions are mixed
 	}
-	if name == "" {
+	if name == "" || s.Leads != nil && s.Leads(name) {
 		name = firstPage
 	}
 	p, found := s.pages[name]
 	if !found {
-		http.Error(w, "the console has no page "+r.URL.Path+"; it begins at "+Prefix, http.StatusNotFound)
+		http.Error(w, "there is no page "+r.URL.Path+"; the pages begin at "+s.prefix, http.StatusNotFound)
 		return
 	}
 	h := w.Header()

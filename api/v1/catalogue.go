@@ -66,7 +66,7 @@ type CallRule struct {
 type NewCallRule struct {
 	Position  int    `json:"position" minimum:"-1000000000" maximum:"1000000000" doc:"Unique; the first rule that matches in all its fields decides"`
 	Source    string `json:"source,omitempty" maxLength:"64" doc:"Network in CIDR form; empty: any" example:"192.0.2.0/24"`
-	Transport string `json:"transport,omitempty" enum:"udp,tcp,tls,ws,wss" doc:"Left out: any"`
+	Transport string `json:"transport,omitempty" enum:"udp,tcp,tls,mtls,ws,wss" doc:"mtls is TLS with the certificate of a carrier. Left out: any"`
 	Called    string `json:"called,omitempty" maxLength:"255"`
 	Action    string `json:"action" enum:"trust,digest,refuse" doc:"trust: by remote address; digest: by user name and password"`
 }
@@ -75,17 +75,28 @@ type NewCallRule struct {
 type CallRuleEdit struct {
 	Position  *int    `json:"position,omitempty" minimum:"-1000000000" maximum:"1000000000"`
 	Source    *string `json:"source,omitempty" maxLength:"64" doc:"Network in CIDR form; empty: any" example:"192.0.2.0/24"`
-	Transport *string `json:"transport,omitempty" enum:",udp,tcp,tls,ws,wss" doc:"Empty: any"`
+	Transport *string `json:"transport,omitempty" enum:",udp,tcp,tls,mtls,ws,wss" doc:"Empty: any"`
 	Called    *string `json:"called,omitempty" maxLength:"255" doc:"Empty: any"`
 	Action    *string `json:"action,omitempty" enum:"trust,digest,refuse"`
 }
 
 // SIPUser may call with a password.
 type SIPUser struct {
-	Username    string `json:"username"`
-	Realm       string `json:"realm"`
-	AccountID   string `json:"accountId"`
-	AccountName string `json:"accountName,omitempty"`
+	Username    string  `json:"username"`
+	Realm       string  `json:"realm"`
+	AccountID   string  `json:"accountId"`
+	AccountName string  `json:"accountName,omitempty"`
+	Phones      []Phone `json:"phones,omitempty" doc:"Those that are registered, at all sites that answer"`
+}
+
+// Phone is a registered telephone.
+type Phone struct {
+	Contact   string    `json:"contact"`
+	Agent     string    `json:"agent,omitempty" doc:"What it calls itself"`
+	Source    string    `json:"source" doc:"Where it is seen"`
+	Transport string    `json:"transport"`
+	Node      Place     `json:"node" doc:"That it has registered at"`
+	Until     time.Time `json:"until" doc:"When it has to have registered again"`
 }
 
 // SIPUserEdit changes what is given and leaves the rest.

@@ -108,3 +108,12 @@ func TestQueue(t *testing.T) {
 		t.Errorf("%d were sent, %v", s.Sent(), err)
 	}
 }
+
+func TestSecretsAreNotCopied(t *testing.T) {
+	for _, line := range []string{"Conclave-Link: secret", "conclave-code:secret", "Conclave-Seat: secret", "a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:secret", "a=ice-pwd:secret"} {
+		message := "INVITE sip:room@example.com SIP/2.0\r\n" + line + "\r\nkept\r\n"
+		if got := string(discreet([]byte(message))); strings.Contains(got, "secret") || len(got) != len(message) || !strings.HasSuffix(got, "\r\nkept\r\n") {
+			t.Errorf("%q", got)
+		}
+	}
+}

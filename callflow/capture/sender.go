@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"regexp"
 	"sync/atomic"
 	"time"
 
@@ -46,7 +47,7 @@ func New(c Config) *Sender { return &Sender{config: c, queue: make(chan packet, 
 
 // Message takes a copy of a SIP message that came, or is about to leave. It does not wait.
 func (s *Sender) Message(network string, from, to netip.AddrPort, raw []byte) {
-	p := packet{at: s.config.Clock.Now(), tcp: network == "TCP", from: from, to: to, raw: discreet(raw)}
+	p := packet{at: s.config.Clock.Now(), tcp: network != "UDP", from: from, to: to, raw: discreet(raw)}
 	select {
 	case s.queue <- p:
 	default:
@@ -137,10 +138,16 @@ func (s *Sender) discard(ctx context.Context, d time.Duration) {
 	}
 }
 
-// discreet is a copy of a message, without the digits that a telephone sends by INFO: they
+// secrets finds keys of SRTP, passwords of ICE, and what lets a browser into a room.
+var secrets = regexp.MustCompile(`(?im)^(?:a=crypto:.*?inline:|a=ice-pwd:|Conclave-(?:Link|Code|Seat):)([^\r\n]*)`)
+
+// discreet is a copy of a message, without its secrets, and without the digits that a telephone sends by INFO: they
 // may be an access code.
 func discreet(raw []byte) []byte {
 	text := bytes.Clone(raw)
+	for _, at := range secrets.FindAllSubmatchIndex(text, -1) {
+		copy(text[at[2]:at[3]], bytes.Repeat([]byte("x"), at[3]-at[2])) // so Content-Length stays right
+	}
 	if !bytes.HasPrefix(text, []byte("INFO ")) {
 		return text
 	}

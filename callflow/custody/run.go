@@ -166,6 +166,19 @@ func (c *Custody) Take(ctx context.Context, calls Calls, call store.CallID, from
 	return c.take(ctx, calls, call, from)
 }
 
+// Claim takes a call over whose caller has come to this node, if its state is rightful. It is false if the site has no such call. The
+// node that had it finds out from the group.
+func (c *Custody) Claim(ctx context.Context, calls Calls, call store.CallID, rightful func(state []byte) bool) (found bool, err error) {
+	var d registry.Dialog
+	if err = c.config.Group.Sync(ctx); err == nil {
+		err = c.config.Group.View(func(s *registry.State) { d, found = s.Dialog(string(call)) })
+	}
+	if err != nil || !found || !rightful(d.State) {
+		return false, err
+	}
+	return true, c.Take(ctx, calls, call, d.Owner)
+}
+
 func (c *Custody) take(ctx context.Context, calls Calls, call store.CallID, from registry.Instance) error {
 	within, cancel := context.WithTimeout(ctx, groupTime)
 	defer cancel()

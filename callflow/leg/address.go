@@ -62,6 +62,8 @@ func (l *Leg) Shunned() (why string) {
 		return ""
 	case l.media.Clashes():
 		why = "another call has " + l.media.Agreed().Remote.String() + " at the same port of this node, so this one has no audio: give the node more ports with --rtp"
+	case l.media.Unencrypted() != nil:
+		why = l.media.Unencrypted().Error()
 	case l.media.GivenUp():
 		why = "nothing comes from " + l.media.Agreed().Remote.Addr().String() + ", where the caller's SDP has it: no audio is sent there until something does"
 	}

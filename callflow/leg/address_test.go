@@ -73,7 +73,7 @@ func TestFamilyFollowsTheTelephone(t *testing.T) {
 // Who takes a call over tells the telephone an address of its own that fits.
 func TestTakenOverTelephoneIsToldItsFamily(t *testing.T) {
 	l, _ := open(t, from("::1"))
-	l.sdp.resume(State{Session: 7, Version: 3})
+	l.sdp.resume(State{Session: 7, Version: 3}, nil)
 	offer, err := l.LocalOffer()
 	if err != nil || connection(offer) != "::1" {
 		t.Fatalf("offered %s, %v", offer, err)

@@ -5,6 +5,8 @@
 //	incoming.go     answers a call
 //	outgoing.go     makes a call
 //	kept.go         what another node needs to go on with the leg, and how it does
+//	sealed.go       the keys of an encrypted call in that
+//	replace.go      goes on with a browser that has come back
 //	negotiation.go  offers and answers
 //	address.go      which address the telephone is told to send its RTP to
 //	audio.go        what the telephone hears and presses

@@ -17,6 +17,9 @@ var ErrUnusableAnswer = errors.New("the answer to our offer is unusable")
 // Describe makes our session description for a call that has come in: the answer to the offer, or the
 // offer to a call that came without.
 func (l *Leg) Describe(in *signaling.Invite) ([]byte, error) {
+	l.sdp.mu.Lock()
+	l.sdp.local.Opportunistic = in.Flow().Encrypted()
+	l.sdp.mu.Unlock()
 	if offer := in.Offer(); offer != nil {
 		return l.answer(offer, portTime)
 	}
@@ -80,5 +83,8 @@ func (l *Leg) codecNames() string {
 // Agreement tells of the media that was agreed on.
 func (l *Leg) Agreement() string {
 	m := l.media.Agreed()
-	return fmt.Sprintf("%s, RTP to %s", m.Format.Name, m.Remote)
+	if m.Profile.ICE { // the address is not known yet
+		return fmt.Sprintf("%s, %s", m.Format.Name, m.Profile)
+	}
+	return fmt.Sprintf("%s, %s to %s", m.Format.Name, m.Profile, m.Remote)
 }

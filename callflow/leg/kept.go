@@ -17,7 +17,9 @@ type State struct {
 	Session uint64 // id of our session description (RFC 4566 section 5.2)
 	Version uint64 // of it
 	Held    bool
-	Peer    *session.Peer `json:",omitempty"` // where its media is; nil: an older node has kept it
+	Peer    *session.Peer       `json:",omitempty"` // where its media is; nil: an older node has kept it
+	Profile offeranswer.Profile `json:",omitzero"`
+	Keys    []byte              `json:",omitempty"` // sealed
 }
 
 // State is the leg as data.
@@ -26,8 +28,13 @@ func (l *Leg) State() State {
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
 	dialog := l.Dialog().State()
+	dialog.LocalSDP = offeranswer.WithoutSecrets(dialog.LocalSDP)
 	dialog.LocalContact = "" // another node makes one of its own
-	return State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer}
+	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer, Profile: l.sdp.local.Profile}
+	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser comes back with new ones
+		st.Keys = l.sealed()
+	}
+	return st
 }
 
 // Mark changes when another node should know of the leg anew: where the telephone is to be reached, and
@@ -37,6 +44,7 @@ type Mark struct {
 	peer    netip.AddrPort
 	version uint64
 	ssrc    uint32
+	keys    string
 }
 
 // Mark is what the leg is like now.
@@ -44,7 +52,7 @@ func (l *Leg) Mark() Mark { return l.State().Mark() }
 
 // Mark is that of the state.
 func (st State) Mark() Mark {
-	m := Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, version: st.Version}
+	m := Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, version: st.Version, keys: string(st.Keys)}
 	if st.Peer != nil && st.Peer.Learned {
 		m.ssrc = st.Peer.SSRC
 	}
@@ -66,7 +74,12 @@ func (l *Leg) Resume(ctx context.Context, st State, host netip.Addr) error {
 	if st.Peer == nil {
 		l.media.Expect(session.Peer{})
 	}
-	l.sdp.resume(st)
+	if st.Keys != nil {
+		if err := l.inherit(st.Keys); err != nil {
+			l.app.Log().Warn("the call goes on with new keys, which not every telephone takes", "reason", err)
+		}
+	}
+	l.sdp.resume(st, l.media.Secrets())
 	l.live.Store(l.media)
 	dialog, err := l.config.Restore(ctx, st.Dialog, handler{Leg: l})
 	if err != nil {
@@ -85,10 +98,10 @@ func (l *Leg) Resume(ctx context.Context, st State, host netip.Addr) error {
 }
 
 // resume goes on with the descriptions of another node.
-func (n *negotiation) resume(st State) {
+func (n *negotiation) resume(st State, ours offeranswer.Secrets) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.local = offeranswer.Local{SessionID: st.Session, Version: st.Version, Refused: offeranswer.RefusedIn(st.Dialog.LocalSDP)}
+	n.local = offeranswer.Local{SessionID: st.Session, Version: st.Version, Refused: offeranswer.RefusedIn(st.Dialog.LocalSDP), Profile: st.Profile, Secrets: ours}
 	n.held = st.Held
 }
 

@@ -25,8 +25,12 @@ type Config struct {
 	Ports    *sockets.Ports
 	Registry *codec.Registry
 	Media    *engine.Engine
-	Clock    clockwork.Clock
-	Logger   hclog.Logger
+	// Encrypts says whether calls that come may have SRTP; nil: they may.
+	Encrypts func() bool
+	// ClusterKeys are the secrets that all nodes have, the one in use first; nil: there is no cluster.
+	ClusterKeys func() [][]byte
+	Clock       clockwork.Clock
+	Logger      hclog.Logger
 }
 
 // Application has a leg. All that happens to it is told in turn, but for Agreed.

@@ -20,6 +20,7 @@ type negotiation struct {
 	peer    Peer
 	ssrc    uint32
 	held    bool
+	keys    sealedKeys
 	home    netip.AddrPort // where this node takes the telephone's RTP, as that is told
 }
 
@@ -29,6 +30,9 @@ func (n *negotiation) begin(l *Leg, p Peer) {
 	defer n.mu.Unlock()
 	n.peer, n.ssrc = p, l.media.SSRC()
 	n.home = l.meet(netip.Addr{})
+	if !p.Node && (l.config.Encrypts == nil || l.config.Encrypts()) {
+		n.local.Secrets = l.media.Secrets()
+	}
 }
 
 // formats are those that are offered and taken. The lock is held.
@@ -67,12 +71,13 @@ func (n *negotiation) hold(held bool) (news bool) {
 	return news
 }
 
-// heed has later descriptions number payload types as the telephone has, and name the streams that were
-// refused.
+// heed has later descriptions number payload types as the telephone has, name the streams that were
+// refused, and be encrypted in the same way.
 func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.local.Numbers, n.local.Refused = n.local.Numbers.And(offeranswer.NumbersIn(description)), agreed.Refused
+	n.local.Profile = agreed.Profile
 }
 
 // Offer answers a re-INVITE or UPDATE, and puts what is agreed into force.
@@ -142,17 +147,21 @@ func (l *Leg) RemoteAnswer(answer []byte) error {
 		return nil
 	}
 	l.sdp.mu.Lock()
-	formats := l.formats()
+	local, formats := l.sdp.local, l.formats()
 	l.sdp.mu.Unlock()
-	agreed, err := offeranswer.ReadAnswer(answer, formats, offeranswer.SendRecv)
+	agreed, err := local.ReadAnswer(answer, formats, offeranswer.SendRecv)
 	if err != nil {
 		return fmt.Errorf("read the answer to our offer: %w", err)
 	}
 	return l.apply(agreed, answer)
 }
 
-// Info takes a digit that came by SIP INFO.
+// Info takes a digit, or a browser's wish, that came by SIP INFO.
 func (l *Leg) Info(contentType string, body []byte) int {
+	if app, takes := l.app.(Wisher); takes && contentType == wishType {
+		l.Do(func() { app.Wished(string(body)) })
+		return 200
+	}
 	digit, _, err := dtmf.ParseInfo(contentType, body)
 	if err != nil {
 		return 415

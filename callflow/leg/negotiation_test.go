@@ -52,7 +52,7 @@ func TestRefusedStreamsStayInLaterOffers(t *testing.T) {
 		t.Fatal(err)
 	}
 	other, _ := open(t, from("127.0.0.1"))
-	other.sdp.resume(State{Dialog: signaling.DialogState{LocalSDP: answer}})
+	other.sdp.resume(State{Dialog: signaling.DialogState{LocalSDP: answer}}, nil)
 	for _, l := range []*Leg{l, other} {
 		offer, err := l.LocalOffer()
 		if err != nil {

@@ -17,7 +17,7 @@ import (
 // Dial calls, and returns when the telephone has answered. The request has no offer: the leg makes it,
 // of the codecs that are named; none: all. After an error, it can dial again.
 func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string) error {
-	peers, err := signaling.Lookup(ctx, r.Target)
+	peers, err := r.Lookup(ctx)
 	if err != nil || len(peers) == 0 {
 		return fmt.Errorf("dial %q: %w", r.Target, errors.Join(signaling.ErrTransport, err))
 	}
@@ -43,6 +43,13 @@ func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string
 	return nil
 }
 
+// Encrypt says how the next call that is made offers its audio.
+func (l *Leg) Encrypt(p offeranswer.Profile) {
+	l.sdp.mu.Lock()
+	defer l.sdp.mu.Unlock()
+	l.sdp.local.Profile, l.sdp.local.Secrets = p, l.media.Secrets()
+}
+
 // firstOffer makes the offer for a peer that is called.
 func (l *Leg) firstOffer(peer netip.Addr, codecs []string) ([]byte, error) {
 	if err := l.media.Face(peer); err != nil {
@@ -57,7 +64,7 @@ func (l *Leg) firstOffer(peer netip.Addr, codecs []string) ([]byte, error) {
 	}
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
-	l.sdp.formats, l.sdp.local, l.sdp.peer.Host = formats, offeranswer.Local{}, peer
+	l.sdp.formats, l.sdp.local, l.sdp.peer.Host = formats, offeranswer.Local{Secrets: l.sdp.local.Secrets, Profile: l.sdp.local.Profile}, peer
 	l.sdp.home = l.meet(netip.Addr{})
 	return offeranswer.Offer(formats, l.sdp.next(l.sdp.home), offeranswer.SendRecv)
 }

@@ -14,6 +14,7 @@ import (
 type Caller struct {
 	Source    netip.AddrPort // of the packet or connection, not what a header says
 	Transport string         // "udp", "tcp", "tls", "ws", "wss", in any case
+	Certified bool           // it has shown the certificate of a carrier
 	Called    telephone.Number
 	// Own: Source is one of this machine's own addresses. A program may call from any of
 	// them, also when it calls 127.0.0.1: what a rule says of that is meant for all.
@@ -43,18 +44,22 @@ func Decide(rules []store.CallRule, c Caller) (store.RuleAction, *store.CallRule
 	return store.RuleRefuse, nil
 }
 
-// FromTrusted says whether the call comes from a network that some rule trusts by its address,
+// FromTrusted says whether the call comes from a network that some rule trusts by its address or certificate,
 // as those of carriers' gateways are: a password may be asked of them for some numbers alone. A rule
 // for all addresses names no network.
 func FromTrusted(rules []store.CallRule, c Caller) bool {
 	return slices.ContainsFunc(rules, func(r store.CallRule) bool {
-		return r.Action == store.RuleTrust && r.Source.IsValid() && r.Source.Bits() > 0 && matchesSource(&r, c)
+		named := r.Source.IsValid() && r.Source.Bits() > 0
+		if r.Transport == store.MutualTLS {
+			named = c.Certified
+		}
+		return r.Action == store.RuleTrust && named && matchesSource(&r, c)
 	})
 }
 
 func matches(r *store.CallRule, c Caller) bool {
 	return matchesSource(r, c) &&
-		(r.Transport == "" || strings.EqualFold(r.Transport, c.Transport)) &&
+		(r.Transport == "" || strings.EqualFold(r.Transport, c.Transport) || r.Transport == store.MutualTLS && c.Certified) &&
 		(r.Called == "" || matchCalled(r.Called, c.Called))
 }
 

@@ -165,3 +165,14 @@ func FuzzMatchPattern(f *testing.F) {
 		}
 	})
 }
+
+// A carrier is trusted by its certificate wherever it is, and nobody else who has TLS.
+func TestRulesForCertificates(t *testing.T) {
+	rules := []store.CallRule{{Transport: store.MutualTLS, Action: store.RuleTrust}, {Transport: "tls", Action: store.RuleDigest}}
+	for certified, want := range map[bool]store.RuleAction{true: store.RuleTrust, false: store.RuleDigest} {
+		c := Caller{Source: netip.MustParseAddrPort("203.0.113.5:40000"), Transport: "TLS", Certified: certified}
+		if got, _ := Decide(rules, c); got != want || FromTrusted(rules, c) != certified {
+			t.Errorf("certified %v: %s, trusted %v", certified, got, FromTrusted(rules, c))
+		}
+	}
+}

@@ -24,9 +24,11 @@ var (
 	acceptHeader    = Header{"Accept", accepted}
 	supportedHeader = Header{"Supported", supported}
 
-	handled = []string{"INVITE", "ACK", "BYE", "CANCEL", "OPTIONS", "INFO", "UPDATE", "PRACK", "REFER", "SUBSCRIBE"}
+	handled = []string{"INVITE", "ACK", "BYE", "CANCEL", "OPTIONS", "INFO", "UPDATE", "PRACK", "REFER", "SUBSCRIBE", "REGISTER"}
+	// ofRegistrars are the extensions that a REGISTER may demand.
+	ofRegistrars = []string{"path", "outbound"}
 	// known methods that we do not take get 405, others 501 (RFC 3261 sections 21.4.6, 21.5.2).
-	known = []string{"REGISTER", "NOTIFY", "MESSAGE", "PUBLISH"}
+	known = []string{"NOTIFY", "MESSAGE", "PUBLISH"}
 )
 
 // request is a message that has passed the checks.
@@ -156,7 +158,11 @@ func checkTarget(r *request) *refusal {
 	}
 	switch strings.ToLower(scheme) {
 	case "sip", "tel":
-	default: // sips needs TLS, which we do not offer
+	case "sips":
+		if r.flow == nil || !nameOf(r.flow).Encrypted() {
+			return &refusal{status: 416}
+		}
+	default:
 		return &refusal{status: 416}
 	}
 	if strings.ContainsAny(r.uri, "<>\"") || parseURI(r.uri, &r.target) != nil {
@@ -175,7 +181,7 @@ func checkExtensions(r *request) *refusal {
 	}
 	var unknown []string
 	for _, tag := range r.list("require") {
-		if !slices.Contains(required, strings.ToLower(tag)) {
+		if !slices.Contains(required, strings.ToLower(tag)) && !(r.method == "REGISTER" && slices.Contains(ofRegistrars, strings.ToLower(tag))) {
 			unknown = append(unknown, tag)
 		}
 	}
@@ -193,7 +199,7 @@ func checkContact(r *request) *refusal {
 	}
 	if contacts := r.list("contact"); len(contacts) > 0 {
 		c, err := parseAddress(contacts[0])
-		if err != nil || len(contacts) > 1 || c.uri.Scheme != "sip" && c.uri.Scheme != "sips" {
+		if err != nil || len(contacts) > 1 || !isSIP(c.uri.Scheme) {
 			return badRequest("Malformed Contact")
 		}
 		r.contact = &c

@@ -117,7 +117,7 @@ func (e *Endpoint) start(req *sip.Request, f flow, again func(*sip.Response)) (*
 		t.Terminate()
 		return nil, fmt.Errorf("%w: %w", ErrTransport, err)
 	}
-	if c, ok := f.(*tcpConn); ok {
+	if c, ok := f.(*tcpConn); ok && !isWebSocket(c.kind) {
 		e.spawnIO(func() { e.attend(t, w, c) })
 	}
 	return t, nil

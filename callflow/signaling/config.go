@@ -15,13 +15,14 @@ import (
 
 // ListenAddr is one address to listen on.
 type ListenAddr struct {
-	Network string // "udp" or "tcp"
+	Network string // "udp", "tcp" or "tls"
 	Addr    string // IP:port; [IP]:port for IPv6; an empty IP means all addresses
 }
 
 // Config is what an Endpoint needs. Zero fields other than Listen get defaults.
 type Config struct {
 	Listen    []ListenAddr
+	TLS       *TLS             // nil: there is no such address
 	Public    addresses.Public // what a NAT in front makes of these addresses; nil: there is none
 	UserAgent string           // sent as Server and User-Agent; empty: neither is sent
 	Logger    hclog.Logger
@@ -82,9 +83,11 @@ type Limits struct {
 	// request by UDP is kept 32 s, but for those of strangers, see serverTx.once.
 	MaxTransactions int
 	// MaxConnections by TCP, of all and of one address; more are closed at once;
-	// 4,096 and 256.
+	// 16,384 and 1,024.
 	MaxConnections, MaxConnectionsPerSource int
-	// IdleTimeout closes a TCP connection on which nothing came and that no dialog needs; 10 minutes.
+	// MaxWebSockets among them; more: 503; 4,096.
+	MaxWebSockets int
+	// IdleTimeout closes a TCP connection on which nothing came and that no dialog or registration needs; 10 minutes.
 	IdleTimeout time.Duration
 	// MessageTimeout is how long one message may take on a TCP connection, the
 	// first included, and how long a write may block; 10 s.
@@ -114,8 +117,9 @@ func (c *Config) setDefaults() {
 	setDefault(&l.MaxDialogs, 10000)
 	setDefault(&l.MaxPending, 1000)
 	setDefault(&l.MaxTransactions, 50000)
-	setDefault(&l.MaxConnections, 4096)
-	setDefault(&l.MaxConnectionsPerSource, 256)
+	setDefault(&l.MaxConnections, 16384)
+	setDefault(&l.MaxConnectionsPerSource, 1024)
+	setDefault(&l.MaxWebSockets, 4096)
 	setDefault(&l.IdleTimeout, 10*time.Minute)
 	setDefault(&l.MessageTimeout, 10*time.Second)
 }
@@ -131,8 +135,8 @@ func (c *Config) validate() error {
 		return errors.New("listen for SIP: no address is given; name at least one, such as udp 192.0.2.1:5060")
 	}
 	for _, l := range c.Listen {
-		if l.Network != "udp" && l.Network != "tcp" {
-			return fmt.Errorf("listen for SIP on %s: network %q is not known; use udp or tcp", l.Addr, l.Network)
+		if l.Network != "udp" && l.Network != "tcp" && (l.Network != "tls" || c.TLS == nil) {
+			return fmt.Errorf("listen for SIP on %s: network %q is not known; use udp, tcp, or tls with a certificate", l.Addr, l.Network)
 		}
 	}
 	if strings.ContainsAny(c.UserAgent, "\r\n") {

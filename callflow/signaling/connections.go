@@ -21,6 +21,7 @@ type connections struct {
 	all      map[*tcpConn]struct{}
 	byPeer   map[netip.AddrPort]*tcpConn // the latest: two calls may dial a peer at once
 	bySource map[netip.Addr]int
+	web      int // of them are WebSockets
 }
 
 func newConnections(l Limits) *connections {
@@ -31,6 +32,12 @@ func (c *connections) size() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.all)
+}
+
+func (c *connections) webSockets() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.web
 }
 
 // add takes a connection in, of a stranger or not; false if there are too many.
@@ -44,6 +51,9 @@ func (c *connections) add(t *tcpConn, stranger bool) bool {
 	c.all[t] = struct{}{}
 	c.byPeer[t.far] = t
 	c.bySource[source]++
+	if isWebSocket(t.kind) {
+		c.web++
+	}
 	return true
 }
 
@@ -51,6 +61,9 @@ func (c *connections) remove(t *tcpConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.all, t)
+	if isWebSocket(t.kind) {
+		c.web--
+	}
 	if c.byPeer[t.far] == t {
 		delete(c.byPeer, t.far)
 	}
@@ -60,10 +73,10 @@ func (c *connections) remove(t *tcpConn) {
 	}
 }
 
-func (c *connections) to(peer netip.AddrPort) *tcpConn {
+func (c *connections) to(network string, peer netip.AddrPort) *tcpConn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if t := c.byPeer[peer]; t != nil && t.alive() {
+	if t := c.byPeer[peer]; t != nil && t.kind == network && t.alive() {
 		return t
 	}
 	return nil
@@ -82,20 +95,24 @@ func (c *connections) closeAll() {
 var alive = net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: time.Second, Count: 3}
 
 // adopt serves a connection until it ends.
-func (e *Endpoint) adopt(c net.Conn) (*tcpConn, error) {
-	t := newTCPConn(c, e.config.Limits)
+func (e *Endpoint) adopt(c net.Conn, kind string) (*tcpConn, error) {
+	t := newTCPConn(c, kind, e.config.Limits)
 	t.sent, t.needed = e.config.sent, func() bool { return e.isNeeded(t) }
 	stranger := !e.limiter.trusts(t.far.Addr())
-	if tcp, ok := c.(*net.TCPConn); ok && !stranger { // strangers may be telephones, whose batteries it would cost
+	if tcp, ok := bare(c).(*net.TCPConn); ok && !stranger { // strangers may be telephones, whose batteries it would cost
 		_ = tcp.SetKeepAliveConfig(alive) // without it, the first request finds out
 	}
 	if !e.connections.add(t, stranger) {
-		c.Close()
+		t.Close()
 		e.stats.dropped("connections")
 		return nil, errors.New("too many connections")
 	}
 	ok := e.spawnIO(func() {
 		defer e.connections.remove(t)
+		if !e.greet(t) {
+			t.Close()
+			return
+		}
 		t.serve(e.receiveTCP, func(raw []byte, err error) { e.brokenTCP(raw, t, err) })
 	})
 	if !ok {
@@ -106,31 +123,37 @@ func (e *Endpoint) adopt(c net.Conn) (*tcpConn, error) {
 	return t, nil
 }
 
-// isNeeded says whether a dialog has its peer at a connection. Who is behind a NAT is reached by
+// isNeeded says whether a registration or a dialog has its peer at a connection. Who is behind a NAT is reached by
 // that one alone, and may say nothing until the session is refreshed.
 func (e *Endpoint) isNeeded(t *tcpConn) bool {
-	return slices.ContainsFunc(e.dialogs.list(), func(d *Dialog) bool {
+	return e.held.holds(t, e.config.Clock.Now()) || slices.ContainsFunc(e.dialogs.list(), func(d *Dialog) bool {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		return d.flow == flow(t)
 	})
 }
 
-// dialTCP finds or makes a connection to a peer.
-func (e *Endpoint) dialTCP(ctx context.Context, peer netip.AddrPort) (*tcpConn, error) {
-	if t := e.connections.to(peer); t != nil {
+// dialTCP finds or makes a connection to an address of a hop.
+func (e *Endpoint) dialTCP(ctx context.Context, h hop, peer netip.AddrPort) (*tcpConn, error) {
+	if t := e.connections.to(h.network, peer); t != nil {
 		return t, nil
 	}
-	return e.connect(ctx, peer)
+	return e.connect(ctx, h, peer)
 }
 
-func (e *Endpoint) connect(ctx context.Context, peer netip.AddrPort) (*tcpConn, error) {
+func (e *Endpoint) connect(ctx context.Context, h hop, peer netip.AddrPort) (*tcpConn, error) {
+	if isWebSocket(h.network) {
+		return nil, fmt.Errorf("%w: the WebSocket from %s is closed", ErrTransport, peer)
+	}
 	d := net.Dialer{Timeout: e.config.Limits.MessageTimeout, LocalAddr: e.dialFrom(peer.Addr())}
 	c, err := d.DialContext(ctx, "tcp", peer.String())
+	if err == nil && h.network == "TLS" {
+		c, err = e.encrypt(ctx, c, h.host)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrTransport, err)
 	}
-	return e.adopt(c)
+	return e.adopt(c, h.network)
 }
 
 // dialFrom is the address that we listen on and that reaches a peer, so that it sees calls come from
@@ -146,7 +169,7 @@ func (e *Endpoint) dialFrom(peer netip.Addr) net.Addr {
 
 // receiveTCP takes a message; false ends the connection.
 func (e *Endpoint) receiveTCP(raw []byte, f flow) bool {
-	if !e.limiter.allow(f.remote().Addr(), e.config.Clock.Now()) {
+	if !certified(f) && !e.limiter.allow(f.remote().Addr(), e.config.Clock.Now()) {
 		e.stats.dropped("rate")
 		return false
 	}

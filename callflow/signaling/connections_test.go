@@ -23,12 +23,12 @@ func TestTwoConnectionsToOnePeer(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		both = append(both, newTCPConn(c, limits))
+		both = append(both, newTCPConn(c, "TCP", limits))
 		if !table.add(both[len(both)-1], true) {
 			t.Fatal("not taken in")
 		}
 	}
-	if n := table.size(); n != 2 || table.to(netip.MustParseAddrPort(listener.Addr().String())) != both[1] {
+	if n := table.size(); n != 2 || table.to("TCP", netip.MustParseAddrPort(listener.Addr().String())) != both[1] {
 		t.Errorf("%d connections", n)
 	}
 	table.closeAll()

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	mathrand "math/rand/v2"
 	"net/netip"
+	"net/url"
+	"strings"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -19,9 +21,12 @@ const maxAttempts = 6
 
 // DialRequest is a call to make.
 type DialRequest struct {
-	Target string // SIP URI; ;transport=tcp chooses TCP
-	From   Party  // an empty Host means our address
-	To     Party  // the zero value means Target
+	Target string // SIP URI; ;transport=tcp chooses TCP, sips: or ;transport=tls TLS
+	// Flow, if set, is the way to a registered telephone, whose Contact is Target. Path are the proxies on it.
+	Flow *Flow
+	Path []string
+	From Party // an empty Host means our address
+	To   Party // the zero value means Target
 	// Headers are added to the INVITE; those that a dialog depends on are not theirs
 	// to set.
 	Headers []Header
@@ -45,13 +50,13 @@ type DialRequest struct {
 // answer that was on its way is acknowledged and hung up. With an error, h.Ended is not
 // called.
 func (e *Endpoint) Dial(ctx context.Context, req DialRequest, h DialogHandler) (d *Dialog, answer []byte, err error) {
-	target, network, peers, err := lookUp(ctx, req.Target)
+	target, way, peers, err := req.lookUp(ctx)
 	if err != nil {
 		return nil, nil, fmt.Errorf("dial %q: %w", req.Target, err)
 	}
 	err = errNoRoute
 	for _, peer := range peers {
-		leg := &leg{endpoint: e, request: req, target: target, network: network, peer: peer}
+		leg := &leg{endpoint: e, request: req, target: target, hop: way, peer: peer}
 		if d, answer, err = leg.call(ctx, h); err == nil || ctx.Err() != nil || !failsOver(err) {
 			break
 		}
@@ -62,22 +67,23 @@ func (e *Endpoint) Dial(ctx context.Context, req DialRequest, h DialogHandler) (
 	return d, answer, nil
 }
 
-// lookUp reads a SIP URI, and finds the addresses that requests to it go to.
-func lookUp(ctx context.Context, uri string) (target sip.Uri, network string, peers []netip.AddrPort, err error) {
-	if err := parseURI(uri, &target); err != nil {
-		return target, "", nil, err
+// lookUp reads the target, and finds the addresses that requests to it go to.
+func (r DialRequest) lookUp(ctx context.Context) (target sip.Uri, way hop, peers []netip.AddrPort, err error) {
+	if err := parseURI(r.Target, &target); err != nil {
+		return target, way, nil, err
 	}
-	way, err := hopOf(&target)
-	if err != nil {
-		return target, "", nil, err
+	if r.Flow != nil {
+		return target, hopBy(r.Flow.Network, r.Flow.Remote), []netip.AddrPort{r.Flow.Remote}, nil
 	}
-	peers, err = way.resolve(ctx)
-	return target, way.network, peers, err
+	if way, err = hopOf(&target); err == nil {
+		peers, err = way.resolve(ctx)
+	}
+	return target, way, peers, err
 }
 
-// Lookup finds the addresses of a SIP URI, in the order in which Dial tries them.
-func Lookup(ctx context.Context, uri string) ([]netip.AddrPort, error) {
-	_, _, peers, err := lookUp(ctx, uri)
+// Lookup finds the addresses of the target, in the order in which Dial tries them.
+func (r DialRequest) Lookup(ctx context.Context) ([]netip.AddrPort, error) {
+	_, _, peers, err := r.lookUp(ctx)
 	return peers, err
 }
 
@@ -93,7 +99,7 @@ type leg struct {
 	endpoint *Endpoint
 	request  DialRequest
 	target   sip.Uri
-	network  string
+	hop      hop
 	peer     netip.AddrPort
 	dialog   *Dialog
 	least    time.Duration // Min-SE that the callee asked for
@@ -105,7 +111,7 @@ func (l *leg) call(ctx context.Context, h DialogHandler) (*Dialog, []byte, error
 	if e.dialogs.size() >= e.config.Limits.MaxDialogs {
 		return nil, nil, &StatusError{Status: 503, Reason: "too many dialogs on this node"}
 	}
-	f, err := e.flowTo(ctx, l.network, l.peer, nil)
+	f, err := l.open(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -128,6 +134,14 @@ func (l *leg) call(ctx context.Context, h DialogHandler) (*Dialog, []byte, error
 	return l.answered(ctx, res, cseq)
 }
 
+// open is the flow for the INVITE.
+func (l *leg) open(ctx context.Context) (flow, error) {
+	if f := l.request.Flow; f != nil {
+		return l.endpoint.find(*f)
+	}
+	return l.endpoint.flowTo(ctx, l.hop, l.peer, nil)
+}
+
 // init gives the dialog what it has before there is an answer.
 func (l *leg) init(f flow) {
 	e, r := l.endpoint, l.request
@@ -140,7 +154,7 @@ func (l *leg) init(f flow) {
 		to = partyAddr(r.To)
 	}
 	l.dialog.state = DialogState{
-		CallID: cmp.Or(clean(r.CallID), rand.Text()), LocalTag: rand.Text(), Initiator: true,
+		CallID: cmp.Or(clean(r.CallID), rand.Text()), LocalTag: rand.Text(), Initiator: true, Registered: r.Flow != nil, RouteSet: r.Path,
 		// RFC 3261 section 8.1.1.5: less than 2^31; leave room to count.
 		LocalCSeq: uint32(mathrand.IntN(1 << 16)),
 		LocalURI:  partyAddr(from), RemoteURI: to,
@@ -153,12 +167,26 @@ func (l *leg) init(f flow) {
 func partyAddr(p Party) string {
 	uri := "sip:" + p.Host
 	if p.User != "" {
-		uri = "sip:" + p.User + "@" + p.Host
+		uri = "sip:" + escapeUser(p.User) + "@" + p.Host
 	}
 	if p.Display == "" {
 		return "<" + clean(uri) + ">"
 	}
 	return quote(p.Display) + " <" + clean(uri) + ">"
+}
+
+// escapeUser makes the user part of a URI of any text (RFC 3261 section 25.1). Escapes that it has stay.
+func escapeUser(text string) string {
+	var b strings.Builder
+	for i, c := range []byte(text) {
+		_, bad := url.PathUnescape(text[i:min(i+3, len(text))])
+		if c != '%' && c != '`' && isToken(string(c)) || strings.IndexByte("()&=$,;?/#", c) >= 0 || c == '%' && bad == nil {
+			b.WriteByte(c)
+		} else {
+			fmt.Fprintf(&b, "%%%02X", c)
+		}
+	}
+	return b.String()
 }
 
 // invite sends INVITEs until there is an answer that is no question.
@@ -169,7 +197,7 @@ func (l *leg) invite(ctx context.Context) (*message, uint32, error) {
 		if err != nil {
 			return nil, 0, err
 		}
-		o.network, o.peer, o.maxForwards, o.sdp = l.network, l.peer, l.request.MaxForwards, l.request.Offer
+		o.hop, o.peer, o.maxForwards, o.sdp = l.hop, l.peer, l.request.MaxForwards, l.request.Offer
 		o.headers = append(append(o.headers, allowHeader, supportedHeader), l.request.Headers...)
 		o.headers = append(o.headers, askSessionTimer(l.endpoint.config, sessionTimer{}, l.least)...)
 		req, f, err := o.prepare(ctx, l.endpoint)
@@ -301,7 +329,7 @@ func (d *Dialog) initAsClient(res *message) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.state.RemoteTag = to.param("tag")
+	d.state.RemoteTag, d.state.RouteSet = to.param("tag"), nil
 	for i := len(routes) - 1; i >= 0; i-- { // in reverse
 		d.state.RouteSet = append(d.state.RouteSet, routes[i])
 	}
@@ -345,7 +373,6 @@ func (l *leg) decline(res *message, cseq uint32) {
 	state, credentials := d.state, d.credentials
 	d.mu.Unlock()
 	other := newDialog(l.endpoint, d.handler, res.flow)
-	state.RouteSet = nil
 	other.state, other.credentials = state, credentials
 	if other.initAsClient(res) == nil && other.acknowledge(cseq, nil) == nil {
 		_ = other.bye(context.Background(), nil)

@@ -53,7 +53,8 @@ type DialogState struct {
 	LocalContact        string   `json:",omitzero"` // Contact value; Restore makes its own
 	Focus               bool     `json:",omitzero"` // it says isfocus
 	Initiator           bool     `json:",omitzero"` // we sent the INVITE
-	Network             string   // "UDP" or "TCP"
+	Registered          bool     `json:",omitzero"` // the peer was called by the flow that it has registered by
+	Network             string   // as in Via
 	Local, Peer         netip.AddrPort
 	PeerUpdates         bool          `json:",omitzero"` // the peer takes UPDATE
 	SessionExpires      time.Duration // 0: no session timer
@@ -142,17 +143,14 @@ func (d *Dialog) initAsServer(r *request, localTag, contact string) {
 
 // sourceTarget stands in for a Contact that is not there.
 func sourceTarget(f flow) *address {
-	a := &address{spec: "sip:" + f.remote().String()}
-	if f.network() == "TCP" {
-		a.spec += ";transport=tcp"
-	}
+	a := &address{spec: "sip:" + f.remote().String() + transportParam(f)}
 	_ = parseURI(a.spec, &a.uri)
 	return a
 }
 
 // setTarget is target refresh. A target that cannot be read is not taken.
 func (d *Dialog) setTarget(a *address) {
-	if a == nil || a.uri.Scheme != "sip" {
+	if a == nil || !isSIP(a.uri.Scheme) {
 		return
 	}
 	var target sip.Uri
@@ -178,6 +176,13 @@ func (d *Dialog) ID() string { return d.State().LocalTag }
 
 // CallID is the Call-ID of the leg.
 func (d *Dialog) CallID() string { return d.State().CallID }
+
+// Flow is the one that was used last.
+func (d *Dialog) Flow() Flow {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return nameOf(d.flow)
+}
 
 // RemoteTarget is the URI that requests are sent to.
 func (d *Dialog) RemoteTarget() string { return d.State().RemoteTarget }

@@ -14,7 +14,7 @@ import (
 // outgoing begins a request in the dialog (RFC 3261 section 12.2.1.1) with the
 // next CSeq, or with the one given.
 func (d *Dialog) outgoing(ctx context.Context, method string, cseq uint32) (*outgoing, error) {
-	network, peer, err := d.destination(ctx)
+	next, peer, err := d.destination(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +27,7 @@ func (d *Dialog) outgoing(ctx context.Context, method string, cseq uint32) (*out
 	o := &outgoing{
 		method: method, callID: d.state.CallID, cseq: cseq,
 		from: d.state.LocalURI + ";tag=" + d.state.LocalTag, to: d.state.RemoteURI,
-		near: d.flow, network: network, peer: peer,
+		near: d.flow, hop: next, peer: peer,
 	}
 	if d.state.RemoteTag != "" {
 		o.to += ";tag=" + d.state.RemoteTag
@@ -41,10 +41,28 @@ func (d *Dialog) outgoing(ctx context.Context, method string, cseq uint32) (*out
 	}
 	// A peer that called by TCP may be behind a NAT: only its own connection
 	// reaches it.
-	if len(d.state.RouteSet) == 0 && d.flow.network() == "TCP" {
+	if len(d.state.RouteSet) == 0 && d.flow.network() == "TCP" || d.keepsFlow() {
 		o.fixed = d.flow
 	}
+	if u, is := o.fixed.(*udpFlow); is {
+		o.fixed = &udpFlow{socket: u.socket, from: u.from, to: u.to} // not where responses go
+	}
 	return o, nil
+}
+
+// keepsFlow says whether requests go back by the flow, whatever the Contact says. The lock is held.
+func (d *Dialog) keepsFlow() bool {
+	f := nameOf(d.flow)
+	return f.WebSocket() || (d.state.Registered || f.Encrypted()) && d.flow.alive()
+}
+
+// reachBy is the next hop of a dialog that has had a transport. What was encrypted stays so.
+func (d *Dialog) reachBy(network string) (hop, error) {
+	h, err := d.nextHop()
+	if network == "TLS" {
+		h.network = network
+	}
+	return h, err
 }
 
 // maxUnheard is how many requests of a dialog may go to hosts from which nothing has ever come: an
@@ -54,10 +72,16 @@ const maxUnheard = 3
 // destination is the address that the first route, or else the Contact, leads to. If that is of no use,
 // or nobody answers there, the peer is reached where its last request came from: who names others must
 // not have them called again and again.
-func (d *Dialog) destination(ctx context.Context) (network string, peer netip.AddrPort, err error) {
-	h, err := d.nextHop()
+func (d *Dialog) destination(ctx context.Context) (next hop, peer netip.AddrPort, err error) {
+	d.mu.Lock()
+	f, keeps := d.flow, d.keepsFlow()
+	d.mu.Unlock()
+	if keeps {
+		return hopBy(f.network(), f.remote()), f.remote(), nil
+	}
+	h, err := d.reachBy(f.network())
 	if err != nil {
-		return "", peer, err
+		return h, peer, err
 	}
 	peers, err := h.resolve(ctx)
 	peers = slices.DeleteFunc(peers, func(a netip.AddrPort) bool { return !d.endpoint.speaks(a.Addr()) })
@@ -66,13 +90,18 @@ func (d *Dialog) destination(ctx context.Context) (network string, peer netip.Ad
 	switch {
 	case len(peers) > 0 && d.astray(peers[0].Addr()),
 		len(peers) == 0 && len(d.state.RouteSet) == 0 && h.network == d.flow.network():
-		return d.flow.network(), d.flow.remote(), nil
+		return hopBy(d.flow.network(), d.flow.remote()), d.flow.remote(), nil
 	case err != nil:
-		return "", peer, err
+		return h, peer, err
 	case len(peers) == 0:
-		return "", peer, errNoRoute
+		return h, peer, errNoRoute
 	}
-	return h.network, peers[0], nil
+	return h, peers[0], nil
+}
+
+// hopBy is the hop that is an address.
+func hopBy(network string, peer netip.AddrPort) hop {
+	return hop{network, peer.Addr().String(), int(peer.Port())}
 }
 
 // astray says whether a request would not reach the peer at a host. The lock is held.

@@ -41,7 +41,12 @@ func (d *Dialog) exchangeBody(ctx context.Context, method string, headers []Head
 
 // SendKey presses a key of the telephone that this side is, by INFO.
 func (d *Dialog) SendKey(ctx context.Context, key byte) error {
-	res, err := d.exchangeBody(ctx, "INFO", nil, nil, Header{"application/dtmf-relay", "Signal=" + string(key) + "\r\nDuration=160\r\n"})
+	return d.Inform(ctx, "application/dtmf-relay", []byte("Signal="+string(key)+"\r\nDuration=160\r\n"))
+}
+
+// Inform sends an INFO.
+func (d *Dialog) Inform(ctx context.Context, contentType string, body []byte) error {
+	res, err := d.exchangeBody(ctx, "INFO", nil, nil, Header{contentType, string(body)})
 	if err == nil && res.status >= 300 {
 		err = statusError(res)
 	}

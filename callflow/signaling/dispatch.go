@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+	"github.com/pion/stun/v4"
 )
 
 // receiveUDP takes a datagram. Strangers are counted before anything is read.
@@ -22,6 +23,10 @@ func (e *Endpoint) receive(raw []byte, f flow) {
 	defer e.recovered("message")
 	if isKeepAlive(raw) {
 		e.stats.dropped("keepalive")
+		return
+	}
+	if stun.IsMessage(raw) {
+		e.pong(raw, f)
 		return
 	}
 	e.config.received(f, raw)
@@ -94,6 +99,8 @@ func (e *Endpoint) onRequest(r *request) {
 	switch {
 	case r.method == "CANCEL":
 		e.onCancel(t)
+	case r.method == "REGISTER": // some telephones repeat our tag
+		e.onRegister(t)
 	case r.inDialog():
 		e.onInDialog(t)
 	case r.method == "INVITE":

@@ -7,7 +7,7 @@
 // transactions (RFC 3261 section 17, RFC 6026). Four parts are our own, because sipgo v1.7.2 does
 // not do them safely:
 //
-//   - Sockets (udp.go, tcp.go). sipgo remembers every UDP source for ever, sends at most 1,300
+//   - Sockets (udp.go, tcp.go, tls.go, websocket.go). sipgo remembers every UDP source for ever, sends at most 1,300
 //     bytes by UDP, and closes a TCP listener when accept has failed once.
 //   - Reading messages (message.go) and checking them (check.go). sipgo says that a message is
 //     bad, but not what to answer, and sends no answer itself.
@@ -17,7 +17,7 @@
 //   - Dialogs (dialog*.go). They begin with a call that comes in (invite.go, early.go), with one
 //     that we make (dial.go), or with the state of another node's dialog (restore.go). redirect.go and
 //     refer.go read where a call is redirected and transferred to, and subscribe.go has telephones told of
-//     their conference.
+//     their conference. register.go reads where telephones are, and flow.go finds the way back to them.
 //
 // # Order
 //
@@ -43,7 +43,7 @@
 //
 // # What is not supported
 //
-// TLS and WebSocket; REGISTER, which gets 405; GRUU and outbound; 100rel in
+// GRUU; NAPTR records; connecting to a WebSocket; 100rel in
 // calls that we make. A call cannot replace another: an INVITE with Replaces gets 403, or 481 if
 // the other call is not here.
 //

@@ -2,11 +2,13 @@ package signaling
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"hash/maphash"
 	"net"
 	"net/netip"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,7 +39,7 @@ type Handler interface {
 
 // Address is an address that is listened on.
 type Address struct {
-	Network string // "udp" or "tcp"
+	Network string // "udp", "tcp" or "tls"
 	Addr    netip.AddrPort
 }
 
@@ -51,7 +53,8 @@ type Endpoint struct {
 	stats       *counters
 	limiter     *limiter
 	sockets     []*udpSocket
-	listeners   []net.Listener
+	listeners   []listener
+	held        heldFlows
 	connections *connections
 	servers     *serverTable
 	clients     *clientTable
@@ -109,10 +112,20 @@ func (e *Endpoint) bind(l ListenAddr) error {
 		return err
 	}
 	t, err := net.Listen("tcp", l.Addr)
-	if err == nil {
-		e.listeners = append(e.listeners, t)
+	if err != nil {
+		return err
 	}
-	return err
+	if l.Network == "tls" {
+		t = tls.NewListener(t, e.config.TLS.serving())
+	}
+	e.listeners = append(e.listeners, listener{t, strings.ToUpper(l.Network)})
+	return nil
+}
+
+// listener takes connections of a kind, as Via names it.
+type listener struct {
+	net.Listener
+	kind string
 }
 
 func (e *Endpoint) closeSockets() {
@@ -132,7 +145,7 @@ func (e *Endpoint) Addrs() []Address {
 		all = append(all, Address{"udp", s.bound})
 	}
 	for _, l := range e.listeners {
-		all = append(all, Address{"tcp", unmap(l.Addr().(*net.TCPAddr).AddrPort())})
+		all = append(all, Address{strings.ToLower(l.kind), unmap(l.Addr().(*net.TCPAddr).AddrPort())})
 	}
 	return all
 }
@@ -162,7 +175,7 @@ func (e *Endpoint) Run(ctx context.Context) error {
 	}
 	for _, l := range e.listeners {
 		e.spawnIO(func() {
-			acceptAll(l, ctx.Done(), func(c net.Conn) { _, _ = e.adopt(c) }, func(err error) {
+			acceptAll(l, ctx.Done(), func(c net.Conn) { _, _ = e.adopt(c, l.kind) }, func(err error) {
 				e.logger.Warn("SIP connection not accepted", "addr", l.Addr(), "error", err)
 			})
 		})

@@ -34,7 +34,7 @@ func (e *Endpoint) attend(t *clientTx, w *way, c *tcpConn) {
 	tick := time.NewTicker(stuck.After) // it is the kernel that keeps time here
 	defer tick.Stop()
 	for !t.heard.Load() {
-		if c.forgotten.Load() || e.isStuck(c.conn) {
+		if c.forgotten.Load() || e.isStuck(bare(c.conn)) {
 			c = e.resend(t, w, c)
 		}
 		select {
@@ -74,6 +74,7 @@ func (e *Endpoint) anew(req *sip.Request, instead *tcpConn) (*tcpConn, error) {
 	if err != nil {
 		return nil, err
 	}
+	to.network = instead.kind
 	ctx, cancel := context.WithTimeout(e.calls, tcpProbe)
 	defer cancel()
 	peers, err := to.resolve(ctx)
@@ -84,10 +85,10 @@ func (e *Endpoint) anew(req *sip.Request, instead *tcpConn) (*tcpConn, error) {
 		if peer.Addr() != instead.far.Addr() {
 			continue
 		}
-		if c := e.connections.to(peer); c != nil && c != instead {
+		if c := e.connections.to(to.network, peer); c != nil && c != instead {
 			return c, nil
 		}
-		return e.connect(ctx, peer)
+		return e.connect(ctx, to, peer)
 	}
 	return nil, errors.New("the peer is not where the connection comes from")
 }

@@ -59,7 +59,7 @@ func TestForgottenConnection(t *testing.T) {
 				return
 			}
 			next := &peer{t: t, tag: "busy", wire: &tcpWire{conn: conn}}
-			go newTCPConn(conn, Limits{IdleTimeout: patience, MessageTimeout: patience}).serve(func(b []byte, _ flow) bool {
+			go newTCPConn(conn, "TCP", Limits{IdleTimeout: patience, MessageTimeout: patience}).serve(func(b []byte, _ flow) bool {
 				if m, _ := scan(b); m.method == "INVITE" {
 					again <- m.get("via")
 					next.respond(m, 486, "")
@@ -75,7 +75,7 @@ func TestForgottenConnection(t *testing.T) {
 			t.Errorf("another request than those that were lost: %s", via)
 		}
 	}
-	if c := e.connections.to(l.Addr().(*net.TCPAddr).AddrPort()); c == nil || c.near.String() == dead.Load() {
+	if c := e.connections.to("TCP", l.Addr().(*net.TCPAddr).AddrPort()); c == nil || c.near.String() == dead.Load() {
 		t.Errorf("the next request would go by %+v", c)
 	}
 }
@@ -91,7 +91,7 @@ func TestIdleConnectionsAreAskedAfter(t *testing.T) {
 		defer l.Close()
 		e := serve(t, Config{}, handlerFunc(nil))
 		e.Trust(trusted)
-		conn, err := e.dialTCP(t.Context(), l.Addr().(*net.TCPAddr).AddrPort())
+		conn, err := e.dialTCP(t.Context(), hop{network: "TCP"}, l.Addr().(*net.TCPAddr).AddrPort())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,8 +19,8 @@ var ErrCancelled = errors.New("the caller has cancelled the INVITE")
 // Invite is a new call that came, checked, and not yet answered. Its methods may
 // be called from any goroutine.
 type Invite struct {
+	Origin
 	endpoint *Endpoint
-	tx       *serverTx
 	localTag string
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
@@ -33,7 +33,7 @@ type Invite struct {
 }
 
 func newInvite(e *Endpoint, t *serverTx) *Invite {
-	in := &Invite{endpoint: e, tx: t, way: t, localTag: rand.Text()}
+	in := &Invite{Origin: Origin{t}, endpoint: e, way: t, localTag: rand.Text()}
 	in.ctx, in.cancel = context.WithCancelCause(e.calls)
 	e.pending.Add(1)
 	t.mu.Lock()
@@ -131,17 +131,8 @@ func (in *Invite) RequestURI() Party {
 	return Party{User: uriUser(&in.tx.target), Host: in.tx.target.Host}
 }
 
-// RequestURIText is the Request-URI as it came: digest is computed over it.
-func (in *Invite) RequestURIText() string { return in.tx.uri }
-
-// Source is the address that the INVITE came from.
-func (in *Invite) Source() netip.AddrPort { return in.tx.flow.remote() }
-
 // Local is the address that the INVITE came to.
 func (in *Invite) Local() netip.AddrPort { return in.tx.flow.local() }
-
-// Transport is "UDP" or "TCP".
-func (in *Invite) Transport() string { return in.tx.flow.network() }
 
 // Offer is the caller's session description; nil: the caller wants ours.
 func (in *Invite) Offer() []byte { return in.tx.sdp }
@@ -184,6 +175,10 @@ func (in *Invite) Reject(r Rejection) error {
 	if r.Status < 300 || r.Status > 699 {
 		return errors.New("reject INVITE: status " + strconv.Itoa(r.Status) + " is no refusal; use 300 to 699")
 	}
+	return in.refuse(r.Status, r.Reason, r.headers()...)
+}
+
+func (r Rejection) headers() []Header {
 	extra := r.Headers
 	if r.RetryAfter > 0 {
 		extra = append(extra, retryAfter(r.RetryAfter))
@@ -191,7 +186,7 @@ func (in *Invite) Reject(r Rejection) error {
 	if r.Warning != "" {
 		extra = append(extra, Warning(WarnOther, r.Warning))
 	}
-	return in.refuse(r.Status, r.Reason, extra...)
+	return extra
 }
 
 // contact is our Contact: the address that the call came to, and what was dialled.

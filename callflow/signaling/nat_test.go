@@ -147,7 +147,7 @@ func TestOthersAreNotCalledWithoutEnd(t *testing.T) {
 				}
 				return to.String()
 			}
-			there, err := e.flowTo(t.Context(), "UDP", netip.MustParseAddrPort(other.wire.addr()), nil)
+			there, err := e.flowTo(t.Context(), hop{network: "UDP"}, netip.MustParseAddrPort(other.wire.addr()), nil)
 			if err != nil {
 				t.Fatal(err)
 			}

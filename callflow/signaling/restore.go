@@ -73,10 +73,10 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 
 // flowFor is a flow of ours to the peer of a dialog that came by another endpoint's.
 func (e *Endpoint) flowFor(ctx context.Context, d *Dialog) (flow, error) {
-	if d.state.Network == "UDP" && len(d.state.RouteSet) == 0 && d.state.Peer.IsValid() {
-		return e.flowTo(ctx, "UDP", d.state.Peer, nil)
+	if st := d.state; st.Network == "UDP" && (len(st.RouteSet) == 0 || st.Registered) && st.Peer.IsValid() || isWebSocket(st.Network) {
+		return e.flowTo(ctx, hopBy(st.Network, st.Peer), st.Peer, nil)
 	}
-	next, err := d.nextHop()
+	next, err := d.reachBy(d.state.Network)
 	if err != nil {
 		return nil, err
 	}
@@ -88,9 +88,18 @@ func (e *Endpoint) flowFor(ctx context.Context, d *Dialog) (flow, error) {
 		return nil, errNoRoute
 	}
 	if from := d.state.Peer; from.IsValid() && !addresses.Plausible(peers[0].Addr(), from.Addr()) {
-		return e.flowTo(ctx, d.state.Network, from, nil)
+		return e.flowTo(ctx, hopBy(d.state.Network, from), from, nil)
 	}
-	return e.flowTo(ctx, next.network, peers[0], nil)
+	return e.flowTo(ctx, next, peers[0], nil)
+}
+
+// Disconnect closes the dialog's WebSocket, if it has one: a page learns by that that it is to come back.
+func (d *Dialog) Disconnect() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if isWebSocket(d.flow.network()) {
+		d.flow.Close()
+	}
 }
 
 // Abandon ends the dialog at this endpoint without a word to the peer: it goes on at

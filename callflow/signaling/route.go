@@ -27,15 +27,15 @@ const (
 
 // hop is where a request goes next.
 type hop struct {
-	network string // "UDP" or "TCP"
+	network string // as in Via
 	host    string // name or IP
 	port    int    // 0: to be looked up
 }
 
 // hopOf reads the transport and address of a URI.
 func hopOf(u *sip.Uri) (hop, error) {
-	if u.Scheme != "sip" {
-		return hop{}, fmt.Errorf("URI scheme %q cannot be called; use sip", u.Scheme)
+	if !isSIP(u.Scheme) {
+		return hop{}, fmt.Errorf("URI scheme %q cannot be called; use sip or sips", u.Scheme)
 	}
 	h := hop{network: "UDP", host: strings.Trim(u.Host, "[]"), port: u.Port}
 	for _, p := range u.UriParams {
@@ -46,21 +46,38 @@ func hopOf(u *sip.Uri) (hop, error) {
 			h.host = strings.Trim(p.V, "[]")
 		}
 	}
-	if h.network != "UDP" && h.network != "TCP" {
-		return hop{}, fmt.Errorf("transport %q of a URI is not supported; use udp or tcp", h.network)
+	if h.network != "UDP" && h.network != "TCP" && h.network != "TLS" {
+		return hop{}, fmt.Errorf("transport %q of a URI cannot be called; use udp, tcp or tls", h.network)
+	}
+	if u.Scheme == "sips" {
+		h.network = "TLS"
 	}
 	return h, nil
+}
+
+func isSIP(scheme string) bool { return scheme == "sip" || scheme == "sips" }
+
+// usualPort is the hop's, or else that of its transport.
+func (h hop) usualPort() uint16 {
+	if h.port == 0 && h.network == "TLS" {
+		return uint16(sip.DefaultTlsPort)
+	}
+	return uint16(portOrDefault(h.port))
 }
 
 // resolve finds the addresses of a hop in the order to try them (RFC 3263 section
 // 4.2): numbers as they are, names with a port by A and AAAA, others by SRV first.
 func (h hop) resolve(ctx context.Context) ([]netip.AddrPort, error) {
 	if ip, err := netip.ParseAddr(h.host); err == nil {
-		return []netip.AddrPort{netip.AddrPortFrom(ip.Unmap(), uint16(portOrDefault(h.port)))}, nil
+		return []netip.AddrPort{netip.AddrPortFrom(ip.Unmap(), h.usualPort())}, nil
 	}
 	var found []netip.AddrPort
 	if h.port == 0 {
-		_, records, _ := net.DefaultResolver.LookupSRV(ctx, "sip", strings.ToLower(h.network), h.host)
+		service, protocol := "sip", strings.ToLower(h.network)
+		if h.network == "TLS" {
+			service, protocol = "sips", "tcp"
+		}
+		_, records, _ := net.DefaultResolver.LookupSRV(ctx, service, protocol, h.host)
 		for _, r := range records {
 			ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", r.Target)
 			for _, ip := range ips {
@@ -76,7 +93,7 @@ func (h hop) resolve(ctx context.Context) ([]netip.AddrPort, error) {
 		return nil, fmt.Errorf("find the address of %s: %w", h.host, err)
 	}
 	for _, ip := range ips {
-		found = append(found, netip.AddrPortFrom(ip.Unmap(), uint16(portOrDefault(h.port))))
+		found = append(found, netip.AddrPortFrom(ip.Unmap(), h.usualPort()))
 	}
 	return found, nil
 }
@@ -88,14 +105,22 @@ func portOrDefault(port int) int {
 	return port
 }
 
-// flowTo is a flow to an address. near is one whose local address is to be kept.
-func (e *Endpoint) flowTo(ctx context.Context, network string, peer netip.AddrPort, near flow) (flow, error) {
-	if network == "TCP" || len(e.sockets) == 0 {
-		return e.dialTCP(ctx, peer)
+// flowTo is a flow to an address of a hop. near is one whose local address is to be kept.
+func (e *Endpoint) flowTo(ctx context.Context, h hop, peer netip.AddrPort, near flow) (flow, error) {
+	if h.network == "UDP" && len(e.sockets) == 0 {
+		h.network = "TCP"
+	}
+	if h.network != "UDP" {
+		return e.dialTCP(ctx, h, peer)
 	}
 	if u, ok := near.(*udpFlow); ok && u.from.Addr().Is4() == peer.Addr().Is4() {
 		return &udpFlow{socket: u.socket, from: u.from, to: peer}, nil
 	}
+	return e.datagramsTo(peer)
+}
+
+// datagramsTo is a flow by UDP.
+func (e *Endpoint) datagramsTo(peer netip.AddrPort) (flow, error) {
 	fits := slices.IndexFunc(e.sockets, func(s *udpSocket) bool { return speaks(s.bound.Addr(), peer.Addr()) })
 	if fits < 0 {
 		return nil, fmt.Errorf("%w: no UDP socket can reach %s; listen on an address of its kind", ErrTransport, peer)
@@ -123,13 +148,11 @@ func (e *Endpoint) speaks(peer netip.Addr) bool {
 func (e *Endpoint) contactAddr(f flow) netip.AddrPort {
 	a := f.local()
 	port := a.Port()
-	if f.network() == "TCP" {
-		for _, l := range e.listeners {
-			bound := unmap(l.Addr().(*net.TCPAddr).AddrPort())
-			if bound.Addr().IsUnspecified() || bound.Addr() == a.Addr() {
-				port = bound.Port()
-				break
-			}
+	for _, l := range e.listeners {
+		bound := unmap(l.Addr().(*net.TCPAddr).AddrPort())
+		if l.kind == f.network() && (bound.Addr().IsUnspecified() || bound.Addr() == a.Addr()) {
+			port = bound.Port()
+			break
 		}
 	}
 	return netip.AddrPortFrom(e.config.Public.Told(a.Addr(), f.remote().Addr()), port)
@@ -142,10 +165,12 @@ func (e *Endpoint) contact(user string, f flow) string {
 		b.WriteString(user + "@")
 	}
 	b.WriteString(e.contactAddr(f).String())
-	if f.network() == "TCP" {
-		b.WriteString(";transport=tcp")
-	}
-	return b.String() + ">"
+	return b.String() + transportParam(f) + ">"
+}
+
+// transportParam is how a URI names the transport of a flow. There is no wss (RFC 7118 section 5.2).
+func transportParam(f flow) string {
+	return map[string]string{"TCP": ";transport=tcp", "TLS": ";transport=tls", "WS": ";transport=ws", "WSS": ";transport=ws"}[f.network()]
 }
 
 // focusContact is the Contact of a focus. It names the call, by which the telephone may subscribe.
@@ -170,7 +195,7 @@ type outgoing struct {
 	body             Header // of another kind: its type and text
 	near             flow   // see flowTo
 	fixed            flow   // this one and no other, if alive
-	network          string
+	hop              hop
 	peer             netip.AddrPort
 }
 
@@ -216,15 +241,15 @@ func (o *outgoing) prepare(ctx context.Context, e *Endpoint) (*sip.Request, flow
 	f := o.fixed
 	if f == nil || !f.alive() {
 		var err error
-		if f, err = e.flowTo(ctx, o.network, o.peer, o.near); err != nil {
+		if f, err = e.flowTo(ctx, o.hop, o.peer, o.near); err != nil {
 			return nil, nil, err
 		}
 	}
 	req := o.encode(e, f)
-	if f.network() == "UDP" && len(encode(req)) > maxDatagram {
+	if f.network() == "UDP" && o.fixed == nil && len(encode(req)) > maxDatagram {
 		ctx, cancel := context.WithTimeout(ctx, tcpProbe)
 		defer cancel()
-		if t, err := e.dialTCP(ctx, o.peer); err == nil {
+		if t, err := e.dialTCP(ctx, hop{network: "TCP"}, o.peer); err == nil {
 			return o.encode(e, t), t, nil
 		}
 	}

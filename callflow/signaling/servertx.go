@@ -175,7 +175,7 @@ func copyKey(r *request) string {
 // addServerTx makes a transaction. Another refusal than nil: the table is full.
 func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	s := e.servers
-	stranger := !e.limiter.trusts(r.flow.remote().Addr()) && (!r.inDialog() || e.dialogs.find(r.callID, r.to.param("tag")) == nil)
+	stranger := !certified(r.flow) && !e.limiter.trusts(r.flow.remote().Addr()) && (!r.inDialog() || e.dialogs.find(r.callID, r.to.param("tag")) == nil)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.byKey) >= room(s.limit, stranger) {

@@ -33,18 +33,18 @@ func (e *Endpoint) Probe(ctx context.Context, target string) error {
 
 // standalone is a dialog that has no call, to send requests by.
 func (e *Endpoint) standalone(ctx context.Context, r DialRequest) (*Dialog, error) {
-	target, network, peers, err := lookUp(ctx, r.Target)
+	target, way, peers, err := r.lookUp(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if len(peers) == 0 {
 		return nil, errNoRoute
 	}
-	f, err := e.flowTo(ctx, network, peers[0], nil)
+	f, err := e.flowTo(ctx, way, peers[0], nil)
 	if err != nil {
 		return nil, err
 	}
-	l := &leg{endpoint: e, request: r, target: target, network: network, peer: peers[0], dialog: newDialog(e, nil, f)}
+	l := &leg{endpoint: e, request: r, target: target, hop: way, peer: peers[0], dialog: newDialog(e, nil, f)}
 	l.init(f)
 	return l.dialog, nil
 }

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net/netip"
 	"strconv"
 	"strings"
 	"time"
@@ -169,18 +168,10 @@ type Usher interface {
 }
 
 // Visitor asks to watch a conference in which it has no call.
-type Visitor struct{ tx *serverTx }
+type Visitor struct{ Origin }
 
-// Source and Transport say where the request has come from.
-func (v Visitor) Source() netip.AddrPort { return v.tx.flow.remote() }
-func (v Visitor) Transport() string      { return v.tx.flow.network() }
-
-// URI is what was subscribed to, as it came, and User the user part of it.
-func (v Visitor) URI() string  { return v.tx.uri }
+// User is the user part of what was subscribed to.
 func (v Visitor) User() string { return uriUser(&v.tx.target) }
-
-// Authorization are the credentials that came.
-func (v Visitor) Authorization() []string { return v.tx.all("authorization") }
 
 // onOutside takes a subscription in a dialog of its own.
 func (e *Endpoint) onOutside(t *serverTx) {
@@ -199,19 +190,14 @@ func (e *Endpoint) onOutside(t *serverTx) {
 		t.reject(404, "")
 		return
 	}
-	e.pending.Add(1)
-	if !e.spawn(func() {
-		defer e.pending.Add(-1)
-		w, bad := usher.ServeSubscribe(e.calls, Visitor{t})
+	e.decide(t, func() {
+		w, bad := usher.ServeSubscribe(e.calls, Visitor{Origin{t}})
 		if bad != nil {
-			t.reject(bad.Status, "", bad.Headers...)
+			t.reject(bad.Status, "", bad.headers()...)
 			return
 		}
 		e.beginWatch(t, w)
-	}) {
-		e.pending.Add(-1)
-		t.reject(503, "", retryAfter(drainPause))
-	}
+	})
 }
 
 // beginWatch makes the dialog of a subscription.

@@ -17,10 +17,12 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// tcpConn is a TCP connection, accepted or made. Reads have two time limits: one
+// tcpConn is a TCP connection, accepted or made, with or without TLS and WebSocket. Reads have two time limits: one
 // between messages, and a shorter one inside a message.
 type tcpConn struct {
 	conn          net.Conn
+	kind          string      // as in Via
+	certified     atomic.Bool // see Origin.Certified
 	near, far     netip.AddrPort
 	idle, message time.Duration
 	writing       sync.Mutex
@@ -31,16 +33,16 @@ type tcpConn struct {
 	needed        func() bool        // whether it stays open though nothing comes; nil: it does not
 }
 
-func newTCPConn(c net.Conn, l Limits) *tcpConn {
+func newTCPConn(c net.Conn, kind string, l Limits) *tcpConn {
 	return &tcpConn{
-		conn: c,
+		conn: c, kind: kind,
 		near: unmap(c.LocalAddr().(*net.TCPAddr).AddrPort()),
 		far:  unmap(c.RemoteAddr().(*net.TCPAddr).AddrPort()),
 		idle: l.IdleTimeout, message: l.MessageTimeout,
 	}
 }
 
-func (c *tcpConn) network() string        { return "TCP" }
+func (c *tcpConn) network() string        { return c.kind }
 func (c *tcpConn) local() netip.AddrPort  { return c.near }
 func (c *tcpConn) remote() netip.AddrPort { return c.far }
 func (c *tcpConn) alive() bool            { return !c.closed.Load() && !c.forgotten.Load() }
@@ -48,21 +50,29 @@ func (c *tcpConn) LocalAddr() net.Addr    { return c.conn.LocalAddr() }
 func (c *tcpConn) Ref(int) int            { return 1 }
 func (c *tcpConn) TryClose() (int, error) { return 1, nil }
 
+// Close does not wait for a peer that reads nothing, as TLS does to say goodbye.
 func (c *tcpConn) Close() error {
 	c.closed.Store(true)
-	return c.conn.Close()
+	return bare(c.conn).Close()
 }
 
 func (c *tcpConn) WriteMsg(m sip.Message) error { return c.send(encode(m)) }
 
-// send closes the connection when the peer does not read: half a message may be
-// out, and nothing could follow it.
 func (c *tcpConn) send(b []byte) error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	if c.sent != nil {
 		c.sent(c, b)
 	}
+	if isWebSocket(c.kind) {
+		b = framed(b)
+	}
+	return c.write(b)
+}
+
+// write closes the connection when the peer does not read: half a message may be
+// out, and nothing could follow it. The lock is held.
+func (c *tcpConn) write(b []byte) error {
 	if err := c.conn.SetWriteDeadline(time.Now().Add(c.message)); err != nil {
 		return err
 	}
@@ -84,8 +94,12 @@ var (
 func (c *tcpConn) serve(receive func([]byte, flow) bool, broken func([]byte, error)) {
 	defer c.Close()
 	r := bufio.NewReaderSize(c.conn, 8192)
+	next := c.next
+	if isWebSocket(c.kind) {
+		next = c.nextFrame
+	}
 	for {
-		raw, err := c.next(r)
+		raw, err := next(r)
 		if err != nil {
 			if errors.Is(err, errTooLarge) || errors.Is(err, errNoLength) {
 				broken(raw, err)
@@ -102,13 +116,6 @@ func (c *tcpConn) serve(receive func([]byte, flow) bool, broken func([]byte, err
 // next reads one message (RFC 3261 section 18.3), and answers keep-alives before
 // it (RFC 5626 section 3.5.1).
 func (c *tcpConn) next(r *bufio.Reader) ([]byte, error) {
-	wait := c.idle
-	if c.messagesSoFar == 0 {
-		wait = c.message // who connects has something to say
-	}
-	if err := c.conn.SetReadDeadline(time.Now().Add(wait)); err != nil {
-		return nil, err
-	}
 	if err := c.keepAlive(r); err != nil {
 		return nil, err
 	}
@@ -145,35 +152,42 @@ func (c *tcpConn) next(r *bufio.Reader) ([]byte, error) {
 	return raw, err
 }
 
+// firstWait is how long the next message may be in coming. Who connects has something to say.
+func (c *tcpConn) firstWait() time.Duration {
+	if c.messagesSoFar == 0 {
+		return c.message
+	}
+	return c.idle
+}
+
+// await returns when there is something to read, or nothing has come in time and nobody needs the connection.
+func (c *tcpConn) await(r *bufio.Reader, limit time.Time) error {
+	for ; ; limit = time.Now().Add(c.idle) {
+		if err := c.conn.SetReadDeadline(limit); err != nil {
+			return err
+		}
+		if _, err := r.Peek(1); !errors.Is(err, os.ErrDeadlineExceeded) || c.needed == nil || !c.needed() {
+			return err
+		}
+	}
+}
+
 // keepAlive takes line breaks before a message; two of them are a ping.
 func (c *tcpConn) keepAlive(r *bufio.Reader) error {
-	breaks := 0
-	for {
-		b, err := r.Peek(1)
-		if errors.Is(err, os.ErrDeadlineExceeded) && c.needed != nil && c.needed() {
-			if err := c.conn.SetReadDeadline(time.Now().Add(c.idle)); err != nil {
-				return err
-			}
-			continue
-		}
-		if err != nil {
+	for breaks, limit := 0, time.Now().Add(c.firstWait()); ; {
+		if err := c.await(r, limit); err != nil {
 			return err
 		}
-		if b[0] != '\r' && b[0] != '\n' {
-			return nil
+		b, _ := r.ReadByte() // there is one
+		if b != '\r' && b != '\n' {
+			return r.UnreadByte()
 		}
-		if _, err := r.Discard(1); err != nil {
-			return err
-		}
-		if b[0] == '\n' {
+		if b == '\n' {
 			breaks++
 		}
 		if breaks == 2 {
-			breaks = 0
+			breaks, limit = 0, time.Now().Add(c.idle)
 			if err := c.send([]byte("\r\n")); err != nil {
-				return err
-			}
-			if err := c.conn.SetReadDeadline(time.Now().Add(c.idle)); err != nil {
 				return err
 			}
 		}

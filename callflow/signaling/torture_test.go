@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"crypto/tls"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -168,8 +169,13 @@ func (w *tcpWire) read() ([]byte, error) {
 	}
 }
 
-func (w *tcpWire) addr() string    { return w.conn.LocalAddr().String() }
-func (w *tcpWire) network() string { return "TCP" }
+func (w *tcpWire) addr() string { return w.conn.LocalAddr().String() }
+func (w *tcpWire) network() string {
+	if _, encrypted := w.conn.(*tls.Conn); encrypted {
+		return "TLS"
+	}
+	return "TCP"
+}
 
 // newTCPPeer connects to an endpoint; messages are framed by the code under test.
 func newTCPPeer(t *testing.T, e *Endpoint) *peer {
@@ -182,7 +188,7 @@ func newTCPPeer(t *testing.T, e *Endpoint) *peer {
 }
 
 func tcpPeerOn(t *testing.T, conn net.Conn) *peer {
-	w := &tcpWire{conn: conn, tcp: newTCPConn(conn, Limits{IdleTimeout: patience, MessageTimeout: patience}), in: make(chan []byte, 100)}
+	w := &tcpWire{conn: conn, tcp: newTCPConn(conn, "TCP", Limits{IdleTimeout: patience, MessageTimeout: patience}), in: make(chan []byte, 100)}
 	go func() {
 		defer close(w.in)
 		w.tcp.serve(func(b []byte, _ flow) bool {

@@ -14,18 +14,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// flow is where a message came from, or goes to: a pair of addresses and the
-// socket between them. Its life does not depend on who uses it, so sipgo's counts
-// of references do nothing.
-type flow interface {
-	sip.Connection
-	network() string // "UDP" or "TCP", as in Via
-	local() netip.AddrPort
-	remote() netip.AddrPort
-	send(b []byte) error
-	alive() bool
-}
-
 // receiveBuffer of the kernel holds bursts, such as all calls of a lost gateway.
 const receiveBuffer = 4 << 20
 
@@ -159,6 +147,10 @@ func (f *udpFlow) send(b []byte) error {
 	if f.socket.sent != nil {
 		f.socket.sent(f, b)
 	}
+	return f.write(b)
+}
+
+func (f *udpFlow) write(b []byte) error {
 	var oob []byte
 	if f.socket.wildcard && f.from.Addr().IsValid() {
 		if from := f.from.Addr(); from.Is4() && f.socket.bound.Addr().Is4() {

@@ -250,7 +250,7 @@ func (d *Desk) unknown(carriers []store.Carrier) (list []store.Carrier) {
 
 // find looks a carrier's addresses up. Where that fails, those found before hold.
 func (d *Desk) find(ctx context.Context, c store.Carrier) {
-	addresses, err := signaling.Lookup(ctx, uri("", c))
+	addresses, err := signaling.DialRequest{Target: uri("", c)}.Lookup(ctx)
 	if err != nil {
 		d.logger.Debug("the address of a carrier is not known", "carrier", c.Name, "error", err)
 		return

@@ -37,7 +37,8 @@ type Addresses struct {
 //
 //	1  calls to the outside
 //	2  callers of a local conference who come home, participants who talk aside
-const Level = 2
+//	3  encrypted calls, registered telephones, browsers
+const Level = 3
 
 // Load says how busy a node is.
 type Load struct {

@@ -24,13 +24,26 @@ const (
 	Opus Codec = "opus/48000/2"
 )
 
+// Encryption is a kind of SRTP by baresip's name.
+type Encryption string
+
+const (
+	SDES Encryption = "srtp-mand"
+	DTLS Encryption = "dtls_srtp"
+)
+
 // Options say what kind of telephone it is.
 type Options struct {
 	Name   string           // user part of its address, and of its log's name; default "phone"
 	Local  string           // its address; default 127.0.0.1
 	In     *netns.Namespace // that has the address; nil: the test's own
 	TCP    bool             // SIP over TCP and not UDP
+	TLS    bool             // or over TLS; it believes any certificate
 	Codecs []Codec          // offered, best first; default PCMU, PCMA
+
+	// Encryption is what it wants of its audio; default none. With ICE it makes checks, and has RTCP at the port of RTP.
+	Encryption Encryption
+	ICE        bool
 
 	Username, Password string // for digest challenges
 	Registrar          string // HOST:PORT to register with, for Name; default none
@@ -126,6 +139,10 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"module\tg711.so",
 		"module\tg722.so",
 		"module\topus.so",
+		"module\tsrtp.so",
+		"module\tdtls_srtp.so",
+		"module\tice.so",
+		"rtcp_mux\t" + map[bool]string{true: "yes", false: "no"}[o.ICE],
 		"module\taufile.so",
 		"module\taubridge.so",
 		"module\tsndfile.so",
@@ -138,16 +155,23 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 	}, "\n") + "\n"
 }
 
+func (o Options) transport() string {
+	switch {
+	case o.TLS:
+		return "tls"
+	case o.TCP:
+		return "tcp"
+	}
+	return "udp"
+}
+
 // account is baresip's file "accounts".
 func (o Options) account(p ports) string {
 	host, interval := net.JoinHostPort(o.Local, strconv.Itoa(p.sip)), 0
 	if o.Registrar != "" {
 		host, interval = o.Registrar, 60
 	}
-	transport, password, username := "udp", "none", o.Name // it asks on the terminal for an empty password
-	if o.TCP {
-		transport = "tcp"
-	}
+	password, username := "none", o.Name // it asks on the terminal for an empty password
 	if o.Username != "" {
 		username, password = o.Username, o.Password
 	}
@@ -156,7 +180,13 @@ func (o Options) account(p ports) string {
 		codecs[i] = string(c)
 	}
 	account := fmt.Sprintf("<sip:%s@%s;transport=%s>;auth_user=%s;auth_pass=%s;regint=%d;audio_codecs=%s",
-		o.Name, host, transport, username, password, interval, strings.Join(codecs, ","))
+		o.Name, host, o.transport(), username, password, interval, strings.Join(codecs, ","))
+	if o.Encryption != "" {
+		account += ";mediaenc=" + string(o.Encryption)
+	}
+	if o.ICE {
+		account += ";medianat=ice"
+	}
 	if o.InfoDigits {
 		account += ";dtmfmode=info"
 	}

@@ -97,8 +97,8 @@ func (p *Phone) Name() string { return p.options.Name }
 // Dial begins a call to a number at HOST:PORT.
 func (p *Phone) Dial(ctx context.Context, number, target string) error {
 	uri := "sip:" + number + "@" + target
-	if p.options.TCP {
-		uri += ";transport=tcp"
+	if t := p.options.transport(); t != "udp" {
+		uri += ";transport=" + t
 	}
 	_, err := p.control.command(ctx, "dial", uri)
 	return err
@@ -237,4 +237,15 @@ func (p *Phone) Stop(ctx context.Context) error {
 		return fmt.Errorf("%s ended with code %d: %s", p.options.Name, code, p.process.Tail(10))
 	}
 	return nil
+}
+
+// AwaitRegistered waits until the registrar has taken the telephone. That may have been before it could be controlled.
+func (p *Phone) AwaitRegistered(ctx context.Context) error {
+	return p.process.Poll(ctx, func() error {
+		told, err := p.control.command(ctx, "reginfo", "")
+		if err == nil && !strings.Contains(told, "OK") {
+			err = fmt.Errorf("%s is not registered: %s", p.options.Name, told)
+		}
+		return err
+	})
 }

@@ -24,6 +24,11 @@ type Browser struct {
 // it that could be installed, CONCLAVE_WITHOUT_BROWSER skips the test.
 func Start(t testing.TB) *Browser {
 	t.Helper()
+	return start(t)
+}
+
+func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
+	t.Helper()
 	chromium := tools.Tool{Program: "chromium", Package: "chromium"}
 	if _, err := exec.LookPath(chromium.Program); err != nil && os.Getenv("CONCLAVE_WITHOUT_BROWSER") != "" {
 		t.Skip("there is no browser, as CONCLAVE_WITHOUT_BROWSER says")
@@ -34,7 +39,7 @@ func Start(t testing.TB) *Browser {
 	if os.Geteuid() == 0 {
 		options = append(options, chromedp.NoSandbox) // it refuses to run as root with one
 	}
-	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
+	allocator, stop := chromedp.NewExecAllocator(context.Background(), append(options, more...)...)
 	ctx, end := chromedp.NewContext(allocator)
 	t.Cleanup(func() {
 		_ = chromedp.Cancel(ctx)
@@ -160,11 +165,11 @@ func (b *Browser) Picture() []byte {
 	return png
 }
 
-// Holds waits until a script's value is true.
+// Holds waits until a script's value, or what that promises, is true.
 func (b *Browser) Holds(script string) {
 	b.t.Helper()
 	for began := time.Now(); ; {
-		ok, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("Boolean("+script+")"))
+		ok, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("new Promise(done => setTimeout(done, 20)).then(() => ("+script+")).then(Boolean)", chromedp.EvalAwaitPromise))
 		if err == nil && ok {
 			return
 		}

@@ -1,6 +1,7 @@
 package linphone
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,11 @@ type Options struct {
 	Tone float64          // the frequency in Hz of the sine that it says, at -20 dBFS; 0: silence
 	// ICE has it offer candidates, and RTP/AVPF, as Linphone's program for desktops does.
 	ICE bool
+	// Encryption is what it demands of its audio: "srtp" or "dtls"; default none.
+	Encryption string
+	// Registrar is the HOST:PORT that it registers at, for Name, with ";transport=tcp" or ";transport=tls" if not by UDP; default
+	// none. It believes any certificate.
+	Registrar, Password string
 }
 
 // talkTime is for how long it has something to say.
@@ -84,10 +90,17 @@ func (o Options) configuration(port int) string {
 	lines := []string{
 		"[sip]", "contact=sip:" + o.Name + "@unknown-host",
 		fmt.Sprintf("sip_port=%d", port), fmt.Sprintf("sip_tcp_port=%d", port), fmt.Sprintf("sip_tls_port=%d", port+1),
+		"verify_server_certs=0", "verify_server_cn=0", "media_encryption=" + cmp.Or(o.Encryption, "none"), fmt.Sprint("media_encryption_mandatory=", min(len(o.Encryption), 1)),
+		"default_proxy=0",
 		"[rtp]", fmt.Sprintf("audio_rtp_port=%d", port+2), fmt.Sprintf("video_rtp_port=%d", port+4), fmt.Sprintf("text_rtp_port=%d", port+6),
 	}
 	if o.ICE {
 		lines = append(lines, "avpf=1", "[net]", "firewall_policy=ice")
+	}
+	if o.Registrar != "" {
+		host, _, _ := strings.Cut(o.Registrar, ":")
+		lines = append(lines, "[proxy_0]", "reg_proxy=<sip:"+o.Registrar+">", "reg_route=<sip:"+o.Registrar+";lr>", "reg_identity=sip:"+o.Name+"@"+host, "reg_sendregister=1",
+			"[auth_info_0]", "username="+o.Name, "passwd="+o.Password)
 	}
 	return strings.Join(lines, "\n") + "\n"
 }
@@ -110,6 +123,16 @@ func (p *Phone) Call(ctx context.Context, number, node string) error {
 	return p.talk(ctx, "call sip:"+number+"@"+node)
 }
 
+// Answer takes the call that dial makes, and returns when both can talk. linphonec crashes if it is told to record while it rings.
+func (p *Phone) Answer(ctx context.Context, dial func() error) error {
+	return p.recorded(ctx, func() error {
+		if err := errors.Join(p.after(ctx, "autoanswer enable", "Auto answer enabled"), dial()); err != nil {
+			return err
+		}
+		return p.tells(ctx, talks)
+	})
+}
+
 // SendDigits presses keys, one in a second. It does not wait for them to be sent.
 func (p *Phone) SendDigits(digits string) error { return p.does(digits) }
 
@@ -128,8 +151,12 @@ func (p *Phone) Closed(ctx context.Context) error { return p.tells(ctx, ended) }
 // talk types a command after which both can talk. What is heard then is a recording of its own,
 // for its sampling rate is that of the codec.
 func (p *Phone) talk(ctx context.Context, command string) error {
+	return p.recorded(ctx, func() error { return p.after(ctx, command, talks) })
+}
+
+func (p *Phone) recorded(ctx context.Context, begin func() error) error {
 	p.recordings++
-	if err := errors.Join(p.does("record "+p.recording()), p.after(ctx, command, talks)); err != nil {
+	if err := errors.Join(p.does("record "+p.recording()), begin()); err != nil {
 		return err
 	}
 	return p.process.Poll(ctx, func() (err error) {

@@ -28,6 +28,7 @@ type Options struct {
 
 	In       *netns.Namespace // where it runs; nil: where the test does
 	IPv6     bool             // it takes calls by IPv6 too: see SIP6
+	TLS      bool             // and by TLS: see SIPTLS. Only conclave dev needs no certificate for it
 	DataDir  string           // default a directory that is removed with the test
 	RTPPorts int              // how many; default 200, at most 500
 	Package  string           // the program, from the module's root; default ./cmd/conclave
@@ -96,6 +97,9 @@ func (n *Node) start() {
 		"--sip", sip,
 		"--http", loopback.Address(n.http),
 		"--rtp", fmt.Sprintf("%d-%d", n.rtp, n.rtp+n.options.RTPPorts-1))
+	if n.options.TLS {
+		args = append(args, "--sip-tls", strconv.Itoa(n.sip+1))
+	}
 	n.process = process.Start(n.t, process.Command{
 		Name: n.options.Name, Path: n.path, Args: append(args, n.options.Flags...), In: n.options.In,
 		// Nodes and callers share one machine, on which audio is late at times, and the database too.
@@ -105,6 +109,9 @@ func (n *Node) start() {
 // SIP is the HOST:PORT of SIP over UDP and TCP.
 func (n *Node) SIP() string { return loopback.Address(n.sip) }
 
+// SIPTLS is the HOST:PORT of SIP over TLS.
+func (n *Node) SIPTLS() string { return loopback.Address(n.sip + 1) }
+
 // SIP6 is the HOST:PORT of SIP by IPv6.
 func (n *Node) SIP6() string { return net.JoinHostPort(net.IPv6loopback.String(), strconv.Itoa(n.sip)) }
 
@@ -113,6 +120,9 @@ func (n *Node) RTP() (first, last int) { return n.rtp, n.rtp + n.options.RTPPort
 
 // API is the base URL of the HTTP API, without a slash at its end.
 func (n *Node) API() string { return "http://" + loopback.Address(n.http) }
+
+// Token is the one that commands use.
+func (n *Node) Token() string { return n.options.Token }
 
 // DataDir is the directory with what the node keeps.
 func (n *Node) DataDir() string { return n.options.DataDir }

@@ -68,7 +68,8 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 			} else {
 				flags = append(flags, "--join", join)
 			}
-			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: ports})
+			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: ports,
+				TLS: slices.Contains(more, "--sip-tls-cert")})
 		}
 	}
 	for _, n := range c.nodes {

@@ -64,7 +64,7 @@ func editRule(c *connection, one thing[v1.CallRule]) *cobra.Command {
 	f := cmd.Flags()
 	f.IntVar(&position, "position", 0, "rules are tried by ascending position")
 	f.StringVar(&source, "source", "", "`NETWORK` that the call comes from; \"\": any")
-	f.StringVar(&transport, "transport", "", "udp, tcp, tls, ws or wss; \"\": any")
+	f.StringVar(&transport, "transport", "", "udp, tcp, tls, mtls (TLS with the certificate of a carrier), ws or wss; \"\": any")
 	f.StringVar(&called, "called", "", "`PATTERN` of the called number; \"\": any")
 	f.StringVar(&action, "action", "", "trust, digest or refuse")
 	return cmd
@@ -86,24 +86,67 @@ func addRule(c *connection) *cobra.Command {
 	f := cmd.Flags()
 	f.IntVar(&in.Position, "position", 0, "rules are tried by ascending position")
 	f.StringVar(&in.Source, "source", "", "`NETWORK` that the call comes from, such as 192.0.2.0/24")
-	f.StringVar(&in.Transport, "transport", "", "udp, tcp, tls, ws or wss")
+	f.StringVar(&in.Transport, "transport", "", "udp, tcp, tls, mtls (TLS with the certificate of a carrier), ws or wss")
 	f.StringVar(&in.Called, "called", "", "`PATTERN` of the called number: * any run, ? any one character")
 	_ = cmd.MarkFlagRequired("position") // the flag is there
 	return cmd
 }
 
 func usersCommand() *cobra.Command {
-	return group("users", "See and change SIP users", "A SIP user calls with a name and password, where a call-handling rule asks for them.",
+	return group("users", "See and change SIP users", "A SIP user calls with a name and password, where a call-handling rule asks for them. Its telephones can register, and be called.",
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List SIP users", Args: cobra.NoArgs,
+			list := &cobra.Command{Use: "list", Short: "List SIP users, and where their telephones are registered", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.SIPUser](t, t.node, "/sip-users", longPages()), "USERNAME REALM ACCOUNT",
-						func(v v1.SIPUser) []any { return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID)} })
+					return table(t.printer, client.List[v1.SIPUser](t, t.node, "/sip-users", longPages()), "USERNAME REALM ACCOUNT PHONES",
+						func(v v1.SIPUser) []any {
+							return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v)}
+						})
 				})}
 			one := thing[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
 			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
-				list, one.show(c), putUser(c), editUser(c, one), one.removeForGood(c, "Calls that go on are not touched."))
+				list, one.show(c), userCalls(c, one), putUser(c), editUser(c, one), one.removeForGood(c, "Its telephones ring no more. Calls that go on are not touched."))
 		})
+}
+
+// phonesOf says in a line where a user's telephones are.
+func phonesOf(v v1.SIPUser) string {
+	var list []string
+	for _, p := range v.Phones {
+		list = append(list, fmt.Sprintf("%s %s at %s", p.Transport, p.Source, p.Node.Node))
+	}
+	return strings.Join(list, ", ")
+}
+
+func userCalls(c *connection, one thing[v1.SIPUser]) *cobra.Command {
+	var limit int
+	cmd := &cobra.Command{Use: "calls USERNAME", Short: "List the calls from and to a SIP user, the newest first", Args: cobra.ExactArgs(1),
+		Long: "A call to an access number is the user's if its telephone has given the user's name as the caller.",
+		RunE: c.run(func(t task) error {
+			path, err := one.path(t, t.args[0])
+			if err != nil {
+				return err
+			}
+			user, err := client.Get[v1.SIPUser](t, t.node, path, nil)
+			if err != nil {
+				return err
+			}
+			q := newQuery()
+			q.add("number", user.Username)
+			q.add("newest", "true")
+			return callTable(t, func(yield func(v1.Call, error) bool) {
+				n := 0
+				for call, err := range limited[v1.Call](t, "/calls", q, 0) { // which has those of longer names too
+					if err == nil && (call.From != user.Username && call.To != user.Username || call.SIPStatus == http.StatusUnauthorized) {
+						continue
+					}
+					if n++; !yield(call, err) || n == limit {
+						return
+					}
+				}
+			})
+		})}
+	cmd.Flags().IntVar(&limit, "limit", 50, "so many at most; 0: all")
+	return cmd
 }
 
 func putUser(c *connection) *cobra.Command {

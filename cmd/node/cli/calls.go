@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"iter"
 
 	"github.com/spf13/cobra"
 
@@ -44,10 +45,7 @@ come first.`,
 			if newest || number+room+outcome != "" && !t.cmd.Flags().Changed("newest") {
 				q.add("newest", "true")
 			}
-			return table(t.printer, limited[v1.Call](t, "/calls", q, limit), "ID FROM TO SOURCE STARTED ANSWERED ENDED STATUS CAUSE",
-				func(v v1.Call) []any {
-					return []any{v.ID, v.From, v.To, v.Source, v.StartedAt, v.AnsweredAt, v.EndedAt, orNone(v.SIPStatus), v.Cause}
-				})
+			return callTable(t, limited[v1.Call](t, "/calls", q, limit))
 		})}
 	span.flags(cmd)
 	f := cmd.Flags()
@@ -58,6 +56,12 @@ come first.`,
 	f.BoolVar(&newest, "newest", false, "the newest first")
 	f.IntVar(&limit, "limit", 0, "so many at most; 0: all")
 	return cmd
+}
+
+func callTable(t task, calls iter.Seq2[v1.Call, error]) error {
+	return table(t.printer, calls, "ID FROM TO SOURCE STARTED ANSWERED ENDED STATUS CAUSE", func(v v1.Call) []any {
+		return []any{v.ID, v.From, v.To, v.Source, v.StartedAt, v.AnsweredAt, v.EndedAt, orNone(v.SIPStatus), v.Cause}
+	})
 }
 
 func showCall(c *connection) *cobra.Command {

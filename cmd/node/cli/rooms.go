@@ -13,7 +13,7 @@ func roomsCommand() *cobra.Command {
 	return group("rooms", "See and change rooms", `A room is what access codes lead to. It belongs to an account, which pays for everybody in
 it. A caller with the host code is a moderator, one with the guest code a guest.`,
 		func(c *connection) []*cobra.Command {
-			return append(spreadsheets(c, "rooms", "rooms", "rooms", "  name,account,guest code,moderated\n  Sales,acme-1,445566,yes"), listRooms(c), showRoom(c), addRoom(c), editRoom(c), removeRoom(c), inviteToRoom(c), callIntoRoom(c))
+			return append(spreadsheets(c, "rooms", "rooms", "rooms", "  name,account,guest code,moderated\n  Sales,acme-1,445566,yes"), listRooms(c), showRoom(c), addRoom(c), editRoom(c), removeRoom(c), inviteToRoom(c), linkToRoom(c), callIntoRoom(c))
 		})
 }
 

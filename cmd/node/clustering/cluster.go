@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
@@ -49,6 +50,7 @@ type Cluster struct {
 	locator  *sites.Cluster
 	foci     *peers.Client
 	proofs   *handover.Handovers
+	bindings *registrar.Table // nil: no telephones register
 	custody  *custody.Custody
 	guard    *screening.Guard       // nil: guesses are not counted together
 	mixes    atomic.Pointer[Mixing] // nil: this node mixes no callers who are elsewhere
@@ -204,6 +206,9 @@ func (c *Cluster) Locator() *sites.Cluster        { return c.locator }
 func (c *Cluster) Foci() *peers.Client            { return c.foci }
 func (c *Cluster) Handovers() *handover.Handovers { return c.proofs }
 
+// SigningKeys are the secrets that all nodes sign with, the one in use first.
+func (c *Cluster) SigningKeys() [][]byte { return c.bundle.HandoverKeys() }
+
 // Patience is how long the node of a conference may be silent before its callers are taken elsewhere.
 func (c *Cluster) Patience(site string) time.Duration {
 	return c.config.Timing.patience(site == c.self.Site)
@@ -230,6 +235,10 @@ func (c *Cluster) CallsOut() error { return c.all(1) }
 
 // TalksAside says why participants may not talk aside yet; nil: they may. Nodes of the release before would have all hear them.
 func (c *Cluster) TalksAside() error { return c.all(2) }
+
+// Modern says why calls may not be encrypted yet, and telephones not register; nil: they may. Nodes of the release before would go on with
+// such a call in clear.
+func (c *Cluster) Modern() error { return c.all(3) }
 
 // all says which live node has not got a level yet; nil: all have.
 func (c *Cluster) all(level uint64) error {
@@ -267,6 +276,9 @@ func (c *Cluster) Run(ctx context.Context, load Load) error {
 	g.Go(func() error { return c.renew(ctx) })
 	g.Go(func() error { return c.catchUp(ctx) })
 	g.Go(func() error { return c.follow(ctx) })
+	if c.bindings != nil {
+		g.Go(func() error { return c.copyBindings(ctx) })
+	}
 	if c.guard != nil {
 		g.Go(func() error { return c.tellGuesses(ctx) })
 	}

@@ -32,6 +32,11 @@ const (
 	methodLists     = "certs.lists"
 	methodGuesses   = "guesses.tell"
 	methodGuessers  = "guesses.show"
+	methodChanges   = "phones.changes"
+	methodBindings  = "phones.of"
+	methodRing      = "phones.ring"
+	methodUnring    = "phones.unring"
+	methodRung      = "phones.rung"
 )
 
 type raftMessage struct{ Data []byte }

@@ -77,6 +77,9 @@ func ports(_ context.Context, p *patient) {
 	}
 	for _, sip := range p.places.SIP {
 		list = append(list, port{"--sip", "udp", sip.String()}, port{"--sip", "tcp", sip.String()})
+		if p.config.SIPTLS != 0 {
+			list = append(list, port{"--sip-tls", "tcp", netip.AddrPortFrom(sip.Addr(), uint16(p.config.SIPTLS)).String()})
+		}
 	}
 	if first := p.places.Cluster; first.IsValid() {
 		for i := range uint16(clustering.Ports) {

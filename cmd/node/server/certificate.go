@@ -17,15 +17,16 @@ import (
 )
 
 const (
-	// renewEvery is how often the files of the certificate for HTTPS are read again.
+	// renewEvery is how often the files of certificates are read again.
 	renewEvery = 10 * time.Second
 	// remindEvery is how often the log says that it ends soon.
 	remindEvery = 24 * time.Hour
 )
 
-// certificate is what the API is served with by HTTPS. It follows its files, so whoever renews them
+// certificate is what HTTPS, or SIP over TLS, is served with. It follows its files, so whoever renews them
 // need not tell the node.
 type certificate struct {
+	flag, use string // what its flags begin with, and what it is for
 	cert, key string // files, in PEM
 	now       atomic.Pointer[tls.Certificate]
 }
@@ -38,7 +39,11 @@ func (c Config) https() (*certificate, error) {
 	case c.TLSCert == "" || c.TLSKey == "":
 		return nil, fmt.Errorf("--tls-cert %q, --tls-key %q: HTTPS needs both, a certificate and its key", c.TLSCert, c.TLSKey)
 	}
-	pair := &certificate{cert: c.TLSCert, key: c.TLSKey}
+	return openCertificate("--tls", "HTTPS", c.TLSCert, c.TLSKey)
+}
+
+func openCertificate(flag, use, cert, key string) (*certificate, error) {
+	pair := &certificate{flag: flag, use: use, cert: cert, key: key}
 	now, err := pair.read()
 	if err != nil {
 		return nil, err
@@ -51,18 +56,18 @@ func (c Config) https() (*certificate, error) {
 func (c *certificate) read() (*tls.Certificate, error) {
 	cert, err := os.ReadFile(c.cert)
 	if err != nil {
-		return nil, fmt.Errorf("--tls-cert: %w; name a file in PEM that the node's user may read", err)
+		return nil, fmt.Errorf("%s-cert: %w; name a file in PEM that the node's user may read", c.flag, err)
 	}
 	key, err := os.ReadFile(c.key)
 	if err != nil {
-		return nil, fmt.Errorf("--tls-key: %w; name a file in PEM that the node's user may read", err)
+		return nil, fmt.Errorf("%s-key: %w; name a file in PEM that the node's user may read", c.flag, err)
 	}
 	if bytes.Contains(key, []byte("ENCRYPTED")) {
-		return nil, fmt.Errorf("--tls-key %s: a passphrase protects it, which nobody can type when the node starts; openssl pkey -in FILE -out NEW takes it away", c.key)
+		return nil, fmt.Errorf("%s-key %s: a passphrase protects it, which nobody can type when the node starts; openssl pkey -in FILE -out NEW takes it away", c.flag, c.key)
 	}
 	pair, err := tls.X509KeyPair(cert, key)
 	if err != nil {
-		return nil, fmt.Errorf("--tls-cert %s, --tls-key %s: %w; name the certificate with its chain, and the key that it was made for, both in PEM", c.cert, c.key, err)
+		return nil, fmt.Errorf("%s-cert %s, %s-key %s: %w; name the certificate with its chain, and the key that it was made for, both in PEM", c.flag, c.cert, c.flag, c.key, err)
 	}
 	return &pair, nil
 }
@@ -86,7 +91,7 @@ func (c *certificate) reload(now time.Time) (changed bool, err error) {
 		return false, nil
 	}
 	if err := valid(next.Leaf, now); err != nil && valid(c.leaf(), now) == nil {
-		return false, fmt.Errorf("--tls-cert %s: %w", c.cert, err)
+		return false, fmt.Errorf("%s-cert %s: %w", c.flag, c.cert, err)
 	}
 	c.now.Store(next)
 	return true, nil
@@ -110,7 +115,7 @@ func RenewBefore(c *x509.Certificate) time.Duration {
 }
 
 // errEndsSoon is a reminder.
-var errEndsSoon = errors.New("the certificate for HTTPS ends soon; put another into its place, the node takes it while it runs")
+var errEndsSoon = errors.New("the certificate ends soon; put another into its place, the node takes it while it runs")
 
 // follow reads the files again and again until ctx is done, and says in the log what is wrong.
 func (c *certificate) follow(ctx context.Context, clock clockwork.Clock, logger hclog.Logger) error {
@@ -126,7 +131,7 @@ func (c *certificate) follow(ctx context.Context, clock clockwork.Clock, logger 
 		}
 		if err != nil && now.Sub(reminded) >= remindEvery {
 			reminded = now
-			logger.Warn("browsers and programs refuse the API without a valid certificate", "problem", err, "ends", c.leaf().NotAfter)
+			logger.Warn("nobody connects by "+c.use+" without a valid certificate", "file", c.cert, "problem", err, "ends", c.leaf().NotAfter)
 		}
 		select {
 		case <-tick.Chan():
@@ -139,11 +144,11 @@ func (c *certificate) follow(ctx context.Context, clock clockwork.Clock, logger 
 			failed = ""
 		case failed != err.Error():
 			failed = err.Error()
-			logger.Error("the new certificate for HTTPS cannot be used; the old one stays in use", "error", err)
+			logger.Error("the new certificate for "+c.use+" cannot be used; the old one stays in use", "error", err)
 		}
 		if changed {
 			reminded = time.Time{}
-			logger.Info("a new certificate for HTTPS is in use", "ends", c.leaf().NotAfter)
+			logger.Info("a new certificate for "+c.use+" is in use", "ends", c.leaf().NotAfter)
 		}
 	}
 }

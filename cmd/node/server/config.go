@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/addresses"
@@ -34,6 +35,10 @@ type Config struct {
 	// StoreRegion is that of CockroachDB that the node is in; empty: it has none.
 	StoreRegion string
 	SIP         string // HOST:PORT, or one of each family, separated by a comma; UDP and TCP
+	SIPTLS      int    // port of SIP over TLS, at the same hosts; 0: none
+	SIPTLSCert  string // files with its certificates, separated by commas; empty: TLSCert
+	SIPTLSKey   string // and with their keys
+	SIPTLSCA    string // file with the authorities of carriers; empty: none
 	Public      string // addresses that a NAT in front gives the node, separated by commas; empty: there is none
 	HTTP        string // HOST:PORT
 	TLSCert     string // file with the certificate and its chain, for HTTPS there; empty: plain HTTP
@@ -57,6 +62,8 @@ type Config struct {
 	OpenHTTP bool // the API needs no token from loopback
 
 	PortalURL        string // that people reach the portal at; empty: not known
+	TURN             string // URLs of servers for browsers, separated by commas; empty: none
+	TURNSecretFile   string
 	MailServer       string // HOST:PORT; empty: no mail is sent
 	MailFrom         string
 	MailUser         string
@@ -169,6 +176,8 @@ type settings struct {
 	country  telephone.Country
 	dsn      string
 	https    *certificate // nil: plain HTTP
+	tls      sipTLS
+	turn     *turn.Servers
 
 	offlineCredit money.Amount
 	policy        billing.Policy
@@ -196,6 +205,12 @@ func (c Config) check() (settings, error) {
 		return s, err
 	}
 	if s.https, err = c.https(); err != nil {
+		return s, err
+	}
+	if s.tls, err = c.sipTLS(s.https); err != nil {
+		return s, err
+	}
+	if s.turn, err = c.turn(); err != nil {
 		return s, err
 	}
 	for flag, value := range map[string]string{"--monitoring": c.Monitoring, "--profiling": c.Profiling} {

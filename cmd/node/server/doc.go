@@ -9,6 +9,8 @@
 //	strain.go                 when new callers are refused, because audio would suffer
 //	trust.go                  which networks are trusted, as the call rules change
 //	web.go, certificate.go    the servers for API, console, health and metrics; HTTPS
+//	siptls.go                 the certificates of SIP over TLS
+//	browsers.go               what links to rooms are signed by; TURN servers
 //	strangers.go              how many may hold connections without a login
 //	metrics.go                what the servers serve; *metrics.go: parts of the metrics
 //	exposure.go               warns of what strangers could read or use

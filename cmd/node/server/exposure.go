@@ -65,10 +65,13 @@ type secretFile struct{ key, name string }
 
 // secretFiles are those that the configuration names. Its own is one if the database's password is in it.
 func (c Config) secretFiles(dsn string) (list []secretFile) {
-	for _, f := range []secretFile{{"--store-file", c.StoreFile}, {"--radius-secret-file", c.RadiusSecretFile}, {"--hep-key-file", c.HEPKeyFile}, {"--tls-key", c.TLSKey}, {"--mail-password-file", c.MailPasswordFile}} {
+	for _, f := range []secretFile{{"--store-file", c.StoreFile}, {"--radius-secret-file", c.RadiusSecretFile}, {"--hep-key-file", c.HEPKeyFile}, {"--tls-key", c.TLSKey}, {"--mail-password-file", c.MailPasswordFile}, {"--turn-secret-file", c.TURNSecretFile}} {
 		if f.name != "" {
 			list = append(list, f)
 		}
+	}
+	for _, name := range commaList(c.SIPTLSKey) {
+		list = append(list, secretFile{"--sip-tls-key", name})
 	}
 	if c.File == "" || c.Store == "" {
 		return list

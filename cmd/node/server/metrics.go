@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/api/callback"
 	"github.com/conclave-voice/conclave/api/console"
+	"github.com/conclave-voice/conclave/api/join"
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -39,11 +40,13 @@ func (n *Node) routes(guests *strangers) http.Handler {
 	mux := http.NewServeMux()
 	conferences := n.everywhere()
 	mux.Handle("/api/", api.New(api.Config{
-		Store: apiStore{n.store, n.reader}, Database: n.database, Ledger: billing.NewLedger(n.store, n.clock), Losses: billing.NewLosses(n.store, n.clock, n.logger.Named("billing")), Focus: func(at store.Place) api.Focus { return conferences.At(at) }, Nodes: conferences, Media: n.qualities(), Cluster: n.others(), Journal: n.journal, Files: n.files(), TestCalls: n.tests, Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
+		Store: apiStore{n.store, n.reader}, Database: n.database, Ledger: billing.NewLedger(n.store, n.clock), Losses: billing.NewLosses(n.store, n.clock, n.logger.Named("billing")), Focus: func(at store.Place) api.Focus { return conferences.At(at) }, Nodes: conferences, Media: n.qualities(), Cluster: n.others(), Journal: n.journal, Files: n.files(), TestCalls: n.tests, Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Phones: n.calls, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
 		Realm: n.config.Realm, Country: n.country, Open: n.config.OpenHTTP, Guard: n.guard, Mail: n.mail, Provider: n.provider, PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"), Admitted: guests.loggedIn, Clock: n.clock, Logger: n.logger.Named("api"),
 	}))
 	mux.Handle("GET "+console.Prefix, console.Handler())
 	mux.Handle(callback.Path, callback.New(callback.Config{Phones: n.store, Ringer: n.calls, Guard: n.guard, Country: n.country, Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
+	mux.Handle("GET /sip", n.sip)
+	mux.Handle("GET "+join.Prefix, join.Handler())
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.monitoring == nil {
 		n.monitor(mux)
@@ -121,7 +124,8 @@ func (n *Node) metrics() *prometheus.Registry {
 	counter("media_ticks_skipped_total", "Ticks left out after a stall.", func() float64 { return float64(n.media.Load().Skipped) })
 	counter("media_busy_seconds_total", "Time spent in ticks, over all workers.", func() float64 { return n.media.Load().Busy.Seconds() })
 	gauge("sip_transactions", "Server transactions.", func() float64 { return float64(n.sip.Stats().ServerTransactions) })
-	gauge("sip_connections", "TCP connections.", func() float64 { return float64(n.sip.Stats().Connections) })
+	gauge("registrations", "Registered telephones of this site.", func() float64 { return float64(n.calls.Bindings().Count(n.clock.Now())) })
+	gauge("sip_connections", "Connections by TCP, TLS and WebSocket.", func() float64 { return float64(n.sip.Stats().Connections) })
 	r.MustRegister(sipRequests{n.sip.Stats}, stayGrades{n.calls.Grades}, contain.Panics())
 	n.dataMetrics(gauge, counter)
 	n.recordingMetrics(gauge, counter)

@@ -23,6 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/capture"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
+	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/screening"
@@ -96,6 +97,8 @@ type Node struct {
 	own        ownAddresses
 	web        net.Listener
 	https      *certificate // nil: the API is served by plain HTTP
+	tls        sipTLS
+	links      joinlink.Keys
 	monitoring net.Listener // nil: health and metrics are at web
 	profiles   net.Listener // nil: none
 	ready      atomic.Bool
@@ -117,7 +120,7 @@ func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logg
 	if c, err = c.named(); err != nil {
 		return nil, err
 	}
-	n := &Node{config: c, clock: clock, logger: logger, country: s.country, https: s.https}
+	n := &Node{config: c, clock: clock, logger: logger, country: s.country, https: s.https, tls: s.tls}
 	n.draining.Store(&clustering.Drain{})
 	if err := n.own.look(); err != nil {
 		return nil, err
@@ -205,13 +208,17 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	calls.Dial, calls.Trunks, calls.Carriers = n.dial, n.trunks, n.desk
 	if n.cluster != nil {
 		calls.Foci, calls.Handovers = n.cluster.Foci(), n.cluster.Handovers()
-		calls.CallsOut = n.cluster.CallsOut
+		calls.CallsOut, calls.Modern, calls.Registrars = n.cluster.CallsOut, n.cluster.Modern, n.cluster.Registrars()
 		calls.Custody, calls.Began, calls.Patience = n.cluster.Custody(), n.cluster.Began, n.cluster.Patience
 		calls.Leaderless = func() bool { return n.cluster.Raft().Leader == "" }
 		calls.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 			return n.sip.Restore(ctx, st, h)
 		}
 	}
+	if n.links, err = n.linkKeys(); err != nil {
+		return err
+	}
+	calls.Keys, calls.TURN = n.links, s.turn
 	n.messages = ladder.NewBook(n.run.Node, n.clock)
 	calls.Messages = n.messages
 	n.calls = callflow.New(calls)
@@ -229,6 +236,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.Serve(n.calls, here, api.NewRemoteOrders(apiStore{n.store, n.reader}, here, n.run.Place, n.clock))
 		n.cluster.ServeRecordings(n.archive)
 		n.cluster.ShareGuesses(n.guard)
+		n.cluster.SharePhones(n.calls)
 	}
 	return nil
 }
@@ -285,11 +293,19 @@ func (n *Node) bind(ctx context.Context, s settings) error {
 	if n.capture != nil {
 		mirror = n.capture.Message
 	}
+	if n.config.Seed {
+		if err := n.tls.forDeveloper(n.config.DataDir, s.sip, n.clock.Now()); err != nil {
+			return err
+		}
+	}
 	var listen []signaling.ListenAddr
 	for _, a := range s.sip {
 		listen = append(listen, signaling.ListenAddr{Network: "udp", Addr: a.String()}, signaling.ListenAddr{Network: "tcp", Addr: a.String()})
+		if n.tls.port != 0 {
+			listen = append(listen, signaling.ListenAddr{Network: "tls", Addr: netip.AddrPortFrom(a.Addr(), n.tls.port).String()})
+		}
 	}
-	n.sip, err = signaling.Listen(signaling.Config{Mirror: mirror, Observe: n.messages.Observe, Listen: listen, Public: s.public,
+	n.sip, err = signaling.Listen(signaling.Config{Mirror: mirror, Observe: n.messages.Observe, Listen: listen, TLS: n.tls.config(), Public: s.public,
 		UserAgent: "Conclave", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)}, Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}, n.calls)
 	if err != nil {
 		return inUse("--sip", n.config.SIP, err)
@@ -356,6 +372,11 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	if n.https != nil {
 		parts = append(parts, part{name: "certificate", run: func(ctx context.Context) error { return n.https.follow(ctx, n.clock, n.logger.Named("http")) }})
+	}
+	for _, c := range n.tls.certificates {
+		if c != n.https {
+			parts = append(parts, part{name: "certificate " + c.cert, run: func(ctx context.Context) error { return c.follow(ctx, n.clock, n.logger.Named("sip")) }})
+		}
 	}
 	if n.cluster != nil {
 		parts = append(parts, part{name: "cluster", run: func(ctx context.Context) error {

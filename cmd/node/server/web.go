@@ -14,8 +14,8 @@ import (
 const (
 	// stopHTTP is how long requests may take to end when the node stops.
 	stopHTTP = 5 * time.Second
-	// maxConnections bounds those of a web server, with all who have logged in.
-	maxConnections = 4096
+	// maxConnections bounds those of a web server, with all who have logged in. Half of them may be WebSockets of SIP.
+	maxConnections = 8192
 	// maxHeader bounds a request's header. A token has some 50 octets; browsers send the cookies of
 	// other programs at the same host, too.
 	maxHeader = 32 << 10

@@ -1,8 +1,8 @@
 import { get, all, me, post, remove, path } from '../api.js';
-import { h, table, button, word } from '../dom.js';
+import { h, table, button, time, word } from '../dom.js';
 import { head, panel, link, copy, toClipboard, finder, save } from '../parts.js';
 import { between, telephone } from '../words.js';
-import { lines } from '../forms.js';
+import { choice, field, lines } from '../forms.js';
 import { ask, dialog, toast } from '../dialogs.js';
 import { live } from './live.js';
 import { past } from './past.js';
@@ -57,6 +57,9 @@ const one = ({ room, invitation, states, ended }) => [
   h('div', { class: 'columns' }, h('div', null, panel('Codes',
     h('p', { class: 'codes' }, code('Guests', room.guestCode, room.name), code('Hosts', room.hostCode, room.name)),
     invitation && h('p', { class: 'soft' }, 'Call ', invitation.numbers.map((n, i) => [i > 0 && ', or ', h('b', { class: 'nowrap' }, n.number), n.country && ` (${n.country})`]), ' and key in the code.')),
+  invitation && panel('In a browser', h('p', { class: 'soft' }, 'The room’s page asks for a code. A link needs none, and expires.'), h('div', { class: 'actions' },
+    button('Copy the page’s address', () => toClipboard(new URL(`/join/${room.id}`, location.href).href, 'the address')),
+    button('Make a link', () => makeLink(room)))),
   invitation && panel('Invitation', h('pre', null, invitation.text), h('div', { class: 'actions' },
     button('Copy', () => toClipboard(invitation.text, 'the invitation'), { class: 'main' }),
     button('E-mail', () => send(room, invitation)),
@@ -83,6 +86,19 @@ async function send(room, invitation) {
   });
   if (letter) location.href = letter;
   else if (done) toast('The invitation is on its way.');
+  return false;
+}
+
+async function makeLink(room) {
+  let made;
+  const done = await dialog(`A link to ${room.name}`, [field('Name', 'name', '', { maxlength: 50, says: 'That the others see. Without one, the page asks.' }),
+    choice('Role', 'role', 'guest', [['guest', 'Guest'], ['host', 'Host']]), choice('It works for', 'days', '1', [['1', 'a day'], ['7', 'a week'], ['30', '30 days']])],
+  'Make the link', false, async given => {
+    made = await post(path('rooms', room.id, 'links'), { name: given.get('name') || undefined, role: given.get('role'), until: new Date(Date.now() + given.get('days') * 864e5) });
+  });
+  if (!done) return false;
+  const text = made.url ?? new URL(made.path, location.href).href;
+  await dialog('The link', [h('p', null, 'Whoever has it can join until ', time(made.until), '.'), h('p', null, h('code', null, text), copy(text, 'the link'))], 'Done');
   return false;
 }
 

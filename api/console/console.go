@@ -1,0 +1,18 @@
+package console
+
+import (
+	"embed"
+	"net/http"
+	"sync"
+
+	"github.com/conclave-voice/conclave/api/static"
+)
+
+//go:embed web
+var files embed.FS
+
+// Prefix is the path that the console is served under.
+const Prefix = "/console/"
+
+// Handler serves the console under Prefix.
+var Handler = sync.OnceValue(func() http.Handler { return static.MustLoad(files, Prefix) })

@@ -1,0 +1,23 @@
+package join
+
+import (
+	"embed"
+	"net/http"
+	"strings"
+	"sync"
+
+	"github.com/conclave-voice/conclave/api/static"
+)
+
+//go:embed web
+var files embed.FS
+
+// Prefix is followed by the id of a room.
+const Prefix = "/join/"
+
+// Handler serves the same page for every id: whether there is such a room is not for everybody to know.
+var Handler = sync.OnceValue(func() http.Handler {
+	site := static.MustLoad(files, Prefix)
+	site.Leads = func(name string) bool { return !strings.ContainsAny(name, "./") }
+	return site
+})

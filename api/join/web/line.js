@@ -1,0 +1,128 @@
+// The call. When its socket or its audio fails, a new call names the old one, and the node gives it the same seat.
+
+const pingEvery = 1500; // ms
+const deadAfter = 4000; // without anything by the socket, or without a way for audio
+const retryAfter = 300;
+const giveUpAfter = 60000; // the node has let the caller go by then
+
+/** Line is one stay in a room. It tells by events: news, audio, away, and last of all over. */
+export class Line extends EventTarget {
+  #seat = crypto.randomUUID();
+  #wanted;
+  #call; // its id, once the node has told it
+  #turn; // servers for when UDP does not get through
+  #attempt; // the call that is being made, or is up
+  #awaySince;
+  #heard = false; // audio has had a way
+  #over = false;
+
+  /** wanted has room, name, microphone, and link or code. */
+  constructor(wanted) {
+    super();
+    this.#wanted = wanted;
+    this.#dial();
+  }
+
+  /** wish asks the node for something: mute, unmute, raise-hand, lower-hand. */
+  wish(what) {
+    if (this.#attempt?.session?.isEstablished()) this.#attempt.session.sendInfo('application/conclave-wish', what);
+  }
+
+  leave() {
+    const session = this.#attempt?.session;
+    this.#over = true;
+    if (session && !session.isEnded()) session.terminate();
+    this.#end({ left: true });
+  }
+
+  #tell(type, detail) { this.dispatchEvent(new CustomEvent(type, { detail })); }
+
+  #dial() {
+    const socket = new JsSIP.WebSocketInterface(`${location.protocol.replace('http', 'ws')}//${location.host}/sip`);
+    const agent = new JsSIP.UA({ sockets: [socket], uri: 'sip:browser@conclave.invalid', display_name: this.#wanted.name, register: false, session_timers: false });
+    const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#turn), lastSign: performance.now() };
+    const current = f => e => attempt === this.#attempt && !this.#over && f(e);
+    agent.on('connected', current(() => this.#invite(attempt, current)));
+    agent.on('disconnected', current(() => this.#lost()));
+    agent.start();
+    const take = socket.ondata;
+    socket.ondata = data => { attempt.lastSign = performance.now(); take(data); };
+    attempt.watch = setInterval(current(() => this.#look(attempt)), pingEvery);
+  }
+
+  #invite(attempt, current) {
+    const { room, link, code, microphone } = this.#wanted;
+    const proof = this.#call ? `Conclave-Call: ${this.#call}` : link ? `Conclave-Link: ${link}` : `Conclave-Code: ${code}`;
+    const session = attempt.session = attempt.agent.call(`sip:${room}@conclave.invalid`, {
+      mediaStream: microphone, extraHeaders: [`Conclave-Seat: ${this.#seat}`, proof], pcConfig: { iceServers: attempt.relays ? [this.#turn] : [] },
+    });
+    session.on('icecandidate', ({ ready }) => ready()); // the node learns where we are from our checks, not from a list
+    session.on('accepted', () => { attempt.seeksWay = performance.now(); });
+    session.on('newInfo', current(({ originator, info }) => originator === 'remote' && this.#news(JSON.parse(info.body))));
+    session.on('failed', current(({ message }) => this.#refused(message)));
+    session.on('ended', current(({ originator, message }) => originator === 'remote'
+      ? this.#end({ cause: /text="([^"]*)"/.exec(message.getHeader('Reason'))?.[1] }) : this.#lost()));
+    const audio = session.connection;
+    audio.addEventListener('track', current(({ track }) => this.#tell('audio', new MediaStream([track]))));
+    audio.addEventListener('connectionstatechange', current(() => {
+      if (audio.connectionState === 'connected') {
+        this.#heard = true;
+        attempt.seeksWay = this.#awaySince = undefined;
+        this.#tell('away', false);
+      } else if (audio.connectionState === 'disconnected' || audio.connectionState === 'failed') {
+        this.#lost();
+      }
+    }));
+  }
+
+  #news(news) {
+    this.#call = news.self.call;
+    this.#turn = news.turn ?? this.#turn;
+    this.#tell('news', news);
+  }
+
+  /** look finds a socket that is dead without a word, as after a change of the network, and audio that finds no way. */
+  #look(attempt) {
+    const now = performance.now();
+    if (attempt.pinged > attempt.lastSign && now - attempt.pinged > deadAfter - pingEvery) return this.#lost();
+    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#turn && !attempt.relays ? 1 : 3)) {
+      if (this.#heard || this.#turn && !attempt.relays) return this.#lost();
+      this.#over = true;
+      attempt.session.terminate();
+      return this.#end({ cause: 'no-way' });
+    }
+    if (!(attempt.pinged > attempt.lastSign)) attempt.pinged = now;
+    if (attempt.socket.isConnected()) attempt.socket.send('\r\n\r\n');
+  }
+
+  #refused(response) {
+    const status = response?.status_code;
+    if (!status || status >= 500 && this.#call) return this.#lost();
+    this.#end({ cause: status === 481 ? 'lost' : status >= 500 ? 'busy' : 'denied', words: /^399 \S+ "(.*)"/.exec(response.getHeader('Warning'))?.[1] });
+  }
+
+  #lost() {
+    this.#awaySince ??= performance.now();
+    if (!this.#call) return this.#end({ cause: 'unreachable' });
+    if (performance.now() - this.#awaySince > giveUpAfter) return this.#end({ cause: 'lost' });
+    this.#drop();
+    this.#tell('away', true);
+    setTimeout(() => this.#over || this.#dial(), retryAfter * (1 + Math.random()));
+  }
+
+  /** drop closes the socket first: a BYE would give the seat up. */
+  #drop() {
+    const attempt = this.#attempt;
+    this.#attempt = undefined;
+    if (!attempt) return;
+    clearInterval(attempt.watch);
+    attempt.socket.disconnect();
+    attempt.agent.stop();
+  }
+
+  #end(why) {
+    this.#over = true;
+    queueMicrotask(() => this.#drop()); // JsSIP answers a BYE, or sends one, after it has told of the end
+    this.#tell('over', why);
+  }
+}

@@ -1,0 +1,49 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/joinlink"
+)
+
+// For how long a link holds if nothing is said, and at most.
+const usualLinkTime, longestLinkTime = 24 * time.Hour, 366 * 24 * time.Hour
+
+func (s *server) joinLinks() {
+	register(s, endpoint{method: http.MethodPost, path: "/rooms/{room}/links", id: "make-join-link", tag: "Rooms",
+		summary: "Make a link by which somebody joins in a browser, without a code",
+		doc:     "Whoever has the link can use it until it expires. Changing the room's code for its role takes back all such links.",
+		access:  manager, errors: []int{http.StatusNotFound}}, s.makeJoinLink)
+}
+
+func (s *server) makeJoinLink(ctx context.Context, in *struct {
+	InRoom
+	Body *v1.MakeJoinLink
+}) (*reply[v1.JoinLink], error) {
+	room, err := s.Store.Room(ctx, callerOf(ctx).scope, in.id())
+	if err != nil {
+		return nil, err
+	}
+	now, want := s.now(), cmp.Or(in.Body, &v1.MakeJoinLink{})
+	link := joinlink.Link{Host: want.Role == "host", Name: strings.TrimSpace(want.Name), Until: want.Until}
+	if link.Until.IsZero() {
+		link.Until = now.Add(usualLinkTime)
+	}
+	if link.Until = link.Until.UTC().Truncate(time.Second); !link.Until.After(now) || link.Until.Sub(now) > longestLinkTime {
+		return nil, problem(http.StatusUnprocessableEntity, "until: %s is not within the next year", link.Until.Format(time.RFC3339))
+	}
+	path, err := s.LinkKeys.Sign(room, link)
+	if err != nil {
+		return nil, err
+	}
+	view := v1.JoinLink{Path: path, Until: link.Until}
+	if s.PortalURL != "" {
+		view.URL = s.PortalURL + path
+	}
+	return &reply[v1.JoinLink]{view}, nil
+}

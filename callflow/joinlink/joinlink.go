@@ -1,0 +1,86 @@
+package joinlink
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+var (
+	// ErrExpired: the link was good.
+	ErrExpired = errors.New("the link has expired")
+	// ErrInvalid: it never was, or has been taken back.
+	ErrInvalid = errors.New("the link is not complete, or has been taken back")
+)
+
+// Link is what one says.
+type Link struct {
+	Host  bool   // else it is a guest's
+	Name  string // empty: the page asks for one
+	Until time.Time
+}
+
+// Role is what its holder is in a room.
+func (l Link) Role(room store.Room) store.Role {
+	if l.Host {
+		return store.RoleModerator
+	}
+	return room.GuestRole
+}
+
+// Keys are the secrets that links are signed by, the one to sign with first.
+type Keys func() [][]byte
+
+type claims struct {
+	jwt.RegisteredClaims
+	Host bool   `json:"host,omitempty"`
+	Name string `json:"name,omitempty"`
+}
+
+// Path is where a room's page is. It asks for the access code.
+func Path(room store.RoomID) string { return "/join/" + string(room) }
+
+// Sign makes the path of a link. The token is behind the number sign, so that no proxy logs it.
+func (k Keys) Sign(room store.Room, l Link) (string, error) {
+	c := claims{jwt.RegisteredClaims{ExpiresAt: jwt.NewNumericDate(l.Until)}, l.Host, l.Name}
+	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString(keyOf(k()[0], room, l.Host))
+	if err != nil {
+		return "", fmt.Errorf("sign a link: %w", err)
+	}
+	return Path(room.ID) + "#" + token, nil
+}
+
+// Verify reads the token of a link to a room.
+func (k Keys) Verify(room store.Room, token string, now time.Time) (Link, error) {
+	var c claims
+	_, err := jwt.ParseWithClaims(token, &c, func(*jwt.Token) (any, error) {
+		var keys jwt.VerificationKeySet
+		for _, secret := range k() {
+			keys.Keys = append(keys.Keys, keyOf(secret, room, c.Host))
+		}
+		return keys, nil
+	}, jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Name}), jwt.WithExpirationRequired(), jwt.WithTimeFunc(func() time.Time { return now }))
+	switch {
+	case errors.Is(err, jwt.ErrTokenExpired):
+		return Link{}, ErrExpired
+	case err != nil:
+		return Link{}, ErrInvalid
+	}
+	return Link{c.Host, c.Name, c.ExpiresAt.UTC()}, nil
+}
+
+func keyOf(secret []byte, room store.Room, host bool) []byte {
+	code := room.GuestCode
+	if host {
+		code = room.HostCode
+	}
+	mac := hmac.New(sha256.New, secret)
+	fmt.Fprintf(mac, "join link\n%s\n%t\n%s", room.ID, host, code)
+	return mac.Sum(nil)
+}

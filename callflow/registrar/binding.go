@@ -1,0 +1,60 @@
+package registrar
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Binding is one way to a telephone.
+type Binding struct {
+	User     string
+	Proof    string // see ProofOf
+	URI      string
+	Instance string `json:",omitempty"`
+	RegID    int    `json:",omitempty"`
+	Agent    string `json:",omitempty"`
+
+	Node store.Place // that the telephone has registered at, and that has its flow
+	Flow signaling.Flow
+	Path []string `json:",omitempty"`
+
+	CallID  string
+	CSeq    uint32
+	Changed time.Time
+	Until   time.Time // zero: it was removed
+}
+
+// key tells a user's bindings apart. A telephone that names itself replaces its binding, whatever its address is now.
+func (b *Binding) key() string {
+	if b.Instance != "" {
+		return fmt.Sprint(b.RegID, b.Instance)
+	}
+	return b.URI
+}
+
+// ProofOf changes with a user's password or account, and tells nothing of them.
+func ProofOf(u store.SIPUser) string {
+	sum := sha256.Sum256([]byte(u.HA1MD5 + u.HA1SHA256 + string(u.AccountID)))
+	return hex.EncodeToString(sum[:8])
+}
+
+// Phones has one binding for each telephone of a user, the newest first. A telephone may have several flows, or have moved to
+// another site.
+func Phones(u store.SIPUser, bindings []Binding) (phones []Binding) {
+	proof := ProofOf(u)
+	for _, b := range slices.SortedFunc(slices.Values(bindings), newestFirst) {
+		same := func(o Binding) bool { return o.Instance == b.Instance && (b.Instance != "" || o.URI == b.URI) }
+		if b.Proof == proof && !slices.ContainsFunc(phones, same) {
+			phones = append(phones, b)
+		}
+	}
+	return phones[:min(len(phones), MaxPhones)]
+}
+
+func newestFirst(a, b Binding) int { return b.Changed.Compare(a.Changed) }

@@ -1,0 +1,117 @@
+package registrar
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+var (
+	noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	bob  = store.SIPUser{Username: "bob", HA1MD5: "1", AccountID: "acme"}
+)
+
+func register(t *Table, u store.SIPUser, at time.Time, contacts ...signaling.Registered) error {
+	return t.Register(&signaling.Register{Contacts: contacts, All: contacts == nil}, signaling.Flow{}, u, store.Place{}, at)
+}
+
+func uris(bindings []Binding) (list []string) {
+	for _, b := range bindings {
+		list = append(list, b.URI)
+	}
+	return list
+}
+
+func TestBindings(t *testing.T) {
+	var table Table
+	now := noon
+	step := func(what string, want []string, contacts ...signaling.Registered) {
+		t.Helper()
+		now = now.Add(time.Second)
+		if err := register(&table, bob, now, contacts...); err != nil {
+			t.Fatal(err)
+		}
+		if got := uris(Phones(bob, table.Of("bob", now))); !slices.Equal(got, want) {
+			t.Errorf("%s: %v, want %v", what, got, want)
+		}
+	}
+	step("a telephone", []string{"desk"}, signaling.Registered{URI: "desk", Lasts: 4 * time.Second})
+	step("another", []string{"home", "desk"}, signaling.Registered{URI: "home", Instance: "mobile", RegID: 1, Lasts: time.Hour})
+	step("it has moved", []string{"train", "desk"}, signaling.Registered{URI: "train", Instance: "mobile", RegID: 1, Lasts: time.Hour})
+	step("its second flow rings no second time", []string{"wifi", "desk"}, signaling.Registered{URI: "wifi", Instance: "mobile", RegID: 2, Lasts: time.Hour})
+	step("that ends, and the first telephone expires", []string{"train"}, signaling.Registered{URI: "wifi", Instance: "mobile", RegID: 2})
+	for _, changed := range []store.SIPUser{{Username: "bob", HA1MD5: "2", AccountID: "acme"}, {Username: "bob", HA1MD5: "1", AccountID: "other"}} {
+		if got := Phones(changed, table.Of("bob", now)); got != nil {
+			t.Errorf("%+v has the telephones %v", changed, uris(got))
+		}
+	}
+	step("all are removed", nil)
+}
+
+func TestARequestThatWasOvertaken(t *testing.T) {
+	var table Table
+	ask := func(cseq uint32, lasts time.Duration) error {
+		return table.Register(&signaling.Register{CallID: "1", CSeq: cseq, Contacts: []signaling.Registered{{URI: "desk", Lasts: lasts}}}, signaling.Flow{}, bob, store.Place{}, noon)
+	}
+	if err := errors.Join(ask(2, 0), ask(1, time.Hour)); !errors.Is(err, ErrOvertaken) || table.Count(noon) != 0 {
+		t.Errorf("%v; %d bindings", err, table.Count(noon))
+	}
+}
+
+func TestAUserTakesLittleRoom(t *testing.T) {
+	var table Table
+	now := noon
+	for i := range 1000 {
+		now = now.Add(time.Millisecond)
+		if err := register(&table, bob, now, signaling.Registered{URI: fmt.Sprint(i), Lasts: time.Hour}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if all := uris(table.Of("bob", now)); len(all) != MaxPhones || all[0] != "999" || table.changes.Len() > maxEntries {
+		t.Errorf("%v in %d entries", all, table.changes.Len())
+	}
+	if table.Learn(nil, now.Add(2*time.Hour)); table.changes.Len()+len(table.users) != 0 {
+		t.Errorf("%d entries are left", table.changes.Len())
+	}
+}
+
+// Telephones come and go at three nodes, which ask one another in any order. In the end all know the last word of each.
+func TestNodesComeToAgree(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var nodes [3]Table
+		var places [3][3]uint64
+		now, want := noon, map[string]bool{}
+		ask := func(to, from, most int) {
+			var told []Binding
+			told, places[to][from] = nodes[from].Since(places[to][from], most)
+			nodes[to].Learn(told, now)
+		}
+		node := rapid.IntRange(0, 2)
+		for range rapid.IntRange(1, 60).Draw(t, "steps") {
+			now = now.Add(time.Second)
+			uri, stays := fmt.Sprint(rapid.IntRange(0, 5).Draw(t, "telephone")), rapid.IntRange(0, 1).Draw(t, "stays")
+			if err := register(&nodes[node.Draw(t, "at")], bob, now, signaling.Registered{URI: uri, Lasts: time.Duration(stays) * time.Hour}); err != nil {
+				t.Fatal(err)
+			}
+			want[uri] = stays == 1
+			ask(node.Draw(t, "to"), node.Draw(t, "from"), 2)
+		}
+		for i := range 9 {
+			ask(i/3, i%3, 100)
+		}
+		for i := range nodes {
+			for uri, stays := range want {
+				if slices.Contains(uris(nodes[i].Of("bob", now)), uri) != stays {
+					t.Fatalf("node %d has %v, want %v", i, uris(nodes[i].Of("bob", now)), want)
+				}
+			}
+		}
+	})
+}

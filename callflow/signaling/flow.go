@@ -1,0 +1,97 @@
+package signaling
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
+	"github.com/pion/stun/v4"
+)
+
+// flow is where a message came from, or goes to: a pair of addresses and the
+// socket between them. Its life does not depend on who uses it, so sipgo's counts
+// of references do nothing.
+type flow interface {
+	sip.Connection
+	network() string // "UDP", "TCP", "TLS", "WS" or "WSS", as in Via
+	local() netip.AddrPort
+	remote() netip.AddrPort
+	send(b []byte) error
+	alive() bool
+}
+
+// Flow names one, by which a telephone has registered (RFC 5626 section 3.3). Behind a NAT there is no other way to it.
+type Flow struct {
+	Network       string
+	Local, Remote netip.AddrPort
+}
+
+func nameOf(f flow) Flow { return Flow{f.network(), f.local(), f.remote()} }
+
+// Encrypted says whether nobody on the way can read what is sent by it.
+func (f Flow) Encrypted() bool { return f.Network == "TLS" || f.Network == "WSS" }
+
+// WebSocket says whether a browser is at its other end, as a rule. It cannot be connected to.
+func (f Flow) WebSocket() bool { return isWebSocket(f.Network) }
+
+// find is the flow of a name. One by UDP may have been another node's.
+func (e *Endpoint) find(f Flow) (flow, error) {
+	if f.Network != "UDP" {
+		if t := e.connections.to(f.Network, f.Remote); t != nil {
+			return t, nil
+		}
+		return nil, fmt.Errorf("%w: the connection from %s is closed", ErrTransport, f.Remote)
+	}
+	return e.datagramsTo(f.Remote)
+}
+
+// heldFlows are those of registrations, with when these end.
+type heldFlows struct {
+	mu    sync.Mutex
+	until map[Flow]time.Time
+	swept int // how many there were after the last sweep
+}
+
+func (h *heldFlows) hold(f Flow, until, now time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.until == nil {
+		h.until = map[Flow]time.Time{}
+	}
+	if until.After(h.until[f]) {
+		h.until[f] = until
+	}
+	if len(h.until) <= 2*h.swept {
+		return
+	}
+	for f, until := range h.until {
+		if now.After(until) {
+			delete(h.until, f)
+		}
+	}
+	h.swept = len(h.until)
+}
+
+func (h *heldFlows) holds(f flow, now time.Time) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return now.Before(h.until[nameOf(f)])
+}
+
+// pong answers the STUN by which a registered telephone keeps its NAT open (RFC 5626 section 4.4.2). Strangers get no answer,
+// for it is longer than the question.
+func (e *Endpoint) pong(raw []byte, f flow) {
+	e.stats.dropped("keepalive")
+	u, is := f.(*udpFlow)
+	var m stun.Message
+	if !is || !e.held.holds(f, e.config.Clock.Now()) || stun.Decode(raw, &m) != nil || m.Type != stun.BindingRequest {
+		return
+	}
+	seen := net.UDPAddrFromAddrPort(u.to)
+	if answer, err := stun.Build(&m, stun.BindingSuccess, &stun.XORMappedAddress{IP: seen.IP, Port: seen.Port}); err == nil {
+		_ = u.write(answer.Raw) // it asks again
+	}
+}

@@ -1,0 +1,178 @@
+package signaling
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Telephones tell where they are (RFC 3261 section 10.3, RFC 5626). This file reads that and answers; a Registrar decides.
+
+// Registrar is a Handler that takes registrations.
+type Registrar interface {
+	// ServeRegister returns all contacts that the user has afterwards, or why the request is refused.
+	ServeRegister(ctx context.Context, r *Register) ([]Registered, *Rejection)
+}
+
+// Register is what a telephone asks for.
+type Register struct {
+	Origin
+	User     string // whose telephone it is, without escapes
+	Contacts []Registered
+	All      bool // every contact of the user is to be removed
+	CallID   string
+	CSeq     uint32
+	Path     []string // proxies in between (RFC 3327)
+	Agent    string   // what the telephone calls itself
+}
+
+// Registered is one telephone.
+type Registered struct {
+	URI      string
+	Instance string        // names the telephone wherever it is; empty: it does not tell
+	RegID    int           // names one of its flows; 0: it does not tell
+	Lasts    time.Duration // as it is granted; 0: it is to be removed
+}
+
+// For how long a registration is granted.
+const (
+	shortestRegistration = 10 * time.Second
+	longestRegistration  = time.Hour
+	// natRegistration has a telephone behind a NAT register so often that its port stays open: many close after 30 s. Who keeps
+	// its flow alive by itself is told the same time for that.
+	natRegistration = 25 * time.Second
+)
+
+// Bounds of what is kept of a request.
+const (
+	maxContacts = 16
+	maxContact  = 512 // bytes, also of an instance and of all proxies together
+	maxAgent    = 128
+)
+
+// onRegister has the registrar decide, on a goroutine of its own.
+func (e *Endpoint) onRegister(t *serverTx) {
+	registrar, is := e.handler.(Registrar)
+	if !is {
+		t.reject(405, "", allowHeader)
+		return
+	}
+	r, bad := readRegister(t)
+	if bad != nil {
+		_ = t.respond(e.response(t.message, bad.status, bad.reason, e.statelessTag(t.message), bad.extra...)) // it asks again
+		return
+	}
+	e.decide(t, func() {
+		all, refused := registrar.ServeRegister(e.calls, r)
+		if refused != nil {
+			t.reject(refused.Status, "", refused.headers()...)
+			return
+		}
+		now := e.config.Clock.Now()
+		for _, c := range r.Contacts {
+			e.held.hold(r.Flow(), now.Add(c.Lasts), now)
+		}
+		t.once = false // it has shown its password, and a copy would be challenged anew
+		t.reject(200, "", r.answer(all)...)
+	})
+}
+
+// decide answers a request from outside a call by something that may take its time, unless too many are waiting.
+func (e *Endpoint) decide(t *serverTx, answer func()) {
+	if e.draining.Load() || e.pending.Load() >= int64(room(e.config.Limits.MaxPending, t.stranger)) {
+		t.reject(503, "", retryAfter(overloadPause))
+		return
+	}
+	e.pending.Add(1)
+	if !e.spawn(func() {
+		defer e.pending.Add(-1)
+		answer()
+	}) {
+		e.pending.Add(-1)
+		t.reject(503, "", retryAfter(drainPause))
+	}
+}
+
+// readRegister copies what it takes, for any part of a message keeps the whole of it.
+func readRegister(t *serverTx) (*Register, *refusal) {
+	user, err := url.PathUnescape(t.to.uri.User)
+	if err != nil || user == "" {
+		return nil, badRequest("To Names No User")
+	}
+	agent := t.get("user-agent")
+	r := &Register{Origin: Origin{t}, User: strings.Clone(user), CallID: strings.Clone(t.callID), CSeq: t.cseq, Path: cloned(t.list("path")),
+		Agent: strings.Clone(agent[:min(len(agent), maxAgent)])}
+	contacts := t.list("contact")
+	if len(contacts) > maxContacts || len(strings.Join(r.Path, ""))+len(r.CallID) > maxContact {
+		return nil, badRequest("Too Many Contacts Or Proxies")
+	}
+	if slices.Contains(contacts, "*") {
+		if r.All = true; len(contacts) > 1 || t.get("expires") != "0" {
+			return nil, badRequest("Contact * Needs Expires 0")
+		}
+		return r, nil
+	}
+	for _, text := range contacts {
+		c, bad := r.readContact(text)
+		if bad != nil {
+			return nil, bad
+		}
+		r.Contacts = append(r.Contacts, c)
+	}
+	return r, nil
+}
+
+func (r *Register) readContact(text string) (Registered, *refusal) {
+	a, err := parseAddress(text)
+	if err != nil || !isSIP(a.uri.Scheme) || len(a.spec) > maxContact || len(a.param("+sip.instance")) > maxContact {
+		return Registered{}, badRequest("Malformed Contact")
+	}
+	c := Registered{URI: strings.Clone(a.spec), Instance: strings.Clone(a.param("+sip.instance")), Lasts: longestRegistration}
+	if id, err := strconv.ParseUint(a.param("reg-id"), 10, 31); err == nil && c.Instance != "" {
+		c.RegID = int(id)
+	}
+	// A time that cannot be read counts as an hour (RFC 3261 section 20.19).
+	if seconds, err := strconv.ParseUint(cmp.Or(a.param("expires"), r.tx.get("expires")), 10, 32); err == nil {
+		c.Lasts = min(time.Duration(seconds)*time.Second, longestRegistration)
+	}
+	if c.Lasts > 0 && c.Lasts < shortestRegistration {
+		return c, &refusal{status: 423, extra: []Header{{"Min-Expires", inSeconds(shortestRegistration)}}}
+	}
+	if u, is := r.tx.flow.(*udpFlow); is && u.source.nat && !r.outbound(c) {
+		c.Lasts = min(c.Lasts, natRegistration)
+	}
+	return c, nil
+}
+
+// outbound says whether a telephone keeps its flow alive by itself, and registers anew when that fails.
+func (r *Register) outbound(c Registered) bool {
+	return c.RegID != 0 && r.tx.hasToken("supported", "outbound") && len(r.tx.list("via")) == 1
+}
+
+// answer are the header fields of the 200.
+func (r *Register) answer(all []Registered) (headers []Header) {
+	for _, c := range all {
+		value := "<" + c.URI + ">;expires=" + inSeconds(c.Lasts)
+		if c.Instance != "" {
+			value += ";+sip.instance=" + quote(c.Instance)
+		}
+		if c.RegID != 0 {
+			value += fmt.Sprint(";reg-id=", c.RegID)
+		}
+		headers = append(headers, Header{"Contact", value})
+	}
+	if r.tx.hasToken("supported", "path") {
+		headers = append(headers, Header{"Path", strings.Join(r.Path, ", ")})
+	}
+	if slices.ContainsFunc(r.Contacts, r.outbound) {
+		headers = append(headers, Header{"Require", "outbound"}, Header{"Flow-Timer", inSeconds(natRegistration)})
+	}
+	return headers
+}
+
+func inSeconds(d time.Duration) string { return strconv.Itoa(int(d.Round(time.Second) / time.Second)) }

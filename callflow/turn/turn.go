@@ -1,0 +1,36 @@
+package turn
+
+import (
+	"crypto/hmac"
+	"crypto/sha1"
+	"encoding/base64"
+	"fmt"
+	"time"
+)
+
+// lasts is how long a password is taken. A server may ask for it again as long as the call goes on.
+const lasts = 24 * time.Hour
+
+// Servers are those of a node's settings.
+type Servers struct {
+	URLs   []string
+	Secret []byte
+}
+
+// Access is an RTCIceServer, as browsers take it.
+type Access struct {
+	URLs       []string `json:"urls"`
+	Username   string   `json:"username"`
+	Credential string   `json:"credential"`
+}
+
+// For is the access of one caller; nil if there are no servers.
+func (s *Servers) For(caller string, now time.Time) *Access {
+	if s == nil {
+		return nil
+	}
+	user := fmt.Sprint(now.Add(lasts).Unix(), ":", caller)
+	mac := hmac.New(sha1.New, s.Secret)
+	mac.Write([]byte(user))
+	return &Access{s.URLs, user, base64.StdEncoding.EncodeToString(mac.Sum(nil))}
+}

@@ -1,0 +1,153 @@
+package acceptance
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+// linkTo makes a link to a room, as an operator does.
+func linkTo(t *testing.T, ctx context.Context, n *node.Node, room string, flags ...string) string {
+	t.Helper()
+	return strings.TrimSpace(command(t, ctx, n, append([]string{"rooms", "link", room}, flags...)...))
+}
+
+// Somebody joins by the room's page and its code, talks with a telephone, and uses all that the page has.
+func TestJoinInABrowser(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 4*time.Minute)
+	n := startNode(t, ctx)
+	p := phone(t, 0, baresip.Options{})
+	dialIn(t, ctx, n, p, hostCode)
+	link := linkTo(t, ctx, n, "Demo room", "--role", "host", "--name", `Zoë "<b>" Müller`)
+	page, _, _ := strings.Cut(link, "#")
+
+	b := browser.Speaking(t, tone.Caller(1))
+	b.Open(page)
+	b.Listen()
+	b.Type("[name=name]", "Ann")
+	b.Type("[name=code]", "234567\n") // of another room
+	b.Shows("The access code is wrong")
+	b.Evaluate("document.querySelector('[name=code]').value = ''")
+	b.Type("[name=code]", "123 456#\n")
+	b.Shows("Demo room", "You are in.", "2 people", "Ann (you)", "caller0", "host · speaking")
+	b.Hears(tone.Caller(0))
+	b.HearsNone(tone.Caller(1))
+	hearsExactly(t, ctx, p, 2, 1)
+
+	b.Click("main", "Mute")
+	b.Shows("Unmute", "muted")
+	hearsExactly(t, ctx, p, 2)
+	b.Click("main", "Raise hand")
+	b.Shows("hand raised · muted", "Lower hand")
+	b.Click("main", "Unmute")
+	hearsExactly(t, ctx, p, 2, 1)
+	b.Click("main", "Leave")
+	b.Shows("You have left.")
+	joined(t, ctx, n, 1)
+
+	b.Open("about:blank")
+	b.Open(link[:len(link)-5])
+	b.Click("main", "Join")
+	b.Shows("This link is not complete")
+	b.Open("about:blank")
+	b.Open(link)
+	b.Click("main", "Join")
+	b.Shows(`Zoë "<b>" Müller (you)`, "2 people")
+	b.Holds(`document.querySelector('li:last-child').innerText.includes('host')`)
+	must(t, p.SendDigits(ctx, "##"))
+	b.Shows("The conference has ended.")
+	if _, steps := trace(t, ctx, n, "Ann (browser)"); !tells(steps, "opus, SRTP by DTLS with ICE") || !hasStep(steps, "settle", "ok") {
+		t.Errorf("the trace: %+v", steps)
+	}
+}
+
+// frontDoor stands for the name of a site in DNS: each connection goes to the first of some nodes that takes it. cut ends them
+// all, as a change of the network does.
+func frontDoor(t *testing.T, nodes ...*node.Node) (url string, cut func()) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	var mu sync.Mutex
+	var open []net.Conn
+	cut = func() {
+		mu.Lock()
+		defer mu.Unlock()
+		for _, c := range open {
+			c.Close()
+		}
+	}
+	var accepting, copying sync.WaitGroup
+	t.Cleanup(func() { l.Close(); accepting.Wait(); cut(); copying.Wait() })
+	pass := func(to, from net.Conn) {
+		copying.Go(func() { _, _ = io.Copy(to, from); to.Close() })
+	}
+	accepting.Go(func() {
+		for outside, err := l.Accept(); err == nil; outside, err = l.Accept() {
+			mu.Lock()
+			open = append(open, outside)
+			for _, n := range nodes {
+				if inside, err := net.Dial("tcp", strings.TrimPrefix(n.API(), "http://")); err == nil {
+					pass(inside, outside)
+					pass(outside, inside)
+					break
+				}
+			}
+			mu.Unlock()
+		}
+	})
+	return "http://" + l.Addr().String(), cut
+}
+
+// A browser and two telephones with SRTP are at one node. The browser's network changes, and then the node is killed. All are back by
+// themselves, the browser with its hand still up, and each has one record.
+func TestEncryptedCallersOutliveTheirNode(t *testing.T) {
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 5*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
+	ingress := c.nodes["a2"]
+	phones := []*baresip.Phone{phone(t, 2, baresip.Options{Encryption: baresip.SDES}), phone(t, 3, baresip.Options{Encryption: baresip.DTLS})}
+	for _, p := range phones {
+		must(t, p.Call(ctx, operatorNumber, ingress.SIP()))
+		must(t, p.HearsNone(ctx, 200*time.Millisecond))
+		must(t, p.SendDigits(ctx, operatorCode+"#"))
+	}
+	door, cut := frontDoor(t, ingress, c.nodes["a3"])
+	b := browser.Speaking(t, tone.Caller(1))
+	b.Open(strings.Replace(linkTo(t, ctx, ingress, "Weekly", "--name", "Ann"), ingress.API(), door, 1))
+	b.Listen()
+	b.Click("main", "Join")
+	b.Shows("You are in.")
+	b.Click("main", "Raise hand")
+	talk := func(calls int) {
+		t.Helper()
+		b.Holds(fmt.Sprintf("connections.length >= %d && connections.at(-1).connectionState === 'connected'", calls))
+		for i, p := range phones {
+			b.Hears(tone.Caller(2 + i))
+			must(t, p.Hears(ctx, tone.Caller(1), time.Second))
+		}
+		b.Shows("You are in.", "3 people", "hand raised", "Lower hand")
+	}
+	talk(1)
+	cut()
+	talk(2)
+	ingress.Kill9()
+	talk(3)
+	b.Click("main", "Leave")
+	for _, p := range phones {
+		must(t, p.Hangup(ctx))
+	}
+	c.hungUp("a1", 3)
+	c.balanced()
+}

@@ -1,0 +1,172 @@
+package acceptance
+
+import (
+	"context"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/linphone"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+const userPassword = "correct-horse"
+
+// addUser makes a SIP user, as an operator does.
+func addUser(t *testing.T, ctx context.Context, n *node.Node, name, account string) {
+	t.Helper()
+	cmd := exec.CommandContext(ctx, node.Program(t), "users", "set", name, "--account", account, "--api", n.API())
+	cmd.Stdin, cmd.Env = strings.NewReader(userPassword+"\n"), append(cmd.Environ(), "CONCLAVE_TOKEN="+n.Token())
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+}
+
+// deskPhone is a user's telephone that has registered, and speaks the nth tone.
+func deskPhone(t *testing.T, ctx context.Context, n int, user, at string, o baresip.Options) *baresip.Phone {
+	t.Helper()
+	o.Name, o.Username, o.Password, o.Registrar, o.Tone = user, user, userPassword, at, tone.Caller(n)
+	p := baresip.Start(t, o)
+	must(t, p.AwaitRegistered(ctx))
+	return p
+}
+
+// hasPhones waits until a node knows of so many telephones of a user.
+func hasPhones(t *testing.T, ctx context.Context, n *node.Node, user string, want int) {
+	t.Helper()
+	await(t, ctx, "the telephones of "+user+" are known", func() (u struct{ Phones []struct{ Transport string } }, ok bool) {
+		must(t, n.Read(ctx, &u, "users", "show", user))
+		return u, len(u.Phones) == want
+	})
+}
+
+func rings(t *testing.T, ctx context.Context, phones ...*baresip.Phone) {
+	t.Helper()
+	for _, p := range phones {
+		_, err := p.Await(ctx, baresip.Incoming)
+		must(t, err)
+	}
+}
+
+// picksUp has one of the telephones that ring answer; the others stop. Then the two talk, and the caller hangs up.
+func picksUp(t *testing.T, ctx context.Context, caller *baresip.Phone, n int, phones ...*baresip.Phone) {
+	t.Helper()
+	rings(t, ctx, phones...)
+	callee := phones[n-1]
+	must(t, callee.Accept(ctx))
+	must(t, caller.Answered(ctx))
+	must(t, caller.Hears(ctx, tone.Caller(n), 500*time.Millisecond))
+	must(t, callee.Hears(ctx, tone.Caller(0), 500*time.Millisecond))
+	for _, p := range phones {
+		if p != callee {
+			_, err := p.Closed(ctx)
+			must(t, err)
+		}
+	}
+	must(t, caller.Hangup(ctx))
+	for _, p := range []*baresip.Phone{caller, callee} {
+		_, err := p.Closed(ctx)
+		must(t, err)
+	}
+}
+
+// A user has three telephones, by UDP, TCP and TLS. A colleague calls, and a number that is forwarded to the user does.
+func TestAllTelephonesOfAUserRing(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	n := node.Start(t, node.Options{TLS: true})
+	must(t, n.WaitReady(ctx))
+	command(t, ctx, n, "customers", "add", "Other")
+	command(t, ctx, n, "accounts", "add", "other-1", "--customer", "Other", "--tariff", "Demo conferencing", "--balance", "1")
+	for user, account := range map[string]string{"ann": "conf1234", "bob": "conf1234", "eve": "other-1"} {
+		addUser(t, ctx, n, user, account)
+	}
+	ann := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{})
+	bob := []*baresip.Phone{deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{}), deskPhone(t, ctx, 2, "bob", n.SIP(), baresip.Options{TCP: true}),
+		deskPhone(t, ctx, 3, "bob", n.SIPTLS(), baresip.Options{TLS: true, Encryption: baresip.SDES})}
+	if list := command(t, ctx, n, "users", "list"); !strings.Contains(list, "tls 127.0.0.1:") || !strings.Contains(list, "tcp 127.0.0.1:") {
+		t.Errorf("the users:\n%s", list)
+	}
+	for i := range bob {
+		must(t, ann.Dial(ctx, "bob", n.SIP()))
+		picksUp(t, ctx, ann, i+1, bob...)
+	}
+	command(t, ctx, n, "numbers", "add", "4989777", "--forward", "sip:bob@conclave", "--account", "conf1234")
+	must(t, ann.Dial(ctx, "4989777", n.SIP()))
+	picksUp(t, ctx, ann, 3, bob...)
+
+	refusedWith := func(status, called string) {
+		t.Helper()
+		if err := ann.Call(ctx, called, n.SIP()); err == nil || !strings.Contains(err.Error(), status) {
+			t.Errorf("a call to %s: %v, want %s", called, err, status)
+		}
+	}
+	refusedWith("404", "eve") // of another customer
+	if calls := command(t, ctx, n, "users", "calls", "bob"); strings.Count(calls, " ann ") < 3 {
+		t.Errorf("the calls of bob:\n%s", calls)
+	}
+	command(t, ctx, n, "users", "edit", "bob", "--account", "other-1")
+	hasPhones(t, ctx, n, "bob", 0)
+	refusedWith("480", "alice") // who has no telephone
+}
+
+// Linphone registers in each way, is called by a baresip, and calls it.
+func TestLinphoneRegisters(t *testing.T) {
+	testenv.Long(t)
+	for _, transport := range []string{"udp", "tcp", "tls"} {
+		t.Run(transport, func(t *testing.T) {
+			t.Parallel()
+			ctx := within(t, 2*time.Minute)
+			n := node.Start(t, node.Options{TLS: true})
+			must(t, n.WaitReady(ctx))
+			addUser(t, ctx, n, "ann", "conf1234")
+			addUser(t, ctx, n, "bob", "conf1234")
+			at := map[bool]string{false: n.SIP(), true: n.SIPTLS()}[transport == "tls"]
+			ann := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{Answers: true})
+			bob := linphone.Start(t, linphone.Options{Name: "bob", Tone: tone.Caller(1), Encryption: "srtp", Registrar: at + ";transport=" + transport, Password: userPassword})
+			hasPhones(t, ctx, n, "bob", 1)
+			talk := func() {
+				t.Helper()
+				must(t, bob.Hears(ctx, tone.Caller(0), time.Second))
+				must(t, ann.Hears(ctx, tone.Caller(1), time.Second))
+				must(t, ann.Hangup(ctx))
+				must(t, bob.Closed(ctx))
+			}
+			must(t, bob.Answer(ctx, func() error { return ann.Dial(ctx, "bob", n.SIP()) }))
+			talk()
+			must(t, bob.Call(ctx, "ann", "127.0.0.1"))
+			talk()
+		})
+	}
+}
+
+// A user's telephones hang on nodes of two sites, and one on a node that dies. A colleague at a fourth node reaches them all.
+func TestTelephonesAtSeveralNodes(t *testing.T) {
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 4*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
+	addUser(t, ctx, c.nodes["a1"], "ann", "acme-1")
+	addUser(t, ctx, c.nodes["a1"], "bob", "acme-1")
+	ann := deskPhone(t, ctx, 0, "ann", c.nodes["a1"].SIP(), baresip.Options{})
+	bob := []*baresip.Phone{deskPhone(t, ctx, 1, "bob", c.nodes["a3"].SIP(), baresip.Options{}), deskPhone(t, ctx, 2, "bob", c.nodes["b1"].SIP(), baresip.Options{TCP: true})}
+	for _, n := range c.nodes {
+		hasPhones(t, ctx, n, "bob", 2)
+	}
+	must(t, ann.Dial(ctx, "bob", c.nodes["a1"].SIP()))
+	picksUp(t, ctx, ann, 2, bob...)
+
+	c.nodes["a3"].Kill9()
+	for _, name := range []string{"a1", "a2"} {
+		await(t, ctx, name+" has found that a3 is gone", func() (string, bool) {
+			list := command(t, ctx, c.nodes[name], "nodes", "list")
+			return list, strings.Contains(list, "dead")
+		})
+	}
+	must(t, ann.Dial(ctx, "bob", c.nodes["a1"].SIP()))
+	picksUp(t, ctx, ann, 1, bob...)
+}

@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+func linkToRoom(c *connection) *cobra.Command {
+	var in v1.MakeJoinLink
+	until := ""
+	cmd := &cobra.Command{Use: "link ROOM", Short: "Make a link by which somebody joins in a browser, without a code", Args: cobra.ExactArgs(1),
+		Long: "Whoever has the link can use it until it expires. Changing the room's code for its role takes back all such links.\nWithout what is behind the number sign, the page asks for the access code.",
+		Example: `  conclave rooms link "Monday round"
+  conclave rooms link "Monday round" --role host --name "Ann Miller" --until 2027-01-31`,
+		RunE: c.run(func(t task) error {
+			id, err := t.room(t.args[0])
+			if err != nil {
+				return err
+			}
+			if in.Until, err = instant("until", until, ""); err != nil {
+				return err
+			}
+			var link v1.JoinLink
+			if err := client.Send(t, t.node, http.MethodPost, client.Path("rooms", id, "links"), in, &link); err != nil {
+				return err
+			}
+			if link.URL = cmp.Or(link.URL, strings.TrimSuffix(c.api, "/")+link.Path); t.json {
+				return t.one(link)
+			}
+			t.done("%s", plain(link.URL))
+			return nil
+		})}
+	cmd.Flags().StringVar(&in.Role, "role", "guest", "guest or host")
+	cmd.Flags().StringVar(&in.Name, "name", "", "that others see; left out: the page asks for one")
+	cmd.Flags().StringVar(&until, "until", "", "`TIME` in UTC after which nobody joins by it, within a year; left out: in 24 hours")
+	return cmd
+}

@@ -1,0 +1,48 @@
+package server
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/joinlink"
+	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/cluster/certs"
+)
+
+// linkKeys are what links to rooms are signed by: a secret of the cluster, or one that a node without a cluster keeps on its disk.
+func (n *Node) linkKeys() (joinlink.Keys, error) {
+	if n.cluster != nil {
+		return n.cluster.SigningKeys, nil
+	}
+	file, fresh := filepath.Join(n.config.DataDir, "links.key"), certs.NewSecret()
+	key, err := os.ReadFile(file)
+	if os.IsNotExist(err) || err == nil && len(key) != len(fresh) { // a crash may have left half of it
+		key, err = fresh, os.WriteFile(file, fresh, 0o600)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("keep the key of links to rooms: %w; let the node's user read and write it", err)
+	}
+	return func() [][]byte { return [][]byte{key} }, nil
+}
+
+// turn reads the TURN servers; nil if there are none.
+func (c Config) turn() (*turn.Servers, error) {
+	if c.TURN == "" {
+		return nil, nil
+	}
+	servers := &turn.Servers{URLs: commaList(c.TURN)}
+	for _, url := range servers.URLs {
+		if !strings.HasPrefix(url, "turn:") && !strings.HasPrefix(url, "turns:") || strings.Contains(url, "//") {
+			return nil, fmt.Errorf("--turn %q: write turn:HOST:PORT, turn:HOST:PORT?transport=tcp or turns:HOST:PORT", url)
+		}
+	}
+	secret, err := os.ReadFile(c.TURNSecretFile)
+	if servers.Secret = bytes.TrimSpace(secret); len(servers.Secret) == 0 {
+		return nil, errors.Join(fmt.Errorf("--turn-secret-file %q: name a file with the secret of the TURN servers", c.TURNSecretFile), err)
+	}
+	return servers, nil
+}

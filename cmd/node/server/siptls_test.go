@@ -1,0 +1,62 @@
+package server
+
+import (
+	"crypto/tls"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv/selfsigned"
+)
+
+// A peer gets the certificate for the name that it asks for, also after that has been renewed.
+func TestCertificatesByName(t *testing.T) {
+	at := func(name string) string { return filepath.Join(t.TempDir(), name) }
+	c := RunConfig()
+	first, firstKey, named, namedKey := at("a.crt"), at("a.key"), at("b.crt"), at("b.key")
+	selfsigned.Write(t, first, firstKey, time.Now().Add(time.Hour))
+	c.SIPTLS, c.SIPTLSCert, c.SIPTLSKey = 5061, first+", "+named, firstKey+","+namedKey
+	var s sipTLS
+	for _, address := range []string{"192.0.2.1", "192.0.2.2"} {
+		err := signSelf(named, namedKey, []netip.AddrPort{netip.MustParseAddrPort(address + ":5060")}, time.Now())
+		if err == nil && s.certificates == nil {
+			s, err = c.sipTLS(nil)
+		} else if err == nil {
+			_, err = s.certificates[1].reload(time.Now())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, want := range map[string]string{"LocalHost": address, "other.example": "127.0.0.1", "": "127.0.0.1"} {
+			if got, _ := s.config().Server.GetCertificate(&tls.ClientHelloInfo{ServerName: name}); got.Leaf.IPAddresses[0].String() != want {
+				t.Errorf("%q gets that of %v, want %s", name, got.Leaf.IPAddresses, want)
+			}
+		}
+	}
+}
+
+func TestWrongSettingsOfEncryption(t *testing.T) {
+	empty := filepath.Join(t.TempDir(), "empty")
+	if err := os.WriteFile(empty, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for want, change := range map[string]func(*Config){
+		"--sip-tls 5061 needs a certificate": func(c *Config) { c.SIPTLS = 5061 },
+		"write a port":                       func(c *Config) { c.SIPTLS = 70000 },
+		"a key for each certificate":         func(c *Config) { c.SIPTLSCert = empty },
+		"--sip-tls-cert " + empty:            func(c *Config) { c.SIPTLSCert, c.SIPTLSKey = empty, empty },
+		"has no certificate in PEM":          func(c *Config) { c.SIPTLSCA = empty },
+		"write turn:HOST:PORT":               func(c *Config) { c.TURN = "turn://turn.example" },
+		"--turn-secret-file":                 func(c *Config) { c.TURN, c.TURNSecretFile = "turns:turn.example:443", empty },
+	} {
+		c := RunConfig()
+		c.SIP = "127.0.0.1:5060"
+		change(&c)
+		if _, err := c.check(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}

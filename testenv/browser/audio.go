@@ -1,0 +1,70 @@
+package browser
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+// Speaking starts a browser whose microphone is a tone (Hz), and which every page may use.
+func Speaking(t testing.TB, frequency float64) *Browser {
+	t.Helper()
+	voice := filepath.Join(t.TempDir(), "voice.wav")
+	if err := tone.Sine(48000, frequency, -20, 10*time.Second).WriteWAV(voice); err != nil { // it is played again and again
+		t.Fatal(err)
+	}
+	return start(t, chromedp.Flag("use-fake-device-for-media-stream", true), chromedp.Flag("use-fake-ui-for-media-stream", true),
+		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.Flag("allow-loopback-in-peer-connection", true))
+}
+
+// ear listens to what a page plays from then on. It also has the microphone left as it is, for a browser takes a steady tone
+// for noise, or for an echo. And it gives tests the sockets and connections that the page makes.
+const ear = `{
+	const ask = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+	navigator.mediaDevices.getUserMedia = () => ask({ audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false } });
+	const sound = new AudioContext({ sampleRate: 8000 }), spectrum = new AnalyserNode(sound, { fftSize: 1024, smoothingTimeConstant: 0 });
+	const play = HTMLMediaElement.prototype.play;
+	let source;
+	HTMLMediaElement.prototype.play = function () {
+		source?.disconnect();
+		(source = sound.createMediaStreamSource(this.srcObject)).connect(spectrum);
+		sound.resume();
+		return play.call(this);
+	};
+	window.hears = hz => {
+		const levels = new Float32Array(512), bin = Math.round(hz * 1024 / 8000);
+		spectrum.getFloatFrequencyData(levels);
+		return levels[bin] > -48 && levels[bin] > Math.max(levels[bin - 6], levels[bin + 6]) + 20;
+	};
+	window.steadily = async (hz, heard) => {
+		for (let i = 0; i < 8; i++) {
+			if (hears(hz) !== heard) return false;
+			await new Promise(done => setTimeout(done, 60));
+		}
+		return true;
+	};
+	window.connections = [];
+	window.RTCPeerConnection = class extends RTCPeerConnection {
+		constructor(config) { super({ ...config, ...window.overrule }); connections.push(this); }
+	};
+}`
+
+// Listen has the page that is open listened to, before it calls.
+func (b *Browser) Listen() { b.t.Helper(); b.Evaluate(ear + "; 0") }
+
+// Hears waits until the page has played a tone (Hz) for half a second.
+func (b *Browser) Hears(frequency float64) {
+	b.t.Helper()
+	b.Holds(fmt.Sprintf("steadily(%v, true)", frequency))
+}
+
+// HearsNone waits until it has not for as long.
+func (b *Browser) HearsNone(frequency float64) {
+	b.t.Helper()
+	b.Holds(fmt.Sprintf("steadily(%v, false)", frequency))
+}
