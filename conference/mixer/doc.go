@@ -20,7 +20,7 @@
 //
 // Listeners share one encoder even if the codec has memory. When a listener starts to speak, its
 // own encoder takes over the state of the shared one. Later, in a pause, it returns to the shared
-// one.
+// one. Where Opus may pause, as with browsers, those who are silent count as listeners in any room.
 //
 // # Ports
 //

@@ -14,6 +14,7 @@ import (
 const (
 	alike  = 5   // ticks, 0.1 s
 	steady = 100 // ticks, 2 s, after which no pause is waited for any more
+	hasty  = 20  // the same for Opus that may pause: it costs ten times as much, and is made to get over lost packets
 )
 
 // giveAll sends all ports their frames: first to those who have one of their own, for an
@@ -58,7 +59,7 @@ func (m *Mixer) alone(p *Port) bool {
 	}
 	out.since++
 	_, _, stateful := p.media.Sharing()
-	if !stateful || out.since > alike && m.lull {
+	if !stateful || out.since > alike && m.lull || out.since > hasty && p.turn.hushed > 0 {
 		out.since = steady
 	}
 	return out.since < steady

@@ -169,9 +169,10 @@ func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
 	m.seeOff()
 }
 
-// takeAll receives from all ports, and gives the best rate that any of them has.
+// takeAll receives from all ports, and gives the best rate that any of them can hear.
 func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
+	first, second := 0, 0 // of the rates of all
 	m.each(func(p *Port) {
 		if p.far != nil {
 			p.takeFar(now, m.scratch)
@@ -201,7 +202,11 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 		if p.far == nil || m.tap != nil { // no caller here hears more than callers here say
 			best = max(best, p.rate)
 		}
+		first, second = max(first, p.rate), max(second, min(first, p.rate))
 	})
+	if m.tap == nil { // nobody hears the own voice, and wideband will do for announcements
+		best = min(best, max(second, 16000))
+	}
 	return best
 }
 

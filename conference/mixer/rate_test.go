@@ -31,7 +31,7 @@ func click(pcm []int16) int {
 	return most
 }
 
-// The rate of a mix rises with the first wideband caller, and falls with the
+// The rate of a mix rises with wideband callers, and falls with the
 // last, without a click, neither for those who have been there nor while somebody speaks.
 func TestRateChangesWithoutClick(t *testing.T) {
 	l := newLab(t, nil)
@@ -44,12 +44,13 @@ func TestRateChangesWithoutClick(t *testing.T) {
 			where.heard = nil
 		}
 		l.run(20)
-		c := l.join(guest, 0, talk)
+		c, other := l.join(guest, 0, talk), l.join(guest, 0, talk)
 		l.run(70)
 		if l.mixer.rate.now != c.format.SampleRate {
 			t.Fatalf("with %s the mix has %d Hz", guest, l.mixer.rate.now)
 		}
 		l.mixer.Remove(c.port)
+		l.mixer.Remove(other.port)
 		l.callers = l.callers[:3]
 		l.run(70)
 		if l.mixer.rate.now != 8000 {

@@ -1,6 +1,7 @@
 package mixer
 
 import (
+	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/voice"
@@ -35,6 +36,9 @@ func (p *Port) take(line session.Line, scratch *session.Scratch, autoGain bool) 
 	}
 	if p.capture.left > 0 && p.capture.add(frame, p.rate) {
 		p.endCapture()
+	}
+	if p.turn.hushed++; !line.Pauses || !codec.Hushed(frame) {
+		p.turn.hushed = 0
 	}
 	if p.input.may {
 		p.input.listen(frame, p.rate, status, autoGain)

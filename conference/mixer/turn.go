@@ -22,6 +22,7 @@ type turn struct {
 	level  float32 // dBFS of it
 	score  float32 // the level of late
 	quiet  int     // ticks since it last made a sound
+	hushed int     // ticks in a row in which a telephone that pauses has said nothing that can be heard
 	wants  int     // ticks for which it has been clearly louder than one who is heard
 	placed bool    // it is heard
 
@@ -41,14 +42,15 @@ func (t *turn) note() {
 }
 
 // choose gives those a place who are to be heard. Where no more than crowd times n of all may be,
-// everybody has one, whatever they do: nothing of them is cut off. Of more, the n loudest have
+// everybody has one, so that nothing is cut off. Only who pauses has none, and so shares the encoding of others.
+// Of more, the n loudest have
 // one who make a sound; they keep it through the pauses between words, and lose it only to
 // somebody else who is clearly louder, or when they have been silent for a second.
 func choose(ports []*Port, n, all int) {
 	if all <= crowd*n {
 		for _, p := range ports {
 			p.turn.note()
-			p.turn.placed = true
+			p.turn.placed = p.turn.hushed <= yields
 		}
 		return
 	}

@@ -103,6 +103,8 @@ type Codec struct {
 	// Stateless says that the payload depends on nothing but the PCM that it
 	// holds, so that one encoding can be sent to all who hear the same.
 	Stateless bool
+	// Economize has all encoders save time at the price of their sound, or stop that; nil: they cannot.
+	Economize func(on bool)
 	// Golden is what the registry tries the codec on.
 	Golden Golden
 }

@@ -35,7 +35,7 @@ func TestEncodingFollowsThePeer(t *testing.T) {
 	for peer, want := range map[string]opus.EncoderConfig{
 		"":               {SampleRate: 48000},
 		"useinbandfec=1": {SampleRate: 48000, FEC: true},
-		"maxplaybackrate=16000; maxaveragebitrate=20000; cbr=1; usedtx=1; useinbandfec=0": {SampleRate: 16000, MaxPlayback: 16000, MaxBitrate: 20000, Constant: true, Silence: true},
+		"maxplaybackrate=16000; maxaveragebitrate=20000; cbr=1; usedtx=1; useinbandfec=0": {SampleRate: 16000, MaxPlayback: 16000, MaxBitrate: 20000, Constant: true},
 		"maxplaybackrate=24000": {SampleRate: 48000, MaxPlayback: 24000},
 	} {
 		if got := opusEncoding(Opus(48000).Agree(peer)); got != want {

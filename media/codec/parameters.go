@@ -23,6 +23,9 @@ func (f Format) Agree(peer string) Format {
 		f.agreeSilence("annexa", theirs)
 	case "OPUS":
 		f.agreeRate(theirs)
+		if f.Pauses() {
+			f.Fmtp = string(Parameters(f.Fmtp).with("usedtx", "1"))
+		}
 	}
 	return f
 }

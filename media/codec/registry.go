@@ -122,6 +122,15 @@ func (r *Registry) Static(payloadType int) (Codec, bool) {
 // Codecs are those that work, most preferred first.
 func (r *Registry) Codecs() []Codec { return slices.Clone(r.available) }
 
+// Economize is for a node that is short of processor time: see [Codec].Economize.
+func (r *Registry) Economize(on bool) {
+	for _, c := range r.available {
+		if c.Economize != nil {
+			c.Economize(on)
+		}
+	}
+}
+
 // Formats are those of Codecs.
 func (r *Registry) Formats() []Format {
 	formats := make([]Format, len(r.available))

@@ -27,8 +27,9 @@ func Opus(most int) Codec {
 	}
 	c.NewEncoder = func(f Format) (Encoder, error) {
 		e, err := library.NewEncoder(opusEncoding(f))
-		return opusEncoder{e}, err
+		return &opusEncoder{Encoder: e, pauses: f.Pauses()}, err
 	}
+	c.Economize = library.Economize
 	c.NewDecoder = func(f Format) (Decoder, error) { return library.NewDecoder(f.SampleRate) }
 	return c
 }
@@ -38,14 +39,34 @@ func opusEncoding(f Format) opus.EncoderConfig {
 	peer := Parameters(f.Peer)
 	return opus.EncoderConfig{
 		SampleRate: f.SampleRate, MaxBitrate: peer.Int("maxaveragebitrate", 0), MaxPlayback: peer.Int("maxplaybackrate", 0),
-		FEC: peer.Int("useinbandfec", 0) == 1, Constant: peer.Int("cbr", 0) == 1, Silence: peer.Int("usedtx", 0) == 1,
+		FEC: peer.Int("useinbandfec", 0) == 1, Constant: peer.Int("cbr", 0) == 1,
 	}
 }
 
-// opusEncoder is opus.Encoder as a StateCopier.
-type opusEncoder struct{ *opus.Encoder }
+// opusEncoder is opus.Encoder as a StateCopier. It finds pauses by itself: libopus takes as long for that as to encode them.
+type opusEncoder struct {
+	*opus.Encoder
+	pauses bool
+	hushed int // packets in a row
+}
 
-func (e opusEncoder) CopyState(from Encoder) bool {
-	other, ok := from.(opusEncoder)
-	return ok && e.Encoder.CopyState(other.Encoder)
+// As libopus has it, a pause begins after 10 packets, and then every 20th tells of the noise.
+const pauseAfter, noiseEvery = 10, 20
+
+func (e *opusEncoder) Encode(dst []byte, pcm []int16) (int, error) {
+	if e.hushed++; !e.pauses || !Hushed(pcm) {
+		e.hushed = 0
+	}
+	if e.hushed > pauseAfter && e.hushed%noiseEvery != 0 {
+		return 0, nil
+	}
+	return e.Encoder.Encode(dst, pcm)
+}
+
+func (e *opusEncoder) CopyState(from Encoder) bool {
+	other, ok := from.(*opusEncoder)
+	if ok = ok && e.Encoder.CopyState(other.Encoder); ok {
+		e.hushed = other.hushed
+	}
+	return ok
 }

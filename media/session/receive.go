@@ -32,6 +32,7 @@ var spare = sync.Pool{New: func() any { return NewTraffic(sockets.OneByOne) }}
 type Line struct {
 	Rate   int  // see [Session.Rate]
 	InBand bool // see [Session.InBand]
+	Pauses bool // it is sent nothing in silence
 	Digits bool // [Session.Digit] has some
 }
 
@@ -50,7 +51,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 		}
 		s.control(now, by)
 	}
-	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Digits: s.digits.held > 0}
+	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0}
 }
 
 // warm notes what a tick needs of the session.

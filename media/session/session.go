@@ -75,6 +75,7 @@ type decoding struct {
 type encoding struct {
 	pack   packer
 	kind   Kind    // what Shared encodings it can use
+	pauses bool    // see codec.Format.Pauses
 	memory bool    // the codec has some
 	shared *Shared // whose packets were sent last; nil: those of pack
 	header rtp.Header
@@ -181,6 +182,7 @@ func (s *Session) changeFormat(m offeranswer.Media) error {
 	s.decode.known, s.decode.comfort = false, comfort{}
 	s.metering.codec, s.metering.begin = quality.CodecNamed(m.Format.Name, m.Format.SampleRate), quality.Counts{}
 	s.encode.memory, s.encode.shared = !c.Stateless, nil
+	s.encode.pauses = m.Format.Pauses()
 	s.encode.pack = packer{encoder: encoder}
 	s.encode.header.PayloadType = uint8(m.Format.PayloadType)
 	s.encode.marker = true

@@ -3,6 +3,7 @@
 const pingEvery = 1500; // ms
 const deadAfter = 4000; // without anything by the socket, or without a way for audio
 const retryAfter = 300;
+const thrift = 'usedtx=1;maxplaybackrate=16000'; // wideband, and nothing in silence: a node holds several times as many
 const giveUpAfter = 60000; // the node has let the caller go by then
 
 /** Line is one stay in a room. It tells by events: news, audio, away, and last of all over. */
@@ -56,6 +57,7 @@ export class Line extends EventTarget {
     const session = attempt.session = attempt.agent.call(`sip:${room}@conclave.invalid`, {
       mediaStream: microphone, extraHeaders: [`Conclave-Seat: ${this.#seat}`, proof], pcConfig: { iceServers: attempt.relays ? [this.#turn] : [] },
     });
+    session.on('sdp', e => { if (e.originator === 'local') e.sdp = e.sdp.replace('useinbandfec=1', `$&;${thrift}`); });
     session.on('icecandidate', ({ ready }) => ready()); // the node learns where we are from our checks, not from a list
     session.on('accepted', () => { attempt.seeksWay = performance.now(); });
     session.on('newInfo', current(({ originator, info }) => originator === 'remote' && this.#news(JSON.parse(info.body))));

@@ -7,6 +7,7 @@
 //	readiness.go              whether callers can call; the steps of a stop
 //	draining.go, relief.go    gives conferences away: by order, or for want of processor time
 //	strain.go                 when new callers are refused, because audio would suffer
+//	thrift.go                 when codecs save time, before that
 //	trust.go                  which networks are trusted, as the call rules change
 //	web.go, certificate.go    the servers for API, console, health and metrics; HTTPS
 //	siptls.go                 the certificates of SIP over TLS

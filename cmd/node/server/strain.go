@@ -37,6 +37,8 @@ type strain struct {
 	strained, calm int // seconds in a row
 	lost           int // seconds in a row in which audio is broken
 	refusing       bool
+	busy           float64 // of the last look
+	thrift         thrift
 }
 
 // look takes what the engine has done up to now, about once a second. It says whether
@@ -49,6 +51,7 @@ func (s *strain) look(now time.Time, l engine.Load) (refuse bool, why string) {
 		return false, ""
 	}
 	busy := float64(l.Busy-before.Busy) / float64(since) / float64(max(l.Workers, 1))
+	s.busy = busy
 	due := float64(l.Ticks-before.Ticks) + float64(l.Skipped-before.Skipped)
 	late, lost := 0.0, 0.0
 	if due > 0 {
@@ -86,6 +89,10 @@ func (s *strain) broken() bool { return s.lost >= lostFor }
 func (n *Node) ease(s *strain) {
 	refuse, why := s.look(n.clock.Now(), n.media.Load())
 	n.broken.Store(s.broken())
+	if s.thrift.look(s.busy) {
+		n.codecs.Economize(s.thrift.on)
+		n.logger.Info("Opus follows the load", "saves_time", s.thrift.on)
+	}
 	if refuse == n.strained.Load() {
 		return
 	}

@@ -12,7 +12,6 @@ const (
 	setComplexity   = 4010
 	setInbandFEC    = 4012
 	setPacketLoss   = 4014
-	setDTX          = 4016
 	forVoice        = 2048 // OPUS_APPLICATION_VOIP
 )
 
@@ -33,7 +32,6 @@ type EncoderConfig struct {
 	Complexity int  // 1 to 10: how much time it takes to find what sounds best
 	FEC        bool // packets hold a copy of the frame before, as far as Loss makes it worth it
 	Constant   bool // packets are all of one size
-	Silence    bool // nothing is sent while it is silent (DTX)
 	// MaxPlayback is the highest sample rate that the other end plays, in Hz: what lies
 	// above half of it is not encoded. Default 48000.
 	MaxPlayback int
@@ -84,6 +82,7 @@ type Encoder struct {
 	config  EncoderConfig
 	stream  *native.Stream
 	at      layout
+	thrifty bool // as the stream was told last
 }
 
 // NewEncoder makes an encoder, which Close gives back.
@@ -102,7 +101,7 @@ func (l *Library) NewEncoder(c EncoderConfig) (*Encoder, error) {
 		return nil, failure("start an encoder", code)
 	}
 	for _, r := range []struct{ request, value int }{
-		{setBitrate, c.Bitrate}, {setComplexity, c.Complexity}, {setVBR, number(!c.Constant)}, {setDTX, number(c.Silence)},
+		{setBitrate, c.Bitrate}, {setComplexity, c.Complexity}, {setVBR, number(!c.Constant)},
 		{setInbandFEC, number(c.FEC)}, {setMaxBandwidth, bandwidth(c.MaxPlayback)},
 	} {
 		if code := e.set(r.request, r.value); code != 0 {
@@ -144,11 +143,12 @@ func (e *Encoder) CopyState(from *Encoder) bool {
 	// The state of one channel is one block without pointers to itself; opus.h allows
 	// that it is copied.
 	copy(e.stream.Bytes(0, e.at.samples), from.stream.Bytes(0, from.at.samples))
+	e.thrifty = from.thrifty
 	return true
 }
 
 // Encode writes the packet for pcm, which has 2.5, 5, 10, 20, 40 or 60 ms, to dst and
-// returns its length in octets. 0: it is silent, and nothing is to be sent.
+// returns its length in octets.
 func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 	if e.stream.Closed() {
 		return 0, native.ErrClosed
@@ -159,6 +159,10 @@ func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 	if len(pcm) > e.at.room || len(dst) == 0 {
 		return 0, native.ErrBuffer
 	}
+	if thrifty := e.library.thrifty.Load(); thrifty != e.thrifty {
+		e.thrifty = thrifty
+		e.set(setComplexity, e.config.Complexity*number(!thrifty))
+	}
 	copy(e.stream.Samples(e.at.samples, len(pcm)), pcm)
 	n := e.stream.Call(e.library.encode, e.stream.Address(0), e.stream.Address(e.at.samples), uintptr(len(pcm)),
 		e.stream.Address(e.at.packet), uintptr(min(len(dst), MaxPacket))).Int()
@@ -167,8 +171,6 @@ func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 		return 0, native.ErrBuffer
 	case n < 0:
 		return 0, errEncode
-	case n <= 2 && e.config.Silence:
-		return 0, nil // opus_encode: packets of up to two octets need not be sent
 	}
 	return copy(dst, e.stream.Bytes(e.at.packet, n)), nil
 }

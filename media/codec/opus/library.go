@@ -3,6 +3,7 @@ package opus
 import (
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
@@ -18,7 +19,8 @@ var source = native.Source{Names: []string{"libopus.so.0"}, Package: "libopus0"}
 
 // Library is libopus. It is safe for concurrent use.
 type Library struct {
-	native *native.Library
+	native  *native.Library
+	thrifty atomic.Bool
 
 	encoderSize, encoderInit, encoderControl, encode native.Function
 	decoderSize, decoderInit, decode, nbSamples      native.Function
@@ -40,6 +42,9 @@ func Open() (*Library, error) {
 	}
 	return l, nil
 }
+
+// Economize has all encoders use the least complexity from their next packet on, or their own again.
+func (l *Library) Economize(on bool) { l.thrifty.Store(on) }
 
 // Name is the file that was loaded.
 func (l *Library) Name() string { return l.native.Name() }

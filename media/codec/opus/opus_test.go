@@ -211,13 +211,6 @@ func TestConfiguration(t *testing.T) {
 	if len(sizes) != 1 {
 		t.Errorf("packets of a constant rate have %d sizes", len(sizes))
 	}
-	sent := 0
-	for _, p := range encode(t, l, EncoderConfig{SampleRate: 16000, Silence: true}, make([]int16, 32000)) {
-		sent += number(len(p) > 0)
-	}
-	if sent > 40 {
-		t.Errorf("%d packets of 100 are sent in silence", sent)
-	}
 	for _, p := range encode(t, l, EncoderConfig{SampleRate: 48000, MaxPlayback: 8000}, speech) {
 		if c := p[0] >> 3; c > 3 && !(c >= 16 && c < 20) { // RFC 6716 section 3.1: configurations of narrowband
 			t.Fatalf("configuration %d for a peer that plays 8 kHz", c)
