@@ -92,12 +92,12 @@ func (a *audio) isClosed() bool {
 }
 
 // add begins the stream of a caller who has been answered just now.
-func (a *audio) add(seat *seat, by path, now time.Time) {
+func (a *audio) add(seat *seat, by path, sealed *keys, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	to := &net.UDPAddr{IP: a.options.SIP.Addr().AsSlice(), Port: int(by.nodes)}
 	s := newStream(seat, to, a.options.Codes[seat.room]+"#", now.Add(a.options.Settle))
-	s.from = sentFrom(by.ours)
+	s.from, s.sealed = sentFrom(by.ours), sealed
 	if seat.listened {
 		s.heard = openSpool(seat, a.options.Dir)
 	}
@@ -193,7 +193,7 @@ func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (
 		}
 		m := &list[filled]
 		m.Buffers[0] = m.Buffers[0][:maxPacket]
-		m.Buffers[0] = m.Buffers[0][:s.next(m.Buffers[0])]
+		m.Buffers[0] = m.Buffers[0][:s.sealed.seal(m.Buffers[0][:s.next(m.Buffers[0])])]
 		m.Addr, m.OOB = s.to, s.from
 		a.window.SenderLate.add(late)
 		filled++
@@ -236,7 +236,7 @@ func (a *audio) receive(ctx context.Context) error {
 		for _, m := range list[:n] {
 			if from, ok := m.Addr.(*net.UDPAddr); ok {
 				if s := a.callers[path{sentTo(m.OOB[:m.NN]), uint16(from.Port)}]; s != nil {
-					s.take(m.Buffers[0][:m.N], time.Duration(arrival.Time(m.OOB[:m.NN]).UnixNano()))
+					s.take(s.sealed.open(m.Buffers[0][:m.N]), time.Duration(arrival.Time(m.OOB[:m.NN]).UnixNano()))
 				}
 			}
 		}

@@ -74,7 +74,7 @@ func callBare(ctx context.Context, at netip.AddrPort, callers int) (stop func() 
 	}
 	alike := &seat{codec: pcmu, frames: [][]byte{make([]byte, 160)}}
 	for n := range callers {
-		a.add(alike, path{addressOf(n), at.Port()}, time.Now())
+		a.add(alike, path{addressOf(n), at.Port()}, nil, time.Now())
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return a.send(ctx) })

@@ -15,6 +15,7 @@ import (
 type Options struct {
 	SIP      netip.AddrPort // of the node, UDP
 	Local    netip.Addr     // ours, on loopback
+	SRTP     bool           // all callers demand it
 	OnePort  bool           // all callers send from one address and port, as some gateways do
 	Number   string         // what is dialled
 	Codes    []string       // an access code for each room, without the pound key

@@ -76,6 +76,8 @@ func TestCallersHearTheirRoom(t *testing.T) {
 	testenv.Long(t)
 	r, _ := run(t, Options{Callers: 18, RoomSize: 4})
 	allHear(t, r, 18)
+	r, _ = run(t, Options{Callers: 6, RoomSize: 3, SRTP: true})
+	allHear(t, r, 6)
 }
 
 // In one room with callers in all codecs, as many speakers are heard as may be at

@@ -67,6 +67,9 @@ func (p *phone) dial(s *seat) {
 		c.rtp.ours = addressOf(p.count.Begun)
 	}
 	sdp := c.offer(c.rtp.ours.String(), p.audio.port())
+	if p.options.SRTP {
+		sdp = encrypted(sdp)
+	}
 	p.request(c, c.message("INVITE", 1, p.local(), p.uri(), "Content-Type: application/sdp\r\n", sdp))
 }
 
@@ -193,6 +196,14 @@ func (p *phone) final(c *call, code int, text, first string) {
 		p.fail(c, fmt.Sprintf("%v: %s", c.seat, first))
 		return
 	}
+	var sealed *keys
+	if p.options.SRTP {
+		var err error
+		if sealed, err = keysOf(c.request, text); err != nil {
+			p.fail(c, fmt.Sprintf("%v: %v", c.seat, err))
+			return
+		}
+	}
 	port, payloadType := mediaLine(text)
 	c.rtp.nodes, c.state, c.answered = port, talking, time.Now()
 	p.count.Answered++
@@ -202,7 +213,7 @@ func (p *phone) final(c *call, code int, text, first string) {
 		p.count.Failed++
 	}
 	p.attendance.came(c.seat, c.answered)
-	p.audio.add(c.seat, c.rtp, c.answered)
+	p.audio.add(c.seat, c.rtp, sealed, c.answered)
 }
 
 // asked answers a request of the node: it hangs up, or asks whether we are there.

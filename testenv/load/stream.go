@@ -21,9 +21,10 @@ const (
 
 // stream is the audio of one call, both ways.
 type stream struct {
-	seat *seat
-	from []byte // see sentFrom
-	to   *net.UDPAddr
+	seat   *seat
+	from   []byte // see sentFrom
+	to     *net.UDPAddr
+	sealed *keys
 
 	// What is sent.
 	sequence  uint16
@@ -48,7 +49,7 @@ type stream struct {
 }
 
 func newStream(s *seat, to *net.UDPAddr, keys string, ready time.Time) *stream {
-	return &stream{seat: s, to: to, keys: keys, ready: ready, since: ready, sequence: uint16(rand.Uint32()), timestamp: rand.Uint32(), ssrc: rand.Uint32()}
+	return &stream{seat: s, to: to, keys: keys, ready: ready, since: ready, sequence: rand.N[uint16](1 << 15), timestamp: rand.Uint32(), ssrc: rand.Uint32()}
 }
 
 // maxPacket is the longest packet that is sent: an RTP header, and Opus at its longest.

@@ -28,16 +28,16 @@ func main() {
 // options are what the commands share.
 type options struct {
 	shape
-	node               string
-	first, step        int // callers of the first step, and more in each
-	duration           time.Duration
-	json               bool
-	bad                float64
-	limit              time.Duration
-	nodeCPU, callerCPU int
-	profiles           string
-	busy, onePort      bool
-	ports              ports
+	node                string
+	first, step         int // callers of the first step, and more in each
+	duration            time.Duration
+	json                bool
+	bad                 float64
+	limit               time.Duration
+	nodeCPU, callerCPU  int
+	profiles            string
+	busy, onePort, srtp bool
+	ports               ports
 }
 
 func rootCommand(p ports) *cobra.Command {
@@ -60,6 +60,7 @@ have left, and judged: the tones of their room and no others, level, clipping, g
 	f.StringVar(&o.profiles, "profiles", "", "`DIRECTORY` for the node's profiles: cpu, memory, goroutines")
 	f.BoolVar(&o.busy, "busy", false, "go on if the tool itself was late, because the machine does other things: memory and processor time are true, lateness is not")
 	f.StringVar(&o.ports.rtp, "rtp", p.rtp, "`FROM-TO`: the node's ports for RTP")
+	f.BoolVar(&o.srtp, "srtp", false, "all callers demand SRTP, with AES_CM_128_HMAC_SHA1_80")
 	f.BoolVar(&o.onePort, "one-port", false, "all callers send from one address and port, so that each needs a port of the node")
 	root.AddCommand(holdCommand(o), rampCommand(o), soakCommand(o))
 	return root

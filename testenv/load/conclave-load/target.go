@@ -60,6 +60,7 @@ func (o *options) start(ctx context.Context, program string, l *load.Options) (*
 		target.Stop()
 		return nil, nil, err
 	}
+	l.SRTP = o.srtp
 	l.SIP, l.Local, l.OnePort, l.Codes = target.SIP, local, o.onePort, load.Codes(rooms)
 	l.Joined = func(ctx context.Context) (int, error) { f, err := target.Figures(ctx); return f.Participants, err }
 	return target, rooms, nil
