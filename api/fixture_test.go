@@ -128,7 +128,8 @@ func newFixture(t testing.TB, open bool) *fixture {
 		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewBook(f.store, f.clock), Carriers: trunk.NewDesk(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
 		Files:   peers.NewRecordings(store.Place{Site: "here", Node: "n1"}, archive, nil),
 		Cluster: NewAlone(func() v1.Node { return v1.Node{Site: "here", Node: "n1"} }, func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }), Realm: "conclave",
-		Open: open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
+		LinkKeys: func() [][]byte { return [][]byte{[]byte("what the nodes share")} },
+		Open:     open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
 	f.handler = New(f.config)
 	f.server = httptest.NewServer(f.handler)
 	t.Cleanup(f.server.Close)

@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,7 +74,7 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 	if c.trusted = action == store.RuleTrust || trusted; c.trusted {
 		c.identifyAsserted(in)
 	}
-	c.guesser = c.countedAs(in.Source().Addr(), user, trusted)
+	c.guesser, c.phone = c.countedAs(in.Source().Addr(), user, trusted), c.engine.phoneBy(cmp.Or(user, in.From().User), in.Flow())
 	number, err := c.engine.config.Billing.AuthorizeNumber(ctx, called)
 	if errors.Is(err, billing.ErrUnknownNumber) {
 		name, _ := url.PathUnescape(in.RequestURI().User)

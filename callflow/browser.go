@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"strings"
-	"sync"
 
 	"github.com/google/uuid"
 
@@ -33,8 +32,6 @@ type browser struct {
 	keptBrowser
 	shown
 	back chan comeback
-	lost chan struct{} // closed when another node has the call
-	lose func()
 }
 
 // keptBrowser is what another node needs of it.
@@ -44,9 +41,7 @@ type keptBrowser struct {
 }
 
 func newBrowser(k keptBrowser) *browser {
-	b := &browser{keptBrowser: k, back: make(chan comeback, 1), lost: make(chan struct{})}
-	b.lose = sync.OnceFunc(func() { close(b.lost) })
-	return b
+	return &browser{keptBrowser: k, back: make(chan comeback, 1)}
 }
 
 // minSecret is how long the page's secret is at least.

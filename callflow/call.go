@@ -62,6 +62,8 @@ type call struct {
 	hops       int               // Max-Forwards for a call on its behalf
 	term       uint64            // how often the call has been taken over; hosting.mu
 	browser    *browser          // nil: it is not from the join page
+	phone      *keptPhone        // nil: it is not by the encrypted flow of a registration
+	overtaken  latch             // of a call that waits for its caller to come back
 	origin     Origin            // of its stay; hosting.mu
 	expired    atomic.Bool       // its time is over: no other node is to go on with it
 	handed     atomic.Int64      // when it last went from one node to another, Unix ns; 0: never

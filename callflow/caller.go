@@ -24,7 +24,7 @@ func transportOf(f signaling.Flow) string { return strings.ToLower(f.Network) }
 func newCall(e *Engine, in *signaling.Invite) *call {
 	c := makeCall(e, e.rowOf(in))
 	if seat := seatOf(in); seat != "" {
-		c.browser = newBrowser(keptBrowser{Seat: seat})
+		c.browser, c.overtaken = newBrowser(keptBrowser{Seat: seat}), newLatch()
 	}
 	c.hops = in.MaxForwards() - 1
 	c.step("invite", ok, c.row.Transport+" "+c.row.Source)

@@ -201,6 +201,10 @@ func (c *call) ring() bool {
 // ringNumber calls by one carrier after the other.
 func (c *call) ringNumber(ctx context.Context) bool {
 	c.row.Cause = store.CauseError
+	if edge, behind := c.engine.edge(); behind {
+		c.ringByEdge(ctx, edge)
+		return false
+	}
 	ways, err := c.engine.config.Trunks.Ways(ctx, c.row.To)
 	if err != nil {
 		c.log().Error("no carrier could be found for a call", "error", err)
@@ -343,6 +347,10 @@ func (e *Engine) callOut(want conference.CallOut) {
 	defer cancel()
 	if user, is := e.userAt(ctx, want.Room.Forward.Contact, want.Room.CustomerID); is {
 		e.ringUser(ctx, in, want.Caller, user)
+		return
+	}
+	if edge, behind := e.edge(); behind && want.Room.Forward.Contact != "" {
+		e.ringAll(ctx, in, want.Caller, map[*registrar.Binding]store.Place{nil: edge})
 		return
 	}
 	if want.Room.Forward.Contact != "" {

@@ -32,7 +32,7 @@ type comeback struct {
 
 var (
 	errAway      = errors.New("the browser has not come back")
-	errOvertaken = errors.New("the browser has come back at another node")
+	errOvertaken = errors.New("the caller has come back at another node")
 )
 
 // serveComeback gives an INVITE to the call that it names.
@@ -72,7 +72,7 @@ func (e *Engine) claim(ctx context.Context, id store.CallID, seat string) (c *ca
 		switch {
 		case c != nil && (c.browser == nil || c.browser.Seat != seat):
 			return nil, false
-		case c != nil && !isClosed(c.browser.lost):
+		case c != nil && !isClosed(c.overtaken.closed):
 			return c, true
 		case e.config.Custody == nil:
 			return nil, false
@@ -125,7 +125,7 @@ func (c *call) awaitBrowser() error {
 			if c.welcomeBack(back) == nil {
 				return nil
 			}
-		case <-c.browser.lost:
+		case <-c.overtaken.closed:
 			return errOvertaken
 		case <-c.stop:
 			return errAway

@@ -35,6 +35,7 @@
 //	contact.go       forwards the calls to an account's number to its telephone
 //	registering.go   notes where the telephones of SIP users are
 //	ringing.go       rings all telephones of a SIP user
+//	edge.go          has the site's edge call, for a node that the outside does not see
 //	rerouting.go     has another site call where no carrier is in reach
 //	abandon.go       the end of a call in which the program has panicked
 //
@@ -59,6 +60,7 @@
 //	planned_move.go  the conference moves as planned: its callers follow
 //	takeover.go      the ingress is lost, or stops: another node goes on with the call
 //	comeback.go      a browser comes back to its call, at any node of the site
+//	reflow.go        a telephone with TLS is reached where it has registered again
 //	kept.go          what the site keeps of a call for that
 //
 // media_quality.go, media_report.go, media_live.go and grades.go have the quality of calls, name.go the

@@ -30,6 +30,7 @@ type keptCall struct {
 	Leaving  store.ReleaseCause `json:",omitempty"` // it hears its last words
 	Invited  *Invitation        `json:",omitempty"` // nil: the caller has called by itself
 	Browser  *keptBrowser       `json:",omitempty"` // nil: it is not from the join page
+	Phone    *keptPhone         `json:",omitempty"`
 	Stranger bool               `json:",omitempty"` // it has been in local conferences alone
 	// Times of day do not tell how long the call has lasted: the clocks of two nodes differ, and any
 	// may be set. So a node counts from when its process began, which the others know.
@@ -62,7 +63,7 @@ func (c *call) keep() {
 func (c *call) asData() keptCall {
 	now := c.now()
 	k := keptCall{State: c.leg.State(), Run: c.engine.config.Incarnation, Uptime: c.engine.uptime(now), Answered: now.Sub(c.answeredAt),
-		Call: c.row, Steps: c.seq, Number: c.number, Hops: c.hops, Where: c.where, Standing: c.latest(), Stranger: c.stranger}
+		Call: c.row, Steps: c.seq, Number: c.number, Hops: c.hops, Where: c.where, Standing: c.latest(), Stranger: c.stranger, Phone: c.phone}
 	if c.room.ID != "" {
 		k.Found = &store.CodeMatch{Room: *c.room, Role: c.role}
 	} else {

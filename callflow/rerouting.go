@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -26,8 +27,10 @@ type Reroute struct {
 	Inviter       []int16 // the recorded name of who asks, at 8 kHz
 	InviterNumber string
 	Stay          billing.StayState
-	Tried         []string // sites that could not make it
-	Asked         bool     // somebody waits to be told of it
+	Tried         []string         // sites that could not make it
+	Asked         bool             // somebody waits to be told of it
+	Joins         bool             `json:",omitempty"` // and also that it has led into the conference: by an empty cause
+	Back          *roster.Standing `json:",omitempty"`
 }
 
 // ErrUnsure: the answer of another node did not come, which may make the call all the same.
@@ -67,6 +70,12 @@ func (r *rerouted) wait(id store.CallID, told func(store.ReleaseCause), now time
 	r.calls[id] = awaited{told, now.Add(fateTime)}
 }
 
+func (r *rerouted) awaits(id store.CallID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.calls[id].told != nil
+}
+
 func (r *rerouted) take(id store.CallID) func(store.ReleaseCause) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -87,23 +96,30 @@ func (c *call) reroute() bool {
 			continue
 		}
 		in.tried = append(in.tried, node.Site)
-		if c.rerouteTo(node) {
+		if c.rerouteTo(node, "no carrier takes the call from here") {
 			return true
 		}
 	}
 	return false
 }
 
-func (c *call) rerouteTo(node store.Place) bool {
+func (c *call) rerouteTo(node store.Place, why string) bool {
 	e, in, now := c.engine, c.invitation, c.now()
-	c.step("reroute", ok, fmt.Sprintf("to node %s at site %s: no carrier takes the call from here", node.Node, node.Site))
+	c.step("reroute", ok, fmt.Sprintf("to node %s at site %s: %s", node.Node, node.Site, why))
 	c.flush()
-	r := Reroute{Call: c.row, Steps: c.seq, Room: *c.room, Role: c.role, By: in.By, InviterNumber: in.InviterNumber, Stay: c.stay.State(now), Tried: in.tried, Asked: in.Told != nil}
+	r := Reroute{Call: c.row, Steps: c.seq, Room: *c.room, Role: c.role, By: in.By, InviterNumber: in.InviterNumber, Stay: c.stay.State(now), Tried: in.tried, Asked: in.Told != nil, Joins: true, Back: in.Back}
 	if in.Inviter != nil {
 		r.Inviter = in.Inviter.PCM(prompt.Narrowband)
 	}
 	if r.Asked {
-		e.rerouted.wait(c.row.ID, in.Told, now)
+		told, joined := in.Told, in.Joined
+		e.rerouted.wait(c.row.ID, func(cause store.ReleaseCause) {
+			if cause != "" {
+				told(cause)
+			} else if joined != nil {
+				joined()
+			}
+		}, now)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), rerouteTime)
 	defer cancel()
@@ -128,12 +144,15 @@ func (e *Engine) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	c := makeCall(e, r.Call)
 	c.row.Node, c.seq, c.room, c.role, c.talk = e.config.Place, r.Steps, &r.Room, r.Role, talkWith(r.Room)
-	c.invitation = &Invitation{Room: r.Room, Role: r.Role, By: r.By, InviterNumber: r.InviterNumber, tried: r.Tried}
+	c.invitation = &Invitation{Room: r.Room, Role: r.Role, By: r.By, InviterNumber: r.InviterNumber, Back: r.Back, tried: r.Tried}
 	if name := recordedName(r.Inviter, prompt.Narrowband); name != nil {
 		c.invitation.Inviter = name
 	}
 	if r.Asked {
 		c.invitation.Told = func(cause store.ReleaseCause) { e.tellOrigin(from, r.Call.ID, cause) }
+	}
+	if r.Asked && r.Joins {
+		c.invitation.Joined = func() { e.inform(func(context.Context) { e.tellOrigin(from, r.Call.ID, "") }) }
 	}
 	c.follow(e.config.Tracer.Call(c.row))
 	if !e.begin(c) {
@@ -145,7 +164,9 @@ func (e *Engine) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	if c.stay, err = e.config.Billing.Resume(ctx, r.Stay, c.now(), e.config.Place, e.config.Incarnation); err != nil {
 		c.log().Warn("the store could not be told yet which node settles the stay", "error", err)
 	}
-	go c.dialOut()
+	wanted, unring := context.WithCancel(context.Background())
+	c.invitation.Over = wanted.Done()
+	c.dialUntil(unring)
 	return nil
 }
 

@@ -25,6 +25,8 @@ type Registrars interface {
 	Elsewhere(ctx context.Context, users []string) []registrar.Binding
 	// StandIn is the node that calls the telephones of one: itself while it lives, else another of its site.
 	StandIn(node store.Place) store.Place
+	// Edge is the node that makes this one's calls to the outside; false: it makes them itself.
+	Edge() (store.Place, bool)
 	// The others are answered by the method of Engine with the same name.
 	Ring(ctx context.Context, node store.Place, r Ringing) error
 	Unring(ctx context.Context, node store.Place, call store.CallID) error
@@ -36,7 +38,7 @@ type Ringing struct {
 	Call       store.CallID
 	Room       store.Room
 	By, Caller string
-	Phone      registrar.Binding
+	Phone      *registrar.Binding // nil: the room is forwarded to a URI
 }
 
 // Rung tells how far such a call has come. Without Answered it is the last word.
@@ -62,14 +64,22 @@ type fork struct {
 
 // ringUser calls a user's telephones, and returns when one is with the caller, or none will be.
 func (e *Engine) ringUser(ctx context.Context, in Invitation, caller string, user store.SIPUser) {
-	phones := e.Phones(ctx, []store.SIPUser{user})[user.Username]
+	phones := map[*registrar.Binding]store.Place{}
+	for _, p := range e.Phones(ctx, []store.SIPUser{user})[user.Username] {
+		if phones[&p] = p.Node; e.config.Registrars != nil {
+			phones[&p] = e.config.Registrars.StandIn(p.Node)
+		}
+	}
+	e.ringAll(ctx, in, caller, phones)
+}
+
+// ringAll has each telephone called by its node.
+func (e *Engine) ringAll(ctx context.Context, in Invitation, caller string, phones map[*registrar.Binding]store.Place) {
 	f := &fork{nodes: map[store.CallID]store.Place{}, news: make(chan Rung, 3*len(phones))}
 	var calls []Ringing
-	for _, p := range phones {
+	for p, node := range phones {
 		r := Ringing{Call: store.NewCallID(), Room: in.Room, By: in.By, Caller: caller, Phone: p}
-		if f.nodes[r.Call], calls = p.Node, append(calls, r); e.config.Registrars != nil {
-			f.nodes[r.Call] = e.config.Registrars.StandIn(p.Node)
-		}
+		f.nodes[r.Call], calls = node, append(calls, r)
 	}
 	e.ringers.await(f)
 	defer e.ringers.forget(f)
@@ -77,7 +87,7 @@ func (e *Engine) ringUser(ctx context.Context, in Invitation, caller string, use
 	for _, r := range calls {
 		asked.Go(func() {
 			if err := e.ringAt(ctx, f.nodes[r.Call], r); err != nil {
-				e.config.Logger.Info("a telephone is not called", "user", user.Username, "node", f.nodes[r.Call].Node, "error", err)
+				e.config.Logger.Info("a telephone is not called", "call", r.Call, "node", f.nodes[r.Call].Node, "error", err)
 				e.Rung(Rung{Call: r.Call, Cause: store.CauseError})
 			}
 		})
@@ -105,7 +115,7 @@ func (e *Engine) follow(f *fork, over <-chan struct{}) store.ReleaseCause {
 			case r.Answered:
 				first = r.Call
 				e.unringAll(f, ringing)
-			case r.Call == first:
+			case r.Call == first, len(f.nodes) == 1 && r.Cause != store.CauseDeclined:
 				return r.Cause
 			case r.Cause == store.CauseDeclined && first == "": // by the user, for all telephones (RFC 3261 section 21.6.2)
 				return store.CauseBusy
@@ -191,7 +201,11 @@ func (e *Engine) Ring(from store.Place, r Ringing) error {
 		wanted, err := e.config.Registrars.Rung(ctx, from, news)
 		return wanted && err == nil
 	}
-	c := e.contactCall(r.Call, r.Caller, Invitation{Room: r.Room, By: r.By, Contact: r.Phone.User, Over: wanted.Done(), phone: &r.Phone,
+	contact := r.Room.Forward.Contact
+	if r.Phone != nil {
+		contact = r.Phone.User
+	}
+	c := e.contactCall(r.Call, r.Caller, Invitation{Room: r.Room, By: r.By, Contact: contact, Over: wanted.Done(), phone: r.Phone,
 		first:  func() bool { return tell(Rung{Answered: true}) },
 		Joined: func() { e.inform(func(context.Context) { tell(Rung{}) }) },
 		Told:   func(cause store.ReleaseCause) { tell(Rung{Cause: cause}) }})
@@ -199,15 +213,21 @@ func (e *Engine) Ring(from store.Place, r Ringing) error {
 		unring()
 		return fmt.Errorf("%w: it has as many as it may", ErrNodeBusy)
 	}
-	e.ringers.mu.Lock()
-	e.ringers.making[r.Call] = unring
-	e.ringers.mu.Unlock()
 	c.flush()
+	c.dialUntil(unring)
+	return nil
+}
+
+// dialUntil makes a call that Unring can end. It does not wait.
+func (c *call) dialUntil(unring context.CancelFunc) {
+	e, id := c.engine, c.row.ID
+	e.ringers.mu.Lock()
+	defer e.ringers.mu.Unlock()
+	e.ringers.making[id] = unring
 	go func() {
-		defer e.Unring(r.Call)
+		defer e.Unring(id)
 		c.dialOut()
 	}()
-	return nil
 }
 
 // Unring ends a call to a telephone, if that still rings.
@@ -243,6 +263,7 @@ func (c *call) ringPhone(ctx context.Context) bool {
 		c.leg.Hangup(200, "Call completed elsewhere")
 		return false
 	}
+	c.phone = c.engine.phoneBy(phone.User, phone.Flow)
 	c.isPickedUp(c.leg.Agreement())
 	c.stay.Answered(ctx, c.answeredAt, store.Carriage{})
 	return true

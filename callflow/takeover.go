@@ -30,8 +30,8 @@ type Custody interface {
 	// Release forgets a call that has ended. It does not wait.
 	Release(call store.CallID)
 	// Give gives a call to another node of the site, and returns when that has the caller;
-	// false: there is none.
-	Give(ctx context.Context, call store.CallID) bool
+	// false: there is none. Those that are named are the only ones asked.
+	Give(ctx context.Context, call store.CallID, to ...string) bool
 	// Mine says whether a call is still this node's, as far as the site can be asked.
 	Mine(ctx context.Context, call store.CallID) bool
 	// Claim has calls take over a call of another node, if its state is rightful; false: the site has no such call.
@@ -46,6 +46,23 @@ const (
 	// mineTime bounds the question whose a call is.
 	mineTime = 2 * time.Second
 )
+
+// latch tells that another node has a call. The zero value never does.
+type latch struct {
+	closed chan struct{}
+	once   func()
+}
+
+func newLatch() latch {
+	closed := make(chan struct{})
+	return latch{closed, sync.OnceFunc(func() { close(closed) })}
+}
+
+func (l latch) close() {
+	if l.once != nil {
+		l.once()
+	}
+}
 
 // takeovers are counts since the node started.
 type takeovers struct {
@@ -181,9 +198,7 @@ func (e *Engine) Lost(id store.CallID) {
 	e.mu.Unlock()
 	if c != nil {
 		e.taken.lost.Add(1)
-		if c.browser != nil {
-			c.browser.lose()
-		}
+		c.overtaken.close()
 		c.leg.Do(func() { c.lose("another node has taken it over") })
 	}
 }
@@ -226,7 +241,7 @@ func (e *Engine) revive(k keptCall) *call {
 	if k.Guesser != nil {
 		c.guesser = *k.Guesser
 	}
-	if k.Browser != nil {
+	if c.phone, c.overtaken = k.Phone, newLatch(); k.Browser != nil {
 		c.browser = newBrowser(*k.Browser)
 	}
 	if k.Invited != nil {
@@ -263,9 +278,13 @@ func (c *call) goOn(k keptCall, answered chan<- struct{}) {
 	began := c.now()
 	hasAnswered := sync.OnceFunc(func() { close(answered) })
 	err := contain.Do("take-over", c.engine.config.Logger, func() error {
-		if c.browser != nil {
-			hasAnswered() // nobody else waits for a page
+		switch {
+		case c.browser != nil:
+			hasAnswered() // nobody else waits for so long
 			return c.awaitBrowser()
+		case c.phone != nil:
+			hasAnswered()
+			return c.awaitFlow(k.State)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), reachTime)
 		defer cancel()

@@ -51,7 +51,7 @@ func (k keeper) Release(call store.CallID) {
 	}
 }
 
-func (k keeper) Give(context.Context, store.CallID) bool { return false }
+func (k keeper) Give(context.Context, store.CallID, ...string) bool { return false }
 
 func (k keeper) Claim(context.Context, custody.Calls, store.CallID, func([]byte) bool) (bool, error) {
 	return false, nil

@@ -231,9 +231,12 @@ func (c *Custody) Mine(ctx context.Context, call store.CallID) bool {
 
 // Give gives a call of this node to another one, which goes on with it: false if there is
 // none, or none takes it. It waits for the last state to be kept, and for the other node
-// to have the caller.
-func (c *Custody) Give(ctx context.Context, call store.CallID) bool {
-	others := slices.DeleteFunc(order(c.config.Takers(), call), func(n string) bool { return n == c.config.Self.Node })
+// to have the caller. If nodes are named, it asks no others.
+func (c *Custody) Give(ctx context.Context, call store.CallID, to ...string) bool {
+	if to == nil {
+		to = c.config.Takers()
+	}
+	others := slices.DeleteFunc(order(to, call), func(n string) bool { return n == c.config.Self.Node })
 	if len(others) == 0 || !c.kept(ctx, call) {
 		return false
 	}

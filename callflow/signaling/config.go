@@ -37,6 +37,8 @@ type Config struct {
 	// MinSE is the shortest session interval we take, by default and at least 90 s.
 	MinSE  time.Duration
 	Limits Limits
+	// Shun has scanners get no answer.
+	Shun bool
 	// Mirror, if set, is given each message as it came, and as it is about to leave. It must
 	// neither wait nor change it.
 	Mirror func(network string, from, to netip.AddrPort, raw []byte)

@@ -91,6 +91,10 @@ func (e *Endpoint) onRequest(r *request) {
 		_ = t.Receive(t.Origin()) // a copy: the state machine sends its last response again
 		return
 	}
+	if e.shuns(r) {
+		e.stats.dropped("scanner")
+		return
+	}
 	t, bad := e.addServerTx(r, key)
 	if bad != nil {
 		e.refuse(r.message, bad)

@@ -39,7 +39,7 @@
 // UDP does not tell who has sent a datagram, so nobody must get more from us than was sent in its name.
 // Responses go to the address that the request came from, and a refusal to a stranger goes once, with
 // nothing kept (servertx.go). Contact and Record-Route of a caller may name other hosts; those that never
-// answer are not called again and again (dialog_route.go).
+// answer are not called again and again (dialog_route.go). An edge does not answer scanners at all (scanners.go).
 //
 // # What is not supported
 //

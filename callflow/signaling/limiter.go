@@ -27,6 +27,7 @@ type rate struct{ perSecond, burst float64 }
 type bucket struct {
 	tokens float64
 	at     time.Time
+	record
 }
 
 func newLimiter(l Limits) *limiter {

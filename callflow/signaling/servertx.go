@@ -25,7 +25,7 @@ type serverTx struct {
 	*request
 	endpoint *Endpoint
 	earlier  *transaction // of the same INVITE, by another way; nil: none
-	stranger bool         // neither a carrier nor a node has sent it, and it belongs to no dialog
+	stranger bool         // see isStranger
 	// once: a refusal is sent once, and nothing is kept of it (RFC 3261 section 8.2.7). Strangers may
 	// forge where a datagram comes from, and others would get what is sent again. Who misses the
 	// refusal sends the request again, and it is a new one.
@@ -65,6 +65,7 @@ func (t *serverTx) respond(res *sip.Response) error {
 	if res.StatusCode >= 200 {
 		t.final, t.invite = res.StatusCode, nil
 		t.endpoint.stats.answered(t.method, t.final)
+		t.endpoint.fared(t, t.final)
 	} else {
 		t.once = false // with a provisional response, the request is not sent again
 	}
@@ -172,10 +173,15 @@ func copyKey(r *request) string {
 	return strings.Join([]string{r.callID, r.from.param("tag"), strconv.Itoa(int(r.cseq))}, "\x00")
 }
 
+// isStranger says whether neither a carrier nor a node has sent a request, and it belongs to no dialog.
+func (e *Endpoint) isStranger(r *request) bool {
+	return !certified(r.flow) && !e.limiter.trusts(r.flow.remote().Addr()) && (!r.inDialog() || e.dialogs.find(r.callID, r.to.param("tag")) == nil)
+}
+
 // addServerTx makes a transaction. Another refusal than nil: the table is full.
 func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	s := e.servers
-	stranger := !certified(r.flow) && !e.limiter.trusts(r.flow.remote().Addr()) && (!r.inDialog() || e.dialogs.find(r.callID, r.to.param("tag")) == nil)
+	stranger := e.isStranger(r)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.byKey) >= room(s.limit, stranger) {

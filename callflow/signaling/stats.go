@@ -19,7 +19,7 @@ type Stats struct {
 	Sent     map[Outcome]uint64 // requests that we sent and that were answered; 0: never
 	// Dropped by reason: rate (of a source), not_sip, keepalive, refused (answered
 	// without a transaction), stray_response, stray_ack, queue_full, panic,
-	// connections, handshake (of TLS).
+	// connections, handshake (of TLS), scanner.
 	Dropped            map[string]uint64
 	Dialogs            int
 	Pending            int // INVITEs without a final response

@@ -62,7 +62,8 @@ type hosts struct {
 }
 
 // Share says which of how many nodes this one is, beginning with 0. A limit of a carrier is for all of them
-// together: each keeps to its part, so that the limit holds also when they do not reach one another.
+// together: each keeps to its part, so that the limit holds also when they do not reach one another. A node behind an edge
+// is none of them: its rank is below 0.
 type Share func() (rank, nodes int)
 
 // part is this node's part of a limit.
@@ -274,7 +275,8 @@ func (d *Desk) due(c store.Carrier) (asks []func(context.Context)) {
 		s.probed = now
 		asks = append(asks, func(ctx context.Context) { d.probe(ctx, c) })
 	}
-	if wanted := c.Registers && !c.Off; wanted && (s.register == nil || !sameLogin(s.as, c) || !now.Before(s.renewAt)) {
+	rank, _ := d.share()
+	if wanted := c.Registers && !c.Off && rank >= 0; wanted && (s.register == nil || !sameLogin(s.as, c) || !now.Before(s.renewAt)) {
 		if s.register == nil || !sameLogin(s.as, c) {
 			s.register, s.as = d.sip.Registration(uri("", c), signaling.Credentials{Username: c.Username, Password: c.Password}), c
 		}

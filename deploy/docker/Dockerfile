@@ -14,7 +14,7 @@ USER 7940:7940
 
 # SIP, the API, and what nodes say to one another: RPC, Raft, gossip. RTP has 20000-29999/udp,
 # which is not named here: each published port starts a proxy. CONCLAVE_RTP=20000-20007 makes them eight.
-EXPOSE 5060/udp 5060/tcp 8080/tcp 7940/tcp 7941/tcp 7942/tcp 7942/udp 7943/tcp 7943/udp
+EXPOSE 5060/udp 5060/tcp 5061/tcp 8080/tcp 7940/tcp 7941/tcp 7942/tcp 7942/udp 7943/tcp 7943/udp
 
 # On SIGTERM a node gives its calls to the others of its site: let it have a minute (docker
 # stop -t 60).

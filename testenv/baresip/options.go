@@ -45,8 +45,10 @@ type Options struct {
 	Encryption Encryption
 	ICE        bool
 
+	Certificate        string // a file with one that it shows by TLS, and its key
 	Username, Password string // for digest challenges
 	Registrar          string // HOST:PORT to register with, for Name; default none
+	SecondRegistrar    string // to which it keeps a flow too, by RFC 5626
 
 	// Tone is the frequency in Hz of the sine that it says, at -20 dBFS; 0 is
 	// silence. Speaks is said in its place, again and again: at 16,000 Hz if G722
@@ -119,9 +121,14 @@ const rtpPorts = 16
 // configuration is baresip's file "config". Values are separated by tabs.
 func (o Options) configuration(p ports, voice, recordings string) string {
 	address := func(port int) string { return net.JoinHostPort(o.Local, strconv.Itoa(port)) }
+	certificate := ""
+	if o.Certificate != "" {
+		certificate = "sip_certificate\t" + o.Certificate
+	}
 	return strings.Join([]string{
 		"sip_listen\t" + address(p.sip),
 		"net_interface\t" + o.Local, // must be an address, or it looks for others
+		certificate,
 		"audio_source\taufile," + voice,
 		// A bridge whose other end nobody takes: it gives the pace of a sound card.
 		"audio_player\taubridge,nobody",
@@ -181,6 +188,9 @@ func (o Options) account(p ports) string {
 	}
 	account := fmt.Sprintf("<sip:%s@%s;transport=%s>;auth_user=%s;auth_pass=%s;regint=%d;audio_codecs=%s",
 		o.Name, host, o.transport(), username, password, interval, strings.Join(codecs, ","))
+	if o.SecondRegistrar != "" {
+		account += fmt.Sprintf(`;sipnat=outbound;outbound1="sip:%s;transport=%s";outbound2="sip:%s;transport=%[2]s"`, o.Registrar, o.transport(), o.SecondRegistrar)
+	}
 	if o.Encryption != "" {
 		account += ";mediaenc=" + string(o.Encryption)
 	}

@@ -91,6 +91,15 @@ func (p *Phone) Address() string {
 	return net.JoinHostPort(p.options.Local, strconv.Itoa(p.ports.sip))
 }
 
+// Log is all that it has written so far, with the SIP that it has sent and got.
+func (p *Phone) Log() string {
+	content, err := os.ReadFile(p.process.Log())
+	if err != nil {
+		return err.Error()
+	}
+	return string(content)
+}
+
 // Name is the user part of its address.
 func (p *Phone) Name() string { return p.options.Name }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Speaking starts a browser whose microphone is a tone (Hz), and which every page may use.
+// Speaking starts a browser whose microphone is a tone (Hz), and which every page may use. It believes any certificate.
 func Speaking(t testing.TB, frequency float64) *Browser {
 	t.Helper()
 	voice := filepath.Join(t.TempDir(), "voice.wav")
@@ -19,7 +19,7 @@ func Speaking(t testing.TB, frequency float64) *Browser {
 		t.Fatal(err)
 	}
 	return start(t, chromedp.Flag("use-fake-device-for-media-stream", true), chromedp.Flag("use-fake-ui-for-media-stream", true),
-		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.Flag("allow-loopback-in-peer-connection", true))
+		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.Flag("allow-loopback-in-peer-connection", true), chromedp.IgnoreCertErrors)
 }
 
 // ear listens to what a page plays from then on. It also has the microphone left as it is, for a browser takes a steady tone
@@ -56,6 +56,15 @@ const ear = `{
 
 // Listen has the page that is open listened to, before it calls.
 func (b *Browser) Listen() { b.t.Helper(); b.Evaluate(ear + "; 0") }
+
+// TimeTo has the page measure how long it takes from sending its form to playing a tone (Hz). The element #timed then tells.
+func (b *Browser) TimeTo(frequency float64) {
+	b.t.Helper()
+	b.Evaluate(fmt.Sprintf(`addEventListener('submit', async ({ timeStamp }) => {
+		while (!hears(%v)) await new Promise(done => setTimeout(done, 10));
+		document.querySelector('main').append(Object.assign(document.createElement('p'), { id: 'timed', className: 'hidden', textContent: Math.round(performance.now() - timeStamp) + ' ms' }));
+	})`, frequency))
+}
 
 // Hears waits until the page has played a tone (Hz) for half a second.
 func (b *Browser) Hears(frequency float64) {

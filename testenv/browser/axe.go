@@ -85,4 +85,5 @@ func (b *Browser) As(width int64, scheme string) {
 		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, colours)
 		return err
 	}))
+	b.Holds("!document.getAnimations().some(a => a instanceof CSSTransition)") // colours are on their way for a moment
 }

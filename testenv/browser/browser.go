@@ -91,6 +91,9 @@ func (b *Browser) Type(field, text string) {
 	b.do(chromedp.SendKeys(chromedp.CSS(field), text))
 }
 
+// Press presses keys, wherever the focus is.
+func (b *Browser) Press(keys string) { b.t.Helper(); b.do(chromedp.KeyEvent(keys)) }
+
 // Choose chooses a file in a field, named by a CSS selector.
 func (b *Browser) Choose(field, file string) {
 	b.t.Helper()

@@ -43,10 +43,15 @@ func built(t testing.TB, v variant) string {
 // Command runs a command of the program, such as "rooms", "list", against this node as
 // a user would, and returns what it printed. The error has what it said.
 func (n *Node) Command(ctx context.Context, args ...string) (string, error) {
+	return n.CommandWith(ctx, "", args...)
+}
+
+// CommandWith gives it something to read.
+func (n *Node) CommandWith(ctx context.Context, input string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, n.path, args...)
-	cmd.Env = append(os.Environ(), "CONCLAVE_API="+n.API(), "CONCLAVE_TOKEN="+n.options.Token)
+	cmd.Env = append(os.Environ(), "CONCLAVE_API="+n.API(), "CONCLAVE_API_CA="+n.cert, "CONCLAVE_TOKEN="+n.options.Token)
 	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errs
 	err := n.options.In.Start(cmd)
 	if err == nil {
 		err = cmd.Wait()

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -16,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/process"
+	"github.com/conclave-voice/conclave/testenv/selfsigned"
 )
 
 // Options say how to start a node. The zero value is "conclave dev" as a user gets it.
@@ -29,6 +31,7 @@ type Options struct {
 	In       *netns.Namespace // where it runs; nil: where the test does
 	IPv6     bool             // it takes calls by IPv6 too: see SIP6
 	TLS      bool             // and by TLS: see SIPTLS. Only conclave dev needs no certificate for it
+	HTTPS    bool             // its API and pages have a certificate that it has signed itself
 	DataDir  string           // default a directory that is removed with the test
 	RTPPorts int              // how many; default 200, at most 500
 	Package  string           // the program, from the module's root; default ./cmd/conclave
@@ -44,6 +47,7 @@ type Node struct {
 	sip     int
 	http    int
 	rtp     int
+	cert    string // of the API; empty: it has none
 	client  *http.Client
 	process *process.Process
 }
@@ -60,6 +64,11 @@ func Start(t testing.TB, o Options) *Node {
 	ports := loopback.Ports(t, 4)
 	n := &Node{t: t, options: o, path: path, sip: ports, http: ports + 2, rtp: loopback.Ports(t, o.RTPPorts),
 		client: &http.Client{Transport: &http.Transport{DialContext: o.In.DialContext, DisableKeepAlives: true}, Timeout: 5 * time.Second}}
+	if o.HTTPS {
+		n.cert = filepath.Join(t.TempDir(), "api.crt")
+		selfsigned.Write(t, n.cert, n.cert+".key", time.Now().AddDate(1, 0, 0))
+		n.client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
+	}
 	n.start()
 	return n
 }
@@ -100,6 +109,9 @@ func (n *Node) start() {
 	if n.options.TLS {
 		args = append(args, "--sip-tls", strconv.Itoa(n.sip+1))
 	}
+	if n.cert != "" {
+		args = append(args, "--tls-cert", n.cert, "--tls-key", n.cert+".key")
+	}
 	n.process = process.Start(n.t, process.Command{
 		Name: n.options.Name, Path: n.path, Args: append(args, n.options.Flags...), In: n.options.In,
 		// Nodes and callers share one machine, on which audio is late at times, and the database too.
@@ -119,7 +131,12 @@ func (n *Node) SIP6() string { return net.JoinHostPort(net.IPv6loopback.String()
 func (n *Node) RTP() (first, last int) { return n.rtp, n.rtp + n.options.RTPPorts - 1 }
 
 // API is the base URL of the HTTP API, without a slash at its end.
-func (n *Node) API() string { return "http://" + loopback.Address(n.http) }
+func (n *Node) API() string {
+	if n.cert != "" {
+		return "https://" + loopback.Address(n.http)
+	}
+	return "http://" + loopback.Address(n.http)
+}
 
 // Token is the one that commands use.
 func (n *Node) Token() string { return n.options.Token }

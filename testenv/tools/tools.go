@@ -27,6 +27,7 @@ var (
 	Promtool   = Tool{"promtool", "prometheus"}
 	Prometheus = Tool{"prometheus", "prometheus"}
 	Aiosmtpd   = Tool{"aiosmtpd", "python3-aiosmtpd"}
+	Coturn     = Tool{"turnserver", "coturn"}
 	Nftables   = Tool{"nft", "nftables"}
 	// With its path, for it is where only root looks for programs.
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}

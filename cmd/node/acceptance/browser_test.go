@@ -74,7 +74,7 @@ func TestJoinInABrowser(t *testing.T) {
 
 // frontDoor stands for the name of a site in DNS: each connection goes to the first of some nodes that takes it. cut ends them
 // all, as a change of the network does.
-func frontDoor(t *testing.T, nodes ...*node.Node) (url string, cut func()) {
+func frontDoor(t *testing.T, nodes ...string) (address string, cut func()) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -97,7 +97,7 @@ func frontDoor(t *testing.T, nodes ...*node.Node) (url string, cut func()) {
 			mu.Lock()
 			open = append(open, outside)
 			for _, n := range nodes {
-				if inside, err := net.Dial("tcp", strings.TrimPrefix(n.API(), "http://")); err == nil {
+				if inside, err := net.Dial("tcp", strings.TrimPrefix(n, "http://")); err == nil {
 					pass(inside, outside)
 					pass(outside, inside)
 					break
@@ -106,7 +106,7 @@ func frontDoor(t *testing.T, nodes ...*node.Node) (url string, cut func()) {
 			mu.Unlock()
 		}
 	})
-	return "http://" + l.Addr().String(), cut
+	return l.Addr().String(), cut
 }
 
 // A browser and two telephones with SRTP are at one node. The browser's network changes, and then the node is killed. All are back by
@@ -123,9 +123,9 @@ func TestEncryptedCallersOutliveTheirNode(t *testing.T) {
 		must(t, p.HearsNone(ctx, 200*time.Millisecond))
 		must(t, p.SendDigits(ctx, operatorCode+"#"))
 	}
-	door, cut := frontDoor(t, ingress, c.nodes["a3"])
+	door, cut := frontDoor(t, ingress.API(), c.nodes["a3"].API())
 	b := browser.Speaking(t, tone.Caller(1))
-	b.Open(strings.Replace(linkTo(t, ctx, ingress, "Weekly", "--name", "Ann"), ingress.API(), door, 1))
+	b.Open(strings.Replace(linkTo(t, ctx, ingress, "Weekly", "--name", "Ann"), ingress.API(), "http://"+door, 1))
 	b.Listen()
 	b.Click("main", "Join")
 	b.Shows("You are in.")

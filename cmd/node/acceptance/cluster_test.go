@@ -30,7 +30,7 @@ type cluster struct {
 type flags []string
 
 // startCluster sets a cluster up from nothing with the program's commands: sites with
-// the names of their nodes, the first site first. One named "edge" has that role. Each node is ready.
+// the names of their nodes, the first site first. One named "edge" has that role, and those named "inside…" are behind it. Each node is ready.
 func startCluster(t *testing.T, ctx context.Context, sites ...[]string) *cluster {
 	t.Helper()
 	return startClusterWith(t, ctx, nil, sites...)
@@ -62,6 +62,9 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 			ports := 4 // a pair for links, and one for all calls
 			if name == "edge" {
 				flags, ports = append(flags, "--role", "edge"), 2
+			}
+			if strings.HasPrefix(name, "inside") {
+				flags = append(flags, "--role", "processing")
 			}
 			if join == "" {
 				join = address

@@ -1,6 +1,9 @@
 package acceptance
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/linphone"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/selfsigned"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -78,5 +82,30 @@ func TestLinphoneEncrypts(t *testing.T) {
 			must(t, a.Hears(ctx, tone.Caller(1), time.Second))
 			hearsExactly(t, ctx, b, 2, 0)
 		})
+	}
+}
+
+// A carrier is trusted for the certificate that it shows, and not for its address.
+func TestCarrierShowsACertificate(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	sign := func() (cert, withKey string) {
+		cert, withKey = filepath.Join(t.TempDir(), "crt"), filepath.Join(t.TempDir(), "pem")
+		selfsigned.Write(t, cert, withKey, time.Now().AddDate(1, 0, 0))
+		public, err1 := os.ReadFile(cert)
+		key, err2 := os.ReadFile(withKey)
+		must(t, errors.Join(err1, err2, os.WriteFile(withKey, append(public, key...), 0o600)))
+		return cert, withKey
+	}
+	known, carrier := sign()
+	_, stranger := sign()
+	n := startRunWith(t, ctx, node.Options{TLS: true, Flags: append(withTLS(t), "--sip-tls-ca", known)})
+	command(t, ctx, n, "rules", "add", "trust", "--position", "1", "--transport", "mtls")
+	command(t, ctx, n, "rules", "add", "refuse", "--position", "2")
+	for shown, want := range map[string]bool{carrier: true, stranger: false, "": false} {
+		p := phone(t, 0, baresip.Options{TLS: true, Certificate: shown})
+		if err := p.Call(ctx, number, n.SIPTLS()); (err == nil) != want || err != nil && !strings.Contains(err.Error(), "403") {
+			t.Errorf("with the certificate %q: %v", shown, err)
+		}
 	}
 }

@@ -2,7 +2,7 @@ package acceptance
 
 import (
 	"context"
-	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/linphone"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/selfsigned"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -19,11 +20,8 @@ const userPassword = "correct-horse"
 // addUser makes a SIP user, as an operator does.
 func addUser(t *testing.T, ctx context.Context, n *node.Node, name, account string) {
 	t.Helper()
-	cmd := exec.CommandContext(ctx, node.Program(t), "users", "set", name, "--account", account, "--api", n.API())
-	cmd.Stdin, cmd.Env = strings.NewReader(userPassword+"\n"), append(cmd.Environ(), "CONCLAVE_TOKEN="+n.Token())
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	_, err := n.CommandWith(ctx, userPassword+"\n", "users", "set", name, "--account", account)
+	must(t, err)
 }
 
 // deskPhone is a user's telephone that has registered, and speaks the nth tone.
@@ -169,4 +167,53 @@ func TestTelephonesAtSeveralNodes(t *testing.T) {
 	}
 	must(t, ann.Dial(ctx, "bob", c.nodes["a1"].SIP()))
 	picksUp(t, ctx, ann, 1, bob...)
+}
+
+// withTLS are the flags of nodes that take SIP over TLS.
+func withTLS(t *testing.T) flags {
+	cert, key := filepath.Join(t.TempDir(), "sip.crt"), filepath.Join(t.TempDir(), "sip.key")
+	selfsigned.Write(t, cert, key, time.Now().AddDate(1, 0, 0))
+	return flags{"--sip-tls-cert", cert, "--sip-tls-key", key}
+}
+
+// The node of a telephone with TLS is killed. The telephone has a second flow to another, and its call goes on there.
+func TestCallByTLSOutlivesItsNode(t *testing.T) {
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 4*time.Minute)
+	c := startClusterWith(t, ctx, withTLS(t), []string{"a1", "a2", "a3"})
+	addUser(t, ctx, c.nodes["a1"], "ann", "acme-1")
+	first, second := c.nodes["a2"].SIPTLS(), c.nodes["a3"].SIPTLS()
+	ann, other := deskPhone(t, ctx, 0, "ann", first, baresip.Options{TLS: true, SecondRegistrar: second, Encryption: baresip.SDES}), c.call(1, "a1")
+	hasPhones(t, ctx, c.nodes["a1"], "ann", 1)
+	must(t, ann.Call(ctx, operatorNumber, first))
+	must(t, ann.SendDigits(ctx, operatorCode+"#"))
+	must(t, other.Hears(ctx, tone.Caller(0), time.Second))
+	c.nodes["a2"].Kill9()
+	must(t, c.nodes["a3"].AwaitMetric(ctx, "conclave_calls_taken_over_total", nil, func(v float64) bool { return v == 1 }))
+	must(t, other.Hears(ctx, tone.Caller(0), time.Second))
+	must(t, ann.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, ann.Hangup(ctx))
+	must(t, other.Hangup(ctx))
+	c.hungUp("a1", 2)
+}
+
+// Telephones behind a NAT that lets nothing in by itself are called by the way that they have registered by.
+func TestTelephonesBehindANATRing(t *testing.T) {
+	t.Parallel()
+	const at = "198.51.100.2:5060"
+	ctx := within(t, 3*time.Minute)
+	office, server := behindNAT(t, ctx)
+	n := node.Start(t, node.Options{In: server, RTPPorts: 4, Flags: []string{"--sip", at}})
+	must(t, n.WaitReady(ctx))
+	inOffice := baresip.Options{In: office, Local: "192.168.1.2"}
+	byTCP := inOffice
+	byTCP.TCP = true
+	addUser(t, ctx, n, "ann", "conf1234")
+	addUser(t, ctx, n, "bob", "conf1234")
+	ann, bob := deskPhone(t, ctx, 0, "ann", at, inOffice), []*baresip.Phone{deskPhone(t, ctx, 1, "bob", at, inOffice), deskPhone(t, ctx, 2, "bob", at, byTCP)}
+	for i := range bob {
+		must(t, ann.Dial(ctx, "bob", at))
+		picksUp(t, ctx, ann, i+1, bob...)
+	}
 }

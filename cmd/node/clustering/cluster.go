@@ -214,17 +214,22 @@ func (c *Cluster) Patience(site string) time.Duration {
 	return c.config.Timing.patience(site == c.self.Site)
 }
 
-// Rank says which of the live nodes this one is, by their names, and how many there are.
+// Rank says which of the live nodes that talk to carriers this one is, by their names, and how many there are. It is -1 behind an edge.
 func (c *Cluster) Rank() (rank, nodes int) {
 	self := c.self.Site + "/" + c.self.Node
+	hidden := false
 	for _, m := range c.gossip.Members() {
-		if !m.Alive {
+		if behind := len(c.edgesOf(m.Site, m.Role)) > 0; !m.Alive || behind {
+			hidden = hidden || behind && m.ID() == self
 			continue
 		}
 		nodes++
 		if m.ID() < self {
 			rank++
 		}
+	}
+	if hidden {
+		return -1, nodes
 	}
 	return rank, nodes
 }

@@ -2,6 +2,7 @@ package clustering
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store"
@@ -164,6 +166,27 @@ func (r registrars) StandIn(node store.Place) store.Place {
 		node.Node = slices.Min(takers)
 	}
 	return node
+}
+
+func (r registrars) Edge() (store.Place, bool) {
+	edges := r.edgesOf(r.self.Site, r.config.role)
+	if len(edges) == 0 {
+		return store.Place{}, false
+	}
+	return store.Place{Site: r.self.Site, Node: edges[rand.N(len(edges))]}, true
+}
+
+// edgesOf are the edges that make the calls of a node with a role; none: it makes them itself.
+func (c *Cluster) edgesOf(site string, role gossip.Role) (edges []string) {
+	if role != gossip.RoleProcessing || c.Modern() != nil {
+		return nil
+	}
+	for _, m := range c.members() {
+		if m.Site == site && m.Role == gossip.RoleEdge && m.Alive && !m.Left && !m.Draining {
+			edges = append(edges, m.Node)
+		}
+	}
+	return edges
 }
 
 func (r registrars) Ring(ctx context.Context, node store.Place, want callflow.Ringing) error {

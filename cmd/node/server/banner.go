@@ -3,14 +3,22 @@ package server
 import (
 	"fmt"
 	"io"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
 )
 
 // banner tells how to call in.
-func banner(w io.Writer, c Config, sip, http string) {
+func banner(w io.Writer, c Config, sip []signaling.Address, http string) {
+	ways := "UDP or TCP"
+	if i := slices.IndexFunc(sip, func(a signaling.Address) bool { return strings.EqualFold(a.Network, "tls") }); i >= 0 {
+		ways += fmt.Sprintf("; TLS at port %d", sip[i].Addr.Port())
+	}
 	fmt.Fprintf(w, `
 Conclave is ready.
 
-  Call   sip:%[1]s@%[2]s      (UDP or TCP)
+  Call   sip:%[1]s@%[2]s      (%[8]s)
          Demo room: guest code 123456, host code 987654
          Board (moderated): guest code 234567, host code 876543
          End a code with the pound key. From another machine log in as %[3]s / %[4]s.
@@ -19,6 +27,7 @@ Conclave is ready.
 
   SIPp      sipp -sn uac -s %[1]s -i 127.0.0.1 -m 1 -d 10000 %[2]s     (a call of ten seconds that hears the prompts)
 
+  Join   conclave rooms link "Demo room"%[7]s     (prints a link: open it in a browser)
   Invite conclave rooms call "Demo room" "+49 89 1234560"%[7]s     (a test telephone joins, and plays music)
 
   See    http://%[5]s/ in a browser: who is in a room, and who speaks
@@ -26,7 +35,7 @@ Conclave is ready.
   Health http://%[5]s/readyz, figures for Prometheus http://%[5]s/metrics
   Data   %[6]s
   Stop   Ctrl-C
-`, demoNumber, sip, demoUser, demoPassword, http, c.DataDir, where(http))
+`, demoNumber, sip[0].Addr, demoUser, demoPassword, http, c.DataDir, where(http), ways)
 }
 
 // where is what the commands must be told to find this node.

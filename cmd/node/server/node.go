@@ -306,7 +306,7 @@ func (n *Node) bind(ctx context.Context, s settings) error {
 		}
 	}
 	n.sip, err = signaling.Listen(signaling.Config{Mirror: mirror, Observe: n.messages.Observe, Listen: listen, TLS: n.tls.config(), Public: s.public,
-		UserAgent: "Conclave", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)}, Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}, n.calls)
+		UserAgent: "Conclave", Shun: n.config.Role == "edge", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)}, Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}, n.calls)
 	if err != nil {
 		return inUse("--sip", n.config.SIP, err)
 	}
@@ -337,7 +337,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	n.joined.Store(n.cluster == nil)
 	n.admit()
 	if n.config.Seed {
-		banner(out, n.config, n.sip.Addrs()[0].Addr.String(), n.web.Addr().String())
+		banner(out, n.config, n.sip.Addrs(), n.web.Addr().String())
 	}
 	n.logger.Info("ready", "site", n.run.Site, "node", n.run.Node, "sip", n.sip.Addrs()[0].Addr.String(), "http", n.web.Addr().String())
 	parts := []part{

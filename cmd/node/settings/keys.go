@@ -107,7 +107,7 @@ func keys() []key {
 		text(sectionCluster, "cluster", "`ADDRESS:PORT` for other nodes, and the first of four ports: RPC, Raft (TCP), gossip in the site and across sites (TCP and UDP); empty: the address of sip and port 7940", func(c *server.Config) *string { return &c.Cluster }),
 		text(sectionCluster, "join", "`HOST:PORT,...` of any other nodes, as they have it in cluster; one that answers is enough", func(c *server.Config) *string { return &c.Join }),
 		text(sectionCluster, "founders", "`NODE,...` of this site that begin its Raft group together, the same list at each of them; empty at a node that joins a site which runs", func(c *server.Config) *string { return &c.Founders }),
-		text(sectionCluster, "role", "`ROLE`: all, edge (takes calls, hosts no conference) or processing", func(c *server.Config) *string { return &c.Role }),
+		text(sectionCluster, "role", "`ROLE`: all; edge (takes and makes calls, hosts no conference, ignores scanners); or processing (has an edge of its site make its calls, while there is one)", func(c *server.Config) *string { return &c.Role }),
 
 		duration(sectionCluster, "node-timeout", "`TIME` without a sign of life after which another node of the site counts as lost, 1s to 10s: its callers and conferences are then taken over. Longer for a network with short breaks. With this and the next two, nodes may differ while you change them", func(c *server.Config) *time.Duration { return &c.Timing.Node }),
 		duration(sectionCluster, "site-timeout", "`TIME` without an answer after which another site counts as lost, 2s to 1m: callers then talk in local conferences. Longer for links with short breaks, or with round trips of more than 0.4s", func(c *server.Config) *time.Duration { return &c.Timing.Site }),

@@ -98,7 +98,7 @@ async function makeLink(room) {
   });
   if (!done) return false;
   const text = made.url ?? new URL(made.path, location.href).href;
-  await dialog('The link', [h('p', null, 'Whoever has it can join until ', time(made.until), '.'), h('p', null, h('code', null, text), copy(text, 'the link'))], 'Done');
+  if (await dialog('The link', [h('p', null, 'Whoever has it can join until ', time(made.until), '.'), h('p', null, h('code', null, text))], 'Copy', false)) await toClipboard(text, 'the link');
   return false;
 }
 

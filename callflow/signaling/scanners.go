@@ -1,0 +1,68 @@
+package signaling
+
+import (
+	"net/netip"
+	"regexp"
+	"time"
+)
+
+// Scanners try numbers, names and passwords by the thousand. Config.Shun has them get no answer, so that they cost nothing and go away.
+// The sender of a datagram can be forged, so whoever has a call or a registration is heard all the same.
+
+const (
+	// An address is shunned for shunTime when it has been refused so often within refusalTime, and never let in.
+	maxRefusals = 100
+	refusalTime = time.Minute
+	shunTime    = 10 * time.Minute
+)
+
+// scanner finds the names that well-known ones give themselves.
+var scanner = regexp.MustCompile(`(?i)friendly-scanner|sipvicious|sipcli|sip-scan|sundayddr|pplsip|VaxSIPUserAgent`)
+
+// record is how an address has fared of late.
+type record struct {
+	refusals       int
+	since, shunned time.Time // the first of them; until when
+}
+
+// shuns says whether a request is to get no answer.
+func (e *Endpoint) shuns(r *request) bool {
+	now, from := e.config.Clock.Now(), r.flow.remote().Addr()
+	if !e.config.Shun || !e.isStranger(r) || e.held.holds(r.flow, now) {
+		return false
+	}
+	shunned := scanner.MatchString(r.get("user-agent"))
+	e.limiter.recordOf(from, now, func(rec *record) { shunned = shunned || now.Before(rec.shunned) })
+	return shunned
+}
+
+// fared notes the answer to a stranger.
+func (e *Endpoint) fared(t *serverTx, status int) {
+	if !e.config.Shun || !t.stranger {
+		return
+	}
+	now, from := e.config.Clock.Now(), t.flow.remote().Addr()
+	e.limiter.recordOf(from, now, func(rec *record) {
+		switch {
+		case status < 300 && t.method != "OPTIONS":
+			rec.refusals = 0
+		case status < 400 || status >= 500:
+		case status == 401 && t.get("authorization") == "": // each telephone begins so, and an office's all at once
+		case rec.refusals == 0 || now.Sub(rec.since) > refusalTime:
+			rec.refusals, rec.since = 1, now
+		case rec.refusals+1 < maxRefusals:
+			rec.refusals++
+		default:
+			*rec = record{shunned: now.Add(shunTime)}
+			e.logger.Warn("an address is refused again and again, and gets no answer for a while", "source", from, "for", shunTime)
+		}
+	})
+}
+
+// recordOf has that of an address looked at, or changed.
+func (l *limiter) recordOf(a netip.Addr, now time.Time, use func(*record)) {
+	a = a.Unmap().WithZone("")
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	use(&l.bucket(netip.PrefixFrom(a, a.BitLen()), l.source, now).record)
+}

@@ -1,0 +1,66 @@
+package acceptance
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/sipp"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+// Who calls, who is called into a conference, and the telephone that a number is forwarded to: all see the edge alone, also when a
+// node behind it wants the call.
+func TestOnlyTheEdgeIsSeen(t *testing.T) {
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 4*time.Minute)
+	c := startClusterWith(t, ctx, flags{"--country", "DE"}, []string{"inside1", "inside2", "edge"})
+	edge, inside := c.nodes["edge"], c.nodes["inside1"]
+	person := baresip.Start(t, baresip.Options{Name: "+49891234567", Tone: tone.Caller(1), Answers: true})
+	desk := baresip.Start(t, baresip.Options{Name: "desk", Tone: tone.Caller(2)})
+	for _, args := range [][]string{
+		{"tariffs", "set-rate", "Standard", "0.05", "--service", "outgoing"},
+		{"carriers", "set", "Person", person.Address()},
+		{"routes", "add", "Person", "--number", "4989"},
+		{"carriers", "set", "Busy", sipp.Answer(t, sipp.Answerer{Status: 486}).Address()},
+		{"routes", "add", "Busy", "--number", "4930"},
+		{"numbers", "add", "4989111", "--forward", "sip:desk@" + desk.Address(), "--account", "acme-1"},
+	} {
+		command(t, ctx, inside, args...)
+	}
+	caller := c.call(0, "edge")
+	if focus, _ := c.focus("edge"); focus == "edge" {
+		t.Error("the edge hosts the conference")
+	}
+	called := make(chan string, 1)
+	go func() {
+		out, _ := inside.Command(ctx, "rooms", "call", "Weekly", "089 1234567", "030 1234567")
+		called <- out
+	}()
+	must(t, person.HearsNone(ctx, time.Second))
+	must(t, person.SendDigits(ctx, "1"))
+	if out := <-called; !strings.Contains(out, "089 1234567: in the conference") || !strings.Contains(out, "030 1234567: busy") {
+		t.Error(out)
+	}
+	must(t, caller.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, person.Hears(ctx, tone.Caller(0), time.Second))
+
+	other := phone(t, 3, baresip.Options{})
+	must(t, other.Dial(ctx, "4989111", edge.SIP()))
+	rings(t, ctx, desk)
+	must(t, desk.Accept(ctx))
+	must(t, other.Hears(ctx, tone.Caller(2), time.Second))
+	must(t, desk.Hears(ctx, tone.Caller(3), time.Second))
+
+	for _, p := range []*baresip.Phone{caller, person, desk, other} {
+		seen := p.Log()
+		for name, n := range c.nodes {
+			if strings.Contains(seen, n.SIP()) != (n == edge) {
+				t.Errorf("%s has seen %s: %v", p.Name(), name, n != edge)
+			}
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package acceptance
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/process"
+	"github.com/conclave-voice/conclave/testenv/tone"
+	"github.com/conclave-voice/conclave/testenv/tools"
+)
+
+// Somebody makes a link in the portal, and joins by it with the keyboard alone. Nothing keeps anybody from using the page, as far as a
+// program can find out. It tells the time to the first sound. CONCLAVE_PICTURES=DIR keeps pictures.
+func TestJoinPageIsForEverybody(t *testing.T) {
+	testenv.Long(t)
+	axe := browser.Axe(t)
+	ctx := within(t, 4*time.Minute)
+	n := startNode(t, ctx)
+	p := phone(t, 0, baresip.Options{})
+	dialIn(t, ctx, n, p, hostCode)
+	b := browser.Speaking(t, tone.Caller(1))
+	looksWell := func(name string) {
+		for _, width := range []int64{390, 1280} {
+			for _, scheme := range []string{"light", "dark"} {
+				b.As(width, scheme)
+				for _, problem := range b.Complaints(axe) {
+					t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
+				}
+				b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))
+				if dir := os.Getenv("CONCLAVE_PICTURES"); dir != "" {
+					must(t, os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d-%s.png", name, width, scheme)), b.Picture(), 0o600))
+				}
+			}
+		}
+	}
+	b.Open(n.API() + "/console/#/rooms")
+	b.Click("main", "Demo room")
+	b.Click("main", "Make a link")
+	b.Type("dialog [name=name]", "Zoë Müller-Lüdenscheidt of the Accounts Office\r")
+	link := b.Read("dialog code")
+	looksWell("link")
+
+	page, _, _ := strings.Cut(link, "#")
+	b.Open(page)
+	b.Press("\tAnn\t234567\r")
+	b.Shows("The access code is wrong")
+	looksWell("door")
+
+	b.Open("about:blank")
+	b.Open(link)
+	b.Listen()
+	b.TimeTo(tone.Caller(0))
+	b.Press("\t\t\r")
+	b.Hears(tone.Caller(0))
+	t.Logf("from the button to the other caller's tone: %s", b.Read("#timed"))
+	b.Shows("You are in.")
+	b.Press("\t\t \t ") // past the list to the first button, and to the second
+	b.Shows("hand raised · muted", "host · speaking")
+	looksWell("room")
+	b.Press("\t\r")
+	b.Shows("You have left.")
+}
+
+// A browser that finds no way for UDP talks through a TURN server, by TCP. Its page and its SIP come by HTTPS.
+func TestBrowserBehindAFirewall(t *testing.T) {
+	t.Parallel()
+	tools.Need(t, tools.Coturn)
+	ctx := within(t, 4*time.Minute)
+	const secret = "what the server and the nodes share"
+	dir, port := t.TempDir(), loopback.Ports(t, 22)
+	must(t, os.WriteFile(filepath.Join(dir, "secret"), []byte(secret+"\n"), 0o600))
+	relay := process.Start(t, process.Command{Name: "coturn", Path: tools.Coturn.Program, Args: []string{"-n", "--no-cli", "--no-tls", "--no-dtls", "--no-udp",
+		"--listening-ip=127.0.0.1", "--relay-ip=127.0.0.1", "--allow-loopback-peers", "--listening-port=" + strconv.Itoa(port),
+		"--min-port=" + strconv.Itoa(port+2), "--max-port=" + strconv.Itoa(port+21), "--relay-threads=1", "--realm=test", "--use-auth-secret", "--static-auth-secret=" + secret,
+		"--log-file=stdout", "--pidfile=" + filepath.Join(dir, "pid"), "--db=" + filepath.Join(dir, "db")}})
+	must(t, relay.Poll(ctx, func() error {
+		c, err := net.Dial("tcp", loopback.Address(port))
+		if err == nil {
+			c.Close()
+		}
+		return err
+	}))
+	n := node.Start(t, node.Options{HTTPS: true, Flags: []string{"--turn", "turn:" + loopback.Address(port) + "?transport=tcp", "--turn-secret-file", filepath.Join(dir, "secret")}})
+	must(t, n.WaitReady(ctx))
+	p := phone(t, 0, baresip.Options{})
+	dialIn(t, ctx, n, p, hostCode)
+	b := browser.Speaking(t, tone.Caller(1))
+	b.Open(linkTo(t, ctx, n, "Demo room", "--name", "Ann"))
+	b.Listen()
+	b.Evaluate("window.overrule = { iceTransportPolicy: 'relay' }; 0")
+	b.Click("main", "Join")
+	b.Hears(tone.Caller(0))
+	hearsExactly(t, ctx, p, 2, 1)
+	b.Shows("You are in.", "2 people")
+}
