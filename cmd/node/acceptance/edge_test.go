@@ -48,7 +48,7 @@ func TestOnlyTheEdgeIsSeen(t *testing.T) {
 	must(t, caller.Hears(ctx, tone.Caller(1), time.Second))
 	must(t, person.Hears(ctx, tone.Caller(0), time.Second))
 
-	other := phone(t, 3, baresip.Options{})
+	other := phone(t, 3, baresip.Options{Encryption: baresip.DTLS})
 	must(t, other.Dial(ctx, "4989111", edge.SIP()))
 	rings(t, ctx, desk)
 	must(t, desk.Accept(ctx))
