@@ -19,7 +19,7 @@ func Speaking(t testing.TB, frequency float64) *Browser {
 		t.Fatal(err)
 	}
 	return start(t, chromedp.Flag("use-fake-device-for-media-stream", true), chromedp.Flag("use-fake-ui-for-media-stream", true),
-		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.Flag("allow-loopback-in-peer-connection", true), chromedp.IgnoreCertErrors)
+		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.IgnoreCertErrors)
 }
 
 // ear listens to what a page plays from then on. It also has the microphone left as it is, for a browser takes a steady tone

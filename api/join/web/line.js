@@ -67,14 +67,14 @@ export class Line extends EventTarget {
     const audio = session.connection;
     audio.addEventListener('track', current(({ track }) => this.#tell('audio', new MediaStream([track]))));
     audio.addEventListener('connectionstatechange', current(() => {
-      if (audio.connectionState === 'connected') {
-        this.#heard = true;
-        attempt.seeksWay = this.#awaySince = undefined;
-        this.#tell('away', false);
-      } else if (audio.connectionState === 'disconnected' || audio.connectionState === 'failed') {
-        this.#lost();
-      }
+      if (audio.connectionState === 'failed') this.#noWay(attempt);
+      if (audio.connectionState !== 'connected') return;
+      this.#heard = true;
+      attempt.seeksWay = this.#awaySince = undefined;
+      this.#tell('away', false);
     }));
+    // Before JsSIP learns of it: that would hang up, and so give the seat away.
+    audio.addEventListener('iceconnectionstatechange', current(() => /disconnected|failed/.test(audio.iceConnectionState) && this.#noWay(attempt)), { capture: true });
   }
 
   #news(news) {
@@ -87,14 +87,17 @@ export class Line extends EventTarget {
   #look(attempt) {
     const now = performance.now();
     if (attempt.pinged > attempt.lastSign && now - attempt.pinged > deadAfter - pingEvery) return this.#lost();
-    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#turn && !attempt.relays ? 1 : 3)) {
-      if (this.#heard || this.#turn && !attempt.relays) return this.#lost();
-      this.#over = true;
-      attempt.session.terminate();
-      return this.#end({ cause: 'no-way' });
-    }
+    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#turn && !attempt.relays ? 1 : 3)) return this.#noWay(attempt);
     if (!(attempt.pinged > attempt.lastSign)) attempt.pinged = now;
     if (attempt.socket.isConnected()) attempt.socket.send('\r\n\r\n');
+  }
+
+  /** noWay tries again if audio has had a way before, or a TURN server is yet to be tried. */
+  #noWay(attempt) {
+    if (this.#heard || this.#turn && !attempt.relays) return this.#lost();
+    this.#over = true;
+    attempt.session.terminate();
+    this.#end({ cause: 'no-way' });
   }
 
   #refused(response) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/linphone"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/selfsigned"
@@ -216,4 +217,31 @@ func TestTelephonesBehindANATRing(t *testing.T) {
 		must(t, ann.Dial(ctx, "bob", at))
 		picksUp(t, ctx, ann, i+1, bob...)
 	}
+}
+
+// A telephone in a web page registers by WebSocket, and is called.
+func TestTelephoneInAPage(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	n := startNode(t, ctx)
+	addUser(t, ctx, n, "ann", "conf1234")
+	addUser(t, ctx, n, "bob", "conf1234")
+	b := browser.Speaking(t, tone.Caller(1))
+	b.Open(linkTo(t, ctx, n, "Demo room")) // for its JsSIP
+	b.Listen()
+	b.Evaluate(`window.agent = new JsSIP.UA({ sockets: [new JsSIP.WebSocketInterface('ws://' + location.host + '/sip')], uri: 'sip:bob@conclave', password: '` + userPassword + `' });
+		agent.on('newRTCSession', ({ session }) => {
+			session.answer({ mediaConstraints: { audio: true } });
+			session.connection.addEventListener('track', ({ track }) => Object.assign(window.speaker = new Audio(), { srcObject: new MediaStream([track]) }).play());
+		});
+		agent.start(); 0`)
+	hasPhones(t, ctx, n, "bob", 1)
+	ann := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{})
+	must(t, ann.Call(ctx, "bob", n.SIP()))
+	must(t, ann.Hears(ctx, tone.Caller(1), time.Second))
+	b.Hears(tone.Caller(0))
+	b.Evaluate("agent.stop(); 0")
+	closedByNode(t, ctx, ann)
+	hasPhones(t, ctx, n, "bob", 0)
 }

@@ -131,8 +131,17 @@ func (l *lab) account() store.Account {
 // the journal, the local copy, the watch, the watch of the rooms' assignments, of trust, of the
 // recorder, of old recordings, of webhooks, of audio, of the parts of the offline credit, of
 // health, of whether the database answers operators, of old entries of the audit trail, of mail,
-// and of how much there was to do.
-const parts = 19
+// of the certificate, and of how much there was to do.
+const parts = 20
+
+// With one more part than is counted, tests would move the clock before a call has looked at it, and fail now and then.
+func TestPartsAreCounted(t *testing.T) {
+	t.Parallel()
+	l := startLab(t, nil)
+	l.eventually("all parts wait for the clock", l.seen)
+	l.more++
+	l.eventually("no more than are counted wait for the clock", func() bool { return !l.seen() })
+}
 
 // seen says whether every call has looked at the present time: Advance takes away
 // the timers that are due, and a call sets its next one when it has. While the store is
