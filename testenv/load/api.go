@@ -54,7 +54,7 @@ func (t *Target) NeedCodecs(ctx context.Context, wanted []codecs.Codec) error {
 		return err
 	}
 	for _, w := range wanted {
-		i := slices.IndexFunc(has, func(c codecStatus) bool { return strings.EqualFold(c.Name, w.Name) })
+		i := slices.IndexFunc(has, func(c codecStatus) bool { return strings.EqualFold(c.Name, w.Encoding()) })
 		switch {
 		case i < 0:
 			return fmt.Errorf("the node has no %s: it does not know it", w.Name)

@@ -172,8 +172,8 @@ func (a *audio) send(ctx context.Context) error {
 // sendSlot sends a part of the packets: in full batches, each made under the lock and
 // written without it. Who comes or goes in between is a frame early or late.
 func (a *audio) sendSlot(slot int, list []ipv4.Message, late time.Duration) error {
-	for first := 0; ; first += len(list) {
-		filled := a.fill(slot, first, list, late)
+	for first, filled := 0, 0; ; {
+		filled, first = a.fill(slot, first, list, late)
 		if err := a.write(list[:filled]); err != nil {
 			return err
 		}
@@ -183,13 +183,17 @@ func (a *audio) sendSlot(slot int, list []ipv4.Message, late time.Duration) erro
 	}
 }
 
-// fill makes the packets of the streams of a slot from the first on, as many as fit.
-func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (filled int) {
+// fill makes the packets of the streams of a slot from the first on, as many as fit, and says which stream is next.
+func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (filled, next int) {
+	next = first
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, s := range a.slots[slot][min(first, len(a.slots[slot])):] {
 		if filled == len(list) {
 			break
+		}
+		if next++; s.skips() {
+			continue
 		}
 		m := &list[filled]
 		m.Buffers[0] = m.Buffers[0][:maxPacket]
@@ -198,7 +202,7 @@ func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (
 		a.window.SenderLate.add(late)
 		filled++
 	}
-	return filled
+	return filled, next
 }
 
 func (a *audio) write(list []ipv4.Message) error {

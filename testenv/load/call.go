@@ -42,10 +42,13 @@ func (c *call) due(now time.Time) bool {
 
 // offer is the SDP of the call (RFC 4566).
 func (c *call) offer(local string, port int) string {
-	codec := c.seat.codec
+	codec, fmtp := c.seat.codec, ""
+	if codec.Parameters != "" {
+		fmtp = fmt.Sprintf("a=fmtp:%d %s\r\n", codec.PayloadType, codec.Parameters)
+	}
 	return fmt.Sprintf("v=0\r\no=- %d 1 IN IP4 %[2]s\r\ns=-\r\nc=IN IP4 %[2]s\r\nt=0 0\r\nm=audio %[3]d RTP/AVP %[4]d %[5]d\r\n"+
 		"a=rtpmap:%[4]d %[6]s\r\na=rtpmap:%[5]d telephone-event/%[7]d\r\na=ptime:20\r\n",
-		c.seat.n+1, local, port, codec.PayloadType, eventType, codec.Map(), codec.Clock)
+		c.seat.n+1, local, port, codec.PayloadType, eventType, codec.Map(), codec.Clock) + fmtp
 }
 
 // message is a request of the call. local is our address, uri the node's.

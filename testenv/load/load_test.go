@@ -78,6 +78,9 @@ func TestCallersHearTheirRoom(t *testing.T) {
 	allHear(t, r, 18)
 	r, _ = run(t, Options{Callers: 6, RoomSize: 3, SRTP: true})
 	allHear(t, r, 6)
+	browser, _ := codecs.Find("opus-browser")
+	r, _ = run(t, Options{Callers: 8, RoomSize: 4, Speakers: 1, SRTP: true, Codecs: []codecs.Codec{browser}})
+	allHear(t, r, 6) // who speaks hears nobody
 }
 
 // In one room with callers in all codecs, as many speakers are heard as may be at

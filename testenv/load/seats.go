@@ -17,6 +17,8 @@ type seat struct {
 	room, place int // place is within the room, from 0
 	voice       int // its tone
 	speaks      bool
+	quiet       bool // it sends a packet now and then
+	alone       bool // it hears nobody, and so is sent one now and then
 	listened    bool
 	codec       codecs.Codec
 	frames      [][]byte // a second of what it sends, played in a loop
@@ -42,6 +44,8 @@ func makeSeats(ctx context.Context, o Options) ([]*seat, error) {
 			loops[key] = frames
 		}
 		s.frames = loops[key]
+		s.quiet = s.codec.Pauses && !s.speaks && o.Others != Noise
+		s.alone = s.codec.Pauses && s.speaks && o.Speakers == 1
 		seats[n] = s
 	}
 	chooseListeners(seats, o)
@@ -68,7 +72,8 @@ func chooseListeners(seats []*seat, o Options) {
 		if o.Listen >= len(seats) {
 			first, last = i, i+1
 		}
-		seats[first+i%(last-first)].listened = true
+		s := seats[first+i%(last-first)]
+		s.listened = !s.alone
 	}
 }
 

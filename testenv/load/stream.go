@@ -55,6 +55,19 @@ func newStream(s *seat, to *net.UDPAddr, keys string, ready time.Time) *stream {
 // maxPacket is the longest packet that is sent: an RTP header, and Opus at its longest.
 const maxPacket = 12 + 1275
 
+// quietFrames is how seldom a browser sends a packet in silence.
+const quietFrames = 20
+
+// skips says whether no packet is sent for the next frame, and lets that pass.
+func (s *stream) skips() bool {
+	if !s.seat.quiet || s.frames%quietFrames == 0 || s.frames < keyDelay+len(s.keys)*(keyPackets+keyPause) {
+		return false
+	}
+	s.timestamp += s.seat.codec.Step()
+	s.frames++
+	return true
+}
+
 // next writes the next packet, and returns its length.
 func (s *stream) next(b []byte) int {
 	s.sequence++
@@ -132,7 +145,7 @@ func (s *stream) cut(w *Window, now time.Time) {
 	expected := uint64(max(0, s.last-s.counted))
 	// A node that has fallen silent sends no sequence numbers that would tell. What comes
 	// later all the same has been counted, as lost.
-	if due := now.Sub(s.since) - onTheWay; due > 0 {
+	if due := now.Sub(s.since) - onTheWay; due > 0 && !s.seat.alone {
 		expected = max(expected, uint64(due/frame))
 	}
 	s.counted += int64(expected)

@@ -22,7 +22,9 @@ const Samples = Rate / 50
 
 // Codec is how audio is carried in RTP, 20 ms in a packet.
 type Codec struct {
-	Name        string // as in SDP
+	Name        string // see Encoding
+	Parameters  string // of SDP's fmtp
+	Pauses      bool   // nothing but a packet now and then is sent for silence, either way
 	PayloadType byte   // the static one (RFC 3551), or what we ask for
 	Clock       int    // of RTP timestamps, a second
 	Channels    int    // that SDP says; 0: it says none
@@ -41,6 +43,8 @@ var all = []Codec{
 	{Name: "GSM", PayloadType: 3, Clock: 8000, Octets: 33, Coarse: true, format: []string{"-f", "gsm"}, encode: []string{"-c:a", "libgsm", "-f", "gsm"}},
 	{Name: "opus", PayloadType: 111, Clock: 48000, Channels: 2, format: []string{"-f", "ogg"},
 		encode: []string{"-c:a", "libopus", "-ar", "48000", "-b:a", "32k", "-frame_duration", "20", "-f", "ogg"}},
+	{Name: "opus-browser", Parameters: "useinbandfec=1;usedtx=1;maxplaybackrate=16000", Pauses: true, PayloadType: 111, Clock: 48000, Channels: 2, format: []string{"-f", "ogg"},
+		encode: []string{"-c:a", "libopus", "-application", "voip", "-ar", "16000", "-b:a", "20k", "-frame_duration", "20", "-f", "ogg"}},
 }
 
 // Find returns the codec of a name, in any case.
@@ -58,9 +62,15 @@ func Find(name string) (Codec, error) {
 // Step is how much RTP timestamps grow by in a frame.
 func (c Codec) Step() uint32 { return uint32(c.Clock / 50) }
 
+// Encoding is its name in SDP.
+func (c Codec) Encoding() string {
+	name, _, _ := strings.Cut(c.Name, "-")
+	return name
+}
+
 // Map is the value of SDP's rtpmap without the payload type.
 func (c Codec) Map() string {
-	text := fmt.Sprintf("%s/%d", c.Name, c.Clock)
+	text := fmt.Sprintf("%s/%d", c.Encoding(), c.Clock)
 	if c.Channels > 0 {
 		text += "/" + strconv.Itoa(c.Channels)
 	}
