@@ -147,7 +147,7 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"module\tg722.so",
 		"module\topus.so",
 		"module\tsrtp.so",
-		"module\tdtls_srtp.so",
+		map[Encryption]string{DTLS: "module\tdtls_srtp.so"}[o.Encryption], // it makes a key for RSA, which takes long
 		"module\tice.so",
 		"rtcp_mux\t" + map[bool]string{true: "yes", false: "no"}[o.ICE],
 		"module\taufile.so",

@@ -53,7 +53,7 @@ func Start(t testing.TB, o Options) *Phone {
 
 	p.process = process.Start(t, process.Command{Name: filepath.Base(dir), Path: tools.Baresip.Program,
 		Args: []string{"-f", dir, "-v", "-s"}, Env: []string{"HOME=" + dir}, In: o.In})
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	err = p.process.Poll(ctx, func() (err error) {
 		p.control, err = connect(ctx, o.In, loopback.Address(p.ports.control))
