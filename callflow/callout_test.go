@@ -86,8 +86,7 @@ func TestCalledPersonIsTakenOver(t *testing.T) {
 	h.hears(tone.Caller(1), true)
 	p.must(near.Hangup(ctx))
 	p.eventually("the other has gone", func() bool {
-		// Its record is written before its call is forgotten.
-		return len(p.states()) == 1 && slices.ContainsFunc(p.xdrs(), func(x store.XDR) bool { return x.Caller == "caller1" })
+		return slices.ContainsFunc(p.xdrs(), func(x store.XDR) bool { return x.Caller == "caller1" })
 	})
 	p.nodes["b"].engine.Lost(p.take(ctx, "a"))
 	p.eventually("the node that had it has let go", func() bool { return p.nodes["b"].engine.Calls() == 0 })

@@ -65,6 +65,8 @@ func (k keeper) Mine(_ context.Context, call store.CallID) bool {
 
 // take gives the one call that is kept to a node, without a word to the one that has it.
 func (p *pair) take(ctx context.Context, by string) store.CallID {
+	// A call that has ended is forgotten a moment later.
+	p.eventually("one call is kept", func() bool { return len(p.states()) == 1 })
 	p.site.mu.Lock()
 	var id store.CallID
 	for id = range p.site.owner {
