@@ -27,9 +27,10 @@ var arrows = map[string][]string{
 	"fault":      {},
 	"contain":    {"fault"},
 	// These drive the program from outside: processes, SIP, SQL, the network.
-	"testenv": {},
-	"chaos":   {"testenv"},
-	"deploy":  {},
+	"testenv":  {},
+	"chaos":    {"testenv"},
+	"deploy":   {},
+	"examples": {},
 }
 
 // exceptions are single packages that may import more, folders or single packages of them;
@@ -46,7 +47,7 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 
 // core are the packages that decide: no I/O, no clock, no goroutine of their own.
 var core = []string{
-	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach",
+	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "callflow/verb", "billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach",
 	"media/demux", "media/voice", "media/noise", "media/resample",
 }
 

@@ -115,6 +115,26 @@ func bodies(d tenantData) map[string]string {
 		"force-site":            `{"mode":"down"}`,
 		"put-product":           `{"currency":"USD","services":[{"service":"conferencing","tariff":"conferencing"}]}`,
 		"rotate-webhook-secret": `{}`,
+		"add-application":       fmt.Sprintf(`{"name":"new","account":%q,"url":"wss://example.com/"}`, d.account.ID),
+		"edit-application":      `{"statusUrl":"https://example.com/"}`,
+		"make-call":             `{"to":{"user":"bob"},"verbs":[{"verb":"hangup"}]}`,
+		"hold-call":             `{"on":true}`,
+		"mute-call":             `{"on":true}`,
+		"record-call":           `{"on":true}`,
+		"redirect-call":         `{"url":"/next"}`,
+		"transfer-call":         `{"user":"bob"}`,
+		"whisper-call":          `{"text":"Hello"}`,
+		"play-call":             `{"url":"https://example.com/hello.wav"}`,
+		"keys-call":             `{"keys":"1"}`,
+		"streams-call":          `{"url":"wss://example.com/"}`,
+		"stream-conference":     `{"url":"wss://example.com/"}`,
+		"bridge-call":           `{"call":"another"}`,
+		"join-call":             `{"call":"another"}`,
+		"take-next-caller":      `{"verbs":[{"verb":"hangup"}]}`,
+		"jambonz-make-call":     `{"to":{"type":"user","name":"bob"},"call_hook":"https://example.com/"}`,
+		"jambonz-update-call":   `{"mute_status":"mute"}`,
+		"jambonz-command-call":  `{"mute_status":"mute"}`,
+		"jambonz-listen":        `{"url":"wss://example.com/"}`,
 		"refund":                `{"amount":"1.00"}`,
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
@@ -137,7 +157,7 @@ func queries(d tenantData) map[string]string {
 func fillIn(path string, d tenantData) string {
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID), "{call}", string(d.call.ID), "{xdr}", string(d.left.ID), "{tariff}", "conferencing", "{product}", "business",
-		"{person}", string(d.person.ID), "{username}", "bob", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
+		"{application}", string(d.application.ID), "{queue}", "support", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }
 
 // Whatever an operation is, what belongs to another customer is not found by it.
@@ -167,12 +187,16 @@ func TestWhatIsAnothersIsNotFound(t *testing.T) {
 	if len(f.focus.commands) > 0 {
 		t.Errorf("the focus was told %q", f.focus.commands)
 	}
+	if len(f.calls.commands)+len(f.calls.orders) > 0 {
+		t.Errorf("calls were told %+v, or made: %+v", f.calls.commands, f.calls.orders)
+	}
 }
 
 // No list shows what is another's, whatever it is asked for.
 func TestListsShowNothingOfAnother(t *testing.T) {
 	f := newFixture(t, false)
-	secrets := []string{string(f.one.customer.ID), string(f.one.account.ID), string(f.one.room.ID), f.one.room.GuestCode, "18001", "call of one", string(f.one.conference.ID), string(f.one.recording.ID), string(f.one.webhook.ID), f.one.webhook.URL}
+	secrets := []string{string(f.one.customer.ID), string(f.one.account.ID), string(f.one.room.ID), f.one.room.GuestCode, "18001", "call of one", string(f.one.conference.ID), string(f.one.recording.ID), string(f.one.webhook.ID), f.one.webhook.URL,
+		string(f.one.application.ID), string(f.one.call.ID)}
 	for name := range f.operations() {
 		path, get := strings.CutPrefix(name, "GET ")
 		if !get || strings.Contains(path, "{") {

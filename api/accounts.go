@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -305,6 +306,8 @@ func (s *server) post(make func(ctx context.Context, id store.EntryID, account s
 		if err != nil {
 			return nil, err
 		}
+		s.Events.Emit(store.EventBalanceChanged, events.About{Customer: a.CustomerID, Account: a.ID},
+			events.Balance{CustomerID: a.CustomerID, AccountID: a.ID, Amount: e.Amount, Currency: a.Currency, EntryID: e.ID, Balance: &e.Balance})
 		return &reply[v1.LedgerEntry]{entryView(a.Currency)(e)}, nil
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/password"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -45,6 +46,10 @@ type Config struct {
 	Carriers *trunk.Desk
 	// Inviter calls people into conferences.
 	Inviter Inviter
+	// Switchboard has the running calls, and Copy what their commands need of the store.
+	Switchboard Switchboard
+	Copy        Copy
+	Events      *events.Hub
 	// Phones knows which telephones are registered; nil: nobody does.
 	Phones Phones
 	// LinkKeys sign links to rooms.
@@ -94,12 +99,14 @@ func New(c Config) http.Handler {
 	router.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, problem(http.StatusMethodNotAllowed, "%s does not take %s; %s/openapi.json tells what it takes", short(r.URL.Path, maxQuoted), short(r.Method, maxQuoted), prefix))
 	})
+	router.Get(prefix+"/asyncapi.json", serveAsyncAPI())
 	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), workbooks: make(chan struct{}, mostWorkbooks)}
 	s.huma = humachi.New(router, document())
 	s.huma.UseMiddleware(s.audit, s.admit, s.receive)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callOuts, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users, s.tokens, s.people, s.sessions, s.links, s.provider, s.ownAccount,
 		s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings, s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
+		s.applications, s.control, s.queues, s.streams, s.jambonz, s.events,
 	} {
 		resource()
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -83,7 +84,8 @@ func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest 
 	}
 
 	everywhere := peers.NewEverywhere(self, NewLocalFocus(host), known, nil, func() []store.Place { return []store.Place{self} })
-	f.config.Store = copied{f.store, replica.NewReader(f.store, r, direct{})}
+	reader := replica.NewReader(f.store, r, direct{})
+	f.config.Store, f.config.Copy = copied{f.store, reader}, reader
 	f.config.Focus = func(at store.Place) Focus { return everywhere.At(at) }
 	f.config.Nodes = everywhere
 	f.server.Config.Handler = New(f.config)
@@ -205,7 +207,7 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 		status, body := f.ask("operator", method, path, bodies(f.one)[op.OperationID])
 		named := status == http.StatusServiceUnavailable && strings.Contains(body, errAway.Error())
 		switch {
-		case (op.Tags[0] == "Cluster" || op.Tags[0] == "Journal") && op.OperationID != "remove-node":
+		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events", "jambonz"}, op.Tags[0]) && op.OperationID != "remove-node", strings.HasSuffix(path, "/streams"):
 			if named {
 				t.Errorf("%s needs no database: %s", name, body)
 			}

@@ -37,13 +37,7 @@ func (s *server) connectNumbers(ctx context.Context, in *struct {
 		return nil, err
 	}
 	id, err := s.Inviter.Connect(ctx, callflow.Connection{Account: account, First: in.Body.From, Second: in.Body.To, By: callerOf(ctx).by().String()})
-	switch {
-	case err == nil:
-		return &reply[v1.Connecting]{v1.Connecting{CallID: string(id)}}, nil
-	case RefusesCall(err) && !errors.Is(err, store.ErrInvalid) && !errors.Is(err, store.ErrInsufficientFunds):
-		return nil, problem(http.StatusConflict, "%s", err)
-	}
-	return nil, err
+	return &reply[v1.Connecting]{v1.Connecting{CallID: string(id)}}, asRefusal(err)
 }
 
 func (s *server) callIntoRoom(ctx context.Context, in *struct {

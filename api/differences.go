@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -77,6 +78,10 @@ func (o *order) picture(v any) picture {
 		p := named("callback", v.Number, v.Number, v.CustomerID, callbackView(v))
 		p.fields["pin"] = v.PIN
 		return p
+	case store.Program:
+		p := named("application", string(v.ID), v.Name, v.CustomerID, wholeApplication(v))
+		p.fields["secret"] = v.Secret
+		return p
 	case store.Route:
 		return named("route", string(v.ID), "", "", routeView(v, ""))
 	case store.AccessNumber:
@@ -118,7 +123,8 @@ func (o *order) picture(v any) picture {
 
 // secret are fields of which the trail tells no more than that they have changed.
 func secret(field string) bool {
-	return slices.Contains([]string{"hostCode", "guestCode", "password", "secret"}, field[strings.LastIndex(field, ".")+1:])
+	return slices.Contains([]string{"hostCode", "guestCode", "password", "secret", "script", "verbs", "keys"}, field[strings.LastIndex(field, ".")+1:]) ||
+		strings.HasPrefix(field, "variables.")
 }
 
 // untold are fields that say nothing of what somebody has changed.
@@ -147,12 +153,20 @@ func differences(was, is map[string]string, key ...string) (list []store.FieldCh
 			list = append(list, store.FieldChange{Name: name, Secret: true})
 			continue
 		}
-		list = append(list, store.FieldChange{Name: short(name, maxValue), Old: short(was[name], maxValue), New: short(is[name], maxValue)})
+		list = append(list, store.FieldChange{Name: short(name, maxValue), Old: entered(was[name]), New: entered(is[name])})
 	}
 	if n := len(list); n > maxFields {
 		list = append(list[:maxFields], store.FieldChange{Name: "…", New: fmt.Sprintf("%d more fields", n-maxFields)})
 	}
 	return list
+}
+
+// entered is a value as the trail has it. Of the address of a program that is its host: the rest may be a secret.
+func entered(value string) string {
+	if u, err := url.Parse(value); err == nil && u.Host != "" && store.ValidateProgramURL(value) == nil {
+		return short(u.Host, maxValue)
+	}
+	return short(value, maxValue)
 }
 
 // fieldsOf are the fields of an object as text, in the words of its JSON. What is in an object within

@@ -19,6 +19,8 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/screening"
@@ -48,6 +50,7 @@ type tenantData struct {
 	recording   store.Recording
 	segment     store.RecordingSegment
 	webhook     store.Webhook
+	application store.Program
 	person      store.Person // whose password is annsPassword
 }
 
@@ -55,6 +58,7 @@ type tenantData struct {
 type fixture struct {
 	testing.TB
 	store      *sqlstore.Store
+	calls      *switchboard
 	clock      *clockwork.FakeClock
 	focus      *recordingFocus
 	media      someMedia
@@ -124,7 +128,9 @@ func newFixture(t testing.TB, open bool) *fixture {
 	t.Cleanup(func() { f.journal.Close() })
 	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), f.clock)
 	f.must(err)
-	f.config = Config{Store: f.store, Ledger: billing.NewLedger(f.store, f.clock), Losses: billing.NewLosses(f.store, f.clock, hclog.NewNullLogger()), Database: NewDatabase(f.store.Ping, f.clock), Focus: func(store.Place) Focus { return f.focus }, Media: f.media, Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Codecs: Codecs(codec.NewRegistry(codec.PCMU(), absent())),
+	f.calls = &switchboard{calls: []control.Call{runningCall(f.one), runningCall(f.two)}}
+	f.config = Config{Store: f.store, Copy: f.store, Switchboard: f.calls, Events: events.New(events.Config{Site: "here", Clock: f.clock}),
+		Ledger: billing.NewLedger(f.store, f.clock), Losses: billing.NewLosses(f.store, f.clock, hclog.NewNullLogger()), Database: NewDatabase(f.store.Ping, f.clock), Focus: func(store.Place) Focus { return f.focus }, Media: f.media, Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Codecs: Codecs(codec.NewRegistry(codec.PCMU(), absent())),
 		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewBook(f.store, f.clock), Carriers: trunk.NewDesk(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
 		Files:   peers.NewRecordings(store.Place{Site: "here", Node: "n1"}, archive, nil),
 		Cluster: NewAlone(func() v1.Node { return v1.Node{Site: "here", Node: "n1"} }, func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }), Realm: "conclave",
@@ -179,6 +185,9 @@ func (f *fixture) fill(d *tenantData, name, number string, tariff store.TariffID
 	f.keepRecording(d, place)
 	d.webhook = store.Webhook{ID: store.NewWebhookID(), CustomerID: d.customer.ID, URL: "https://" + name + ".example/", Secret: webhook.NewSecret(), CreatedAt: now}
 	f.must(f.store.CreateWebhook(ctx, d.webhook))
+	d.application = store.Program{ID: store.NewApplicationID(), CustomerID: d.customer.ID, AccountID: d.account.ID, Name: "menu " + name, URL: "wss://calls-of-" + name + ".test/",
+		Variables: map[string]string{"key": "variable of " + name}, Secret: "secret of " + name, HomeSite: "here", CreatedAt: now}
+	f.must(f.store.PutApplication(ctx, d.application))
 	d.person = store.Person{ID: store.NewPersonID(), Name: "Ann " + name, Email: "ann@" + name + ".example", Role: store.TokenCustomer, CustomerID: d.customer.ID, Password: annsHash(), CreatedAt: now}
 	f.must(f.store.CreatePerson(ctx, d.person))
 	d.participant, d.left = f.stay(d, place), f.stay(d, place)

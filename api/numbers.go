@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -30,7 +31,8 @@ func (s *server) numbers() {
 
 func numberView(n store.AccessNumber) v1.AccessNumber {
 	return v1.AccessNumber{ID: string(n.ID), Number: n.Number, Application: string(n.Application), CodeSpace: n.CodeSpace,
-		RoomID: string(n.RoomID), CustomerID: string(n.CustomerID), Language: n.Language, Languages: n.Languages, EarlyMedia: n.EarlyMedia, Callback: n.Application == store.ApplicationCallback, Forwarding: forwardingView(n.Forwarding)}
+		RoomID: string(n.RoomID), CustomerID: string(n.CustomerID), Language: n.Language, Languages: n.Languages, EarlyMedia: n.EarlyMedia, Callback: n.Application == store.ApplicationCallback, Forwarding: forwardingView(n.Forwarding),
+		ApplicationID: string(n.ApplicationID)}
 }
 
 func numberLabels(n *v1.AccessNumber) []label {
@@ -160,6 +162,11 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 			return nil, err
 		}
 	}
+	if b.ApplicationID != nil || n.Application == store.ApplicationProgram {
+		if err := s.steer(ctx, &n, *cmp.Or(b.ApplicationID, new(string(n.ApplicationID)))); err != nil {
+			return nil, err
+		}
+	}
 	if err := s.Store.UpdateAccessNumber(ctx, n); err != nil {
 		return nil, err
 	}
@@ -207,6 +214,11 @@ func (s *server) addNumber(ctx context.Context, in *struct{ Body v1.NewAccessNum
 	}
 	if b.Forwarding != nil {
 		if err := s.forward(ctx, &n, *b.Forwarding); err != nil {
+			return nil, err
+		}
+	}
+	if b.ApplicationID != "" {
+		if err := s.steer(ctx, &n, b.ApplicationID); err != nil {
 			return nil, err
 		}
 	}

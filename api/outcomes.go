@@ -11,9 +11,9 @@ import (
 
 // wanted are the causes of calls that have ended as somebody wanted, and failed are the others.
 var (
-	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded, store.CauseMoved, store.CauseCancelled}
+	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded, store.CauseMoved, store.CauseCancelled, store.CauseProgram}
 	failed = []store.ReleaseCause{store.CauseError, store.CauseLost, store.CauseNodeFailure, store.CauseMediaTimeout, store.CauseShutdown, store.CauseRefused,
-		store.CauseLimit, store.CauseFunds, store.CauseBadCode, store.CauseNoInput, store.CauseBusy, store.CauseNoAnswer, store.CauseDeclined, store.CauseNoNumber}
+		store.CauseLimit, store.CauseFunds, store.CauseBadCode, store.CauseNoInput, store.CauseBusy, store.CauseNoAnswer, store.CauseDeclined, store.CauseNoNumber, store.CauseProgramFailed}
 )
 
 // outcomeOf reads how calls are to have ended.

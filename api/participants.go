@@ -125,10 +125,11 @@ func (s *server) present(ctx context.Context, id store.ParticipantID) (store.Par
 	p, err := ask(ctx, s.Database, func(ctx context.Context) (store.Participant, error) {
 		return s.Store.Participant(ctx, callerOf(ctx).scope, id)
 	})
-	if errors.Is(err, errAway) {
-		var found conference.Running
-		found, err = s.findRunning(ctx, conference.Question{Participant: id})
-		p = store.Participant{ID: id, ConferenceID: found.Row.ID, CustomerID: found.Row.CustomerID, Focus: found.Row.Focus}
+	// The store does not know where those are who pay for their call alone, or for nothing.
+	if away := errors.Is(err, errAway); away || errors.Is(err, store.ErrNotFound) || err == nil && p.LeftAt.IsZero() && p.Rate.Service != store.ServiceConferencing {
+		if found, missing := s.findRunning(ctx, conference.Question{Participant: id}); missing == nil || away {
+			p, err = store.Participant{ID: id, ConferenceID: found.Row.ID, CustomerID: found.Row.CustomerID, Focus: found.Row.Focus}, missing
+		}
 	}
 	if err == nil {
 		about(ctx, store.Object{Kind: "participant", ID: string(id)}, p.CustomerID)

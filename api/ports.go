@@ -19,6 +19,7 @@ type Store interface {
 	store.Catalogue
 	store.Carriers
 	store.Callbacks
+	store.Applications
 	store.People
 	store.Prompts
 	store.Rooms

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
@@ -56,6 +57,9 @@ func statuses() []struct {
 		{roster.ErrNoRecording, http.StatusConflict},
 		{conference.ErrNoRecorder, http.StatusConflict},
 		{recording.ErrNoOpus, http.StatusConflict},
+		{control.ErrNoCall, http.StatusNotFound},
+		{control.ErrNotNow, http.StatusConflict},
+		{control.ErrUnsure, http.StatusServiceUnavailable},
 		{ErrNotNow, http.StatusConflict},
 		{errAway, http.StatusServiceUnavailable},
 		{mail.ErrNoServer, http.StatusConflict},

@@ -20,7 +20,8 @@ func TestReadersGetNothingToGetInWith(t *testing.T) {
 	f.must(f.store.EndAttempt(t.Context(), store.Attempt{Event: event.ID, At: f.clock.Now(), Error: "lookup one.example: no such host"}))
 	quoted := func(code string) string { return `"` + code + `"` }
 	secrets := map[string]string{"host code": quoted(f.one.room.HostCode), "host code of an open room": quoted(open.HostCode), "guest code that moderates": quoted(open.GuestCode),
-		"webhook": "one.example", "webhook's secret": f.one.webhook.Secret}
+		"webhook": "one.example", "webhook's secret": f.one.webhook.Secret,
+		"program": f.one.application.URL, "program's variable": "variable of one", "program's secret": f.one.application.Secret}
 	seen := map[string]bool{}
 	for name, op := range f.operations() {
 		path, get := strings.CutPrefix(name, "GET ")
@@ -42,7 +43,7 @@ func TestReadersGetNothingToGetInWith(t *testing.T) {
 			}
 		}
 	}
-	for _, what := range []string{"host code", "host code of an open room", "guest code that moderates", "webhook"} {
+	for _, what := range []string{"host code", "host code of an open room", "guest code that moderates", "webhook", "program", "program's variable"} {
 		if !seen[what] {
 			t.Errorf("a customer does not see the %s", what)
 		}

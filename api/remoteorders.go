@@ -60,6 +60,12 @@ func (o *RemoteOrders) MayRun(ctx context.Context) error {
 	return err
 }
 
+// MayControl says whose calls the user may give commands to.
+func (o *RemoteOrders) MayControl(ctx context.Context) (store.Scope, error) {
+	who, err := o.who(ctx, manager)
+	return who.scope, err
+}
+
 // MayCommand says whether the user may command a conference of this node.
 func (o *RemoteOrders) MayCommand(ctx context.Context, id store.ConferenceID) error {
 	who, err := o.who(ctx, manager)

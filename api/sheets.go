@@ -71,7 +71,8 @@ func sheets() []sheet {
 		{kind: "numbers", one: "number", sees: operator, changes: operator,
 			columns: []column{{"number", "number", "number", phoneCell}, {"code space", "codeSpace", "codeSpace", textCell}, {"room", "roomId", "roomId", referenceCell}, {"customer", "customerId", "customerId", referenceCell},
 				{"language", "language", "language", textCell}, {"languages", "languages", "languages", listCell}, {"early media", "earlyMedia", "earlyMedia", flagCell}, {"callback", "callback", "callback", flagCell}, {"forward to", "forwarding.contact", "forwarding.contact", textCell},
-				{"account", "forwarding.account", "forwarding.account", referenceCell}, {"trusted", "forwarding.trusted", "forwarding.trusted", listCell}, {"elsewhere", "forwarding.elsewhere", "forwarding.elsewhere", flagCell}, id},
+				{"account", "forwarding.account", "forwarding.account", referenceCell}, {"trusted", "forwarding.trusted", "forwarding.trusted", listCell}, {"elsewhere", "forwarding.elsewhere", "forwarding.elsewhere", flagCell},
+				{"application", "applicationId", "applicationId", referenceCell}, id},
 			list: pagesOf((*server).listNumbers), add: does((*server).addNumber, ""), edit: does((*server).editNumber, "Number"), whole: []string{"forwarding"},
 			find: func(ctx context.Context, s *server, l line) (any, error) {
 				n, err := s.number(ctx, l.known())

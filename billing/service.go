@@ -55,7 +55,11 @@ type Service struct {
 	country string // the code of that whose numbers may be called; empty: none may, unless an account says so
 
 	external External
+	witness  func(store.XDR) // nil: there is none
 }
+
+// WithWitness has somebody told of each stay that this node charges. It must not wait.
+func WithWitness(tell func(store.XDR)) Option { return func(s *Service) { s.witness = tell } }
 
 // NewService makes a service; call Run. The policy is one that Validate accepts.
 func NewService(s Store, p Policy, clock clockwork.Clock, logger hclog.Logger, options ...Option) *Service {

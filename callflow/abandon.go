@@ -42,7 +42,7 @@ func (c *call) Broken() {
 
 // endStay charges the caller for the time in the conference, and nothing if it did not get in.
 func (c *call) endStay(at time.Time) {
-	if c.stay != nil && !c.hasBeenIn() && !c.stay.Participant.CalledOut {
+	if c.stay != nil && !c.hasBeenIn() && c.room.Kept() && !c.stay.Participant.CalledOut {
 		_ = c.contain(func() { c.void(store.CauseError) })
 		return
 	}

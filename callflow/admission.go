@@ -79,7 +79,8 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 	if errors.Is(err, billing.ErrUnknownNumber) {
 		name, _ := url.PathUnescape(in.RequestURI().User)
 		callee, customer := c.engine.userNamed(ctx, name)
-		if known := false; customer != "" && user == "" { // an address does not tell whose colleague the caller is
+		_, programmed := c.engine.phonesNumber(ctx, cmp.Or(user, in.From().User), name)
+		if known := false; (customer != "" || programmed) && user == "" { // an address does not tell whose colleague the caller is
 			if user, known = c.authenticate(ctx, in, trusted); !known {
 				return number, false
 			}
@@ -106,7 +107,8 @@ func (e *Engine) screened(from signaling.Origin, called telephone.Number) screen
 		Own: e.config.Own != nil && e.config.Own(from.Source().Addr())}
 }
 
-// inside is what a SIP user may call beside access numbers: a room of its account by its id, and a user of its customer.
+// inside is what a SIP user may call beside access numbers: a room of its account by its id, a user of its customer, and
+// whatever its account's application takes.
 func (c *call) inside(ctx context.Context, called, user string, callee store.SIPUser, of store.CustomerID) (store.AccessNumber, bool) {
 	if user == "" {
 		return store.AccessNumber{}, false
@@ -115,7 +117,11 @@ func (c *call) inside(ctx context.Context, called, user string, callee store.SIP
 		return c.numberOf(room), true
 	}
 	if _, own := c.engine.userNamed(ctx, user); of == "" || own != of {
-		return store.AccessNumber{}, false
+		number, programmed := c.engine.phonesNumber(ctx, user, readable(called))
+		if programmed {
+			c.row.From, c.row.To = user, number.Number
+		}
+		return number, programmed
 	}
 	c.row.From, c.row.To = user, callee.Username // whatever its From says
 	return store.AccessNumber{Number: callee.Username, Application: store.ApplicationForward,

@@ -51,7 +51,7 @@ func newFront(t *testing.T) *front {
 	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), clockwork.NewFakeClock()) // no lock ends
 	f.must(err)
 	f.must(f.store.CreateAccessNumber(t.Context(), store.AccessNumber{ID: store.NewAccessNumberID(), Number: "18665552637", Application: store.ApplicationConference, CodeSpace: "x"}))
-	f.endpoint, f.address = listen(t, admitting{engine: New(Config{Catalogue: f.store, Billing: billing.NewService(f.store, billing.DefaultPolicy(), clock, logger),
+	f.endpoint, f.address = listen(t, admitting{engine: New(Config{Catalogue: f.store, Applications: f.store, Billing: billing.NewService(f.store, billing.DefaultPolicy(), clock, logger),
 		Realm: "test", Challenger: challenger, Guard: guard, Clock: clock, Logger: logger}), calls: f.calls})
 	return f
 }

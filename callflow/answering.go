@@ -41,9 +41,18 @@ func (c *call) answer(ctx context.Context, in *signaling.Invite, number store.Ac
 		c.ringBack(ctx, in)
 		return false
 	}
-	if number.Application == store.ApplicationForward && c.hops <= 0 {
+	if number.Application != store.ApplicationConference && c.hops <= 0 {
 		c.refuse(in, refusal{status: 483, cause: store.CauseRefused, step: "forward", detail: "the call was passed on too often"})
 		return false
+	}
+	if number.Application == store.ApplicationProgram {
+		ctx, cancel := context.WithTimeout(ctx, lookupTime)
+		defer cancel()
+		if err := c.findProgram(ctx); err != nil {
+			c.log().Warn("the number's application cannot be had", "error", err)
+			c.refuse(in, refusal{status: 503, cause: store.CauseError, step: "application", detail: "it cannot be had now", retry: refusedPause})
+			return false
+		}
 	}
 	if err := c.leg.Open(c.whereabouts()); err != nil {
 		c.refuseForPort(in, err, 30*time.Second)
@@ -56,7 +65,7 @@ func (c *call) answer(ctx context.Context, in *signaling.Invite, number store.Ac
 	if !fits {
 		return false
 	}
-	if (number.EarlyMedia || number.Application == store.ApplicationForward) && in.Offer() != nil {
+	if (c.number.EarlyMedia || number.Application == store.ApplicationForward) && in.Offer() != nil {
 		if err := c.leg.Progress(in, description); err != nil {
 			c.unanswered(err)
 			return false
@@ -107,7 +116,9 @@ func (c *call) lastStatus() int {
 	if c.isAnswered() {
 		return 200
 	}
-	c.row.SIPStatus = cmp.Or(statuses[c.row.Cause], 403)
+	if c.row.SIPStatus = cmp.Or(statuses[c.row.Cause], 403); c.driver != nil {
+		c.row.SIPStatus = cmp.Or(c.driver.status, c.row.SIPStatus)
+	}
 	switch c.row.Cause {
 	case store.CauseError, store.CauseShutdown, store.CauseNodeFailure:
 		c.row.SIPStatus = 503

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/journey"
 	"github.com/conclave-voice/conclave/callflow/ladder"
@@ -47,6 +48,7 @@ const (
 	tagName
 	tagFarewell
 	tagNotice
+	tagProgram // and all above
 )
 
 // call is one that this node has taken, or made: the application that brings a telephone into a
@@ -57,16 +59,19 @@ type call struct {
 
 	answeredAt time.Time // by this node's clock, whoever answered
 	number     store.AccessNumber
-	trusted    bool              // it comes from a network that is trusted, such as a carrier
-	guesser    screening.Guesser // for whom wrong codes count
-	hops       int               // Max-Forwards for a call on its behalf
-	term       uint64            // how often the call has been taken over; hosting.mu
-	browser    *browser          // nil: it is not from the join page
-	phone      *keptPhone        // nil: it is not by the encrypted flow of a registration
-	overtaken  latch             // of a call that waits for its caller to come back
-	origin     Origin            // of its stay; hosting.mu
-	expired    atomic.Bool       // its time is over: no other node is to go on with it
-	handed     atomic.Int64      // when it last went from one node to another, Unix ns; 0: never
+	callerName string                       // as its telephone gives it
+	live       atomic.Pointer[control.Call] // nil: the call has come to nothing yet
+	recalled   latch                        // of a call that is made: it is to ring no more
+	trusted    bool                         // it comes from a network that is trusted, such as a carrier
+	guesser    screening.Guesser            // for whom wrong codes count
+	hops       int                          // Max-Forwards for a call on its behalf
+	term       uint64                       // how often the call has been taken over; hosting.mu
+	browser    *browser                     // nil: it is not from the join page
+	phone      *keptPhone                   // nil: it is not by the encrypted flow of a registration
+	overtaken  latch                        // of a call that waits for its caller to come back
+	origin     Origin                       // of its stay; hosting.mu
+	expired    atomic.Bool                  // its time is over: no other node is to go on with it
+	handed     atomic.Int64                 // when it last went from one node to another, Unix ns; 0: never
 
 	// Owned by the leg's goroutine, whichever that is just now.
 	phase    phase
@@ -86,6 +91,10 @@ type call struct {
 	kept     keptMark         // what others could take over, when it was told last
 	gone     bool             // another node goes on with the call
 	watches  watching
+
+	conference  store.ConferenceID // that it is in
+	entersMuted bool
+	driver      *driver // nil: no program or command has steered it
 
 	invitation *Invitation // nil: the caller has called by itself
 	carried    func()      // at the end of a call by a carrier; nil: it came by none of ours
@@ -112,6 +121,9 @@ func makeCall(e *Engine, row store.Call) *call {
 	legs.Dial = messages.Dials(legs.Dial, ladder.Carrier)
 	c.line = newLine(e, row, legs, c)
 	c.messages = messages
+	if row.Direction == "out" {
+		c.recalled = newLatch()
+	}
 	return c
 }
 
@@ -222,6 +234,7 @@ func (c *call) Tick() {
 		c.watchOwner()
 		c.watchMedia()
 		c.tickWatches(now)
+		c.tickProgram(now)
 		c.show(now)
 	}
 }
@@ -239,9 +252,10 @@ func (c *call) Held(held bool) {
 	c.step("hold", ok, map[bool]string{true: "held", false: "resumed"}[held])
 	switch {
 	case c.seat != nil:
-		c.seat.Hold(held)
+		c.seat.Hold(c.onHold())
+		c.publish()
 	case c.mixed != nil:
-		c.mixed.Hold(held)
+		c.mixed.Hold(c.onHold())
 	}
 }
 
@@ -255,6 +269,11 @@ func (c *call) Captured(samples []int16, rate int) {
 
 // Pressed takes one digit, however it came.
 func (c *call) Pressed(d byte, how leg.Method) {
+	if c.driver != nil {
+		if c.driver.session.Press(d); c.room.Made && c.phase != inConference {
+			return
+		}
+	}
 	switch c.phase {
 	case inDialogue:
 		c.do(c.talk.Digit(c.now(), d))
@@ -282,6 +301,10 @@ func (c *call) Played(tag int) {
 	case tagFarewell:
 		if c.phase == leaving {
 			c.hangUp()
+		}
+	default:
+		if c.driver != nil {
+			c.driver.played(tag)
 		}
 	}
 }

@@ -50,6 +50,7 @@ func (c *call) identify(who signaling.Party, in *signaling.Invite) {
 	c.row.From = readable(c.engine.config.Country.Read(who.User).String())
 	c.row.Withheld = withheld(in.Header("Privacy"), in.From())
 	if name := readable(who.Display); name != "" {
+		c.callerName = name
 		c.step("caller", ok, name)
 	}
 }
@@ -87,7 +88,7 @@ func withheld(privacy []string, from signaling.Party) bool {
 
 // publicName is what other callers know the caller by.
 func (c *call) publicName() string {
-	if c.invitation != nil && c.invitation.phone != nil {
+	if c.invitation != nil && (c.invitation.phone != nil || c.room.Made && c.invitation.Contact != "") {
 		return c.row.To
 	}
 	if c.invitation != nil {

@@ -61,6 +61,9 @@ type Invitation struct {
 	Back *roster.Standing `json:",omitempty"`
 	// Over is closed when the person is not wanted any more; nil: that does not happen.
 	Over <-chan struct{} `json:"-"`
+	// Shown is the number that the call shows, in the place of the usual one; empty: that is shown.
+	Shown    string    `json:"-"`
+	Steering *Steering `json:"-"` // nil: no program has asked
 
 	tried []string           // sites from which no carrier takes the call
 	phone *registrar.Binding // that is called for the user who is Contact; nil: it is a URI
@@ -85,8 +88,9 @@ func (e *Engine) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	if err != nil {
 		return "", fmt.Errorf("call %s: %w", number, err)
 	}
-	c := makeCall(e, store.Call{ID: store.NewCallID(), CustomerID: in.Room.CustomerID, Direction: "out", From: shown, To: number, Node: e.config.Place, StartedAt: e.config.Clock.Now().UTC()})
+	c := makeCall(e, store.Call{ID: in.callID(), CustomerID: in.Room.CustomerID, Direction: "out", From: cmp.Or(in.Shown, shown), To: number, Node: e.config.Place, StartedAt: e.config.Clock.Now().UTC()})
 	c.room, c.role, c.invitation, c.talk = &in.Room, cmp.Or(in.Role, in.Room.GuestRole), &in, talkWith(in.Room)
+	c.steerBy(in.Steering)
 	if err := c.invite(ctx); err != nil {
 		return "", err
 	}
@@ -175,6 +179,8 @@ func (c *call) ring() bool {
 			cancel()
 		case <-c.invitation.Over:
 			cancel()
+		case <-c.recalled.closed:
+			cancel()
 		case <-ctx.Done():
 		}
 	}()
@@ -192,6 +198,8 @@ func (c *call) ring() bool {
 		c.keep()
 	case isClosed(c.stop):
 		c.row.Cause = store.CauseShutdown
+	case isClosed(c.recalled.closed):
+		c.row.Cause = store.CauseProgram
 	case isClosed(c.invitation.Over):
 		c.row.Cause = store.CauseCancelled
 	}
@@ -220,7 +228,7 @@ func (c *call) ringNumber(ctx context.Context) bool {
 		c.step("carrier", string(t.Outcome), fmt.Sprintf("%s: %d %s", t.Carrier, t.Status, t.Reason))
 	}
 	if outcome != trunk.Answered {
-		if c.row.Cause = causes[outcome]; outcome == trunk.Failed && !isClosed(c.stop) && !isClosed(c.invitation.Over) {
+		if c.row.Cause = causes[outcome]; outcome == trunk.Failed && ctx.Err() == nil {
 			c.reroute()
 		}
 		return false
@@ -286,10 +294,20 @@ func (c *call) tellInviter() {
 	}
 }
 
+// tellJoined tells that the called person is where it was wanted.
+func (c *call) tellJoined() {
+	if in := c.invitation; in != nil {
+		joined := in.Joined
+		if in.Told, in.Joined = nil, nil; joined != nil {
+			joined()
+		}
+	}
+}
+
 // authorize reserves money for the caller's stay in a conference.
 func (c *call) authorize(ctx context.Context, p store.Participant) error {
 	switch {
-	case c.room.Pair:
+	case !c.room.Kept():
 		return nil // the account pays for the call, and for nothing else
 	case c.stay != nil: // it pays for the call already
 		return c.stay.Enter(ctx, p)
@@ -303,7 +321,7 @@ func (c *call) authorize(ctx context.Context, p store.Participant) error {
 
 // void takes authorize back: the caller did not get into the conference.
 func (c *call) void(cause store.ReleaseCause) {
-	if c.room.Pair {
+	if !c.room.Kept() {
 		return
 	}
 	if c.stay.Participant.CalledOut {

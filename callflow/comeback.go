@@ -2,7 +2,6 @@ package callflow
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"time"
 
@@ -62,8 +61,8 @@ func (e *Engine) serveComeback(ctx context.Context, in *signaling.Invite, id sto
 // claim finds the call of a page, and makes it this node's. known says that it goes on, though it cannot be had now.
 func (e *Engine) claim(ctx context.Context, id store.CallID, seat string) (c *call, known bool) {
 	rightful := func(state []byte) bool {
-		var k keptCall
-		return json.Unmarshal(state, &k) == nil && k.Browser != nil && k.Browser.Seat == seat
+		k, err := readKept(state)
+		return err == nil && k.Browser != nil && k.Browser.Seat == seat
 	}
 	for {
 		e.mu.Lock()

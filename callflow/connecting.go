@@ -55,13 +55,16 @@ func (e *Engine) Connects() error {
 // pairOf is what two telephones are connected in. Their keys are for one another.
 func pairOf(payer store.Account, name, site string) store.Room {
 	return store.Room{ID: store.NewRoomID(), CustomerID: payer.CustomerID, AccountID: payer.ID, Name: name, HomeSite: site, Pair: true,
-		GuestRole: store.RoleSpeaker, EntrySound: store.SoundNone, ExitSound: store.SoundNone, Music: true, Keys: map[string]store.Action{}}
+		GuestRole: store.RoleSpeaker, EntrySound: store.SoundNone, ExitSound: store.SoundNone, Music: true, Keys: map[string]store.Action{},
+		Recording: store.RecordingSettings{Mode: store.RecordOnDemand}}
 }
 
 // talkWith is what somebody hears who is called into a room's conference. Who is connected with another
 // telephone is in at once.
 func talkWith(r store.Room) conversation {
 	switch {
+	case r.Made:
+		return silence
 	case r.Pair && len(r.Calls) == 0 && r.Forward.Contact == "":
 		return &dialogue.Destination{}
 	case r.Pair:

@@ -3,6 +3,7 @@ package callflow
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -17,7 +18,7 @@ import (
 // callContact calls it. caller is who is shown.
 func (e *Engine) callContact(in Invitation, caller string) {
 	in.Contact = in.Room.Forward.Contact
-	c := e.contactCall(store.NewCallID(), caller, in)
+	c := e.contactCall(in.callID(), caller, in)
 	if !e.begin(c) {
 		in.Told(store.CauseLimit)
 		return
@@ -31,6 +32,7 @@ func (e *Engine) contactCall(id store.CallID, caller string, in Invitation) *cal
 	now := e.config.Clock.Now()
 	c := makeCall(e, store.Call{ID: id, CustomerID: in.Room.CustomerID, Direction: "out", From: caller, To: in.Contact, Node: e.config.Place, StartedAt: now.UTC()})
 	c.room, c.role, c.invitation, c.talk = &in.Room, in.Room.GuestRole, &in, talkWith(in.Room)
+	c.steerBy(in.Steering)
 	c.follow(e.config.Tracer.Call(c.row))
 	c.step("invitation", ok, in.By)
 	c.stay = e.config.Billing.Unpaid(store.Participant{ID: store.NewParticipantID(), RoomID: in.Room.ID, CustomerID: in.Room.CustomerID, AccountID: in.Room.AccountID,
@@ -129,13 +131,18 @@ func (c *call) forwarded() error {
 	}
 	room := pairOf(account, c.number.Number, c.engine.config.Place.Site)
 	room.Forward, room.Language = f, c.number.Language
-	since := c.now().Add(ringTime)
+	c.room, c.role = &room, store.RoleModerator
+	c.row.CustomerID = account.CustomerID
+	return c.payAsForwarded(ctx, ringTime)
+}
+
+// payAsForwarded has the room's account pay for the call that has come in, which is answered within a time.
+func (c *call) payAsForwarded(ctx context.Context, within time.Duration) (err error) {
+	room, since := c.room, c.now().Add(within)
 	if c.isAnswered() {
 		since = c.answeredAt
 	}
-	c.room, c.role = &room, store.RoleModerator
-	c.row.CustomerID = account.CustomerID
-	c.stay, err = c.engine.config.Billing.AuthorizeForwarded(ctx, store.Participant{ID: store.NewParticipantID(), RoomID: room.ID, CustomerID: account.CustomerID, AccountID: account.ID,
+	c.stay, err = c.engine.config.Billing.AuthorizeForwarded(ctx, store.Participant{ID: store.NewParticipantID(), RoomID: room.ID, CustomerID: room.CustomerID, AccountID: room.AccountID,
 		CallID: c.row.ID, Role: c.role, Caller: c.row.From, Called: c.number.Number, Ingress: c.engine.config.Place, Focus: c.engine.config.Place,
 		Incarnation: c.engine.config.Incarnation, JoinedAt: since}, room.Name)
 	return err
@@ -143,18 +150,27 @@ func (c *call) forwarded() error {
 
 // connected: the other telephone of two has been answered, and so is the caller who waits for it.
 func (c *call) connected() {
+	if c.answerAndPay() {
+		c.step("connect", ok, "")
+		c.flush()
+	}
+}
+
+// answerAndPay is answerAtLast for a call that has a stay, which costs from then on.
+func (c *call) answerAndPay() bool {
 	late := !c.isAnswered()
 	if !c.answerAtLast() {
-		return
+		return false
 	}
-	if late {
+	if late && c.stay != nil {
 		ctx, cancel := c.within()
 		defer cancel()
 		c.stay.Answered(ctx, c.answeredAt, store.Carriage{})
+		c.keep()
 	}
-	c.step("connect", ok, "")
-	c.flush()
+	return true
 }
 
 // statuses are the final responses to a call that was forwarded and not answered.
-var statuses = map[store.ReleaseCause]int{store.CauseBusy: 486, store.CauseNoAnswer: 480, store.CauseNoNumber: 404, store.CauseFunds: 402}
+var statuses = map[store.ReleaseCause]int{store.CauseBusy: 486, store.CauseNoAnswer: 480, store.CauseNoNumber: 404, store.CauseFunds: 402,
+	store.CauseProgram: 603, store.CauseProgramFailed: 480}

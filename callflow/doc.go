@@ -39,6 +39,17 @@
 //	rerouting.go     has another site call where no carrier is in reach
 //	abandon.go       the end of a call in which the program has panicked
 //
+// Calls that programs steer (package program), and commands to calls (package control):
+//
+//	live.go             what others may know of a running call, and its events
+//	controlling.go      a command finds its call
+//	program.go          a call's program begins, is kept, and ends
+//	program_line.go     what it does with the telephone
+//	program_meeting.go  into conferences, and out of them
+//	program_ringing.go  calls that programs make
+//	queues.go           places in queues, and callers who are called back
+//	listeners.go        programs that are participants
+//
 // A conference at another node:
 //
 //	membership.go    the caller's place in a conference, here or there
@@ -78,6 +89,8 @@
 //	entering     it is on the way into a conference, for the first time or after the last one was lost
 //	conference   it is in a conference, here or at another node
 //	leaving      it hears its last words, and then gets a BYE
+//
+// A program's call is in the dialogue whenever it is in no conference, and comes back there from entering and conference.
 //
 // A call that is taken over from another node begins in the dialogue or, if it was in a conference, by
 // entering.

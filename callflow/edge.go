@@ -25,7 +25,7 @@ func (c *call) ringByEdge(ctx context.Context, edge store.Place) {
 	for end := c.now().Add(ringTime); ctx.Err() == nil && c.now().Before(end) && c.engine.rerouted.awaits(c.row.ID); {
 		c.pause(time.Second / 4)
 	}
-	if isClosed(c.invitation.Over) {
+	if isClosed(c.invitation.Over) || isClosed(c.recalled.closed) {
 		c.engine.inform(func(ctx context.Context) { _ = c.engine.config.Registrars.Unring(ctx, edge, c.row.ID) }) // else it rings to its end
 	}
 }

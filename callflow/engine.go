@@ -11,10 +11,13 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -71,14 +74,15 @@ type Locator interface {
 
 // Config is what an Engine needs. All fields but the limits must be set.
 type Config struct {
-	Place       store.Place
-	Incarnation int64
-	Catalogue   Catalogue
-	Callbacks   Callbacks
-	Traces      Traces
-	Billing     *billing.Service
-	Locator     Locator
-	Host        *conference.Host
+	Place        store.Place
+	Incarnation  int64
+	Catalogue    Catalogue
+	Callbacks    Callbacks
+	Traces       Traces
+	Applications Applications
+	Billing      *billing.Service
+	Locator      Locator
+	Host         *conference.Host
 	// Foci, Handovers and Dial are for conferences at other nodes; nil: there are none.
 	Foci      Foci
 	Handovers Handovers
@@ -96,6 +100,14 @@ type Config struct {
 	CallsOut func() error
 	// Modern says why calls may not be encrypted yet, and telephones not register; nil: they may.
 	Modern func() error
+	// Programs is what calls that programs steer need; its Board is filled in. Steers says why there may be none yet; nil: there may.
+	Programs program.Config
+	Steers   func() error
+	// Switchboards are the calls of other nodes; nil: there are none.
+	Switchboards control.Cluster
+	// VoiceMail sends a message that a caller has left; nil: none is sent.
+	VoiceMail func(ctx context.Context, of control.Call, to string, wav []byte) error
+	Events    *events.Hub // nil: nobody is told what happens
 	// Keys are the secrets that links to rooms are signed by, and keys of calls sealed by.
 	Keys joinlink.Keys
 	// TURN are servers for browsers that cannot send UDP; nil: there are none.
@@ -166,6 +178,11 @@ type Engine struct {
 	ringers  ringers
 	scenes   scenes
 
+	programs  *program.Config
+	done      control.Memory // commands
+	queues    queues
+	listeners listeners
+
 	refused atomic.Uint64 // forwarded calls without a valid proof
 	relayed atomic.Uint64 // RTP packets passed on
 
@@ -184,9 +201,13 @@ func New(c Config) *Engine {
 	if c.Modern != nil {
 		legs.Encrypts = func() bool { return c.Modern() == nil }
 	}
-	return &Engine{config: c, legs: legs, ringers: ringers{forks: map[store.CallID]*fork{}, making: map[store.CallID]context.CancelFunc{}},
+	e := &Engine{config: c, legs: legs, ringers: ringers{forks: map[store.CallID]*fork{}, making: map[store.CallID]context.CancelFunc{}},
 		watches: nodeWatches{nodes: map[store.Place]*nodeWatch{}}, traces: outbox.New(maxTraces, c.Logger), calls: map[store.CallID]*call{},
-		hosting: hosting{reserved: map[store.ParticipantID]*reserved{}, callers: map[store.ParticipantID]*guest{}, legs: map[store.ParticipantID]*focusLeg{}, own: map[store.ParticipantID]*call{}}}
+		hosting:   hosting{reserved: map[store.ParticipantID]*reserved{}, callers: map[store.ParticipantID]*guest{}, legs: map[store.ParticipantID]*focusLeg{}, own: map[store.ParticipantID]*call{}},
+		queues:    queues{places: map[store.AccountID]map[store.CallID]control.Place{}, absentees: map[store.CallID]*absentee{}},
+		listeners: listeners{in: map[store.ConferenceID]map[string]*listener{}}, programs: &c.Programs}
+	e.programs.Board = control.NewBoard(e, c.Switchboards, c.Clock)
+	return e
 }
 
 // Run writes traces until ctx is done, then releases the calls that are left,
@@ -202,6 +223,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	for _, c := range e.lastOnes() {
 		c.shutdown()
 	}
+	e.listeners.stop("")
 	e.gone.Wait()
 	e.writeLate(e.config.Clock.Now().Add(lastMessageTime))
 	stopWriting()

@@ -191,7 +191,7 @@ func (c *call) moveHere(ctx context.Context, where sites.Assignment, a conferenc
 	}
 	in = true
 	c.hears(seat.Caller)
-	c.enter(seat, where, "move", string(seat.Conference().ID()))
+	c.enter(seat, where, "move", seat.Conference().ID())
 	c.settleIn(seat, where, seat.Conference().Row(), heard)
 	return nil
 }
@@ -215,10 +215,10 @@ func (c *call) arrive(leg *focusLeg, where sites.Assignment, conf store.Conferen
 func (c *call) settleIn(in membership, where sites.Assignment, conf store.Conference, heard bool) {
 	c.traceMove(where, conf.ID)
 	c.moved(where, conf)
-	if !heard && !c.leg.OnHold() {
+	if !heard && !c.onHold() {
 		in.Hold(false) // it may have resumed on its way back into a conference that still has it on hold
 	}
-	if !heard && !c.room.Pair { // of two who are connected each hears the other
+	if !heard && c.room.Kept() { // of two who are connected each hears the other
 		in.Say(prompt.Reconnected)
 	}
 }
@@ -274,7 +274,11 @@ func (c *call) stood(st roster.Standing) {
 	if st.Open && c.stay != nil && c.stay.Waits() {
 		c.pays()
 	}
+	if c.driver != nil {
+		c.driver.stood(st)
+	}
 	c.keep()
+	c.publish()
 	c.followIt(st.Leaving)
 }
 

@@ -18,6 +18,10 @@ import (
 // opening is what a caller meets first: the dialogue or, if the number belongs to one room, that
 // room.
 func (c *call) opening() []dialogue.Effect {
+	if c.isProgrammed() {
+		c.startProgram(false)
+		return nil
+	}
 	if c.number.Application == store.ApplicationForward {
 		if err := c.forwarded(); err != nil {
 			c.notJoined("authorize", err)
@@ -139,7 +143,7 @@ func (c *call) waitOnTheWay(at string, step journey.Step) {
 	if step.Err != nil {
 		c.log().Info("the caller is not in a conference yet; trying again", "step", at, "error", step.Err)
 	}
-	if step.Slow && c.mixed == nil {
+	if step.Slow && c.mixed == nil && !c.room.Made {
 		c.say(tagNotice, prompt.Moved)
 	}
 }
@@ -200,6 +204,9 @@ func (c *call) enterAt(where sites.Assignment) (step string, err error) {
 	if c.room.Pair {
 		a.AccountLimit = 0 // it is for conferences
 	}
+	if a.Muted = c.entersMuted; c.driver != nil {
+		a.Traits = c.driver.traits
+	}
 	if c.invitation != nil {
 		a.Standing = c.invitation.Back
 	}
@@ -209,11 +216,7 @@ func (c *call) enterAt(where sites.Assignment) (step string, err error) {
 		step, err = c.forward(ctx, where, a)
 	}
 	if err == nil {
-		if c.invitation != nil {
-			if c.invitation.Told = nil; c.invitation.Joined != nil { // others hear it
-				c.invitation.Joined()
-			}
-		}
+		c.tellJoined()
 		c.repeatKeys()
 	}
 	return step, err
@@ -257,7 +260,7 @@ func (c *call) joinHere(ctx context.Context, where sites.Assignment, a conferenc
 	}
 	c.hears(seat.Caller)
 	c.engine.hold(c, c.stay.Participant)
-	c.enter(seat, where, "join", string(seat.Conference().ID()))
+	c.enter(seat, where, "join", seat.Conference().ID())
 	in = true
 	return "", nil
 }
@@ -269,7 +272,7 @@ func (l *line) sit(seat *conference.Seat, name mixer.Sound) error {
 }
 
 // enter: the caller is in.
-func (c *call) enter(m membership, where sites.Assignment, step, detail string) {
+func (c *call) enter(m membership, where sites.Assignment, step string, conf store.ConferenceID) {
 	was := c.where.Kind
 	if where.Kind == store.KindMain {
 		c.homeward, c.stranger = false, false
@@ -277,8 +280,12 @@ func (c *call) enter(m membership, where sites.Assignment, step, detail string) 
 		c.stranger = true
 	}
 	c.seat, c.release, c.standing, c.phase, c.where = m, m.Released(), m.Standing(), inConference, where
+	detail := string(conf)
+	if c.conference = conf; where.Focus != c.engine.config.Place {
+		detail += " at " + where.Focus.Site + "/" + where.Focus.Node
+	}
 	c.step(step, ok, detail)
-	if held := c.leg.OnHold(); held || was == store.KindLocal && where.Kind == store.KindMain { // that may have it on hold from before the cut
+	if held := c.onHold(); held || was == store.KindLocal && where.Kind == store.KindMain { // that may have it on hold from before the cut
 		m.Hold(held)
 	}
 	switch {
@@ -290,6 +297,9 @@ func (c *call) enter(m membership, where sites.Assignment, step, detail string) 
 	}
 	c.flush()
 	c.keep()
+	if c.driver != nil {
+		c.driver.entered()
+	}
 }
 
 // participant is the record of the stay that begins.
@@ -338,6 +348,15 @@ func refusalOf(err error) store.ReleaseCause {
 
 // notJoined tells the caller why it cannot come in: never silently.
 func (c *call) notJoined(step string, err error) {
+	if c.room.Made && c.stay != nil && (c.meets() || c.room.Pair) { // its program says what it hears, or another one has answered first
+		c.step(step, refused, string(refusalOf(err)))
+		if c.log().Info("caller not let in", "step", step, "reason", err); c.meets() {
+			c.quit(refusalOf(err))
+		} else {
+			c.leave(refusalOf(err))
+		}
+		return
+	}
 	for _, r := range refusals {
 		if errors.Is(err, r.err) {
 			c.step(step, refused, r.err.Error())

@@ -1,12 +1,16 @@
 package callflow
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
@@ -31,6 +35,8 @@ type keptCall struct {
 	Invited  *Invitation        `json:",omitempty"` // nil: the caller has called by itself
 	Browser  *keptBrowser       `json:",omitempty"` // nil: it is not from the join page
 	Phone    *keptPhone         `json:",omitempty"`
+	Steering *Steering          `json:",omitempty"`
+	Absentee *absentee          `json:",omitempty"` // it is no call, but a place in a queue
 	Stranger bool               `json:",omitempty"` // it has been in local conferences alone
 	// Times of day do not tell how long the call has lasted: the clocks of two nodes differ, and any
 	// may be set. So a node counts from when its process began, which the others know.
@@ -52,12 +58,37 @@ func (c *call) keep() {
 	if custody == nil || c.leg.Dialog() == nil || !c.isAnswered() {
 		return
 	}
-	state, err := json.Marshal(c.asData())
+	k := c.asData()
+	state, err := json.Marshal(k)
+	if s := k.Steering; len(state) > registry.MaxDialogState && s != nil && s.Program != nil {
+		state, err = k.squeezed()
+	}
 	if err != nil {
 		c.log().Error("the call could not be copied to the site's other nodes; they cannot take it over", "error", err)
 		return
 	}
 	custody.Keep(c.row.ID, state)
+}
+
+// squeezed is for a call whose verbs do not fit: they are compressed or, if that does not do, left out.
+func (k keptCall) squeezed() ([]byte, error) {
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	if err := errors.Join(json.NewEncoder(w).Encode(k), w.Close()); err != nil || packed.Len() <= registry.MaxDialogState {
+		return packed.Bytes(), err
+	}
+	k.Steering.Program = new(k.Steering.Program.Brief())
+	return json.Marshal(k)
+}
+
+// readKept reads what keep has written.
+func readKept(state []byte) (k keptCall, err error) {
+	if r, notPacked := gzip.NewReader(bytes.NewReader(state)); notPacked == nil {
+		err = json.NewDecoder(r).Decode(&k)
+	} else {
+		err = json.Unmarshal(state, &k)
+	}
+	return k, err
 }
 
 func (c *call) asData() keptCall {
@@ -78,6 +109,9 @@ func (c *call) asData() keptCall {
 	}
 	if c.browser != nil {
 		k.Browser = &c.browser.keptBrowser
+	}
+	if c.driver != nil {
+		k.Steering = c.driver.kept()
 	}
 	if c.phase == leaving {
 		k.Leaving = c.row.Cause

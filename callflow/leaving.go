@@ -74,6 +74,11 @@ func (c *call) released(r conference.Release) {
 		c.beginMove(r.Cause)
 		return
 	}
+	if c.meets() {
+		c.forgetConference()
+		c.isOut(r.Cause)
+		return
+	}
 	c.unseat(r)
 	if !c.isAnswered() || c.room.Pair && r.Cause == store.CauseLeft { // the status tells, or it has transferred the other
 		r.Prompts = nil
@@ -128,6 +133,9 @@ func (c *call) settle(at time.Time, cause store.ReleaseCause) {
 
 // leave ends the call from our side: first what there is to say, then a BYE.
 func (c *call) leave(cause store.ReleaseCause, words ...prompt.ID) {
+	if c.meets() {
+		c.quit(cause)
+	}
 	switch c.phase {
 	case inConference:
 		// Out of the conference first; its Released brings us here again.
@@ -199,6 +207,10 @@ func (c *call) finish() {
 	c.leg.Close()
 	if c.carried != nil {
 		c.carried()
+	}
+	if c.driver != nil {
+		_ = c.contain(c.driver.leaveQueue)
+		defer c.driver.end()
 	}
 	_ = c.contain(c.complete)
 }

@@ -96,7 +96,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 		p.run(n.voices.Run)
 	}
 	n.host = conference.NewHost(hosting)
-	n.engine = New(Config{Place: place, Incarnation: 1, Catalogue: p.store, Callbacks: p.store, Traces: p.store, Messages: messages, Billing: bill, Locator: p, Host: n.host,
+	n.engine = New(Config{Place: place, Incarnation: 1, Catalogue: p.store, Applications: p.store, Callbacks: p.store, Traces: p.store, Messages: messages, Billing: bill, Locator: p, Host: n.host,
 		Foci: from{p, place}, Handovers: p.proofs, Dial: func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 			if p.held != nil {
 				p.held()

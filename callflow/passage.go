@@ -54,6 +54,9 @@ func (c *call) rise() {
 		c.has = c.latest()
 		c.mixed.Rise()
 		c.mixed = nil
+		if c.driver != nil { // the conference has stopped its sounds
+			c.driver.hush()
+		}
 	}
 	c.leaveLost()
 }
@@ -106,7 +109,7 @@ func (c *call) pass(leg *focusLeg, where sites.Assignment, step string, conf sto
 		leg.follow()
 	}
 	leg.entered = c.now()
-	c.enter(leg, where, step, string(conf)+" at "+where.Focus.Site+"/"+where.Focus.Node)
+	c.enter(leg, where, step, conf)
 }
 
 // stopRelay has RTP passed on no more.

@@ -31,6 +31,7 @@ type Reroute struct {
 	Asked         bool             // somebody waits to be told of it
 	Joins         bool             `json:",omitempty"` // and also that it has led into the conference: by an empty cause
 	Back          *roster.Standing `json:",omitempty"`
+	Steering      *Steering        `json:",omitempty"`
 }
 
 // ErrUnsure: the answer of another node did not come, which may make the call all the same.
@@ -107,7 +108,7 @@ func (c *call) rerouteTo(node store.Place, why string) bool {
 	e, in, now := c.engine, c.invitation, c.now()
 	c.step("reroute", ok, fmt.Sprintf("to node %s at site %s: %s", node.Node, node.Site, why))
 	c.flush()
-	r := Reroute{Call: c.row, Steps: c.seq, Room: *c.room, Role: c.role, By: in.By, InviterNumber: in.InviterNumber, Stay: c.stay.State(now), Tried: in.tried, Asked: in.Told != nil, Joins: true, Back: in.Back}
+	r := Reroute{Call: c.row, Steps: c.seq, Room: *c.room, Role: c.role, By: in.By, InviterNumber: in.InviterNumber, Stay: c.stay.State(now), Tried: in.tried, Asked: in.Told != nil, Joins: true, Back: in.Back, Steering: in.Steering}
 	if in.Inviter != nil {
 		r.Inviter = in.Inviter.PCM(prompt.Narrowband)
 	}
@@ -144,7 +145,9 @@ func (e *Engine) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	c := makeCall(e, r.Call)
 	c.row.Node, c.seq, c.room, c.role, c.talk = e.config.Place, r.Steps, &r.Room, r.Role, talkWith(r.Room)
-	c.invitation = &Invitation{Room: r.Room, Role: r.Role, By: r.By, InviterNumber: r.InviterNumber, Back: r.Back, tried: r.Tried}
+	c.invitation = &Invitation{Room: r.Room, Role: r.Role, By: r.By, InviterNumber: r.InviterNumber, Back: r.Back, Steering: r.Steering, tried: r.Tried}
+	c.steerBy(r.Steering)
+	c.live.Store(c.view()) // the other node has told that it has started
 	if name := recordedName(r.Inviter, prompt.Narrowband); name != nil {
 		c.invitation.Inviter = name
 	}

@@ -39,6 +39,7 @@ type Ringing struct {
 	Room       store.Room
 	By, Caller string
 	Phone      *registrar.Binding // nil: the room is forwarded to a URI
+	Steering   *Steering          `json:",omitempty"`
 }
 
 // Rung tells how far such a call has come. Without Answered it is the last word.
@@ -78,7 +79,10 @@ func (e *Engine) ringAll(ctx context.Context, in Invitation, caller string, phon
 	f := &fork{nodes: map[store.CallID]store.Place{}, news: make(chan Rung, 3*len(phones))}
 	var calls []Ringing
 	for p, node := range phones {
-		r := Ringing{Call: store.NewCallID(), Room: in.Room, By: in.By, Caller: caller, Phone: p}
+		r := Ringing{Call: in.callID(), Room: in.Room, By: in.By, Caller: caller, Phone: p, Steering: in.Steering}
+		if len(calls) > 0 {
+			r.Call = store.NewCallID()
+		}
 		f.nodes[r.Call], calls = node, append(calls, r)
 	}
 	e.ringers.await(f)
@@ -95,6 +99,8 @@ func (e *Engine) ringAll(ctx context.Context, in Invitation, caller string, phon
 	asked.Wait()
 	if cause := e.follow(f, in.Over); cause != "" {
 		in.Told(cause)
+	} else if in.Joined != nil {
+		in.Joined()
 	}
 }
 
@@ -113,16 +119,16 @@ func (e *Engine) follow(f *fork, over <-chan struct{}) store.ReleaseCause {
 		case r := <-f.news:
 			switch delete(ringing, r.Call); {
 			case r.Answered:
-				first = r.Call
+				first, over = r.Call, nil // it tells what comes of it
 				e.unringAll(f, ringing)
-			case r.Call == first, len(f.nodes) == 1 && r.Cause != store.CauseDeclined:
+			case r.Call == first, r.Cause == store.CauseProgram, len(f.nodes) == 1 && r.Cause != store.CauseDeclined:
 				return r.Cause
 			case r.Cause == store.CauseDeclined && first == "": // by the user, for all telephones (RFC 3261 section 21.6.2)
 				return store.CauseBusy
 			}
 			busy = busy || r.Cause == store.CauseBusy
 		case <-over:
-			return ""
+			return store.CauseCancelled
 		case <-limit.Chan():
 			return store.CauseNoAnswer
 		}
@@ -205,7 +211,7 @@ func (e *Engine) Ring(from store.Place, r Ringing) error {
 	if r.Phone != nil {
 		contact = r.Phone.User
 	}
-	c := e.contactCall(r.Call, r.Caller, Invitation{Room: r.Room, By: r.By, Contact: contact, Over: wanted.Done(), phone: r.Phone,
+	c := e.contactCall(r.Call, r.Caller, Invitation{Room: r.Room, By: r.By, Contact: contact, Over: wanted.Done(), phone: r.Phone, Steering: r.Steering,
 		first:  func() bool { return tell(Rung{Answered: true}) },
 		Joined: func() { e.inform(func(context.Context) { tell(Rung{}) }) },
 		Told:   func(cause store.ReleaseCause) { tell(Rung{Cause: cause}) }})

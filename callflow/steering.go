@@ -17,7 +17,7 @@ import (
 // steer does what the telephone wants.
 func (c *call) steer(to signaling.Contact) {
 	switch {
-	case c.phase != inConference || c.has.Role != store.RoleModerator:
+	case c.phase != inConference || c.has.Role != store.RoleModerator || !c.room.Kept():
 		c.steered(to, 403, roster.ErrForbidden)
 	case to.Leaves:
 		err := c.seat.Transfer(conference.Transfer{Out: to.User})

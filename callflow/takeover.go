@@ -2,7 +2,6 @@ package callflow
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -193,6 +192,7 @@ func (c *call) vanish(why string) {
 
 // Lost: another node has taken a call of this one over.
 func (e *Engine) Lost(id store.CallID) {
+	e.dropAbsentee(id, false)
 	e.mu.Lock()
 	c := e.calls[id]
 	e.mu.Unlock()
@@ -208,16 +208,19 @@ func (e *Engine) Lost(id store.CallID) {
 func (e *Engine) TakeOver(ctx context.Context, id store.CallID, state []byte) {
 	var k keptCall
 	var c *call
-	err := contain.Do("take-over", e.config.Logger, func() error {
-		if err := json.Unmarshal(state, &k); err != nil {
-			return err
+	err := contain.Do("take-over", e.config.Logger, func() (err error) {
+		if k, err = readKept(state); err == nil && k.Absentee == nil {
+			c = e.revive(k)
 		}
-		c = e.revive(k)
-		return nil
+		return err
 	})
 	if err != nil || k.Call.ID != id {
 		e.config.Logger.Error("a call cannot be taken over: its copy cannot be read", "call", id, "error", err)
 		e.config.Custody.Release(id)
+		return
+	}
+	if k.Absentee != nil {
+		e.keepAbsentee(k.Absentee)
 		return
 	}
 	if !e.adopt(c) {
@@ -256,6 +259,8 @@ func (e *Engine) revive(k keptCall) *call {
 	if k.Call.SIPCallID == "" { // somebody was called
 		c.messages.Follow(k.State.Dialog.CallID, ladder.Peer{Kind: ladder.Telephone})
 	}
+	c.steerBy(k.Steering)
+	c.live.Store(c.view()) // the node before has told how far it has come
 	c.follow(e.config.Tracer.Call(c.row))
 	return c
 }
@@ -312,10 +317,13 @@ func (c *call) goOn(k keptCall, answered chan<- struct{}) {
 	c.flush()
 	c.comeHome()
 	c.keep()
-	switch {
-	case k.Leaving != "":
+	if k.Leaving != "" {
 		c.row.Cause = k.Leaving
 		c.hangUp()
+		return
+	}
+	switch c.resumeSteering(); {
+	case c.phase >= leaving:
 	case c.hasBeenIn():
 		c.setOut()
 	default:

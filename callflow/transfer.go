@@ -55,7 +55,7 @@ func (c *call) transfer(to signaling.Contact) (status int, err error) {
 
 // isOwn says whether this is an account's own telephone in a call with somebody.
 func (c *call) isOwn() bool {
-	return c.room.Pair && c.phase == inConference && c.invitation != nil && (c.invitation.Contact != "" || c.role == store.RoleModerator)
+	return c.room.Pair && c.phase == inConference && c.invitation != nil && (c.invitation.Contact != "" || c.role == store.RoleModerator && !c.room.Made)
 }
 
 // Attended is the other call of a telephone, and where the one is to go to whom it talks there.
@@ -111,8 +111,12 @@ func (e *Engine) callBy(dialog signaling.Replaced) *call {
 	return nil
 }
 
-// goTo has the caller leave for the conference of another two.
+// goTo has the caller leave for the conference of another two, or for the one that its own two become.
 func (c *call) goTo(room store.Room) {
+	if !room.Pair {
+		c.widen(room)
+		return
+	}
 	if _, elsewhere := c.seat.(*focusLeg); !elsewhere {
 		c.seat.Leave(store.CauseMoved)
 		<-c.release

@@ -72,6 +72,10 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 	if b.isSilent(e) {
 		return
 	}
+	if m, left := gone[e.Participant]; e.Kind == roster.Joined && e.Program || e.Kind == roster.Left && left && m.Program {
+		b.soundProgram(e.Kind == roster.Joined)
+		return
+	}
 	switch e.Kind {
 	case roster.Joined:
 		b.soundJoined(e.Participant)
@@ -144,8 +148,8 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	b.tellAll(b.passing(b.room.EntrySound, id, prompt.ToneJoin, prompt.HasJoined)...)
 	c, r := b.callers[id], b.last().roster
 	m := r.Member(id)
-	if c == nil || m == nil {
-		return // another node mixes it
+	if c == nil || m == nil || b.room.Made {
+		return // another node mixes it, or a program says what it is to hear
 	}
 	if name := prompt.RoomName(string(b.room.ID)); c.voice.library.Has(c.voice.language, name) {
 		c.say(name)
@@ -169,7 +173,7 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 // soundLeft tells of one who has gone.
 func (b *Branch) soundLeft(m roster.Member, cause store.ReleaseCause) {
 	b.tellAll(b.passing(b.room.ExitSound, m.ID, prompt.ToneLeave, prompt.HasLeft)...)
-	if m.Moderates() && b.room.Moderated && b.last().roster.Moderators() == 0 && lostWithout(*b.room, cause) {
+	if m.Moderates() && b.room.Moderated && !b.room.Made && b.last().roster.Moderators() == 0 && lostWithout(*b.room, cause) {
 		b.tellAll(b.announce.say(prompt.ModeratorLost)...)
 	}
 }

@@ -72,7 +72,7 @@ func (b *Branch) open() {
 	mixing := b.host.config.Mixing
 	mixing.Logger = b.host.config.Logger
 	switch {
-	case b.room.Pair:
+	case b.room.Pair && b.room.Music:
 		mixing.Music = b.announce.say(prompt.ToneRings)[0]
 	case b.room.Music:
 		mixing.Music = b.announce.music()
@@ -126,6 +126,7 @@ func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
 		c.speaker.To(b.lines)
 		port.SetSpeaker(c.speaker)
 	}
+	port.SetName(string(c.id))
 	b.track(port, c.id)
 	b.mixer.Add(port)
 }

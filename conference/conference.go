@@ -272,6 +272,7 @@ func (c *Conference) finish(reason string) {
 
 // writeEnd has the store know of the end, and then the host.
 func (c *Conference) writeEnd(at time.Time, reason string) {
+	c.happened([]roster.Event{{Kind: roster.Ended, At: at, Cause: store.ReleaseCause(reason)}})
 	c.host.outbox.Put(outbox.Write{
 		What: "end of conference " + string(c.row.ID),
 		Do: func(ctx context.Context) error {
@@ -295,6 +296,11 @@ func (c *Conference) record(events []roster.Event) {
 	list := rows(c.row.ID, c.seq+1, events)
 	c.seq += int64(len(list))
 	c.publish(list)
+	if last := events[len(events)-1]; last.Kind == roster.Ended { // writeEnd tells of it, however the conference ends
+		c.happened(append(events[:len(events)-1:len(events)-1], c.lastOnes(last)...))
+	} else {
+		c.happened(events)
+	}
 	c.host.outbox.Put(outbox.Write{
 		What: "events of conference " + string(c.row.ID),
 		Do: func(ctx context.Context) error {
@@ -306,6 +312,20 @@ func (c *Conference) record(events []roster.Event) {
 			c.recordRole(e.Participant)
 		}
 	}
+}
+
+func (c *Conference) happened(events []roster.Event) {
+	if tell := c.host.config.Happened; tell != nil {
+		tell(c.row, events)
+	}
+}
+
+// lastOnes has those leave who are in at the end. The history has the end alone.
+func (c *Conference) lastOnes(end roster.Event) (left []roster.Event) {
+	for _, m := range c.roster.Members() {
+		left = append(left, roster.Event{Kind: roster.Left, At: end.At, Participant: m.ID, Cause: end.Cause})
+	}
+	return left
 }
 
 // recordRole keeps the participant's row true.

@@ -19,6 +19,7 @@
 //	keypad.go, keys.go                keys that callers press
 //	callout.go                        a number that a moderator keys in, to have it called
 //	pair.go                           two telephones that are connected
+//	program.go                        programs that hear a conference, and speak in it
 //	command.go                        what callers and the API may want of a conference
 //	announce.go                       what callers hear about others
 //	leaving.go                        a conference that goes on at another node

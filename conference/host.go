@@ -58,6 +58,8 @@ type Config struct {
 	Recorder        Recorder     // nil: nothing is recorded
 	// Busy says whether new participants are refused because audio would suffer; nil: never.
 	Busy func() bool
+	// Happened is told what a conference decides, in order, and last of all its end. It must not wait. nil: nobody is.
+	Happened func(store.Conference, []roster.Event)
 	// Closed is told of each conference whose end has been recorded; may be nil.
 	Closed func(store.Conference)
 	// Voices carry what callers say to other nodes that have callers of the same conference, and Tell has such a node know
@@ -161,6 +163,9 @@ type Admission struct {
 	Mixer store.Place `json:"-"`
 	// Keys are digits that such a participant pressed, and that no conference has heard.
 	Keys string `json:",omitempty"`
+	// Traits and Muted are what a newcomer has from the start.
+	Traits roster.Traits `json:",omitzero"`
+	Muted  bool          `json:",omitempty"`
 	// AccountLimit is how many the room's account may have in conferences; 0: no limit. The host knows of those
 	// here; the store counts all when the stay begins (store.Usage).
 	AccountLimit int
@@ -236,6 +241,9 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 		return nil, false, ErrEpochOver
 	}
 	if c == nil {
+		if a.Traits.Program {
+			return nil, false, ErrNoSuch
+		}
 		if !a.mayOpen() {
 			return nil, false, ErrGone
 		}

@@ -52,6 +52,9 @@ func (c *Caller) press(digit byte) *Command {
 	if b.room.Pair {
 		return new(c.by(Command{Verb: PassKey, Digit: digit}))
 	}
+	if b.room.Made {
+		return nil
+	}
 	now := b.host.config.Clock.Now().UTC()
 	if c.dialling.takes(now) {
 		c.dial(now, digit)

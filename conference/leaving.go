@@ -61,8 +61,15 @@ func (c *Conference) isLate() bool {
 	return !c.leaveBy.IsZero() && !c.host.config.Clock.Now().Before(c.leaveBy)
 }
 
-// isSilent says whether nobody is to hear an event, because the participants follow the
+// isSilent says whether nobody is to hear an event: a program steers the calls, or the participants follow the
 // conference one after the other, and lose nobody. The lock is held.
 func (b *Branch) isSilent(e roster.Event) bool {
+	switch e.Kind {
+	case roster.Joined, roster.Left, roster.RecordingStarted, roster.RecordingStopped, roster.RecordingFailed:
+	default:
+		if !b.room.Kept() {
+			return true
+		}
+	}
 	return b.last().leaving && (e.Kind == roster.Left && e.Cause == store.CauseMoved || e.Kind == roster.EndScheduled)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -24,7 +25,7 @@ func (a Admission) mayOpen() bool {
 // callOther has the other telephone called when the first one is in. Who comes back after a loss may have
 // been talking to it. The lock is held.
 func (c *Conference) callOther(s *Seat) {
-	if c.room.Pair && !c.summoned && s.before == nil && c.host.config.CallOut != nil {
+	if c.room.Pair && !c.room.Made && !c.summoned && s.before == nil && c.host.config.CallOut != nil {
 		c.summoned = true
 		c.call(*c.room, s)
 	}
@@ -90,15 +91,17 @@ func (b *Branch) passKeys(v *view, keys ...PassedKey) {
 
 // sendKey leaves out the telephone that has pressed the key. The lock is held.
 func (b *Branch) sendKey(k PassedKey) {
-	d := dtmf.Digit(k.Digit)
-	pcm, err := dtmf.Generate(d, prompt.Narrowband, keyTime, keyLevel)
-	if err != nil {
-		return // no telephone has such a key
-	}
 	for _, c := range b.callers {
 		if c.id != k.By {
-			c.port.Press(d, prompt.NewRecording(pcm, prompt.Narrowband))
+			PressAt(c.port, k.Digit)
 		}
+	}
+}
+
+// PressAt has a port's telephone get a key, if telephones have such a one.
+func PressAt(port *mixer.Port, key byte) {
+	if pcm, err := dtmf.Generate(dtmf.Digit(key), prompt.Narrowband, keyTime, keyLevel); err == nil {
+		port.Press(dtmf.Digit(key), prompt.NewRecording(pcm, prompt.Narrowband))
 	}
 }
 
@@ -113,6 +116,7 @@ type Transfer struct {
 	Number, Contact string
 	Next            *store.Room
 	Out             string `json:",omitempty"`
+	Both            bool   `json:",omitempty"` // go to Next, and nobody leaves
 }
 
 // takeOut has a moderator take somebody out. The lock is held.
@@ -128,6 +132,9 @@ func (s *Seat) takeOut(r *roster.Roster, now time.Time, who string) ([]roster.Ev
 
 // Transfer has the participant leave for somebody else.
 func (s *Seat) Transfer(to Transfer) error {
+	if to.Both {
+		return s.gather(to.Next)
+	}
 	c := s.conference
 	return c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		if !c.room.Pair && to.Out != "" {
@@ -145,5 +152,18 @@ func (s *Seat) Transfer(to Transfer) error {
 			c.call(room, s)
 		}
 		return events, nil
+	})
+}
+
+// gather has both telephones of a pair go on in a conference.
+func (s *Seat) gather(room *store.Room) error {
+	c := s.conference
+	return c.command(func(*roster.Roster, time.Time) ([]roster.Event, error) {
+		if !c.room.Pair || s.state != seatIn || c.next != nil {
+			return nil, roster.ErrForbidden
+		}
+		c.next = room
+		c.publish(nil)
+		return nil, nil // who is in is told its standing
 	})
 }

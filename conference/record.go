@@ -195,6 +195,9 @@ func (b *Branch) soundRecording(e roster.Event) {
 			c.toldRecorded = b.mode(id).Hears
 		}
 	case roster.RecordingStopped, roster.RecordingFailed:
+		if b.last().roster.Programs() > 0 {
+			return // they go on hearing
+		}
 		if e.Reason != store.RecordingEnded {
 			b.tellAll(b.announce.say(prompt.RecordingStopped)...)
 		}
@@ -207,8 +210,8 @@ func (b *Branch) soundRecording(e roster.Event) {
 // tellRecorded tells one who has not been told yet that it is recorded: who comes
 // later, has waited for the moderator, or was on hold. The lock is held.
 func (c *Caller) tellRecorded() {
-	rec := c.view.roster.Recording()
-	if !rec.On() || rec.Silent || c.toldRecorded || !c.view.roster.Mode(c.id).Hears {
+	r := c.view.roster
+	if rec := r.Recording(); (!rec.On() || rec.Silent) && r.Programs() == 0 || c.toldRecorded || !r.Mode(c.id).Hears || r.Member(c.id).Program {
 		return
 	}
 	c.toldRecorded = true

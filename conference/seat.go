@@ -31,6 +31,8 @@ type Seat struct {
 	follower   *follower   // the same; nil: this one does
 	from       *Caller     // in the conference that it comes from; nil: it comes from none here
 	before     *roster.Standing
+	traits     roster.Traits
+	muted      bool // from the start
 	released   chan Release
 	told       atomic.Pointer[func()] // nil: nobody wants to know
 
@@ -48,7 +50,7 @@ type Release struct {
 }
 
 func newSeat(c *Conference, a Admission) *Seat {
-	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing,
+	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, traits: a.Traits, muted: a.Muted,
 		released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)
@@ -127,7 +129,11 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		s.conference.moved = true
 		return r.Return(now, s.id, s.caller, *s.before)
 	}
-	events, err := r.Join(now, s.id, s.role, s.caller)
+	events, err := r.JoinAs(now, s.id, s.role, s.caller, s.traits)
+	if err == nil && s.muted {
+		muting, _ := r.SetMuted(now, s.id, true, By{Participant: s.id}) // who is in may
+		events = append(events, muting...)
+	}
 	if err == nil && s.conference.host.config.Recorder != nil {
 		events = append(events, r.RecordAlways(now, s.conference.newRecording())...)
 	}

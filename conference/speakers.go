@@ -97,3 +97,12 @@ func (w *SpeakerWatch) Dropped() uint64 { return w.dropped.Load() }
 
 // Close ends the watch.
 func (w *SpeakerWatch) Close() { w.stop() }
+
+// While calls f if a participant is in, and so before anybody is told that it has left. f must not wait, nor ask the conference.
+func (c *Conference) While(in store.ParticipantID, f func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.roster != nil && !c.roster.Ended() && !c.finished && c.roster.Member(in) != nil {
+		f()
+	}
+}

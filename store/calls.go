@@ -122,27 +122,29 @@ func (l Leg) IsZero() bool { return l.ID == "" }
 type ReleaseCause string
 
 const (
-	CauseHangup       ReleaseCause = "hangup"        // the caller hung up
-	CauseLeft         ReleaseCause = "left"          // the caller pressed the key to leave
-	CauseEjected      ReleaseCause = "ejected"       // by a moderator or the API
-	CauseEnded        ReleaseCause = "ended"         // the conference was ended, or its last moderator left
-	CauseFunds        ReleaseCause = "no-funds"      // the money was used up
-	CauseLost         ReleaseCause = "lost"          // the caller could no longer be reached
-	CauseNodeFailure  ReleaseCause = "node-failure"  // found open after the node had died
-	CauseShutdown     ReleaseCause = "shutdown"      // the node was stopped
-	CauseMoved        ReleaseCause = "moved"         // the room's conference goes on at another node
-	CauseRefused      ReleaseCause = "refused"       // not admitted
-	CauseCancelled    ReleaseCause = "cancelled"     // the caller gave up before the answer
-	CauseBadCode      ReleaseCause = "bad-code"      // three wrong access codes
-	CauseNoInput      ReleaseCause = "no-input"      // no access code in time
-	CauseLimit        ReleaseCause = "limit"         // room, account or node full, or the room locked
-	CauseMediaTimeout ReleaseCause = "media-timeout" // no RTP for too long
-	CauseError        ReleaseCause = "error"
-	CauseClosed       ReleaseCause = "closed"         // the room has a schedule, and no conference now
-	CauseBusy         ReleaseCause = "busy"           // the called person is on the telephone
-	CauseNoAnswer     ReleaseCause = "no-answer"      // or cannot be reached now
-	CauseDeclined     ReleaseCause = "declined"       // the called person does not want to talk
-	CauseNoNumber     ReleaseCause = "no-such-number" // nobody can be called by it
+	CauseHangup        ReleaseCause = "hangup"        // the caller hung up
+	CauseLeft          ReleaseCause = "left"          // the caller pressed the key to leave
+	CauseEjected       ReleaseCause = "ejected"       // by a moderator or the API
+	CauseEnded         ReleaseCause = "ended"         // the conference was ended, or its last moderator left
+	CauseFunds         ReleaseCause = "no-funds"      // the money was used up
+	CauseLost          ReleaseCause = "lost"          // the caller could no longer be reached
+	CauseNodeFailure   ReleaseCause = "node-failure"  // found open after the node had died
+	CauseShutdown      ReleaseCause = "shutdown"      // the node was stopped
+	CauseMoved         ReleaseCause = "moved"         // the room's conference goes on at another node
+	CauseRefused       ReleaseCause = "refused"       // not admitted
+	CauseCancelled     ReleaseCause = "cancelled"     // the caller gave up before the answer
+	CauseBadCode       ReleaseCause = "bad-code"      // three wrong access codes
+	CauseNoInput       ReleaseCause = "no-input"      // no access code in time
+	CauseLimit         ReleaseCause = "limit"         // room, account or node full, or the room locked
+	CauseMediaTimeout  ReleaseCause = "media-timeout" // no RTP for too long
+	CauseError         ReleaseCause = "error"
+	CauseClosed        ReleaseCause = "closed"         // the room has a schedule, and no conference now
+	CauseBusy          ReleaseCause = "busy"           // the called person is on the telephone
+	CauseNoAnswer      ReleaseCause = "no-answer"      // or cannot be reached now
+	CauseDeclined      ReleaseCause = "declined"       // the called person does not want to talk
+	CauseNoNumber      ReleaseCause = "no-such-number" // nobody can be called by it
+	CauseProgram       ReleaseCause = "program"        // a program has ended the call
+	CauseProgramFailed ReleaseCause = "program-failed" // its program did not answer, or made a mistake
 )
 
 // ConferenceEvent is one entry of a conference's history. The events of a

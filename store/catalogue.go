@@ -81,6 +81,9 @@ const ApplicationForward Application = "forward"
 // ApplicationCallback does not answer, and rings the caller back.
 const ApplicationCallback Application = "callback"
 
+// ApplicationProgram has a customer's program say what happens.
+const ApplicationProgram Application = "program"
+
 // Forwarding is where the calls to an account's number go.
 type Forwarding struct {
 	AccountID AccountID // who pays, as for calls that come in
@@ -114,8 +117,9 @@ type AccessNumber struct {
 	Chosen string `json:",omitempty"`
 	// EarlyMedia has callers hear the prompts, and key in the code, before the call is
 	// answered, which it is when they go into the room.
-	EarlyMedia bool       `json:",omitzero"`
-	Forwarding Forwarding `json:",omitzero"` // of ApplicationForward
+	EarlyMedia    bool          `json:",omitzero"`
+	Forwarding    Forwarding    `json:",omitzero"` // of ApplicationForward
+	ApplicationID ApplicationID `json:",omitzero"` // of ApplicationProgram
 }
 
 // RuleAction is how a call-handling rule authorizes the calls it matches.

@@ -10,6 +10,7 @@ type (
 	TariffID       string
 	ProductID      string // services with their tariffs, which accounts have
 	AccessNumberID string
+	ApplicationID  string // a Program
 	RoomID         string // the lasting record of a room
 	ConferenceID   string // one use of a room, from first to last participant
 	ParticipantID  string // one stay of one caller in one conference; also the id of its xDR and reservation
@@ -36,6 +37,7 @@ func NewAccountID() AccountID           { return AccountID(newID()) }
 func NewTariffID() TariffID             { return TariffID(newID()) }
 func NewProductID() ProductID           { return ProductID(newID()) }
 func NewAccessNumberID() AccessNumberID { return AccessNumberID(newID()) }
+func NewApplicationID() ApplicationID   { return ApplicationID(newID()) }
 func NewRoomID() RoomID                 { return RoomID(newID()) }
 func NewConferenceID() ConferenceID     { return ConferenceID(newID()) }
 func NewParticipantID() ParticipantID   { return ParticipantID(newID()) }

@@ -104,11 +104,19 @@ type Room struct {
 	Pair bool `json:",omitzero"`
 	// Forward is where the other one of a pair is, if it is not called by a number.
 	Forward Forwarding `json:",omitzero"`
+	// Made: this is no room that is kept, but one that a program has made for its calls. Keys do nothing in it, and
+	// nothing is announced but recordings. Of a pair, the program has the other one called.
+	Made bool `json:",omitzero"`
+	// Opener is the call that has asked for a conference on the spot. Such a conference ends when one caller is left.
+	Opener CallID `json:",omitzero"`
 
 	Version   int64 // grows by one with every change; updates name the version they read
 	CreatedAt time.Time
 	UpdatedAt time.Time
 }
+
+// Kept says whether it is a room of the store. In other ones, callers pay for their calls and nothing else.
+func (r *Room) Kept() bool { return !r.Pair && !r.Made }
 
 // How many codes of others a customer may hit upon, and within what time.
 const (

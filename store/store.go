@@ -14,6 +14,7 @@ type Store interface {
 	Catalogue
 	Carriers
 	Callbacks
+	Applications
 	People
 	Prompts
 	Rooms
@@ -58,7 +59,7 @@ type Store interface {
 // accounts and tariffs are kept when they are removed, because the past refers to them. They can be
 // read and restored, and nothing new can refer to them.
 type Catalogue interface {
-	// Names are those of the customers, accounts, tariffs, products and rooms with these ids.
+	// Names are those of the customers, accounts, tariffs, products, rooms and applications with these ids.
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 
 	CreateCustomer(ctx context.Context, c Customer) error
@@ -384,6 +385,10 @@ type Webhooks interface {
 	RotateSecret(ctx context.Context, s Scope, id WebhookID, secret string, now, until time.Time) (Webhook, error)
 	// TestWebhook makes an EventTest for the webhook. ErrInUse while many events wait for it.
 	TestWebhook(ctx context.Context, s Scope, id WebhookID, at time.Time) (Event, error)
+	// StreamWebhooks are those that ask for events of the stream.
+	StreamWebhooks(ctx context.Context) ([]Webhook, error)
+	// PutEvents has a webhook told of such events, each id once. ErrInUse while very many wait for it.
+	PutEvents(ctx context.Context, id WebhookID, events []Event) error
 	// ListEvents lists what the webhook was told, and is to be told.
 	ListEvents(ctx context.Context, s Scope, id WebhookID, p Page) ([]Event, error)
 

@@ -273,8 +273,10 @@ func (n AccessNumber) Validate() error {
 		return invalid("access number", n.Number, fmt.Sprintf("write 1 to %d digits, without a plus sign", MaxDigits))
 	case n.Application == ApplicationForward:
 		return first(identified("access number id", n.ID), identified("account of the number", n.Forwarding.AccountID), needed("contact", n.Forwarding.Contact))
+	case n.Application == ApplicationProgram:
+		return first(identified("access number id", n.ID), identified("application of the number", n.ApplicationID))
 	case n.Application != ApplicationConference && n.Application != ApplicationCallback:
-		return invalid("application", n.Application, fmt.Sprintf("write %q, %q or %q", ApplicationConference, ApplicationForward, ApplicationCallback))
+		return invalid("application", n.Application, fmt.Sprintf("write %q, %q, %q or %q", ApplicationConference, ApplicationForward, ApplicationCallback, ApplicationProgram))
 	}
 	return first(identified("access number id", n.ID), needed("code space", n.CodeSpace), offerable(n.Languages))
 }

@@ -18,7 +18,7 @@ type Webhook struct {
 	URL        string
 	Secret     string      // signs the requests; only whoever makes the webhook is told it
 	Old        []OldSecret // sign beside it, the latest first; receivers may still go by them
-	Events     []EventType // that it is told of; none: all
+	Events     []EventType // that it is told of; none: all that are not of the stream
 	CreatedAt  time.Time
 }
 
@@ -63,7 +63,9 @@ func (w Webhook) Rotated(secret string, now, until time.Time) (Webhook, error) {
 const maxOldSecrets = 3
 
 // Wants says whether the webhook is told of such events.
-func (w Webhook) Wants(t EventType) bool { return len(w.Events) == 0 || slices.Contains(w.Events, t) }
+func (w Webhook) Wants(t EventType) bool {
+	return len(w.Events) == 0 && !t.Streamed() || slices.Contains(w.Events, t)
+}
 
 // Destination is the host that the webhook's requests go to, with the port if the URL has one.
 func (w Webhook) Destination() string {
@@ -84,7 +86,9 @@ const (
 )
 
 // EventTypes are those that a webhook can ask for.
-func EventTypes() []EventType { return []EventType{EventLowBalance, EventCallLimit} }
+func EventTypes() []EventType {
+	return append([]EventType{EventLowBalance, EventCallLimit}, StreamTypes()...)
+}
 
 // LowBalance is the data of EventLowBalance, as receivers read it: the account when its
 // balance has fallen below what its owner wants to be warned at.

@@ -4,19 +4,20 @@ import "time"
 
 // AccessNumber is a number that callers dial.
 type AccessNumber struct {
-	ID           string      `json:"id"`
-	Number       string      `json:"number" example:"18665552637"`
-	Application  string      `json:"application" enum:"conference,forward,callback"`
-	CodeSpace    string      `json:"codeSpace" doc:"The set of access codes that the number accepts; numbers of one service share it"`
-	RoomID       string      `json:"roomId,omitempty" doc:"The number's own room: callers need no code and are guests"`
-	RoomName     string      `json:"roomName,omitempty"`
-	CustomerID   string      `json:"customerId,omitempty" doc:"Only rooms of this customer can be reached"`
-	CustomerName string      `json:"customerName,omitempty"`
-	Language     string      `json:"language,omitempty" example:"en"`
-	Languages    []string    `json:"languages,omitempty" doc:"Callers choose one of these by the keys 1, 2 and so on"`
-	EarlyMedia   bool        `json:"earlyMedia,omitempty" doc:"Callers hear the prompts, and key in the code, before the call is answered"`
-	Callback     bool        `json:"callback,omitempty" doc:"Of the application callback: callers are rung back"`
-	Forwarding   *Forwarding `json:"forwarding,omitempty" doc:"Of the application forward"`
+	ID            string      `json:"id"`
+	Number        string      `json:"number" example:"18665552637"`
+	Application   string      `json:"application" enum:"conference,forward,callback,program"`
+	CodeSpace     string      `json:"codeSpace" doc:"The set of access codes that the number accepts; numbers of one service share it"`
+	RoomID        string      `json:"roomId,omitempty" doc:"The number's own room: callers need no code and are guests"`
+	RoomName      string      `json:"roomName,omitempty"`
+	CustomerID    string      `json:"customerId,omitempty" doc:"Only rooms of this customer can be reached"`
+	CustomerName  string      `json:"customerName,omitempty"`
+	Language      string      `json:"language,omitempty" example:"en"`
+	Languages     []string    `json:"languages,omitempty" doc:"Callers choose one of these by the keys 1, 2 and so on"`
+	EarlyMedia    bool        `json:"earlyMedia,omitempty" doc:"Callers hear the prompts, and key in the code, before the call is answered"`
+	Callback      bool        `json:"callback,omitempty" doc:"Of the application callback: callers are rung back"`
+	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"Of the application forward"`
+	ApplicationID string      `json:"applicationId,omitempty" doc:"Of the application program: which one"`
 }
 
 // Forwarding is where the calls to an account's number go.
@@ -29,27 +30,29 @@ type Forwarding struct {
 
 // NewAccessNumber asks for an access number.
 type NewAccessNumber struct {
-	Number     string      `json:"number" minLength:"1" maxLength:"64" doc:"As people write it, with its country code, or the digits that the carrier sends" example:"+1 866 555 2637"`
-	CodeSpace  string      `json:"codeSpace,omitempty" maxLength:"255" doc:"Empty: the number itself"`
-	RoomID     string      `json:"roomId,omitempty" maxLength:"255" doc:"Its own room, by id or name: callers need no code and are guests"`
-	CustomerID string      `json:"customerId,omitempty" maxLength:"255" doc:"It leads to rooms of this customer alone: id or name"`
-	Language   string      `json:"language,omitempty" maxLength:"35" doc:"BCP 47; selects the prompts" default:"en"`
-	Languages  []string    `json:"languages,omitempty" maxItems:"9" doc:"Callers choose one of these by the keys 1, 2 and so on, before anything else; who does not choose hears language" example:"en,de"`
-	EarlyMedia bool        `json:"earlyMedia,omitempty" doc:"The call is answered, and paid for, from the room on; the carrier has to pass on what is heard and keyed before"`
-	Callback   bool        `json:"callback,omitempty" doc:"Calls to it are not answered, and the caller is rung back"`
-	Forwarding *Forwarding `json:"forwarding,omitempty" doc:"Makes it the number of an account, whose calls go to a telephone"`
+	Number        string      `json:"number" minLength:"1" maxLength:"64" doc:"As people write it, with its country code, or the digits that the carrier sends" example:"+1 866 555 2637"`
+	CodeSpace     string      `json:"codeSpace,omitempty" maxLength:"255" doc:"Empty: the number itself"`
+	RoomID        string      `json:"roomId,omitempty" maxLength:"255" doc:"Its own room, by id or name: callers need no code and are guests"`
+	CustomerID    string      `json:"customerId,omitempty" maxLength:"255" doc:"It leads to rooms of this customer alone: id or name"`
+	Language      string      `json:"language,omitempty" maxLength:"35" doc:"BCP 47; selects the prompts" default:"en"`
+	Languages     []string    `json:"languages,omitempty" maxItems:"9" doc:"Callers choose one of these by the keys 1, 2 and so on, before anything else; who does not choose hears language" example:"en,de"`
+	EarlyMedia    bool        `json:"earlyMedia,omitempty" doc:"The call is answered, and paid for, from the room on; the carrier has to pass on what is heard and keyed before"`
+	Callback      bool        `json:"callback,omitempty" doc:"Calls to it are not answered, and the caller is rung back"`
+	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"Makes it the number of an account, whose calls go to a telephone"`
+	ApplicationID string      `json:"applicationId,omitempty" maxLength:"255" doc:"Its calls go to this application of a customer: id or name"`
 }
 
 // AccessNumberEdit changes what is given and leaves the rest.
 type AccessNumberEdit struct {
-	Number     *string     `json:"number,omitempty" minLength:"1" maxLength:"64" doc:"As people write it, with its country code, or the digits that the carrier sends" example:"+1 866 555 2637"`
-	CodeSpace  *string     `json:"codeSpace,omitempty" minLength:"1" maxLength:"255"`
-	RoomID     *string     `json:"roomId,omitempty" maxLength:"255" doc:"Id or name; empty: callers are asked for a code"`
-	CustomerID *string     `json:"customerId,omitempty" maxLength:"255" doc:"Id or name; empty: it leads to rooms of all customers"`
-	Language   *string     `json:"language,omitempty" maxLength:"35" doc:"BCP 47; selects the prompts"`
-	Languages  *[]string   `json:"languages,omitempty" maxItems:"9" doc:"Callers choose one of these by the keys 1, 2 and so on; an empty list: they do not choose"`
-	EarlyMedia *bool       `json:"earlyMedia,omitempty"`
-	Forwarding *Forwarding `json:"forwarding,omitempty" doc:"Of a number whose calls are forwarded: all of it"`
+	Number        *string     `json:"number,omitempty" minLength:"1" maxLength:"64" doc:"As people write it, with its country code, or the digits that the carrier sends" example:"+1 866 555 2637"`
+	CodeSpace     *string     `json:"codeSpace,omitempty" minLength:"1" maxLength:"255"`
+	RoomID        *string     `json:"roomId,omitempty" maxLength:"255" doc:"Id or name; empty: callers are asked for a code"`
+	CustomerID    *string     `json:"customerId,omitempty" maxLength:"255" doc:"Id or name; empty: it leads to rooms of all customers"`
+	Language      *string     `json:"language,omitempty" maxLength:"35" doc:"BCP 47; selects the prompts"`
+	Languages     *[]string   `json:"languages,omitempty" maxItems:"9" doc:"Callers choose one of these by the keys 1, 2 and so on; an empty list: they do not choose"`
+	EarlyMedia    *bool       `json:"earlyMedia,omitempty"`
+	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"Of a number whose calls are forwarded: all of it"`
+	ApplicationID *string     `json:"applicationId,omitempty" minLength:"1" maxLength:"255" doc:"Its calls go to this application of a customer: id or name"`
 }
 
 // CallRule decides how an incoming call is authorized.

@@ -7,7 +7,7 @@ type Webhook struct {
 	ID         string    `json:"id"`
 	CustomerID string    `json:"customerId"`
 	URL        string    `json:"url" doc:"Empty for read-only tokens"`
-	Events     []string  `json:"events" nullable:"false" doc:"That it is told of; empty: all"`
+	Events     []string  `json:"events" nullable:"false" doc:"That it is told of; empty: all that begin with account."`
 	CreatedAt  time.Time `json:"createdAt"`
 	OldUntil   time.Time `json:"oldSecretUntil,omitzero" doc:"When the last of the secrets of before ends, or has ended. Left out if there is none"`
 }
@@ -16,7 +16,7 @@ type Webhook struct {
 type NewWebhook struct {
 	CustomerID string   `json:"customerId,omitempty" maxLength:"64" doc:"Whose events it is told of; needed with an operator's token"`
 	URL        string   `json:"url" minLength:"1" maxLength:"2000" doc:"Where the requests go" example:"https://example.com/conclave"`
-	Events     []string `json:"events,omitempty" maxItems:"20" doc:"Such as account.low-balance; left out: all, and those that are added later"`
+	Events     []string `json:"events,omitempty" maxItems:"20" doc:"Such as account.low-balance or call.ended; left out: all that begin with account., and those that are added later"`
 }
 
 // NewSecret asks for a new secret of a webhook.

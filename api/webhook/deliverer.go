@@ -55,7 +55,7 @@ type Deliverer struct {
 
 	mu    sync.Mutex
 	busy  map[string]int // requests under way, by destination
-	ended chan struct{}  // one of them has ended since we looked
+	ended chan struct{}  // one of them has ended since we looked, or there are new events
 
 	delivered, failed, givenUp atomic.Int64
 }
@@ -146,6 +146,11 @@ func (d *Deliverer) end(destination string) {
 	if d.busy[destination]--; d.busy[destination] == 0 {
 		delete(d.busy, destination)
 	}
+	d.look()
+}
+
+// look has Run look for events now.
+func (d *Deliverer) look() {
 	select {
 	case d.ended <- struct{}{}:
 	default:

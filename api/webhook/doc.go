@@ -6,6 +6,8 @@
 // that node dies, the claim expires, and another node sends the event. So an event arrives at
 // least once, and its id shows repetitions.
 //
+// Events of calls, conferences and queues come from the stream (package events), by a [Feed].
+//
 // Customers choose the addresses, and could choose one that only this machine can reach. [Reach]
 // refuses those when the connection is made, whatever DNS has said before.
 package webhook

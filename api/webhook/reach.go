@@ -3,6 +3,7 @@ package webhook
 import (
 	"context"
 	"fmt"
+	"net"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -11,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Reach is where webhooks may go.
+// Reach is where webhooks may go, and the requests to customers' programs.
 type Reach struct {
 	// Private lets them go to private networks and to this machine too, and without TLS.
 	Private bool
@@ -23,11 +24,11 @@ type Reach struct {
 // error is store.ErrInvalid.
 func (r Reach) CheckURL(address string) error {
 	u, err := url.Parse(address)
-	if err != nil || r.Private {
+	if err != nil || r.Private || address == "" {
 		return nil // the store says what is wrong
 	}
-	if u.Scheme == "http" {
-		return fmt.Errorf("%w URL %q: it must begin with https://, for what is sent is not for everybody", store.ErrInvalid, address)
+	if u.Scheme == "http" || u.Scheme == "ws" {
+		return fmt.Errorf("%w URL %q: it must begin with %ss://, for what is sent is not for everybody", store.ErrInvalid, address, u.Scheme)
 	}
 	if a, err := netip.ParseAddr(u.Hostname()); err == nil {
 		if err := r.check(a); err != nil {
@@ -63,6 +64,12 @@ func (r Reach) check(a netip.Addr) error {
 		return fmt.Errorf("the address %s is private or this node's own, and the operator does not allow that (webhook-private)", a)
 	}
 	return nil
+}
+
+// Dial connects to an address, if webhooks may go there.
+func (r Reach) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	dialer := net.Dialer{Timeout: requestTime, ControlContext: r.control}
+	return dialer.DialContext(ctx, network, address)
 }
 
 // control is called by the dialer with the very address that it is about to connect to, so

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -37,11 +36,10 @@ type payload struct {
 // newClient makes a client that goes where it may, and nowhere else: by no proxy, and not where
 // an answer sends it.
 func newClient(r Reach) *http.Client {
-	dialer := net.Dialer{Timeout: requestTime, ControlContext: r.control}
 	return &http.Client{
 		Timeout:       requestTime,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Transport: &http.Transport{DialContext: dialer.DialContext, TLSHandshakeTimeout: requestTime, MaxResponseHeaderBytes: 16 << 10,
+		Transport: &http.Transport{DialContext: r.Dial, TLSHandshakeTimeout: requestTime, MaxResponseHeaderBytes: 16 << 10,
 			MaxIdleConnsPerHost: 1, MaxIdleConns: atOnce, IdleConnTimeout: 30 * time.Second},
 	}
 }

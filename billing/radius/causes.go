@@ -14,27 +14,29 @@ type cause struct {
 }
 
 var causes = map[store.ReleaseCause]cause{
-	store.CauseHangup:       {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
-	store.CauseLeft:         {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
-	store.CauseCancelled:    {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
-	store.CauseEjected:      {rfc2866.AcctTerminateCause_Value_AdminReset, 16},
-	store.CauseEnded:        {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
-	store.CauseMoved:        {rfc2866.AcctTerminateCause_Value_NASRequest, 16},
-	store.CauseClosed:       {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
-	store.CauseFunds:        {rfc2866.AcctTerminateCause_Value_SessionTimeout, 16},
-	store.CauseBadCode:      {rfc2866.AcctTerminateCause_Value_UserError, 21},          // call rejected
-	store.CauseRefused:      {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 21}, // call rejected
-	store.CauseNoInput:      {rfc2866.AcctTerminateCause_Value_IdleTimeout, 31},        // normal, unspecified
-	store.CauseLimit:        {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 42}, // congestion
-	store.CauseLost:         {rfc2866.AcctTerminateCause_Value_LostCarrier, 41},        // temporary failure
-	store.CauseMediaTimeout: {rfc2866.AcctTerminateCause_Value_LostCarrier, 102},       // recovery on timer expiry
-	store.CauseShutdown:     {rfc2866.AcctTerminateCause_Value_AdminReboot, 41},
-	store.CauseNodeFailure:  {rfc2866.AcctTerminateCause_Value_NASReboot, 38}, // network out of order
-	store.CauseBusy:         {rfc2866.AcctTerminateCause_Value_UserError, 17}, // user busy
-	store.CauseNoAnswer:     {rfc2866.AcctTerminateCause_Value_UserError, 19}, // no answer from the user
-	store.CauseDeclined:     {rfc2866.AcctTerminateCause_Value_UserError, 21}, // call rejected
-	store.CauseNoNumber:     {rfc2866.AcctTerminateCause_Value_UserError, 1},  // unassigned number
-	store.CauseError:        {rfc2866.AcctTerminateCause_Value_NASError, 41},
+	store.CauseHangup:        {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
+	store.CauseLeft:          {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
+	store.CauseCancelled:     {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
+	store.CauseEjected:       {rfc2866.AcctTerminateCause_Value_AdminReset, 16},
+	store.CauseEnded:         {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
+	store.CauseProgram:       {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
+	store.CauseMoved:         {rfc2866.AcctTerminateCause_Value_NASRequest, 16},
+	store.CauseClosed:        {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
+	store.CauseFunds:         {rfc2866.AcctTerminateCause_Value_SessionTimeout, 16},
+	store.CauseBadCode:       {rfc2866.AcctTerminateCause_Value_UserError, 21},          // call rejected
+	store.CauseRefused:       {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 21}, // call rejected
+	store.CauseNoInput:       {rfc2866.AcctTerminateCause_Value_IdleTimeout, 31},        // normal, unspecified
+	store.CauseLimit:         {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 42}, // congestion
+	store.CauseLost:          {rfc2866.AcctTerminateCause_Value_LostCarrier, 41},        // temporary failure
+	store.CauseMediaTimeout:  {rfc2866.AcctTerminateCause_Value_LostCarrier, 102},       // recovery on timer expiry
+	store.CauseShutdown:      {rfc2866.AcctTerminateCause_Value_AdminReboot, 41},
+	store.CauseNodeFailure:   {rfc2866.AcctTerminateCause_Value_NASReboot, 38}, // network out of order
+	store.CauseBusy:          {rfc2866.AcctTerminateCause_Value_UserError, 17}, // user busy
+	store.CauseNoAnswer:      {rfc2866.AcctTerminateCause_Value_UserError, 19}, // no answer from the user
+	store.CauseDeclined:      {rfc2866.AcctTerminateCause_Value_UserError, 21}, // call rejected
+	store.CauseNoNumber:      {rfc2866.AcctTerminateCause_Value_UserError, 1},  // unassigned number
+	store.CauseProgramFailed: {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 41},
+	store.CauseError:         {rfc2866.AcctTerminateCause_Value_NASError, 41},
 }
 
 // causeOf is what to call a cause; one that is not known is an error of ours.

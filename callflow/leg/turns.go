@@ -63,6 +63,9 @@ func (t *turns) Do(f func()) {
 	}
 }
 
+// Closed is closed when nothing is done in turn any more.
+func (t *turns) Closed() <-chan struct{} { return t.open.Done() }
+
 // Wake has the application asked what there is to do. It does not wait.
 func (t *turns) Wake() {
 	t.mu.Lock()

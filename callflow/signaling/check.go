@@ -10,7 +10,7 @@ import (
 
 // What we take, as it stands in Allow, Accept and Supported.
 const (
-	allowed    = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, PRACK, REFER, SUBSCRIBE"
+	allowed    = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, PRACK, REFER, SUBSCRIBE, NOTIFY"
 	accepted   = "application/sdp, multipart/mixed"
 	supported  = "timer"
 	maxURI     = 2048 // bytes
@@ -24,11 +24,11 @@ var (
 	acceptHeader    = Header{"Accept", accepted}
 	supportedHeader = Header{"Supported", supported}
 
-	handled = []string{"INVITE", "ACK", "BYE", "CANCEL", "OPTIONS", "INFO", "UPDATE", "PRACK", "REFER", "SUBSCRIBE", "REGISTER"}
+	handled = []string{"INVITE", "ACK", "BYE", "CANCEL", "OPTIONS", "INFO", "UPDATE", "PRACK", "REFER", "SUBSCRIBE", "NOTIFY", "REGISTER"}
 	// ofRegistrars are the extensions that a REGISTER may demand.
 	ofRegistrars = []string{"path", "outbound"}
 	// known methods that we do not take get 405, others 501 (RFC 3261 sections 21.4.6, 21.5.2).
-	known = []string{"NOTIFY", "MESSAGE", "PUBLISH"}
+	known = []string{"MESSAGE", "PUBLISH"}
 )
 
 // request is a message that has passed the checks.

@@ -87,6 +87,7 @@ type Dialog struct {
 	lastACK     sentACK
 	credentials *Credentials
 	auth        map[string]Header // by name: to repeat in further requests
+	referred    chan int          // gets what comes of our REFER; nil: there is none
 	established bool              // the handler knows of the dialog
 	abandoned   bool
 	finished    bool

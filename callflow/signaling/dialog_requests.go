@@ -146,6 +146,8 @@ func (d *Dialog) dispatch(ev event) {
 		d.onUpdate(ev.tx)
 	case "REFER":
 		d.onRefer(ev.tx, "")
+	case "NOTIFY":
+		ev.tx.reject(d.onNotify(ev.tx), "")
 	case "SUBSCRIBE":
 		d.onSubscribe(ev.tx, "", d.apart)
 	case "OPTIONS":

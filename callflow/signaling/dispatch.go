@@ -115,7 +115,7 @@ func (e *Endpoint) onRequest(r *request) {
 		e.onOutside(t)
 	case r.method == "REFER":
 		e.onOutsideRefer(t)
-	default: // BYE, INFO and UPDATE belong to dialogs
+	default: // BYE, INFO, UPDATE and NOTIFY belong to dialogs
 		t.reject(481, "")
 	}
 }

@@ -98,3 +98,37 @@ func replacedBy(to *address) (*Replaced, error) {
 	}
 	return nil, nil
 }
+
+// Refer asks the telephone to call an address in the place of this call. Once it has agreed, the statuses of that call come by the
+// channel, if it tells them. The last one is 200 or higher.
+func (d *Dialog) Refer(ctx context.Context, to Contact) (statuses <-chan int, err error) {
+	told := make(chan int, maxTold)
+	d.mu.Lock()
+	d.referred = told
+	d.mu.Unlock()
+	res, err := d.exchange(ctx, "REFER", []Header{{"Refer-To", "<" + to.URI + ">"}, {"Contact", d.State().LocalContact}}, nil)
+	if err == nil && res.status >= 300 {
+		err = statusError(res)
+	}
+	return told, err
+}
+
+// maxTold statuses wait to be taken. Further ones are dropped.
+const maxTold = 8
+
+// onNotify takes how the call goes that the telephone was asked to make (RFC 3515 section 2.4.5).
+func (d *Dialog) onNotify(t *serverTx) (status int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if event, _, _ := strings.Cut(t.get("event"), ";"); d.referred == nil || !strings.EqualFold(strings.TrimSpace(event), "refer") {
+		return 481 // RFC 6665 section 4.1.3
+	}
+	if _, err := fmt.Sscanf(string(t.body), "SIP/2.0 %d", &status); err != nil {
+		return 400
+	}
+	select {
+	case d.referred <- status:
+	default:
+	}
+	return 200
+}

@@ -38,7 +38,8 @@ type Addresses struct {
 //	1  calls to the outside
 //	2  callers of a local conference who come home, participants who talk aside
 //	3  encrypted calls, registered telephones, browsers
-const Level = 3
+//	4  calls that programs steer, events
+const Level = 4
 
 // Load says how busy a node is.
 type Load struct {

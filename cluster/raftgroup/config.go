@@ -54,6 +54,8 @@ type Config struct {
 	// the start and after changes, by one goroutine. It must not block.
 	Announce func(Member)
 
+	Events Events // nil: nobody wants them
+
 	Timing Timing
 	// SnapshotEntries is how many log entries make a snapshot worthwhile, and how
 	// many are kept behind it for nodes that are behind; 4096 by default.

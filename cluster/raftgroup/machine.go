@@ -15,12 +15,17 @@ import (
 // machine applies the log to this node's registry. It implements raft.FSM.
 type machine struct {
 	logger hclog.Logger
+	events Events // nil: nobody wants them
 
 	mu     sync.RWMutex
 	state  *registry.State
 	broken error         // set once an entry could not be applied; nothing is applied after it
 	change chan struct{} // closed at the next change
 }
+
+// Events is given each registry.Publish once, in the order of the log, with the number of its first event. After a snapshot it
+// is given no data, and the number of the next event. It must not wait, nor ask the group.
+type Events func(group string, first uint64, data []byte)
 
 // outcome is what Raft hands from Apply to the one who asked.
 type outcome struct {
@@ -49,7 +54,11 @@ func (m *machine) Apply(entry *raft.Log) any {
 		m.logger.Error("the site's registry has stopped on this node", "error", m.broken)
 		return outcome{err: m.broken}
 	}
+	before := m.state.Published()
 	result := m.state.Apply(entry.Index, command)
+	if p, is := command.Op.(registry.Publish); is && m.events != nil && m.state.Published() > before {
+		m.events(m.state.Group(), before+1, p.Data)
+	}
 	m.changed()
 	return outcome{result: result}
 }
@@ -74,6 +83,9 @@ func (m *machine) Restore(r io.ReadCloser) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.state, m.broken = state, nil
+	if m.events != nil && state.Published() > 0 {
+		m.events(state.Group(), state.Published()+1, nil)
+	}
 	m.changed()
 	return nil
 }

@@ -53,6 +53,12 @@ func (g *Group) Order(ctx context.Context, o registry.Order) error {
 	return err
 }
 
+// Publish has all nodes of the site given a batch of events. After an error it can be sent again, with the same serial number.
+func (g *Group) Publish(ctx context.Context, serial uint64, count int, data []byte) error {
+	_, err := g.propose(ctx, registry.Publish{From: g.cfg.instance(), Serial: serial, Count: uint64(count), Data: data})
+	return err
+}
+
 // TakeDialog makes this node the owner of a call, if from still owns it. Of several
 // nodes that try, one succeeds and the others get registry.NotOwner. After
 // ErrUnknownOutcome, Sync and View show who owns it.

@@ -32,6 +32,7 @@ const (
 	opTakeDialog opcode = 7
 	opFound      opcode = 8
 	opOrder      opcode = 9
+	opPublish    opcode = 10
 )
 
 // Validate checks the fields against their ranges. A command that passes here is

@@ -24,6 +24,7 @@
 //     ([RemoveNode]) drains too, and never votes.
 //   - The version of a dialog only grows. Only its owner changes or drops it. Another node takes
 //     it by naming the owner that it knows.
+//   - Events of calls are counted, each batch once ([Publish]). So all nodes give them the same numbers.
 //   - A request id is carried out once. The last [RequestWindow] requests of each node are
 //     remembered. An older one is refused.
 //

@@ -72,6 +72,8 @@ func decodeOp(code opcode, d *decoder) (Op, error) {
 		return Found{Group: d.string()}, nil
 	case opOrder:
 		return d.order(), nil
+	case opPublish:
+		return Publish{From: d.instance(), Serial: d.uint(), Count: d.uint(), Data: d.bytes()}, nil
 	}
 	return nil, fmt.Errorf("op %d: %w", code, ErrVersion)
 }

@@ -30,6 +30,8 @@ const (
 	recordOrder   record = 'o'
 	recordSession record = 's'
 	recordResult  record = 'q'
+	recordEvents  record = 'p'
+	recordBatch   record = 'b'
 	recordEnd     record = 'e'
 )
 
@@ -63,6 +65,15 @@ func (s *State) WriteTo(w io.Writer) (int64, error) {
 	}
 	for node, session := range sorted(s.sessions) {
 		out.session(node, session)
+	}
+	if s.published > 0 { // else the release before can read the snapshot
+		out.record(recordEvents, func(e *encoder) { e.uint(s.published) })
+	}
+	for node, b := range sorted(s.batches) {
+		out.record(recordBatch, func(e *encoder) {
+			e.instance(Instance{Node: node, Incarnation: b.incarnation})
+			e.uint(b.serial)
+		})
 	}
 	count := out.records
 	out.record(recordEnd, func(e *encoder) { e.uint(uint64(count)) })
@@ -212,6 +223,11 @@ func (s *State) restoreRecord(t record, d *decoder) {
 	case recordOrder:
 		o := d.order()
 		s.orders[o.key()] = o
+	case recordEvents:
+		s.published = d.uint()
+	case recordBatch:
+		i := d.instance()
+		s.batches[i.Node] = batch{i.Incarnation, d.uint()}
 	case recordSession:
 		i := d.instance()
 		session := newSession(i.Incarnation)

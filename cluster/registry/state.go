@@ -57,6 +57,8 @@ type State struct {
 	orders      map[orderKey]Order
 	dialogBytes int
 	sessions    map[string]*session
+	published   uint64           // events
+	batches     map[string]batch // of events, by node
 }
 
 // New makes an empty registry.
@@ -67,6 +69,7 @@ func New() *State {
 		dialogs:  map[string]Dialog{},
 		orders:   map[orderKey]Order{},
 		sessions: map[string]*session{},
+		batches:  map[string]batch{},
 	}
 }
 
@@ -78,6 +81,7 @@ func (s *State) Clone() *State {
 	c.rooms = maps.Clone(s.rooms)
 	c.dialogs = maps.Clone(s.dialogs)
 	c.orders = maps.Clone(s.orders)
+	c.batches = maps.Clone(s.batches)
 	c.sessions = make(map[string]*session, len(s.sessions))
 	for node, session := range s.sessions {
 		c.sessions[node] = session.clone()

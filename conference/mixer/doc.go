@@ -28,7 +28,7 @@
 // access-code dialogue, then that of the conference. Its [Mode] says what it hears, and whether
 // it is heard. A new port is silent and deaf until the conference sets the mode, so that nothing
 // leaks while a caller moves. A port in which the program panics is taken out, and the tick goes
-// on for the others (expel.go).
+// on for the others (expel.go). A [Wire] takes a port's audio to a program, and back (wire.go).
 //
 // # Locks and memory
 //

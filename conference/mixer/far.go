@@ -24,7 +24,7 @@ type entrance struct {
 
 // Expect makes the port of a participant whom another node mixes. Forget it when it is not to be heard any more.
 func (m *Mixer) Expect(hub *link.Hub, participant string, at *link.Line, mode Mode) *Port {
-	p := &Port{hear: unity, speak: unity, mode: mode, turn: silent()}
+	p := &Port{name: participant, hear: unity, speak: unity, mode: mode, turn: silent()}
 	p.far = hub.Expect(participant, at, func() { m.entrance.add(p) })
 	return p
 }

@@ -67,7 +67,7 @@ func (m *Mixer) alone(p *Port) bool {
 
 // differs says whether a port hears something that nobody else does.
 func (m *Mixer) differs(p *Port) bool {
-	if p.player.playing() || m.isTold(p) {
+	if p.player.playing() || m.isTold(p) || p.wire != nil {
 		return true
 	}
 	switch m.shared(p) {
@@ -88,14 +88,19 @@ func (m *Mixer) differs(p *Port) bool {
 func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
 	out := m.narrow[:p.rate/50]
 	from := m.shared(p)
-	still := !m.isTold(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
+	still := p.wire == nil && !m.isTold(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
 	if still && m.calm && from == &m.full && p.input.mixed && p.rate == m.rate.now {
 		// What most speakers hear needs no more than this.
 		vector.Subtract(out, m.full.wide(), p.input.own)
 	} else {
 		m.compose(p, from, out)
 	}
-	by.Send(p.media, out)
+	if p.wire != nil {
+		p.wire.push(m, p, out)
+	}
+	if p.media != nil {
+		by.Send(p.media, out)
+	}
 }
 
 // compose makes what giveAlone sends, of a frame that others hear, too.
@@ -119,6 +124,11 @@ func (m *Mixer) compose(p *Port, from *frame, pcm []int16) {
 	if playing {
 		if tag := p.player.next(out, p.rate); tag != 0 {
 			p.emit(Event{Kind: EventPlayed, Tag: tag})
+		}
+	}
+	if p.wire != nil && p.media != nil {
+		for i, v := range p.wire.pull(m, p.rate) {
+			out[i] += int32(v)
 		}
 	}
 	p.output.limit.limit(out, p.rate).write(pcm, out)

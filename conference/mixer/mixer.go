@@ -174,9 +174,12 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
 	first, second := 0, 0 // of the rates of all
 	m.each(func(p *Port) {
-		if p.far != nil {
+		switch {
+		case p.far != nil:
 			p.takeFar(now, m.scratch)
-		} else {
+		case p.media == nil && p.wire != nil:
+			p.takeWire(m)
+		default:
 			warm.Use(m.trail, p.input.detector)
 			if missed := by.Skipped(); missed > 0 && p.speaker != nil {
 				p.speaker.Miss(missed)

@@ -58,6 +58,7 @@ type Port struct {
 	far    *link.Voice // of a caller whom another node mixes; nil: this one does
 	// forgotten: the far voice is not to be let in any more; the entrance's lock guards it.
 	forgotten bool
+	name      string // for wires
 
 	mu      sync.Mutex
 	events  []Event // at most maxEvents
@@ -68,6 +69,7 @@ type Port struct {
 	capture capture
 	dropped uint64
 	speaker *link.Speaker // nil: no other node is to hear it
+	wire    *wiring       // nil: no program is
 
 	// Owned by the tick.
 	quiet  bool // the far voice has ended

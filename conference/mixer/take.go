@@ -19,7 +19,7 @@ func (p *Port) take(line session.Line, scratch *session.Scratch, autoGain bool) 
 	p.input.may = p.mode.Speaks
 	// Who was muted in the middle of a word is heard for one frame more, fading out.
 	fading := p.input.gain != 0
-	if !p.input.may && !fading && p.capture.left == 0 && !line.InBand && !p.tones.watching() {
+	if !p.input.may && !fading && p.capture.left == 0 && p.wire == nil && !line.InBand && !p.tones.watching() {
 		p.rate = p.media.Skip() * 50
 		return
 	}
@@ -33,6 +33,9 @@ func (p *Port) take(line session.Line, scratch *session.Scratch, autoGain bool) 
 	frame := p.in[:n]
 	if d, ok := p.tones.process(frame, p.rate, line.InBand); ok {
 		p.emit(Event{Kind: EventDigit, Digit: d, InBand: true})
+	}
+	if p.wire != nil {
+		p.wire.said = frame
 	}
 	if p.capture.left > 0 && p.capture.add(frame, p.rate) {
 		p.endCapture()

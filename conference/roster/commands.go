@@ -63,6 +63,14 @@ func (r *Roster) Admits(role store.Role) error {
 
 // Join lets a participant in.
 func (r *Roster) Join(now time.Time, id store.ParticipantID, role store.Role, caller string) ([]Event, error) {
+	return r.JoinAs(now, id, role, caller, Traits{})
+}
+
+// JoinAs is Join for one with traits.
+func (r *Roster) JoinAs(now time.Time, id store.ParticipantID, role store.Role, caller string, t Traits) ([]Event, error) {
+	if t.Program && len(r.members) == r.programs {
+		return nil, ErrEnded
+	}
 	if err := r.Admits(role); err != nil {
 		return nil, err
 	}
@@ -71,7 +79,7 @@ func (r *Roster) Join(now time.Time, id store.ParticipantID, role store.Role, ca
 	}
 	s := r.step(now, By{Participant: id})
 	moderates := role == store.RoleModerator
-	s.emit(Event{Kind: Joined, Participant: id, Role: role, Caller: caller,
+	s.emit(Event{Kind: Joined, Participant: id, Role: role, Caller: caller, Traits: t,
 		Owner: moderates && r.owner() == nil, MutedByModerator: r.allMuted && !moderates})
 	if moderates {
 		s.moderatorIn()
@@ -111,9 +119,14 @@ func (r *Roster) Leave(now time.Time, id store.ParticipantID, cause store.Releas
 	if !Lost(cause) {
 		s.desert(func(m *Member) bool { return m.Aside.To == id })
 	}
-	switch {
-	case len(r.members) == 0:
+	switch callers := len(r.members) - r.programs; {
+	case callers == 0:
 		s.end(cause)
+	case m.Program:
+	case m.Ends && !Lost(cause):
+		s.end(store.CauseEnded)
+	case r.settings.OnTheSpot && callers == 1 && !Lost(cause):
+		s.end(store.CauseHangup)
 	case r.settings.Pair:
 		if !Lost(cause) && cause != store.CauseLeft { // another comes in its place
 			s.end(store.CauseHangup)
@@ -140,7 +153,7 @@ func (s *step) moderatorOut(wasOwner, wasLost bool) {
 	if wasOwner {
 		s.passOwnership()
 	}
-	if !r.settings.Moderated || r.Moderators() > 0 {
+	if !r.settings.Moderated || r.settings.Made || r.Moderators() > 0 {
 		return
 	}
 	grace := r.settings.EndGrace
@@ -341,7 +354,8 @@ func (r *Roster) mayModerate(by By) error {
 	if by.API != "" {
 		return nil
 	}
-	if m := r.Member(by.Participant); m == nil || !m.Moderates() {
+	keyless := r.settings.Made || r.settings.Pair // what a participant wants there, a program does
+	if m := r.Member(by.Participant); m == nil || !m.Moderates() && !keyless {
 		return ErrForbidden
 	}
 	return nil

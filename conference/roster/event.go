@@ -12,7 +12,7 @@ type Kind string
 
 const (
 	Started      Kind = "started"       // Settings; always the first
-	Joined       Kind = "joined"        // Role, Owner, Caller, MutedByModerator
+	Joined       Kind = "joined"        // Role, Owner, Caller, MutedByModerator, Traits
 	Returned     Kind = "returned"      // Caller, Standing: from a conference that this one takes the place of
 	Restored     Kind = "restored"      // Standing: what the conference is, as it was there
 	Left         Kind = "left"          // Cause
@@ -66,4 +66,5 @@ type Event struct {
 	Reason           store.RecordingEnd `json:"reason,omitempty"`
 	Node             *store.Place       `json:"node,omitempty"`
 	Aside            *Aside             `json:"aside,omitempty"`
+	Traits
 }

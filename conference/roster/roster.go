@@ -8,6 +8,12 @@ import (
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
+// Traits are what a member has from its joining on.
+type Traits struct {
+	Program bool `json:"program,omitempty"` // it is no caller
+	Ends    bool `json:"ends,omitempty"`    // the conference ends when it leaves
+}
+
 // Member is one who is in.
 type Member struct {
 	ID               store.ParticipantID
@@ -19,9 +25,10 @@ type Member struct {
 	OnHold           bool
 	HandRaised       bool
 	Aside            Aside
-	JoinedAt         time.Time
-	Node             store.Place // that mixes it; the zero value: the conference's own
-	awaits           time.Time   // since when the one to whom it talks aside has not been in; zero: that one is
+	Traits
+	JoinedAt time.Time
+	Node     store.Place // that mixes it; the zero value: the conference's own
+	awaits   time.Time   // since when the one to whom it talks aside has not been in; zero: that one is
 }
 
 // Moderates says whether the member is a moderator.
@@ -36,13 +43,15 @@ type Settings struct {
 	Music           bool              `json:"music,omitempty"`
 	Record          store.RecordMode  `json:"record,omitempty"`
 	Schedule        schedule.Schedule `json:"schedule,omitzero"`
-	Pair            bool              `json:"pair,omitempty"` // see store.Room
+	Pair            bool              `json:"pair,omitempty"`      // see store.Room
+	Made            bool              `json:"made,omitempty"`      // likewise
+	OnTheSpot       bool              `json:"onTheSpot,omitempty"` // it ends when one caller is left
 }
 
 // SettingsOf are those of a room.
 func SettingsOf(r store.Room) Settings {
 	return Settings{Moderated: r.Moderated, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
-		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.Pair}
+		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.Pair, Made: r.Made, OnTheSpot: r.Opener != ""}
 }
 
 // Roster is the state of one conference. Make one with Start or Replay.
@@ -50,6 +59,7 @@ type Roster struct {
 	settings    Settings
 	members     []*Member // by time of joining
 	byID        map[store.ParticipantID]*Member
+	programs    int // among the members
 	locked      bool
 	allMuted    bool
 	open        bool      // not moderated, or a moderator has been in
@@ -102,7 +112,13 @@ func (r *Roster) add(m *Member) {
 	if r.byID[m.ID] == nil {
 		r.byID[m.ID] = m
 	}
+	if m.Program {
+		r.programs++
+	}
 }
+
+// Programs is how many of those who are in are no callers.
+func (r *Roster) Programs() int { return r.programs }
 
 // Len is how many are in.
 func (r *Roster) Len() int { return len(r.members) }
@@ -145,11 +161,12 @@ func (r *Roster) apply(e Event) {
 		r.closesAt = closing(r.settings.Schedule, e.At)
 	case Joined:
 		r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: e.Role,
-			Owner: e.Owner, MutedByModerator: e.MutedByModerator, JoinedAt: e.At})
+			Owner: e.Owner, MutedByModerator: e.MutedByModerator, Traits: e.Traits, JoinedAt: e.At})
+		r.await(e.At)
 	case Returned:
 		if st := e.Standing; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
-				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside, JoinedAt: e.At})
+				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside, Traits: st.Traits, JoinedAt: e.At})
 			r.await(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
 				r.parted = e.At
@@ -163,6 +180,9 @@ func (r *Roster) apply(e Event) {
 			}
 		}
 	case Left:
+		if m := r.Member(e.Participant); m != nil && m.Program {
+			r.programs--
+		}
 		r.members = slices.DeleteFunc(r.members, func(m *Member) bool { return m.ID == e.Participant })
 		delete(r.byID, e.Participant)
 		r.await(e.At)

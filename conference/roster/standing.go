@@ -17,6 +17,7 @@ type Standing struct {
 	MutedByModerator bool       `json:"mutedByModerator,omitempty"`
 	HandRaised       bool       `json:"handRaised,omitempty"`
 	Aside            Aside      `json:"aside,omitzero"`
+	Traits
 	// Of the conference.
 	Locked    bool      `json:"locked,omitempty"`
 	AllMuted  bool      `json:"allMuted,omitempty"`
@@ -43,7 +44,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 	if m == nil {
 		return Standing{}, false
 	}
-	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
+	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside, Traits: m.Traits,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.settings.Pair && len(r.members) > 1}
 	if r.rescheduled {
 		now := r.settings.Schedule

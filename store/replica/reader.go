@@ -15,6 +15,9 @@ type Reads interface {
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
+	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
+	PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error)
+	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
@@ -76,6 +79,18 @@ func (r *Reader) AccessNumberByNumber(ctx context.Context, number string) (store
 	return read(ctx, r, func(ctx context.Context, s Reads) (store.AccessNumber, error) {
 		return s.AccessNumberByNumber(ctx, number)
 	})
+}
+
+func (r *Reader) Application(ctx context.Context, sc store.Scope, idOrName string) (store.Program, error) {
+	return read(ctx, r, func(ctx context.Context, s Reads) (store.Program, error) { return s.Application(ctx, sc, idOrName) })
+}
+
+func (r *Reader) PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
+	return read(ctx, r, func(ctx context.Context, s Reads) (store.Program, error) { return s.PhonesApplication(ctx, account) })
+}
+
+func (r *Reader) AccountByName(ctx context.Context, sc store.Scope, name string) (store.Account, error) {
+	return read(ctx, r, func(ctx context.Context, s Reads) (store.Account, error) { return s.AccountByName(ctx, sc, name) })
 }
 
 func (r *Reader) RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error) {

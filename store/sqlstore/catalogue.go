@@ -90,12 +90,13 @@ func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string)
 	return found, err
 }
 
-const numberColumns = "id, number, application, code_space, room_id, customer_id, language, early_media, account_id, contact, trusted, elsewhere, languages"
+const numberColumns = "id, number, application, code_space, room_id, customer_id, language, early_media, account_id, contact, trusted, elsewhere, languages, application_id"
 
 func scanNumber(r scanner) (n store.AccessNumber, err error) {
 	var room, customer, account sql.NullString
 	f := &n.Forwarding
-	err = r.Scan(&n.ID, &n.Number, &n.Application, &n.CodeSpace, &room, &customer, &n.Language, &n.EarlyMedia, &account, &f.Contact, words{&f.Trusted}, &f.Elsewhere, words{&n.Languages})
+	err = r.Scan(&n.ID, &n.Number, &n.Application, &n.CodeSpace, &room, &customer, &n.Language, &n.EarlyMedia, &account, &f.Contact, words{&f.Trusted}, &f.Elsewhere, words{&n.Languages},
+		reference[store.ApplicationID]{&n.ApplicationID})
 	n.RoomID, n.CustomerID, f.AccountID = store.RoomID(room.String), store.CustomerID(customer.String), store.AccountID(account.String)
 	return n, err
 }
@@ -112,7 +113,8 @@ const onlyNumber = "no other number leads there: add one with the same code spac
 
 func numberRow(n store.AccessNumber) []any {
 	return []any{n.ID, n.Number, n.Application, n.CodeSpace, optional(n.RoomID), optional(n.CustomerID), n.Language, flag(n.EarlyMedia),
-		optional(n.Forwarding.AccountID), n.Forwarding.Contact, strings.Join(n.Forwarding.Trusted, ","), flag(n.Forwarding.Elsewhere), strings.Join(n.Languages, ",")}
+		optional(n.Forwarding.AccountID), n.Forwarding.Contact, strings.Join(n.Forwarding.Trusted, ","), flag(n.Forwarding.Elsewhere), strings.Join(n.Languages, ","),
+		optional(n.ApplicationID)}
 }
 
 func (s *Store) UpdateAccessNumber(ctx context.Context, n store.AccessNumber) error {

@@ -23,6 +23,7 @@ const (
 	sipUsers      entity = "sip_user" // of a user name, in all realms
 	rooms         entity = "room"     // with its codes
 	accessNumbers entity = "access_number"
+	applications  entity = "application"
 	callRules     entity = "call_rule"
 	apiTokens     entity = "api_token"
 	prompts       entity = "customer_prompt"

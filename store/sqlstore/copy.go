@@ -10,7 +10,7 @@ import (
 )
 
 // Copier keeps in one store a copy of what calls are decided by in another: customers,
-// tariffs, accounts, users, rooms with their codes, numbers, rules and tokens. Whatever
+// tariffs, accounts, users, rooms with their codes, applications, numbers, rules and tokens. Whatever
 // is copied at once is of one instant of the source, and is seen in the copy at once, so
 // that no code ever leads to a room that the copy lacks. Use it from one goroutine.
 //
@@ -66,6 +66,7 @@ var parts = []part{
 	{sipUsers, "sip_user", userColumns, []string{"username"}},
 	{rooms, "room", roomColumns, []string{"id"}},
 	{rooms, "room_code", "code_space, code, room_id, host", []string{"room_id"}},
+	{applications, "application", applicationColumns, []string{"id"}},
 	{accessNumbers, "access_number", numberColumns, []string{"id"}},
 	{callRules, "call_rule", ruleColumns, []string{"id"}},
 	{apiTokens, "api_token", tokenColumns, []string{"id"}},

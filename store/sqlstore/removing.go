@@ -224,7 +224,7 @@ func (s *Store) RestoreAccount(ctx context.Context, id store.AccountID) (store.A
 
 func (s *Store) Names(ctx context.Context, ids []string) (map[string]string, error) {
 	names := map[string]string{}
-	for _, e := range []entity{customers, accounts, tariffs, products, rooms} {
+	for _, e := range []entity{customers, accounts, tariffs, products, rooms, applications} {
 		name := "name"
 		if e == customers || e == accounts || e == tariffs {
 			name = "CASE WHEN removed_at > 0 THEN removed_name ELSE name END"

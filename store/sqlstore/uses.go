@@ -33,6 +33,10 @@ var usesOf = map[entity][]use{
 		{"SIP user", "SIP users", "username", "sip_user WHERE account_id = $1"},
 		{"access number", "access numbers", "number", "access_number WHERE account_id = $1"},
 		{"callback", "callbacks", "number", "callback_phone WHERE account_id = $1"},
+		{"application", "applications", "name", "application WHERE account_id = $1"},
+	},
+	applications: {
+		{"access number", "access numbers", "number", "access_number WHERE application_id = $1"},
 	},
 	tariffs: {
 		{"account", "accounts", "name", "account WHERE tariff_id = $1 AND removed_at = 0"},

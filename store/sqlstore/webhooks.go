@@ -267,3 +267,32 @@ func (s *Store) ForgetEvents(ctx context.Context, t time.Time) (forgotten int, e
 	})
 	return forgotten, err
 }
+
+func (s *Store) StreamWebhooks(ctx context.Context) ([]store.Webhook, error) {
+	list, err := all(ctx, s, "webhooks for events of calls", scanWebhook, "SELECT "+webhookColumns+" FROM webhook WHERE events <> '' ORDER BY id")
+	return slices.DeleteFunc(list, func(w store.Webhook) bool { return !slices.ContainsFunc(w.Events, store.EventType.Streamed) }), err
+}
+
+// mostBehind events may wait for a webhook before it is given no more of the stream.
+const mostBehind = 10_000
+
+func (s *Store) PutEvents(ctx context.Context, id store.WebhookID, events []store.Event) error {
+	return s.transact(ctx, "events for webhook "+string(id), func(q tx) error {
+		w, err := webhookIn(ctx, q, store.Scope{}, id)
+		if err != nil {
+			return err
+		}
+		waiting, err := count(ctx, q, "SELECT COUNT(*) FROM webhook_event WHERE webhook_id = $1 AND due_at <> 0", id)
+		if err != nil {
+			return err
+		}
+		if waiting >= mostBehind {
+			return fmt.Errorf("%w: %d events wait for it already", store.ErrInUse, waiting)
+		}
+		var all [][]any
+		for _, e := range events {
+			all = append(all, []any{e.ID, id, e.Type, micros(e.At), string(e.Data), 0, micros(e.DueAt), 0, "", w.Destination()})
+		}
+		return insertAll(ctx, q, "webhook_event", webhookEventColumns+", destination", "ON CONFLICT (id) DO NOTHING", all)
+	})
+}

@@ -17,18 +17,20 @@ type Tool struct {
 
 // The programs that the packages of testenv run.
 var (
-	SIPp       = Tool{"sipp", "sip-tester"}
-	Baresip    = Tool{"baresip", "baresip-core"}
-	Linphone   = Tool{"linphonec", "linphone-cli"}
-	Flite      = Tool{"flite", "flite"}
-	Espeak     = Tool{"espeak-ng", "espeak-ng"}
-	Sox        = Tool{"sox", "sox"}
-	FFmpeg     = Tool{"ffmpeg", "ffmpeg"}
-	Promtool   = Tool{"promtool", "prometheus"}
-	Prometheus = Tool{"prometheus", "prometheus"}
-	Aiosmtpd   = Tool{"aiosmtpd", "python3-aiosmtpd"}
-	Coturn     = Tool{"turnserver", "coturn"}
-	Nftables   = Tool{"nft", "nftables"}
+	SIPp         = Tool{"sipp", "sip-tester"}
+	Baresip      = Tool{"baresip", "baresip-core"}
+	Linphone     = Tool{"linphonec", "linphone-cli"}
+	Flite        = Tool{"flite", "flite"}
+	Espeak       = Tool{"espeak-ng", "espeak-ng"}
+	Sox          = Tool{"sox", "sox"}
+	FFmpeg       = Tool{"ffmpeg", "ffmpeg"}
+	Promtool     = Tool{"promtool", "prometheus"}
+	Prometheus   = Tool{"prometheus", "prometheus"}
+	Aiosmtpd     = Tool{"aiosmtpd", "python3-aiosmtpd"}
+	Coturn       = Tool{"turnserver", "coturn"}
+	NPM          = Tool{"npm", "npm"}
+	Pocketsphinx = Tool{"pocketsphinx_continuous", "pocketsphinx"}
+	Nftables     = Tool{"nft", "nftables"}
 	// With its path, for it is where only root looks for programs.
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}
 )

@@ -28,7 +28,7 @@ type shown struct {
 	Locked       bool
 	Participants []struct {
 		ParticipantID, Caller, Role string
-		MutedByModerator            bool
+		MutedByModerator, Owner     bool
 		Hears                       []string
 	}
 }

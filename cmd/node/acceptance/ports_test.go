@@ -3,8 +3,6 @@ package acceptance
 import (
 	"context"
 	"net/netip"
-	"os/exec"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,13 +16,11 @@ import (
 	"github.com/conclave-voice/conclave/testenv/pcap"
 	"github.com/conclave-voice/conclave/testenv/sipp"
 	"github.com/conclave-voice/conclave/testenv/tone"
-	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // behindNAT is an office at 192.168.1.2, and a server at 198.51.100.2 that sees it at random ports of 198.51.100.1.
 func behindNAT(t *testing.T, ctx context.Context) (office, server *netns.Namespace) {
 	t.Helper()
-	tools.Need(t, tools.Nftables)
 	set := namespaces(t, ctx)
 	router, err := set.Add(ctx, "router")
 	must(t, err)
@@ -37,14 +33,11 @@ func behindNAT(t *testing.T, ctx context.Context) (office, server *netns.Namespa
 	}
 	office, server = attach("office", "192.168.1"), attach("server", "198.51.100")
 	must(t, router.Sysctl("net/ipv4/ip_forward", "1"))
-	nft := exec.CommandContext(ctx, tools.Nftables.Program, "-f", "-")
-	nft.Stdin, nft.Stderr = strings.NewReader(`table ip nat {
+	filter(t, ctx, router, `table ip nat {
 		chain out { type nat hook postrouting priority srcnat; ip saddr 192.168.1.0/24 snat to 198.51.100.1 random; }
 		chain in { type filter hook prerouting priority raw; ip daddr 192.168.1.0/24 drop; }
 	}
-`), t.Output()
-	must(t, router.Start(nft))
-	must(t, nft.Wait())
+`)
 	return office, server
 }
 

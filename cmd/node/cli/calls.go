@@ -11,9 +11,9 @@ import (
 )
 
 func callsCommand() *cobra.Command {
-	return group("calls", "See calls, step by step, and connect numbers", "Every call that reaches a node leaves a trace, whatever became of it.",
+	return group("calls", "See calls, step by step; make and steer them", "Every call that reaches a node leaves a trace, whatever became of it.",
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{listCalls(c), showCall(c), connectNumbers(c)}
+			return append(controlCommands(c), listCalls(c), showCall(c), connectNumbers(c))
 		})
 }
 

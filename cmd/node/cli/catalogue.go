@@ -87,6 +87,7 @@ func addNumber(c *connection) *cobra.Command {
 	f.StringSliceVar(&in.Languages, "languages", nil, "`LANGUAGES` that callers choose from by the keys 1, 2 and so on, such as en,de,es")
 	f.BoolVar(&in.EarlyMedia, "early-media", false, "callers are answered, and pay, from the room on; prompts and code come before")
 	f.BoolVar(&in.Callback, "callback", false, "calls to it are not answered, and callers are rung back: see conclave callbacks")
+	f.StringVar(&in.ApplicationID, "application", "", "its calls go to this `APPLICATION`, by id or name: see conclave applications")
 	f.StringVar(&forward.Contact, "forward", "", "its calls go to the telephone at this `SIP-URI`")
 	f.StringVar(&forward.Account, "account", "", "with --forward: the `ACCOUNT` that pays, by id or name")
 	f.StringSliceVar(&forward.Trusted, "trust", nil, "with --forward: `NETWORKS` and names that the telephone may redirect calls to")
@@ -96,7 +97,7 @@ func addNumber(c *connection) *cobra.Command {
 }
 
 func editNumber(c *connection) *cobra.Command {
-	var number, space, room, customer, language string
+	var number, space, room, customer, language, application string
 	var languages []string
 	var early bool
 	cmd := &cobra.Command{Use: "edit NUMBER", Short: "Change an access number", Args: cobra.ExactArgs(1),
@@ -104,7 +105,8 @@ func editNumber(c *connection) *cobra.Command {
 		Example: "  conclave numbers edit \"+49 89 12345678\" --language de\n  conclave numbers edit 498912345679 --room \"\"",
 		RunE: c.run(func(t task) error {
 			edit := v1.AccessNumberEdit{Number: given(t, "number", &number), CodeSpace: given(t, "code-space", &space), RoomID: given(t, "room", &room),
-				CustomerID: given(t, "customer", &customer), Language: given(t, "language", &language), Languages: given(t, "languages", &languages), EarlyMedia: given(t, "early-media", &early)}
+				CustomerID: given(t, "customer", &customer), Language: given(t, "language", &language), Languages: given(t, "languages", &languages), EarlyMedia: given(t, "early-media", &early),
+				ApplicationID: given(t, "application", &application)}
 			var v v1.AccessNumber
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("numbers", t.args[0]), edit, &v); err != nil {
 				return err
@@ -117,6 +119,7 @@ func editNumber(c *connection) *cobra.Command {
 	f.StringVar(&room, "room", "", "its own `ROOM`, by id or name; \"\": callers are asked for a code")
 	f.StringVar(&customer, "customer", "", "it leads to rooms of this `CUSTOMER` alone: id or name; \"\": of all")
 	f.StringVar(&language, "language", "", "of the prompts")
+	f.StringVar(&application, "application", "", "its calls go to this `APPLICATION`, by id or name")
 	f.StringSliceVar(&languages, "languages", nil, "`LANGUAGES` that callers choose from, such as en,de; \"\": they do not choose")
 	f.BoolVar(&early, "early-media", false, "callers are answered, and pay, from the room on")
 	return cmd

@@ -55,7 +55,7 @@ func addWebhook(c *connection) *cobra.Command {
 			return t.one(v)
 		})}
 	cmd.Flags().StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` whose events it is told of: id or name; a customer's token needs none")
-	cmd.Flags().StringSliceVar(&in.Events, "event", nil, "`TYPE` of the events, such as account.low-balance; may be repeated; left out: all")
+	cmd.Flags().StringSliceVar(&in.Events, "event", nil, "`TYPE` of the events, such as account.low-balance; may be repeated; left out: those of accounts")
 	return cmd
 }
 

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -129,6 +130,7 @@ func codes() rpc.Codes {
 	list := peers.Codes()
 	list["not-found"], list["invalid"], list["no-quorum"] = store.ErrNotFound, store.ErrInvalid, raftgroup.ErrNoQuorum
 	list["not-now"] = api.ErrNotNow
+	list["no-call"], list["call-not-now"], list["call-unsure"] = control.ErrNoCall, control.ErrNotNow, control.ErrUnsure
 	return list
 }
 
@@ -168,7 +170,7 @@ func (c *Cluster) startRaft(run store.NodeRun) error {
 		Dir: c.raftDir(), Listener: l,
 		ServerTLS: c.bundle.ServerTLS(c.bundle.SameSite()), ClientTLS: c.bundle.ClientTLS(c.bundle.SameSite()),
 		Dialer: &net.Dialer{LocalAddr: &net.TCPAddr{IP: c.config.address.Addr().AsSlice()}}, Seeds: c.config.founders,
-		Forwarder: forwarder{c}, Live: c.live, Announce: c.announce, Timing: c.config.Timing.raft(), Logger: c.logger.Named("raft")})
+		Forwarder: forwarder{c}, Live: c.live, Announce: c.announce, Events: c.config.Events, Timing: c.config.Timing.raft(), Logger: c.logger.Named("raft")})
 	if err != nil {
 		return fmt.Errorf("the site's Raft group: %w", err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/gossip"
+	"github.com/conclave-voice/conclave/cluster/raftgroup"
 )
 
 // Config is how a node is one of a cluster.
@@ -32,6 +33,8 @@ type Config struct {
 	Status func() v1.NodeStatus
 	// History is how much the node had to do, from a minute since 1970 on; nil: nobody knows.
 	History func(from int64) []v1.LoadPoint
+	// Events takes those of the site; nil: nobody does.
+	Events raftgroup.Events
 }
 
 // Ports are those that a cluster takes, counted from that of Config.Address.

@@ -80,6 +80,7 @@ func (anybody) MayRun(ctx context.Context) error {
 	return nil
 }
 
+func (anybody) MayControl(context.Context) (store.Scope, error)          { return store.Scope{}, nil }
 func (anybody) MayCommand(context.Context, store.ConferenceID) error     { return nil }
 func (anybody) MayHear(context.Context, store.RecordingID, string) error { return nil }
 

@@ -37,6 +37,12 @@ const (
 	methodRing      = "phones.ring"
 	methodUnring    = "phones.unring"
 	methodRung      = "phones.rung"
+	methodLive      = "calls.live"
+	methodPlaces    = "calls.places"
+	methodMade      = "calls.made"
+	methodControl   = "calls.control"
+	methodEvents    = "events.fetch"
+	methodWish      = "events.wish"
 )
 
 type raftMessage struct{ Data []byte }

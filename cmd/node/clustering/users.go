@@ -21,6 +21,8 @@ type Users interface {
 	MayRun(ctx context.Context) error
 	// MayCommand says whether the user may command a conference of this node.
 	MayCommand(ctx context.Context, id store.ConferenceID) error
+	// MayControl says whose calls the user may give commands to.
+	MayControl(ctx context.Context) (store.Scope, error)
 	// MayHear says whether the user may hear a recording, of which this node has a folder.
 	MayHear(ctx context.Context, id store.RecordingID, folder string) error
 }

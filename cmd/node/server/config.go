@@ -14,7 +14,9 @@ import (
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -77,7 +79,9 @@ type Config struct {
 	OIDCName             string // as people know it; empty: the host of the issuer
 	OIDCScopes           string // besides openid, with blanks in between
 
-	WebhookPrivate bool // webhooks may go to private networks and this machine, without TLS
+	Speech, SpeechKeyFile string // how programs have texts spoken; empty: not at all
+	EventsKept            int
+	WebhookPrivate        bool // webhooks may go to private networks and this machine, without TLS
 
 	Digest string // algorithms by which callers prove passwords, see screening.ParseAlgorithms
 
@@ -129,7 +133,7 @@ func DevConfig() Config {
 	return Config{
 		Site: "local", Node: "node1", DataDir: defaultDataDir(),
 		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5",
-		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true,
+		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
 		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
@@ -178,6 +182,7 @@ type settings struct {
 	https    *certificate // nil: plain HTTP
 	tls      sipTLS
 	turn     *turn.Servers
+	speech   sounds.Speech
 
 	offlineCredit money.Amount
 	policy        billing.Policy
@@ -212,6 +217,12 @@ func (c Config) check() (settings, error) {
 	}
 	if s.turn, err = c.turn(); err != nil {
 		return s, err
+	}
+	if s.speech, err = c.speech(); err != nil {
+		return s, err
+	}
+	if c.EventsKept < 1000 || c.EventsKept > 10_000_000 {
+		return s, fmt.Errorf("--events-kept %d: write 1000 to 10000000; each takes some 500 bytes of memory", c.EventsKept)
 	}
 	for flag, value := range map[string]string{"--monitoring": c.Monitoring, "--profiling": c.Profiling} {
 		if value == "" {

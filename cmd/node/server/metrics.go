@@ -40,7 +40,7 @@ func (n *Node) routes(guests *strangers) http.Handler {
 	mux := http.NewServeMux()
 	conferences := n.everywhere()
 	mux.Handle("/api/", api.New(api.Config{
-		Store: apiStore{n.store, n.reader}, Database: n.database, Ledger: billing.NewLedger(n.store, n.clock), Losses: billing.NewLosses(n.store, n.clock, n.logger.Named("billing")), Focus: func(at store.Place) api.Focus { return conferences.At(at) }, Nodes: conferences, Media: n.qualities(), Cluster: n.others(), Journal: n.journal, Files: n.files(), TestCalls: n.tests, Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Phones: n.calls, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
+		Store: apiStore{n.store, n.reader}, Database: n.database, Ledger: billing.NewLedger(n.store, n.clock), Losses: billing.NewLosses(n.store, n.clock, n.logger.Named("billing")), Focus: func(at store.Place) api.Focus { return conferences.At(at) }, Nodes: conferences, Media: n.qualities(), Cluster: n.others(), Journal: n.journal, Files: n.files(), TestCalls: n.tests, Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Phones: n.calls, Switchboard: n.calls, Copy: n.reader, Events: n.events, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
 		Realm: n.config.Realm, Country: n.country, Open: n.config.OpenHTTP, Guard: n.guard, Mail: n.mail, Provider: n.provider, PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"), Admitted: guests.loggedIn, Clock: n.clock, Logger: n.logger.Named("api"),
 	}))
 	mux.Handle("GET "+console.Prefix, console.Handler())
@@ -130,6 +130,9 @@ func (n *Node) metrics() *prometheus.Registry {
 	n.dataMetrics(gauge, counter)
 	n.recordingMetrics(gauge, counter)
 	n.voiceMetrics(gauge, counter)
+	gauge("event_readers", "WebSockets that read events at this node.", func() float64 { return float64(n.events.Stats().Readers) })
+	counter("events_published_total", "Events of this node that its site has taken.", func() float64 { return float64(n.events.Stats().Published) })
+	counter("events_dropped_total", "Events that it has not taken in time.", func() float64 { return float64(n.events.Stats().Dropped) })
 	counter("webhook_events_delivered_total", "Events that receivers of webhooks have taken.", func() float64 { return float64(n.webhooks.Stats().Delivered) })
 	counter("webhook_events_failed_total", "Attempts to deliver an event that are repeated.", func() float64 { return float64(n.webhooks.Stats().Failed) })
 	counter("webhook_events_given_up_total", "Events that no receiver has taken for days.", func() float64 { return float64(n.webhooks.Stats().GivenUp) })

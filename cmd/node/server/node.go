@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"net/netip"
 	"os"
 	"sync/atomic"
@@ -23,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/capture"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -76,6 +78,8 @@ type Node struct {
 	recorder   *recording.Recorder
 	archive    *recording.Archive
 	webhooks   *webhook.Deliverer
+	events     *events.Hub
+	outward    *http.Transport // to the programs of customers
 	host       *conference.Host
 	voices     *link.Hub // nil: there are no other nodes, or they mix its callers
 	guard      *screening.Guard
@@ -167,6 +171,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	}
 	n.openCodecs()
 	n.media = engine.New(0, engine.Sending(n.sending()))
+	n.events = events.New(events.Config{Site: n.run.Site, Keep: n.config.EventsKept, Clock: n.clock, Logger: n.logger.Named("events")})
 	if err := n.makeBilling(s); err != nil {
 		return err
 	}
@@ -186,9 +191,10 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
 		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.strained.Load, Clock: n.clock, Logger: n.logger.Named("conference"),
-		Mixing:  mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
-		Closed:  func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },
-		CallOut: func(want conference.CallOut) { n.calls.CallOut(want) },
+		Mixing:   mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
+		Happened: n.events.Decided,
+		Closed:   func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },
+		CallOut:  func(want conference.CallOut) { n.calls.CallOut(want) },
 	}
 	if n.cluster != nil {
 		hosting.Aside = n.cluster.TalksAside
@@ -206,10 +212,12 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	n.trunks = trunk.NewBook(apiStore{n.store, n.reader}, n.clock)
 	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
 	calls.Dial, calls.Trunks, calls.Carriers = n.dial, n.trunks, n.desk
+	calls.Applications, calls.Programs, calls.VoiceMail, calls.Events = n.reader, n.programs(s), n.sendVoiceMail, n.events
 	if n.cluster != nil {
 		calls.Foci, calls.Handovers = n.cluster.Foci(), n.cluster.Handovers()
 		calls.CallsOut, calls.Modern, calls.Registrars = n.cluster.CallsOut, n.cluster.Modern, n.cluster.Registrars()
 		calls.Custody, calls.Began, calls.Patience = n.cluster.Custody(), n.cluster.Began, n.cluster.Patience
+		calls.Steers, calls.Switchboards = n.cluster.Steers, n.cluster.Switchboards()
 		calls.Leaderless = func() bool { return n.cluster.Raft().Leader == "" }
 		calls.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 			return n.sip.Restore(ctx, st, h)
@@ -237,6 +245,8 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.ServeRecordings(n.archive)
 		n.cluster.ShareGuesses(n.guard)
 		n.cluster.SharePhones(n.calls)
+		n.cluster.ShareCalls(n.calls)
+		n.cluster.ShareEvents(n.events)
 	}
 	return nil
 }
@@ -264,7 +274,7 @@ func (n *Node) makeLocator(s settings) (locator, error) {
 	}
 	var err error
 	config := n.config.clustering(s)
-	config.Draining, config.Status, config.History = n.drain, n.status, n.history.from
+	config.Draining, config.Status, config.History, config.Events = n.drain, n.status, n.history.from, n.events.Applied
 	if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
 		return nil, fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)
 	}
@@ -386,7 +396,9 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	if n.voices != nil {
 		parts = append(parts, part{name: "voices", run: n.voices.Run})
 	}
-	parts = append(parts, part{name: "conferences", run: n.host.Run}, part{name: "HTTP", run: n.serveAPI})
+	parts = append(parts, part{name: "events", run: n.events.Run}, part{name: "events for webhooks", run: n.feedWebhooks},
+		part{name: "speakers", run: func(ctx context.Context) error { return n.events.WatchSpeakers(ctx, n.host) }},
+		part{name: "conferences", run: n.host.Run}, part{name: "HTTP", run: n.serveAPI})
 	if n.telephone != nil {
 		parts = append(parts, part{name: "test telephone", run: n.telephone.Run})
 	}
@@ -409,6 +421,9 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 
 // close gives back what New took. It is safe on a Node that is half made.
 func (n *Node) close() {
+	if n.outward != nil {
+		n.outward.CloseIdleConnections()
+	}
 	if n.web != nil {
 		n.web.Close()
 	}

@@ -78,7 +78,7 @@ func keys() []key {
 		text(sectionNetwork, "monitoring", "`HOST:PORT` for health and metrics alone (/healthz, /readyz, /metrics), by plain HTTP and without a token: keep it in your network. Empty: they are at http", func(c *server.Config) *string { return &c.Monitoring }),
 		text(sectionNetwork, "profiling", "`HOST:PORT` for Go's profiles (go tool pprof http://HOST:PORT/debug/pprof/profile); nobody is asked for a password there: keep it on 127.0.0.1. Empty: none", func(c *server.Config) *string { return &c.Profiling }),
 		{section: sectionNetwork, name: "webhook-private", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
-			f.BoolVar(&c.WebhookPrivate, "webhook-private", c.WebhookPrivate, "let webhooks, whose addresses customers choose, go to private networks and to this machine, and without TLS; false: to the Internet alone, by HTTPS")
+			f.BoolVar(&c.WebhookPrivate, "webhook-private", c.WebhookPrivate, "let webhooks and applications, whose addresses customers choose, be in private networks and at this machine, and without TLS; false: in the Internet alone, with TLS")
 		}},
 
 		text(sectionData, "data", "`DIRECTORY` that the node keeps its data in", func(c *server.Config) *string { return &c.DataDir }),
@@ -123,6 +123,9 @@ func keys() []key {
 		number(sectionCalls, "max-calls", "`NUMBER` of calls that the node takes at once; more are refused with 503. 0: no limit", func(c *server.Config) *int { return &c.MaxCalls }),
 		number(sectionCalls, "max-participants", "`NUMBER` of participants in conferences of the node; more are told that it is full. 0: no limit", func(c *server.Config) *int { return &c.MaxParticipants }),
 		duration(sectionCalls, "media-timeout", "`TIME` without RTP and RTCP after which a caller is released; one who holds the call or is muted is asked first whether it is still there. 0: never", func(c *server.Config) *time.Duration { return &c.MediaTimeout }),
+		text(sectionCalls, "speech", "`COMMAND` or URL that speaks the texts of applications, such as \"espeak-ng --stdout -v {language}\", or http://HOST/v1/audio/speech?model=MODEL&voice=VOICE. Empty: none does; conclave dev takes espeak-ng if it is there", func(c *server.Config) *string { return &c.Speech }),
+		text(sectionCalls, "speech-key-file", "`FILE` with the key of such a server", func(c *server.Config) *string { return &c.SpeechKeyFile }),
+		number(sectionCalls, "events-kept", "`NUMBER` of its site's last events that the node keeps in memory, for readers who come back; each takes some 500 bytes", func(c *server.Config) *int { return &c.EventsKept }),
 		text(sectionCalls, "forward-media", "`WAY` of audio between nodes in earlier releases. It has no effect any more", func(c *server.Config) *string { return &c.ForwardMedia }),
 		duration(sectionCalls, "heartbeat", "`TIME` between signs of life in the journal: how far off the end of a stay may be after a crash", func(c *server.Config) *time.Duration { return &c.Heartbeat }),
 

@@ -33,7 +33,7 @@ const kinds = {
   },
   numbers: {
     title: 'Access numbers', one: 'number', needs: ['customers'], name: n => telephone(n.number),
-    columns: [['Number', n => telephone(n.number)], ['Leads to', n => n.roomName ?? { conference: 'rooms with codes of ' + n.codeSpace, forward: 'a telephone', callback: 'a call back' }[n.application]], ['Only for', n => n.customerName], ['Language', n => n.languages?.join(', ') || n.language]],
+    columns: [['Number', n => telephone(n.number)], ['Leads to', n => n.roomName ?? { conference: 'rooms with codes of ' + n.codeSpace, forward: 'a telephone', callback: 'a call back', program: 'an application' }[n.application]], ['Only for', n => n.customerName], ['Language', n => n.languages?.join(', ') || n.language]],
     fields: (n, { customers }) => [field('Number', 'number', n && telephone(n.number), { required: true, type: 'tel', says: 'With the code of its country.' }),
       field('Codes of', 'codeSpace', n?.codeSpace, { says: 'Numbers with the same word here lead to the same rooms. Empty: the number itself.' }),
       named('Only for rooms of', 'customerId', n?.customerId ?? '', [{ id: '', name: 'all customers' }, ...customers]), field('Language', 'language', n?.language ?? 'en', { says: 'Such as en or de.' })],

@@ -1,0 +1,186 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/webhook"
+	"github.com/conclave-voice/conclave/callflow/routing"
+	"github.com/conclave-voice/conclave/callflow/script"
+	"github.com/conclave-voice/conclave/store"
+)
+
+func (s *server) applications() {
+	const tag = "Applications"
+	missing := []int{http.StatusNotFound, http.StatusConflict}
+	register(s, endpoint{method: http.MethodGet, path: "/applications", id: "list-applications", tag: tag, summary: "List applications", access: seer}, s.listApplications)
+	register(s, endpoint{method: http.MethodPost, path: "/applications", id: "add-application", tag: tag, summary: "Add an application",
+		doc: "The answer is the only time that its secret is told. An operator has an access number lead to it.", access: manager, status: http.StatusCreated,
+		errors: []int{http.StatusConflict}}, s.addApplication)
+	register(s, endpoint{method: http.MethodGet, path: "/applications/{application}", id: "get-application", tag: tag, summary: "Show an application", access: seer, errors: missing}, s.getApplication)
+	register(s, endpoint{method: http.MethodPatch, path: "/applications/{application}", id: "edit-application", tag: tag, summary: "Change an application",
+		doc: "Calls that go on are not touched.", access: manager, errors: missing}, s.editApplication)
+	register(s, endpoint{method: http.MethodDelete, path: "/applications/{application}", id: "remove-application", tag: tag, summary: "Remove an application",
+		doc: "It is in use while an access number leads to it.", access: manager, errors: missing}, s.removeApplication)
+}
+
+// InApplication is an application in a path.
+type InApplication struct {
+	Application string `path:"application" maxLength:"255" doc:"Id or name"`
+}
+
+func wholeApplication(p store.Program) v1.Application {
+	return v1.Application{ID: string(p.ID), CustomerID: string(p.CustomerID), AccountID: string(p.AccountID), Name: p.Name, URL: p.URL, FallbackURL: p.FallbackURL, Script: p.Script,
+		StatusURL: p.StatusURL, Variables: p.Variables, Phones: p.Phones, Trusted: p.Trusted, HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
+}
+
+// applicationView leaves out what may have a secret in it, for who may not change it.
+func applicationView(c caller) func(store.Program) v1.Application {
+	return func(p store.Program) v1.Application {
+		if !manager.allows(c.role) {
+			p.URL, p.FallbackURL, p.StatusURL, p.Script, p.Variables = "", "", "", "", nil
+		}
+		return wholeApplication(p)
+	}
+}
+
+func (s *server) listApplications(ctx context.Context, in *struct {
+	Tenant
+	Paging
+}) (*reply[v1.Page[v1.Application]], error) {
+	scope, err := in.scope(callerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	rows, err := s.Store.ListApplications(ctx, scope, in.page())
+	if err != nil {
+		return nil, err
+	}
+	return pageOf(in.page(), rows, func(p store.Program) string { return string(p.ID) }, applicationView(callerOf(ctx))), nil
+}
+
+func (s *server) getApplication(ctx context.Context, in *InApplication) (*reply[v1.Application], error) {
+	p, err := s.Store.Application(ctx, callerOf(ctx).scope, in.Application)
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.Application]{applicationView(callerOf(ctx))(p)}, nil
+}
+
+func (s *server) addApplication(ctx context.Context, in *struct{ Body v1.NewApplication }) (*reply[v1.Application], error) {
+	if err := s.Switchboard.Steers(); err != nil {
+		return nil, err
+	}
+	account, err := s.accountIn(ctx, in.Body.Account)
+	if err != nil {
+		return nil, err
+	}
+	name, err := store.CleanName(in.Body.Name)
+	if err != nil {
+		return nil, err
+	}
+	in.Body.NewSecret = true
+	return s.putApplication(ctx, store.Program{ID: store.NewApplicationID(), CustomerID: account.CustomerID, AccountID: account.ID, Name: name, HomeSite: s.Place.Site, CreatedAt: s.now()},
+		in.Body.ApplicationEdit)
+}
+
+func (s *server) editApplication(ctx context.Context, in *struct {
+	InApplication
+	Body v1.ApplicationEdit
+}) (*reply[v1.Application], error) {
+	p, err := s.Store.Application(ctx, callerOf(ctx).scope, in.Application)
+	if err != nil {
+		return nil, err
+	}
+	return s.putApplication(ctx, p, in.Body)
+}
+
+func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.ApplicationEdit) (*reply[v1.Application], error) {
+	if edit.Trusted != nil && callerOf(ctx).role != store.TokenOperator {
+		return nil, problem(http.StatusForbidden, "trusted: only an operator says which SIP hosts an application may call")
+	}
+	for field, value := range map[*string]*string{&p.URL: edit.URL, &p.FallbackURL: edit.FallbackURL, &p.StatusURL: edit.StatusURL, &p.HomeSite: edit.HomeSite} {
+		if value != nil {
+			*field = strings.TrimSpace(*value)
+		}
+	}
+	set(&p.Script, edit.Script)
+	set(&p.Phones, edit.Phones)
+	set(&p.Trusted, edit.Trusted)
+	if p.Variables == nil {
+		p.Variables = map[string]string{}
+	}
+	if maps.Copy(p.Variables, edit.Variables); edit.NewSecret {
+		p.Secret = webhook.NewSecret()
+	}
+	if err := s.checkApplication(&p, edit); err != nil {
+		return nil, err
+	}
+	if err := s.Store.PutApplication(ctx, p); err != nil {
+		return nil, err
+	}
+	view := wholeApplication(p)
+	if edit.NewSecret {
+		view.Secret = p.Secret
+	}
+	return &reply[v1.Application]{view}, nil
+}
+
+// checkApplication says what is wrong with one. Variables of before go that a new script does not have.
+func (s *server) checkApplication(p *store.Program, edit v1.ApplicationEdit) error {
+	if err := p.Validate(); err != nil {
+		return err
+	}
+	if err := errors.Join(s.Webhooks.CheckURL(p.URL), s.Webhooks.CheckURL(p.FallbackURL), s.Webhooks.CheckURL(p.StatusURL)); err != nil {
+		return err
+	}
+	if strings.HasPrefix(p.StatusURL, "ws") {
+		return problem(http.StatusUnprocessableEntity, "statusUrl: write https://HOST/PATH; a program with a WebSocket is told by that")
+	}
+	for _, trusted := range p.Trusted {
+		if !routing.IsHost(trusted) {
+			return problem(http.StatusUnprocessableEntity, "trusted: %q is no network, address or name; write 192.0.2.0/24, pbx.example.com or *.example.com", short(trusted, maxQuoted))
+		}
+	}
+	if p.Script == "" {
+		return nil
+	}
+	read, err := script.Read(p.Script, nil)
+	if err == nil && p.URL == "" {
+		maps.DeleteFunc(p.Variables, func(name, _ string) bool { _, given := edit.Variables[name]; return !given && !read.Has(name) })
+		err = read.Knows(p.Variables)
+	}
+	if err == nil {
+		read, _ = script.Read(p.Script, p.Variables) // it was read a moment ago
+		err = read.Check()
+	}
+	if err != nil {
+		return problem(http.StatusUnprocessableEntity, "%s", err)
+	}
+	return nil
+}
+
+func (s *server) removeApplication(ctx context.Context, in *InApplication) (*empty, error) {
+	p, err := s.Store.Application(ctx, callerOf(ctx).scope, in.Application)
+	if err != nil {
+		return nil, err
+	}
+	return &empty{}, s.Store.DeleteApplication(ctx, callerOf(ctx).scope, p.ID)
+}
+
+// steer has the calls to a number go to an application.
+func (s *server) steer(ctx context.Context, n *store.AccessNumber, application string) error {
+	p, err := s.Store.Application(ctx, store.Scope{CustomerID: n.CustomerID}, application)
+	if err != nil {
+		return asReference(err, "application "+short(application, maxQuoted))
+	}
+	if n.RoomID != "" || n.EarlyMedia || n.Application != store.ApplicationConference && n.Application != store.ApplicationProgram {
+		return problem(http.StatusUnprocessableEntity, "applicationId: such a number has no room, no early media, no forwarding and no callback")
+	}
+	n.Application, n.ApplicationID, n.CustomerID = store.ApplicationProgram, p.ID, p.CustomerID
+	return nil
+}

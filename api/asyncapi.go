@@ -1,0 +1,63 @@
+package api
+
+import (
+	"encoding/json"
+	"net/http"
+	"reflect"
+	"sync"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/conclave-voice/conclave/callflow/events"
+)
+
+// serveAsyncAPI serves the description of the events (AsyncAPI 3.0). It is made from the Go types that the events are.
+func serveAsyncAPI() http.HandlerFunc {
+	document := sync.OnceValues(func() ([]byte, error) { return json.MarshalIndent(asyncAPI(), "", "  ") })
+	return func(w http.ResponseWriter, _ *http.Request) {
+		text, err := document()
+		if err != nil {
+			writeProblem(w, problem(http.StatusInternalServerError, "the document cannot be made: %s", err))
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write(text) // the caller has gone: nobody is left to tell
+	}
+}
+
+func asyncAPI() map[string]any {
+	type object = map[string]any
+	schemas := huma.NewMapRegistry("#/components/schemas/", huma.DefaultSchemaNamer)
+	kinds := append(events.Kinds(),
+		events.Kind{Type: events.TypeReady, Meaning: "The first message: all that happens from now on will be told."},
+		events.Kind{Type: events.TypeCursor, Meaning: "Nothing that the reader wants has happened for ten seconds. It should keep this cursor."},
+		events.Kind{Type: events.TypeLost, Meaning: "Events of a site are missing: the reader was too slow, or away for too long.", Data: events.Lost{}})
+	messages, used := object{}, []object{}
+	for _, k := range kinds {
+		payload := huma.SchemaFromType(schemas, reflect.TypeFor[events.Message]())
+		payload.Properties["type"].Enum, payload.AdditionalProperties = []any{k.Type}, nil
+		if delete(payload.Properties, "data"); k.Data != nil {
+			payload.Properties["data"] = schemas.Schema(reflect.TypeOf(k.Data), true, "")
+		}
+		messages[string(k.Type)] = object{"name": k.Type, "summary": k.Meaning, "payload": payload}
+		used = append(used, object{"$ref": "#/channels/events/messages/" + k.Type})
+	}
+	for _, schema := range schemas.Map() {
+		schema.AdditionalProperties = nil // later releases add fields
+	}
+	query := object{}
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[EventsQuery]()) {
+		if name := f.Tag.Get("query"); name != "" {
+			query[name] = object{"type": "string", "description": f.Tag.Get("doc")}
+		}
+	}
+	return object{
+		"asyncapi": "3.0.0", "defaultContentType": "application/json",
+		"info": object{"title": "Conclave events", "version": "1", "license": object{"name": "Apache-2.0"},
+			"description": "What happens to calls, conferences, queues and balances. Open the WebSocket at any node, with Authorization: Bearer and an API token. The events of each site come in order."},
+		"channels": object{"events": object{"address": prefix + "/events", "messages": messages,
+			"bindings": object{"ws": object{"method": "GET", "query": object{"type": "object", "properties": query}}}}},
+		"operations": object{"tellEvents": object{"action": "send", "channel": object{"$ref": "#/channels/events"}, "messages": used}},
+		"components": object{"schemas": schemas.Map()},
+	}
+}

@@ -1,0 +1,332 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Commands to running calls. They need no database: the nodes are asked.
+
+// Switchboard has the running calls of all nodes; a callflow.Engine.
+type Switchboard interface {
+	// Steers says why calls cannot be steered yet; nil: they can.
+	Steers() error
+	Board() *control.Board
+}
+
+// Copy is the store or, while that does not answer, the node's copy of it.
+type Copy interface {
+	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
+	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
+	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
+}
+
+const controlTag = "Call control"
+
+var commandErrors = []int{http.StatusNotFound, http.StatusConflict}
+
+func (s *server) control() {
+	register(s, endpoint{method: http.MethodGet, path: "/live-calls", id: "list-live-calls", tag: controlTag, summary: "List the calls that are going on",
+		access: seer, asks: true}, s.listLiveCalls)
+	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/calls", id: "make-call", tag: controlTag, summary: "Make a call",
+		doc: "The account pays, within its limits. The answer comes when the telephone begins to ring.", access: manager, status: http.StatusAccepted, asks: true,
+		errors: append(commandErrors, http.StatusPaymentRequired)}, s.makeCall)
+
+	plain(s, control.Answer, "answer", "Answer a call that its program has left ringing")
+	plain(s, control.End, "end", "End a call, or stop it ringing")
+	plain(s, control.Leave, "leave", "Take a call out of its conference, which goes on")
+	plain(s, control.Open, "conference", "Make a conference of a call and whom it talks to; the call is its owner")
+	switched(s, control.Hold, "hold", "Put a call on hold with music, or take it back")
+	switched(s, control.Mute, "mute", "Mute a call, or have it heard again")
+	switched(s, control.Record, "record", "Record what a call and others say to one another, from now or from when they do")
+	commanded(s, "redirect", "Have a call go on with other verbs", func(b v1.Script) (control.Command, error) {
+		k := control.Command{Verb: control.Redirect}
+		return k, s.readScript(b, &k.Hook, &k.Verbs)
+	})
+	commanded(s, "transfer", "Connect a call with somebody else; whom it talks to is hung up", func(to v1.Target) (control.Command, error) {
+		target, err := targetOf(to)
+		if err != nil {
+			return control.Command{}, err
+		}
+		return byVerb(control.Redirect, "dial", map[string]any{"target": []verb.Target{target}, "answerOnBridge": true})
+	})
+	commanded(s, "whisper", "Say something to a call alone", func(w v1.Words) (control.Command, error) {
+		return byVerb(control.Whisper, "say", map[string]any{"text": w.Text, "synthesizer": verb.Voice{Language: w.Language}})
+	})
+	commanded(s, "play", "Play a file to a call alone", func(f v1.Sound) (control.Command, error) {
+		k, err := byVerb(control.Whisper, "play", map[string]any{"url": f.URL})
+		return k, errors.Join(err, s.checkURL(f.URL))
+	})
+	commanded(s, "keys", "Press keys for a call's telephone to hear", func(k v1.Keys) (control.Command, error) {
+		return control.Command{Verb: control.Keys, Text: k.Keys}, nil
+	})
+	commanded(s, "streams", "Send a call's audio to a program, and play what that sends", func(want v1.Stream) (control.Command, error) {
+		return s.streamCommand(control.Stream, want)
+	})
+	register(s, endpoint{method: http.MethodDelete, path: "/calls/{call}/streams", id: "stop-call-streams", tag: controlTag, summary: "Send a call's audio to no program any more",
+		access: manager, asks: true, errors: commandErrors}, func(ctx context.Context, in *InCall) (*empty, error) {
+		_, err := s.give(ctx, *in, control.Command{Verb: control.Stream})
+		return &empty{}, err
+	})
+	register(s, commandEndpoint("bridge", "Have two calls of an account talk to one another"), s.bridge)
+	register(s, commandEndpoint("join", "Bring a call into the conference of another; if that talks to one other, they become a conference"), s.joinCall)
+}
+
+// Keyed is a request that is carried out once.
+type Keyed struct {
+	Key string `header:"Idempotency-Key" maxLength:"255" doc:"The same request with the same key is carried out once within ten minutes, at whatever node it arrives"`
+}
+
+// key names a request of the caller.
+func (k Keyed) key(ctx context.Context, request ...any) control.Key {
+	return control.KeyOf(k.Key, append(request, callerOf(ctx).scope)...)
+}
+
+// InCall is a running call in a path.
+type InCall struct {
+	Call string `path:"call" maxLength:"64" doc:"Id"`
+	Keyed
+}
+
+func commandEndpoint(name, summary string) endpoint {
+	return endpoint{method: http.MethodPost, path: "/calls/{call}/" + name, id: name + "-call", tag: controlTag, summary: summary, access: manager, asks: true, errors: commandErrors}
+}
+
+// plain registers a command without a body.
+func plain(s *server, v control.Verb, name, summary string) {
+	register(s, commandEndpoint(name, summary), func(ctx context.Context, in *InCall) (*reply[v1.Commanded], error) {
+		return s.give(ctx, *in, control.Command{Verb: v})
+	})
+}
+
+func switched(s *server, v control.Verb, name, summary string) {
+	commanded(s, name, summary, func(b v1.Switch) (control.Command, error) { return control.Command{Verb: v, On: b.On}, nil })
+}
+
+// commanded registers a command that is made of its body.
+func commanded[B any](s *server, name, summary string, read func(B) (control.Command, error)) {
+	register(s, commandEndpoint(name, summary), func(ctx context.Context, in *struct {
+		InCall
+		Body B
+	}) (*reply[v1.Commanded], error) {
+		k, err := read(in.Body)
+		if err != nil {
+			return nil, err
+		}
+		return s.give(ctx, in.InCall, k)
+	})
+}
+
+// byVerb is a command with one verb.
+func byVerb(v control.Verb, name string, properties map[string]any) (control.Command, error) {
+	made, err := verb.Of(name, properties)
+	if err != nil {
+		return control.Command{}, problem(http.StatusUnprocessableEntity, "%s", err)
+	}
+	return control.Command{Verb: v, Verbs: []verb.Verb{made}}, nil
+}
+
+// signed is a command as that of the caller.
+func signed(ctx context.Context, key Keyed, k control.Command, more ...any) control.Command {
+	who := callerOf(ctx)
+	k.Key = key.key(ctx, append(more, k)...)
+	k.Scope, k.By = who.scope, who.by().String()
+	return k
+}
+
+func (s *server) give(ctx context.Context, in InCall, k control.Command) (*reply[v1.Commanded], error) {
+	k.Call = store.CallID(in.Call)
+	return commandedView(s.Switchboard.Board().Do(ctx, signed(ctx, in.Keyed, k)))
+}
+
+func commandedView(o control.Outcome, err error) (*reply[v1.Commanded], error) {
+	if err != nil {
+		return nil, asRefusal(err)
+	}
+	view := v1.Commanded{CallID: string(o.Call), ParticipantID: string(o.Participant)}
+	if o.Room != nil {
+		view.RoomID = string(o.Room.ID)
+	}
+	return &reply[v1.Commanded]{view}, nil
+}
+
+// asRefusal is the error of a call that is not made.
+func asRefusal(err error) error {
+	if RefusesCall(err) && !errors.Is(err, store.ErrInvalid) && !errors.Is(err, store.ErrInsufficientFunds) {
+		return problem(http.StatusConflict, "%s", err)
+	}
+	return err
+}
+
+func (s *server) bridge(ctx context.Context, in *struct {
+	InCall
+	Body v1.OtherCall
+}) (*reply[v1.Commanded], error) {
+	k := signed(ctx, in.Keyed, control.Command{Call: store.CallID(in.Call)}, "bridge", in.Body)
+	return commandedView(control.Outcome{Call: k.Call}, s.Switchboard.Board().Bridge(ctx, k, store.CallID(in.Body.Call)))
+}
+
+func (s *server) joinCall(ctx context.Context, in *struct {
+	InCall
+	Body v1.Joining
+}) (*reply[v1.Commanded], error) {
+	k := signed(ctx, in.Keyed, control.Command{Call: store.CallID(in.Call), Role: cmp.Or(store.Role(in.Body.Role), store.RoleSpeaker)}, "join", in.Body)
+	return commandedView(control.Outcome{Call: k.Call}, s.Switchboard.Board().Join(ctx, k, store.CallID(in.Body.Call)))
+}
+
+// checkURL says what is wrong with the address of a program, if there is one.
+func (s *server) checkURL(address string) error {
+	return cmp.Or(store.ValidateProgramURL(address), s.Webhooks.CheckURL(address))
+}
+
+func (s *server) readScript(b v1.Script, hook *verb.Hook, verbs *[]verb.Verb) (err error) {
+	if (b.URL == "") == (len(b.Verbs) == 0) {
+		return problem(http.StatusUnprocessableEntity, "give either url or verbs")
+	}
+	text, _ := json.Marshal(b.Verbs) // it has come as JSON
+	if *verbs, err = verb.Parse(text); err != nil {
+		return problem(http.StatusUnprocessableEntity, "verbs: %s", err)
+	}
+	if hook.URL = b.URL; strings.HasPrefix(b.URL, "/") { // a hook of the call's own program
+		return nil
+	}
+	return s.checkURL(b.URL)
+}
+
+func targetOf(to v1.Target) (verb.Target, error) {
+	given := slices.DeleteFunc([]verb.Target{{Type: "phone", Number: to.Number}, {Type: "user", Name: to.User}, {Type: "sip", SIPURI: to.SIP}},
+		func(t verb.Target) bool { return t.String() == "" })
+	if len(given) != 1 {
+		return verb.Target{}, problem(http.StatusUnprocessableEntity, "to: give one of number, user and sip")
+	}
+	return given[0], nil
+}
+
+// copiedAccount finds an account by id or name, also while the database does not answer.
+func (s *server) copiedAccount(ctx context.Context, idOrName string) (store.Account, error) {
+	if scope := callerOf(ctx).scope; uuid.Validate(idOrName) == nil {
+		return s.Copy.Account(ctx, scope, store.AccountID(idOrName))
+	}
+	return s.Copy.AccountByName(ctx, callerOf(ctx).scope, idOrName)
+}
+
+func (s *server) makeCall(ctx context.Context, in *struct {
+	Named
+	Keyed
+	Body v1.NewCall
+}) (*reply[v1.Commanded], error) {
+	b := in.Body
+	o, err := s.orderOf(ctx, in.Account, b.Application, b.Tag)
+	if err != nil {
+		return nil, err
+	}
+	o.From, o.Rings, o.StatusHook.URL, o.Key = b.From, time.Duration(b.Rings)*time.Second, b.StatusURL, in.key(ctx, o.Account.ID, b)
+	if o.To, err = targetOf(b.To); err != nil {
+		return nil, err
+	}
+	switch ways := slices.DeleteFunc([]bool{b.Application != "", b.URL != "", len(b.Verbs) > 0, b.Join != ""}, func(is bool) bool { return !is }); {
+	case len(ways) != 1:
+		return nil, problem(http.StatusUnprocessableEntity, "give one of application, url, verbs and join: what happens when the call is answered")
+	case b.Join != "":
+		opened, err := s.Switchboard.Board().Do(ctx, signed(ctx, Keyed{}, control.Command{Verb: control.Open, Call: store.CallID(b.Join), Account: o.Account.ID}))
+		if err != nil {
+			return nil, fmt.Errorf("join: %w", err)
+		}
+		o.Room = opened.Room
+	case b.Application == "":
+		err = s.readScript(b.Script, &o.Hook, &o.Verbs)
+	}
+	if err := cmp.Or(err, s.checkURL(o.Hook.URL), s.checkURL(b.StatusURL)); err != nil {
+		return nil, err
+	}
+	return commandedView(s.Switchboard.Board().Make(ctx, o))
+}
+
+// orderOf begins the order of a call that an account pays for.
+func (s *server) orderOf(ctx context.Context, account, application string, tag json.RawMessage) (o control.Order, err error) {
+	if o.Account, err = s.copiedAccount(ctx, account); err != nil {
+		return o, err
+	}
+	about(ctx, store.Object{Kind: "account", ID: string(o.Account.ID), Name: o.Account.Name}, o.Account.CustomerID)
+	if o.By, o.Tag = callerOf(ctx).by().String(), tag; tag != nil {
+		if _, err := byVerb(control.Tag, "tag", map[string]any{"data": tag}); err != nil {
+			return o, err
+		}
+	}
+	if application != "" {
+		app, err := s.Copy.Application(ctx, store.Scope{CustomerID: o.Account.CustomerID}, application)
+		if err != nil {
+			return o, asReference(err, "application "+short(application, maxQuoted))
+		}
+		o.Application = app.ID
+	}
+	return o, nil
+}
+
+// Line is a telephone that lists are limited to.
+type Line struct {
+	Number string `query:"number" maxLength:"255" doc:"Only calls from or to this number, in any form, or of this SIP user"`
+}
+
+func (s *server) formsOf(l Line) []string {
+	if strings.TrimSpace(l.Number) == "" {
+		return nil
+	}
+	text := strings.TrimSpace(l.Number)
+	if typed, err := s.Country.Typed(text); err == nil {
+		return slices.AppendSeq([]string{text, typed}, s.Country.Read(typed).Forms())
+	}
+	return []string{text}
+}
+
+// payerOf is the account that a query names; empty: it names none.
+func (s *server) payerOf(ctx context.Context, idOrName string) (store.AccountID, error) {
+	if idOrName == "" {
+		return "", nil
+	}
+	a, err := s.copiedAccount(ctx, idOrName)
+	return a.ID, asReference(err, "account "+short(idOrName, maxQuoted))
+}
+
+func (s *server) listLiveCalls(ctx context.Context, in *struct {
+	Tenant
+	Line
+	Paging
+	Account string `query:"account" maxLength:"255" doc:"Only those that this account pays for: id or name"`
+}) (*reply[v1.Live[v1.LiveCall]], error) {
+	scope, err := in.scope(callerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	f := control.Filter{Scope: scope, Numbers: s.formsOf(in.Line), After: store.CallID(in.page().After)}
+	if f.Account, err = s.payerOf(ctx, in.Account); err != nil {
+		return nil, err
+	}
+	calls, whole := s.Switchboard.Board().Live(ctx, f)
+	limit, err := in.page().Size()
+	if err != nil {
+		return nil, err
+	}
+	page := pageOf(in.page(), calls[:min(len(calls), limit)], func(c control.Call) string { return string(c.ID) }, liveView).Body
+	return &reply[v1.Live[v1.LiveCall]]{v1.Live[v1.LiveCall]{Items: page.Items, Next: page.Next, Partial: !whole}}, nil
+}
+
+func liveView(c control.Call) v1.LiveCall {
+	return v1.LiveCall{ID: string(c.ID), ParentID: string(c.Parent), CustomerID: string(c.Customer), AccountID: string(c.Account), ApplicationID: string(c.Application),
+		Direction: c.Direction, From: c.From, To: c.To, Status: string(c.Status), StartedAt: c.StartedAt, AnsweredAt: c.AnsweredAt, Node: placeView(c.Node),
+		ConferenceID: string(c.Conference), RoomName: c.RoomName, ParticipantID: string(c.Participant), Muted: c.Muted, Held: c.Held, Queue: c.Queue}
+}

@@ -1,0 +1,108 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+
+	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/socket"
+)
+
+func (s *server) events() {
+	register(s, endpoint{method: http.MethodGet, path: "/events", id: "read-events", tag: "Events", summary: "Read events as they happen",
+		doc:    "This is a WebSocket. " + prefix + "/asyncapi.json describes its messages.",
+		access: seer, asks: true, streaming: true, status: http.StatusSwitchingProtocols, errors: []int{http.StatusConflict, http.StatusUpgradeRequired, http.StatusTooManyRequests}}, s.readEvents)
+}
+
+// EventsQuery says which events a reader wants, and from where on.
+type EventsQuery struct {
+	Tenant
+	Line
+	Account string   `query:"account" maxLength:"255" doc:"Only those of this account: id or name"`
+	Types   []string `query:"type" maxItems:"30" doc:"Only these types, with commas in between; call stands for all that begin so. Left out: all but speaker" example:"call,queue.left"`
+	Cursor  string   `query:"cursor" maxLength:"4000" doc:"That of the last message that was read, at whatever node. Left out: from now on"`
+}
+
+func (s *server) readEvents(ctx context.Context, in *struct {
+	EventsQuery
+	Upgrade string `header:"Upgrade"`
+	Origin  string `header:"Origin"`
+}) (*huma.StreamResponse, error) {
+	who := callerOf(ctx)
+	scope, err := in.scope(who)
+	if err != nil {
+		return nil, err
+	}
+	f := events.Filter{Customer: scope.CustomerID, Numbers: s.formsOf(in.Line)}
+	if f.Account, err = s.payerOf(ctx, in.Account); err != nil {
+		return nil, err
+	}
+	if f.Types, err = events.Types(in.Types); err != nil {
+		return nil, err
+	}
+	from, err := events.ParseCursor(in.Cursor, s.now())
+	switch {
+	case err != nil:
+		return nil, err
+	case s.Events.Stats().Readers >= events.MaxReaders:
+		return nil, problem(http.StatusTooManyRequests, "%s", events.ErrTooMany)
+	}
+	if err := s.Events.Ready(); err != nil {
+		return nil, problem(http.StatusConflict, "there are no events yet: %s", err)
+	}
+	if !strings.EqualFold(in.Upgrade, "websocket") {
+		return nil, problem(http.StatusUpgradeRequired, "events come by a WebSocket; open one to this address, or run: conclave events")
+	}
+	return &huma.StreamResponse{Body: func(c huma.Context) {
+		r, w := humachi.Unwrap(c)
+		if page, err := url.Parse(in.Origin); who.person != "" && in.Origin != "" && (err != nil || page.Host != r.Host) { // browsers send their cookies for any page
+			writeProblem(w, problem(http.StatusForbidden, "a page of %s may not read events by your session", short(in.Origin, maxQuoted)))
+			return
+		}
+		if conn, err := socket.Accept(w, r, maxSaid); err == nil {
+			s.stream(conn, who, f, from)
+		}
+	}}, nil
+}
+
+// maxSaid bounds a message of a reader, in bytes. Nothing is done with it.
+const maxSaid = 1 << 10
+
+// checkEvery is how soon a reader loses its events when it has lost its token.
+const checkEvery = time.Minute
+
+var errTokenGone = errors.New("the token is valid no more")
+
+// stream tells a reader its events. When it ends, the reader is told why.
+func (s *server) stream(conn *socket.Conn, who caller, f events.Filter, from events.Cursor) {
+	ctx, gone := context.WithCancel(context.Background())
+	var reading sync.WaitGroup
+	defer reading.Wait()
+	reading.Go(func() { // for pings, and the end
+		defer gone()
+		for _, _, err := conn.Read(); err == nil; _, _, err = conn.Read() {
+		}
+	})
+	checked := s.now()
+	err := s.Events.Read(ctx, f, from, conn, func() error {
+		if who.secret == "" || s.now().Sub(checked) < checkEvery {
+			return nil
+		}
+		checked = s.now()
+		within, cancel := context.WithTimeout(ctx, loginTime)
+		defer cancel()
+		if _, err := tokenHolder(within, s.Store, checked, who.secret); errors.As(err, new(huma.StatusError)) {
+			return errTokenGone
+		}
+		return nil
+	})
+	conn.Abandon(short(err.Error(), 100))
+}

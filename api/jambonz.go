@@ -1,0 +1,222 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/program"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// The commands of control.go, by the paths and names of jambonz, so that the client of its SDK works. Its base URL is /api of a node.
+
+type loose = map[string]json.RawMessage
+
+func (s *server) jambonz() {
+	at := func(method, path, id, summary string, needs access) endpoint {
+		return endpoint{method: method, path: "/Accounts/{account}" + path, id: "jambonz-" + id, tag: "jambonz", summary: summary, access: needs, asks: true, errors: commandErrors}
+	}
+	making := at(http.MethodPost, "/Calls", "make-call", "Make a call", manager)
+	making.status = http.StatusCreated
+	register(s, making, s.makeJambonzCall)
+	register(s, at(http.MethodGet, "/Calls", "list-calls", "List the calls that are going on", seer), s.listJambonzCalls)
+	register(s, at(http.MethodGet, "/CallCount", "count-calls", "Count them", seer), s.countJambonzCalls)
+	register(s, at(http.MethodGet, "/Calls/{call}", "get-call", "Show one", seer), s.getJambonzCall)
+	register(s, at(http.MethodPut, "/Calls/{call}", "update-call", "Give it commands", manager), s.updateJambonzCall)
+	register(s, at(http.MethodPost, "/Calls/{call}", "command-call", "The same", manager), s.updateJambonzCall)
+	register(s, at(http.MethodDelete, "/Calls/{call}", "end-call", "End it", manager), func(ctx context.Context, in *OfAccount) (*empty, error) {
+		return s.giveAll(ctx, *in, []control.Command{{Verb: control.End}})
+	})
+	register(s, at(http.MethodGet, "/Conferences", "list-conferences", "List the names of the conferences that calls are in", seer), s.listJambonzConferences)
+	register(s, at(http.MethodPost, "/Conferences/{name}/listen", "listen", "Bring a program into one", manager), s.listenJambonz)
+	register(s, at(http.MethodDelete, "/Conferences/{name}/listen", "stop-listening", "Take all programs out of it", manager), func(ctx context.Context, in *ByName) (*empty, error) {
+		return s.attendByName(ctx, *in, control.Command{Verb: control.Attend})
+	})
+	register(s, at(http.MethodGet, "/Queues", "list-queues", "List the queues", seer), s.listJambonzQueues)
+}
+
+// OfAccount is a running call of an account in a path.
+type OfAccount struct {
+	Named
+	InCall
+}
+
+// ByName is a conference of an account in a path.
+type ByName struct {
+	Named
+	Name string `path:"name" maxLength:"100"`
+}
+
+// callsOf are an account's.
+func (s *server) callsOf(ctx context.Context, account string) ([]control.Call, error) {
+	a, err := s.copiedAccount(ctx, account)
+	if err != nil {
+		return nil, err
+	}
+	calls, _ := s.Switchboard.Board().Live(ctx, control.Filter{Account: a.ID})
+	return calls, nil
+}
+
+func (s *server) makeJambonzCall(ctx context.Context, in *struct {
+	Named
+	Keyed
+	Body loose
+}) (*reply[map[string]string], error) {
+	var b struct {
+		Application string    `json:"application_sid"`
+		Hook        verb.Hook `json:"call_hook"`
+		StatusHook  verb.Hook `json:"call_status_hook"`
+		From        string
+		To          verb.Target
+		Tag         json.RawMessage
+		Timeout     verb.Seconds
+	}
+	text, _ := json.Marshal(in.Body) // it has come as JSON
+	unread := json.Unmarshal(text, &b)
+	o, err := s.orderOf(ctx, in.Account, b.Application, b.Tag)
+	if err != nil {
+		return nil, err
+	}
+	if b.Application == "" && b.Hook.URL == "" {
+		unread = cmp.Or(unread, fmt.Errorf("give application_sid or call_hook"))
+	}
+	if err := cmp.Or(unread, b.To.Check()); err != nil {
+		return nil, problem(http.StatusUnprocessableEntity, "%s", err)
+	}
+	if err := cmp.Or(s.checkURL(b.Hook.URL), s.checkURL(b.StatusHook.URL)); err != nil {
+		return nil, err
+	}
+	o.To, o.From, o.Hook, o.StatusHook, o.Rings, o.Key = b.To, b.From, b.Hook, b.StatusHook, min(b.Timeout.Duration(), time.Minute), in.key(ctx, o.Account.ID, in.Body)
+	made, err := s.Switchboard.Board().Make(ctx, o)
+	return &reply[map[string]string]{map[string]string{"sid": string(made.Call)}}, asRefusal(err)
+}
+
+func (s *server) listJambonzCalls(ctx context.Context, in *struct {
+	Named
+	Direction string `query:"direction" maxLength:"16"`
+	From      string `query:"from" maxLength:"255"`
+	To        string `query:"to" maxLength:"255"`
+	Status    string `query:"callStatus" maxLength:"16"`
+}) (*reply[[]map[string]any], error) {
+	calls, err := s.callsOf(ctx, in.Account)
+	list := []map[string]any{}
+	for _, c := range calls {
+		facts := s.jambonzView(c)
+		is := func(name, wanted string) bool { return wanted == "" || facts[name] == wanted }
+		if is("direction", in.Direction) && is("from", in.From) && is("to", in.To) && is("call_status", in.Status) {
+			list = append(list, facts)
+		}
+	}
+	return &reply[[]map[string]any]{list}, err
+}
+
+func (s *server) jambonzView(c control.Call) map[string]any {
+	facts := program.Facts(c)
+	facts["duration"] = int(s.now().Sub(cmp.Or(c.AnsweredAt, s.now())).Seconds())
+	return facts
+}
+
+func (s *server) countJambonzCalls(ctx context.Context, in *Named) (*reply[map[string]int], error) {
+	calls, err := s.callsOf(ctx, in.Account)
+	counts := map[string]int{"inbound": 0, "outbound": 0}
+	for _, c := range calls {
+		counts[c.Direction+"bound"]++
+	}
+	return &reply[map[string]int]{counts}, err
+}
+
+func (s *server) getJambonzCall(ctx context.Context, in *OfAccount) (*reply[map[string]any], error) {
+	a, err := s.copiedAccount(ctx, in.Account)
+	if err != nil {
+		return nil, err
+	}
+	c, err := s.Switchboard.Board().Find(ctx, control.Filter{Account: a.ID, Call: store.CallID(in.Call)})
+	return &reply[map[string]any]{s.jambonzView(c)}, err
+}
+
+func (s *server) updateJambonzCall(ctx context.Context, in *struct {
+	OfAccount
+	Body loose
+}) (*empty, error) {
+	commands, err := program.Commands(in.Body)
+	if err != nil {
+		return nil, err
+	}
+	return s.giveAll(ctx, in.OfAccount, commands)
+}
+
+func (s *server) giveAll(ctx context.Context, in OfAccount, commands []control.Command) (*empty, error) {
+	a, err := s.copiedAccount(ctx, in.Account)
+	for _, k := range commands {
+		if k.Account = a.ID; err == nil {
+			_, err = s.give(ctx, in.InCall, k)
+		}
+	}
+	return &empty{}, err
+}
+
+func (s *server) listJambonzConferences(ctx context.Context, in *Named) (*reply[[]string], error) {
+	calls, err := s.callsOf(ctx, in.Account)
+	names := []string{}
+	for _, c := range calls {
+		if c.Conference != "" && !c.Pair && !slices.Contains(names, c.RoomName) {
+			names = append(names, c.RoomName)
+		}
+	}
+	return &reply[[]string]{names}, err
+}
+
+func (s *server) listenJambonz(ctx context.Context, in *struct {
+	ByName
+	Body loose
+}) (*empty, error) {
+	properties := map[string]any{}
+	for name, value := range in.Body {
+		properties[name] = value
+	}
+	properties["verb"] = "listen"
+	k, err := byVerb(control.Attend, "listen", properties)
+	if err != nil {
+		return nil, err
+	}
+	return s.attendByName(ctx, in.ByName, k)
+}
+
+func (s *server) attendByName(ctx context.Context, in ByName, k control.Command) (*empty, error) {
+	calls, err := s.callsOf(ctx, in.Account)
+	if err != nil {
+		return nil, err
+	}
+	found := slices.IndexFunc(calls, func(c control.Call) bool { return c.RoomName == in.Name && !c.Pair })
+	if found < 0 {
+		return nil, problem(http.StatusNotFound, "no call of the account is in a conference called %q", in.Name)
+	}
+	_, err = s.attend(ctx, InConference{string(calls[found].Conference)}, k)
+	return &empty{}, err
+}
+
+func (s *server) listJambonzQueues(ctx context.Context, in *struct {
+	Named
+	Search string `query:"search" maxLength:"100" doc:"A part of the name"`
+}) (*reply[[]map[string]string], error) {
+	queues, err := s.listQueues(ctx, &in.Named)
+	if err != nil {
+		return nil, err
+	}
+	list := []map[string]string{}
+	for _, q := range queues.Body.Items {
+		if strings.Contains(q.Name, in.Search) {
+			list = append(list, map[string]string{"name": q.Name, "length": strconv.Itoa(q.Waiting)})
+		}
+	}
+	return &reply[[]map[string]string]{list}, nil
+}

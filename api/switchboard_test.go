@@ -1,0 +1,63 @@
+package api
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// switchboard is a node with running calls, which notes the commands that they get.
+type switchboard struct {
+	calls []control.Call
+
+	mu       sync.Mutex
+	commands []control.Command
+	orders   []control.Order
+}
+
+func runningCall(d tenantData) control.Call {
+	return control.Call{ID: d.call.ID, Known: d.call.ID, Customer: d.customer.ID, Account: d.account.ID, Direction: "in", From: "1", To: d.number.Number,
+		Status: control.Answered, Conference: d.conference.ID, RoomName: "standup"}
+}
+
+func (*switchboard) Steers() error { return nil }
+func (s *switchboard) Board() *control.Board {
+	return control.NewBoard(s, nil, clockwork.NewRealClock())
+}
+
+func (s *switchboard) Live(_ context.Context, f control.Filter) ([]control.Call, error) {
+	return slices.DeleteFunc(slices.Clone(s.calls), func(c control.Call) bool {
+		return f.Scope.CustomerID != "" && f.Scope.CustomerID != c.Customer || f.Account != "" && f.Account != c.Account || f.Call != "" && f.Call != c.ID
+	}), nil
+}
+
+func (*switchboard) Places(context.Context, store.AccountID, string) ([]control.Place, error) {
+	return nil, nil
+}
+
+func (s *switchboard) Control(ctx context.Context, k control.Command) (control.Outcome, error) {
+	calls, _ := s.Live(ctx, control.Filter{Scope: k.Scope, Account: k.Account})
+	if !slices.ContainsFunc(calls, func(c control.Call) bool { return c.ID == k.Call || c.Conference == k.Conference }) {
+		return control.Outcome{}, control.ErrNoCall
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.commands = append(s.commands, k)
+	return control.Outcome{Call: k.Call}, nil
+}
+
+func (*switchboard) Made(context.Context, control.Key) (control.Outcome, error) {
+	return control.Outcome{}, control.ErrNoCall
+}
+
+func (s *switchboard) Make(_ context.Context, o control.Order, _ func() (control.Outcome, error)) (control.Outcome, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.orders = append(s.orders, o)
+	return control.Outcome{Call: store.NewCallID()}, nil
+}

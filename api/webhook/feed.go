@@ -1,0 +1,105 @@
+package webhook
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// FeedStore has the webhooks that want events of the stream. See store.Webhooks for the contracts.
+type FeedStore interface {
+	StreamWebhooks(ctx context.Context) ([]store.Webhook, error)
+	PutEvents(ctx context.Context, id store.WebhookID, events []store.Event) error
+}
+
+// Feed puts the events of a site's stream into the store, for the webhooks that want them. Each node has one, and that of the site's leader
+// works. A new leader begins with all that it has: the store takes each event once.
+type Feed struct {
+	Store     FeedStore
+	Hub       *events.Hub
+	Deliverer *Deliverer
+	Leads     func() bool
+
+	webhooks []store.Webhook
+	listed   time.Time
+	place    events.Place
+}
+
+const (
+	feedEvery = 250 * time.Millisecond
+	// listEvery is how soon a new webhook is found.
+	listEvery = 5 * time.Second
+)
+
+// Run feeds until ctx is done.
+func (f *Feed) Run(ctx context.Context) error {
+	ticker := f.Deliverer.clock.NewTicker(feedEvery)
+	defer ticker.Stop()
+	for {
+		if err := f.feed(ctx); err != nil {
+			f.Deliverer.logger.Debug("events for webhooks wait", "error", err)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.Chan():
+		}
+	}
+}
+
+func (f *Feed) feed(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, storeTime)
+	defer cancel()
+	if now := f.Deliverer.clock.Now(); now.Sub(f.listed) >= listEvery {
+		f.listed = now
+		list, err := f.Store.StreamWebhooks(ctx)
+		if err != nil {
+			return err
+		}
+		if len(list) > len(f.webhooks) {
+			f.place = events.Place{} // a new one gets what has happened since it was made
+		}
+		if f.webhooks = list; len(list) > 0 {
+			f.Hub.Wish(events.Wish{})
+		}
+	}
+	for len(f.webhooks) > 0 && f.Leads() {
+		page, next := f.Hub.Own(f.place)
+		if f.place.Era != "" && !page.Gap.IsZero() {
+			f.Deliverer.logger.Warn("events were forgotten before the database took them for webhooks", "until", page.Gap)
+		}
+		if err := f.put(ctx, page.Events); err != nil {
+			return err
+		}
+		if f.place = next; len(page.Events) == 0 {
+			break
+		}
+	}
+	return nil
+}
+
+func (f *Feed) put(ctx context.Context, page []*events.Event) error {
+	for _, w := range f.webhooks {
+		var list []store.Event
+		for _, e := range page {
+			if e.Customer == w.CustomerID && e.Type.Streamed() && w.Wants(e.Type) && !e.At.Before(w.CreatedAt) {
+				list = append(list, store.Event{ID: store.EventID(fmt.Sprintf("%s_%s", e.ID, w.ID[len(w.ID)-12:])), Type: e.Type, At: e.At, Data: e.Data, DueAt: e.At})
+			}
+		}
+		if len(list) == 0 {
+			continue
+		}
+		switch err := f.Store.PutEvents(ctx, w.ID, list); {
+		case errors.Is(err, store.ErrInUse):
+			f.Deliverer.givenUp.Add(int64(len(list)))
+		case err != nil && !errors.Is(err, store.ErrNotFound):
+			return err
+		}
+		f.Deliverer.look()
+	}
+	return nil
+}

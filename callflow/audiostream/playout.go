@@ -1,0 +1,104 @@
+package audiostream
+
+import (
+	"encoding/binary"
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	// maxAhead is how much audio a program may send before it is heard. Those that speak send faster than that.
+	maxAhead = 5 * time.Minute
+	maxMarks = 1000
+	// patience is for how many ticks the rest of a frame is waited for.
+	patience = 2
+)
+
+// playout has what the program has sent, and the caller has not heard.
+type playout struct {
+	rate int
+	deaf bool          // the program is not to be heard
+	tell func(message) // does not wait
+
+	mu      sync.Mutex
+	samples []int16
+	odd     []byte // half a sample
+	marks   []mark
+	played  int // samples, since the beginning
+	waited  int // ticks, for the rest of a frame
+}
+
+// mark is a place in the audio that the program wants to be told of.
+type mark struct {
+	at             int
+	heard, dropped message
+}
+
+func (p *playout) add(pcm []int16) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.samples)+len(pcm) > int(maxAhead.Seconds())*p.rate {
+		return fmt.Errorf("the program has sent more than %v of audio ahead", maxAhead)
+	}
+	if !p.deaf {
+		p.samples, p.waited = append(p.samples, pcm...), 0
+	}
+	return nil
+}
+
+// addBytes adds samples of 16 bits, little endian. A message may end in the middle of one. Only the reader calls it.
+func (p *playout) addBytes(b []byte) error {
+	if len(p.odd) > 0 {
+		b = append(p.odd, b...)
+	}
+	p.odd = b[len(b)&^1:]
+	return p.add(samplesOf(b))
+}
+
+func samplesOf(b []byte) []int16 {
+	pcm := make([]int16, len(b)/2)
+	for i := range pcm {
+		pcm[i] = int16(binary.LittleEndian.Uint16(b[2*i:]))
+	}
+	return pcm
+}
+
+// mark has one message sent when all that was added has been heard, or the other if it is dropped.
+func (p *playout) mark(heard, dropped message) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.marks) >= maxMarks {
+		return fmt.Errorf("the program has set more than %d marks ahead", maxMarks)
+	}
+	p.marks = append(p.marks, mark{p.played + len(p.samples), heard, dropped})
+	return nil
+}
+
+// drop forgets the marks and, if it is to, the audio.
+func (p *playout) drop(audio bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range p.marks {
+		p.tell(m.dropped)
+	}
+	if p.marks = nil; audio {
+		p.samples = nil
+	}
+}
+
+func (p *playout) pull(frame []int16) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	n := 0
+	if p.waited++; len(p.samples) >= len(frame) || p.waited > patience {
+		n = copy(frame, p.samples)
+		clear(frame[n:])
+		p.samples, p.played = p.samples[n:], p.played+n
+	}
+	for len(p.marks) > 0 && p.marks[0].at <= p.played {
+		p.tell(p.marks[0].heard)
+		p.marks = p.marks[1:]
+	}
+	return n > 0
+}

@@ -1,0 +1,206 @@
+package audiostream
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/contain"
+)
+
+const (
+	// maxUnsent messages wait for the program: two seconds of a few speakers.
+	maxUnsent = 400
+	// maxMessage bounds one of the program, in bytes.
+	maxMessage = 8 << 20
+)
+
+// About is what the program is told first.
+type About struct {
+	Call, Conference, Account string // one of the first two is empty
+	From, To, Direction       string
+}
+
+// format is how a program and a node talk. What is nil is not sent.
+type format interface {
+	protocol() string
+	first() []message
+	audio(track string, pcm []int16) message
+	key(digit byte) message
+	last() message
+	// take does what a message of the program says. errDone: it wants the end.
+	take(m message) error
+}
+
+type message struct {
+	bytes []byte
+	text  bool
+}
+
+var errDone = errors.New("the program has ended the stream")
+
+// Stream is audio to one program. It is a mixer.Wire. Who has opened one must Run it.
+type Stream struct {
+	want   *verb.Listen
+	member bool // it is a participant, and has no caller
+	conn   *socket.Conn
+	format format
+	unsent chan message
+	paused atomic.Bool
+	back   playout
+	both   []int16 // the tick's
+}
+
+var _ mixer.Wire = (*Stream)(nil)
+
+// Open connects to the program.
+func Open(ctx context.Context, dial socket.Dialer, address *url.URL, want *verb.Listen, about About) (*Stream, error) {
+	s := &Stream{want: want, member: about.Conference != "", unsent: make(chan message, maxUnsent)}
+	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, tell: s.send}
+	if s.format = (&jambonz{s, about}); want.Format == "twilio" {
+		s.format = newTwilio(s, about)
+	}
+	to := *address
+	if want.Auth != (verb.Auth{}) {
+		to.User = url.UserPassword(want.Auth.Username, want.Auth.Password)
+	}
+	var err error
+	if s.conn, err = socket.Dial(ctx, dial, &to, s.format.protocol(), nil, maxMessage); err != nil {
+		return nil, err
+	}
+	for _, m := range s.format.first() {
+		s.send(m)
+	}
+	return s, nil
+}
+
+// metadata is what the program has asked to be told first.
+func (s *Stream) metadata() (o object) {
+	if json.Unmarshal(s.want.Metadata, &o) != nil || o == nil {
+		return object{}
+	}
+	return o
+}
+
+// Run carries audio until ctx is done or the program ends it. The error says why it broke off.
+func (s *Stream) Run(ctx context.Context) error {
+	ctx, end := context.WithCancelCause(ctx)
+	var both sync.WaitGroup
+	both.Go(func() { end(contain.Do("audio stream", nil, s.read)) })
+	both.Go(func() { end(s.write(ctx)) })
+	<-ctx.Done()
+	defer time.AfterFunc(time.Second, s.conn.Close).Stop() // a program that takes nothing is not waited for
+	both.Wait()
+	if err := context.Cause(ctx); errors.As(err, new(brokenOff)) {
+		return err
+	}
+	return nil
+}
+
+// brokenOff is an end that nobody wanted.
+type brokenOff struct{ error }
+
+func (s *Stream) read() error {
+	for {
+		bytes, text, err := s.conn.Read()
+		if err == nil {
+			err = s.format.take(message{bytes, text})
+		}
+		if errors.Is(err, socket.ErrClosed) || errors.Is(err, errDone) {
+			return err
+		}
+		if err != nil {
+			return brokenOff{fmt.Errorf("the audio stream has broken off: %w", err)}
+		}
+	}
+}
+
+func (s *Stream) write(ctx context.Context) error {
+	defer s.conn.Close()
+	for {
+		select {
+		case m := <-s.unsent:
+			if err := s.put(m); err != nil {
+				return brokenOff{fmt.Errorf("the program does not take its audio: %w", err)}
+			}
+		case <-ctx.Done():
+			for len(s.unsent) > 0 && s.put(<-s.unsent) == nil {
+			}
+			return s.put(s.format.last())
+		}
+	}
+}
+
+func (s *Stream) put(m message) error {
+	switch {
+	case m.bytes == nil:
+		return nil
+	case m.text:
+		return s.conn.WriteText(m.bytes)
+	}
+	return s.conn.WriteBinary(m.bytes)
+}
+
+// send does not wait.
+func (s *Stream) send(m message) {
+	select {
+	case s.unsent <- m:
+	default:
+	}
+}
+
+// Press tells the program of a key, if it wants to know.
+func (s *Stream) Press(digit byte) {
+	if s.want.PassKeys || s.want.Format == "twilio" {
+		s.send(s.format.key(digit))
+	}
+}
+
+// Pause has no audio sent, or again.
+func (s *Stream) Pause(on bool) { s.paused.Store(on) }
+
+func (s *Stream) Form() (out, back int, voices bool) {
+	return s.want.Rate, s.want.Back.Rate, s.want.Mix == "speakers"
+}
+
+func (s *Stream) Pull(frame []int16) bool { return s.back.pull(frame) }
+
+func (s *Stream) Voice(name string, frame []int16) {
+	if !s.paused.Load() {
+		s.send(s.format.audio(name, frame))
+	}
+}
+
+// The tracks of a call, by Twilio's names.
+const inbound, outbound = "inbound", "outbound"
+
+func (s *Stream) Push(said, heard []int16) {
+	switch mix := s.want.Mix; {
+	case s.paused.Load() || mix == "speakers":
+	case s.member:
+		s.send(s.format.audio(inbound, heard))
+	case mix == "mono":
+		s.send(s.format.audio(inbound, said))
+	case mix == "stereo" && s.want.Format == "twilio":
+		s.send(s.format.audio(inbound, said))
+		s.send(s.format.audio(outbound, heard))
+	default:
+		s.both = s.both[:0]
+		for i := range said {
+			if mix == "stereo" {
+				s.both = append(s.both, said[i], heard[i])
+			} else {
+				s.both = append(s.both, int16(min(max(int32(said[i])+int32(heard[i]), -32768), 32767)))
+			}
+		}
+		s.send(s.format.audio(inbound, s.both))
+	}
+}

@@ -1,0 +1,150 @@
+package control
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Cluster is the other nodes.
+type Cluster interface {
+	// Others are those that live, and are in reach. One that does not answer gives ErrUnsure.
+	Others() []Node
+	// Kept says whether the site has a call that some node has, or is about to take over.
+	Kept(call store.CallID) bool
+}
+
+// Here is this node.
+type Here interface {
+	Node
+	// Make makes a call, unless vacant says that it must not: that is asked when no other request with the same key can begin here.
+	Make(ctx context.Context, o Order, vacant func() (Outcome, error)) (Outcome, error)
+}
+
+// Board has the calls of all nodes. It is safe for concurrent use.
+type Board struct {
+	here    Here
+	cluster Cluster // nil: there is none
+	clock   clockwork.Clock
+	glances glances
+}
+
+// NewBoard makes one.
+func NewBoard(here Here, cluster Cluster, clock clockwork.Clock) *Board {
+	return &Board{here: here, cluster: cluster, clock: clock}
+}
+
+const (
+	// listTime is how long a list waits for the slowest node.
+	listTime = time.Second
+	// commandTime bounds a command. The longest ones ask a program.
+	commandTime = 12 * time.Second
+)
+
+type answer[T any] struct {
+	value T
+	err   error
+}
+
+// askOthers asks all of them at once, and gives the answers as they come. Who stops listening ends the questions.
+func askOthers[T any](ctx context.Context, b *Board, patience time.Duration, ask func(context.Context, Node) (T, error)) func(func(T, error) bool) {
+	return func(yield func(T, error) bool) {
+		if b.cluster == nil {
+			return
+		}
+		ctx, cancel := context.WithTimeout(ctx, patience)
+		nodes := b.cluster.Others()
+		answers := make(chan answer[T], len(nodes))
+		for _, n := range nodes {
+			go func() {
+				value, err := ask(ctx, n)
+				answers <- answer[T]{value, err}
+			}()
+		}
+		wanted := true
+		for range nodes {
+			if a := <-answers; wanted && !yield(a.value, a.err) {
+				wanted = false
+				cancel()
+			}
+		}
+		cancel()
+	}
+}
+
+// Live are the calls that a filter lets through, by their ids, and whether all nodes have told theirs.
+func (b *Board) Live(ctx context.Context, f Filter) (calls []Call, whole bool) {
+	calls, _ = b.here.Live(ctx, f) // it does not fail
+	whole = true
+	for more, err := range askOthers(ctx, b, listTime, func(ctx context.Context, n Node) ([]Call, error) { return n.Live(ctx, f) }) {
+		calls, whole = append(calls, more...), whole && err == nil
+	}
+	slices.SortFunc(calls, func(a, b Call) int { return cmp.Compare(a.ID, b.ID) })
+	calls = slices.CompactFunc(calls, func(a, b Call) bool { return a.ID == b.ID }) // one may be on its way to another node
+	return calls[:min(len(calls), MaxListed)], whole
+}
+
+// Find finds one call.
+func (b *Board) Find(ctx context.Context, f Filter) (Call, error) {
+	calls, _ := b.here.Live(ctx, f)
+	whole := true
+	if len(calls) == 0 {
+		calls, whole = b.Live(ctx, f)
+	}
+	if len(calls) == 0 {
+		return Call{}, b.missing(f.Call, whole)
+	}
+	return calls[max(0, slices.IndexFunc(calls, func(c Call) bool { return c.Status == Answered }))], nil
+}
+
+func (b *Board) missing(call store.CallID, sure bool) error {
+	if !sure || b.cluster != nil && b.cluster.Kept(call) {
+		return ErrUnsure
+	}
+	return fmt.Errorf("call %.64s: %w", call, ErrNoCall)
+}
+
+// Do has a command carried out by the node that has the call.
+func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
+	if o, err := b.here.Control(ctx, k); !errors.Is(err, ErrNoCall) {
+		return o, err
+	}
+	sure := true
+	for o, err := range askOthers(ctx, b, commandTime, func(ctx context.Context, n Node) (Outcome, error) { return n.Control(ctx, k) }) {
+		if !errors.Is(err, ErrNoCall) && !errors.Is(err, ErrUnsure) {
+			return o, err
+		}
+		sure = sure && errors.Is(err, ErrNoCall)
+	}
+	if k.Verb == Attend && sure {
+		return Outcome{}, fmt.Errorf("%w: the conference is not in progress", store.ErrNotFound)
+	}
+	return Outcome{}, b.missing(k.Call, sure)
+}
+
+// Make makes a call at this node, unless a node has made it for the same key. Each notes a key before it asks the others. So of
+// two that get a request at once, at most one makes the call.
+func (b *Board) Make(ctx context.Context, o Order) (Outcome, error) {
+	return b.here.Make(ctx, o, func() (Outcome, error) {
+		if o.Key == "" {
+			return Outcome{}, nil
+		}
+		var doubt error
+		for made, err := range askOthers(ctx, b, listTime, func(ctx context.Context, n Node) (Outcome, error) { return n.Made(ctx, o.Key) }) {
+			if err == nil {
+				return made, nil
+			}
+			if !errors.Is(err, ErrNoCall) {
+				doubt = fmt.Errorf("another node may be making this call: %w", ErrUnsure)
+			}
+		}
+		return Outcome{}, doubt
+	})
+}

@@ -1,0 +1,125 @@
+package control
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// node has calls that wait in queues. One that is silent answers nothing.
+type node struct {
+	places []Place
+	silent bool
+	made   map[Key]store.CallID
+}
+
+func (n *node) reached(ctx context.Context) error {
+	if n.silent {
+		<-ctx.Done()
+		return ErrUnsure
+	}
+	return nil
+}
+
+func (n *node) Live(ctx context.Context, _ Filter) ([]Call, error) { return nil, n.reached(ctx) }
+
+func (n *node) Places(ctx context.Context, _ store.AccountID, _ string) ([]Place, error) {
+	return slices.Clone(n.places), n.reached(ctx)
+}
+
+func (n *node) Control(ctx context.Context, k Command) (Outcome, error) {
+	if err := n.reached(ctx); err != nil {
+		return Outcome{}, err
+	}
+	if !slices.ContainsFunc(n.places, func(p Place) bool { return p.Call == k.Call }) {
+		return Outcome{}, ErrNoCall
+	}
+	return Outcome{Call: k.Call}, nil
+}
+
+func (n *node) Made(ctx context.Context, key Key) (Outcome, error) {
+	if err := n.reached(ctx); err != nil || n.made[key] != "" {
+		return Outcome{Call: n.made[key]}, err
+	}
+	return Outcome{}, ErrNoCall
+}
+
+func (n *node) Make(_ context.Context, _ Order, vacant func() (Outcome, error)) (Outcome, error) {
+	if o, err := vacant(); err != nil || o.Call != "" {
+		return o, err
+	}
+	return Outcome{Call: "new"}, nil
+}
+
+type others []Node
+
+func (o others) Others() []Node            { return o }
+func (others) Kept(call store.CallID) bool { return call == "moving" }
+
+func board(here *node, nodes ...Node) *Board {
+	return NewBoard(here, others(nodes), clockwork.NewRealClock())
+}
+
+// A program is told that a call is over only if it surely is.
+func TestCommandFindsItsCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		there, silent := &node{places: []Place{{Call: "ann"}}}, &node{silent: true}
+		for _, c := range []struct {
+			board *Board
+			call  store.CallID
+			want  error
+			takes time.Duration
+		}{
+			{board(&node{}, silent, there), "ann", nil, 0},
+			{board(&node{}, there), "bob", ErrNoCall, 0},
+			{board(&node{}, there), "moving", ErrUnsure, 0},
+			{board(&node{}, there, silent), "bob", ErrUnsure, commandTime},
+		} {
+			began := time.Now()
+			if _, err := c.board.Do(t.Context(), Command{Call: c.call}); !errors.Is(err, c.want) || time.Since(began) != c.takes {
+				t.Errorf("%s after %v: %v, want %v", c.call, time.Since(began), err, c.want)
+			}
+		}
+	})
+}
+
+func TestCallIsMadeByOneNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		there := &node{made: map[Key]store.CallID{"known": "old"}}
+		for key, want := range map[Key]store.CallID{"known": "old", "unknown": "new"} {
+			if o, err := board(&node{}, there).Make(t.Context(), Order{Key: key}); o.Call != want || err != nil {
+				t.Errorf("%s: %+v, %v", key, o, err)
+			}
+		}
+		if o, err := board(&node{}, there, &node{silent: true}).Make(t.Context(), Order{Key: "unknown"}); !errors.Is(err, ErrUnsure) {
+			t.Errorf("while a node is silent: %+v, %v", o, err)
+		}
+	})
+}
+
+func TestQueueIsInOrderAcrossNodes(t *testing.T) {
+	at := func(call store.CallID, part Part, priority int, second int64) Place {
+		return Place{Queue: "help", Call: call, Part: part, Priority: priority, Since: time.Unix(second, 0)}
+	}
+	moving := at("second", Absent, 5, 1)
+	b := board(&node{places: []Place{at("third", Waits, 5, 2), moving, at("agent", Agent, 0, 1)}}, &node{places: []Place{at("first", Waits, 1, 9), moving, at("talks", Attended, 5, 0)}})
+	list, whole := b.Queues(t.Context(), "", "")
+	var order []store.CallID
+	for _, p := range list[0].Callers {
+		order = append(order, p.Call)
+	}
+	if !whole || len(list) != 1 || fmt.Sprint(order) != "[first second third]" || len(list[0].Agents) != 1 || list[0].Talking != 1 {
+		t.Errorf("%+v", list)
+	}
+	if o, err := b.Next(t.Context(), Command{Text: "help"}); o.Call != "first" || err != nil {
+		t.Errorf("the next one is %+v: %v", o, err)
+	}
+}

@@ -1,0 +1,157 @@
+package control
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Refusals. Besides them: store.ErrInvalid, and those of calls to the outside.
+var (
+	ErrNoCall = errors.New("no such call is going on")
+	// ErrNotNow is wrapped with what stands in the way.
+	ErrNotNow = errors.New("the call cannot do this now")
+	// ErrUnsure: the same request may be sent again.
+	ErrUnsure = errors.New("the call's node does not answer, or another one is taking the call over; try again")
+)
+
+// Node is the calls of one node.
+type Node interface {
+	// Live are its calls that a filter lets through, MaxListed at most.
+	Live(ctx context.Context, f Filter) ([]Call, error)
+	// Places are those in queues of an account; name is that of one, or empty for all.
+	Places(ctx context.Context, account store.AccountID, name string) ([]Place, error)
+	// Control carries out a command. ErrNoCall: the call is not at this node.
+	Control(ctx context.Context, k Command) (Outcome, error)
+	// Made is what has come of a request for a call that had this key. ErrNoCall: none had. ErrUnsure: it is being made.
+	Made(ctx context.Context, key Key) (Outcome, error)
+}
+
+// MaxListed calls fit the answer of a node.
+const MaxListed = 1000
+
+// Status is how far a call has come.
+type Status string
+
+const (
+	Ringing  Status = "ringing"
+	Answered Status = "answered"
+	Ended    Status = "ended"
+)
+
+// Call is a running call.
+type Call struct {
+	ID store.CallID
+	// Known is the id that programs know it by. It is another one than ID where one request has several telephones rung.
+	Known       store.CallID
+	Parent      store.CallID `json:",omitempty"`
+	Customer    store.CustomerID
+	Account     store.AccountID
+	Application store.ApplicationID `json:",omitempty"`
+	Direction   string
+	From, To    string
+	Name        string `json:",omitempty"` // of the caller
+	SIPCallID   string
+	Status      Status
+	SIPStatus   int
+	Cause       store.ReleaseCause `json:",omitempty"`
+	StartedAt   time.Time
+	AnsweredAt  time.Time `json:",omitzero"`
+	Node        store.Place
+	// Of the conference that it is in.
+	Room        store.RoomID        `json:",omitempty"`
+	RoomName    string              `json:",omitempty"`
+	Pair        bool                `json:",omitempty"`
+	Conference  store.ConferenceID  `json:",omitempty"`
+	Participant store.ParticipantID `json:",omitempty"`
+	Tag         string              `json:",omitempty"`
+	Muted, Held bool                `json:",omitempty"`
+	Queue       string              `json:",omitempty"` // in which it waits
+}
+
+// Filter says which calls are wanted. An empty field leaves none out.
+type Filter struct {
+	Scope   store.Scope     `json:",omitzero"`
+	Account store.AccountID `json:",omitempty"`
+	Call    store.CallID    `json:",omitempty"`
+	Room    store.RoomID    `json:",omitempty"`
+	Numbers []string        `json:",omitempty"` // forms of one that calls or is called
+	After   store.CallID    `json:",omitempty"`
+}
+
+// Verb says what a Command is about. Nodes of two versions know one another's.
+type Verb string
+
+const (
+	Answer   Verb = "answer"
+	End      Verb = "end"
+	Redirect Verb = "redirect" // Hook or Verbs; On: after the verbs that there are
+	Whisper  Verb = "whisper"  // Verbs
+	Mute     Verb = "mute"     // On
+	Hold     Verb = "hold"     // On
+	Record   Verb = "record"   // On
+	Keys     Verb = "keys"     // Text
+	Tag      Verb = "tag"      // Data
+	Member   Verb = "member"   // Text: its tag in its conference
+	Coach    Verb = "coach"    // Text: the tag of who alone hears it; empty: all do
+	Leave    Verb = "leave"    // its conference
+	Stream   Verb = "stream"   // Verbs: a listen, which goes on beside other verbs; none: that ends
+	Pause    Verb = "pause"    // On: the stream has no audio
+	Open     Verb = "open"     // a conference on the spot; the outcome has its Room
+	Enter    Verb = "enter"    // Room, Role
+	Claim    Verb = "claim"    // a caller who waits in the queue Text: for an agent in Room, or for Hook or Verbs
+	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
+	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
+)
+
+// Command is what a program or the API wants of a call. It names what is to be, and not a change.
+type Command struct {
+	Verb  Verb
+	Call  store.CallID `json:",omitempty"`
+	Scope store.Scope  `json:",omitzero"`
+	// Account is whose call it must be; empty: anybody's in the scope.
+	Account store.AccountID `json:",omitempty"`
+	// By is the user who asks, for the trace. If none does, From is the call whose program does.
+	By   string       `json:",omitempty"`
+	From store.CallID `json:",omitempty"`
+	Key  Key          `json:",omitempty"`
+
+	On         bool               `json:",omitempty"`
+	Text       string             `json:",omitempty"`
+	Hook       verb.Hook          `json:",omitzero"`
+	Verbs      []verb.Verb        `json:",omitempty"`
+	Data       json.RawMessage    `json:",omitempty"`
+	Room       *store.Room        `json:",omitempty"`
+	Role       store.Role         `json:",omitempty"`
+	Conference store.ConferenceID `json:",omitempty"`
+}
+
+// Outcome is what has come of a command.
+type Outcome struct {
+	Call        store.CallID        `json:",omitempty"`
+	Room        *store.Room         `json:",omitempty"`
+	Participant store.ParticipantID `json:",omitempty"`
+	Data        json.RawMessage     `json:",omitempty"`
+}
+
+// Order asks for a call to be made.
+type Order struct {
+	Account store.Account
+	To      verb.Target
+	From    string // that is to be shown; empty: the account's number
+	By      string
+	Key     Key
+	Rings   time.Duration // at most; 0: as long as telephones do
+	// When it is answered it goes into Room or, if that is nil, does what a program says: Verbs, those of Hook, or else those of
+	// Application.
+	Room        *store.Room
+	Application store.ApplicationID
+	Hook        verb.Hook
+	StatusHook  verb.Hook
+	Verbs       []verb.Verb
+	Tag         json.RawMessage
+}

@@ -1,0 +1,74 @@
+package control
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// RoomOf is a room that a program makes for calls of an account. Rooms of the same name and home site are one room. Without a
+// name it is a new one.
+func RoomOf(customer store.CustomerID, account store.AccountID, name, site string) store.Room {
+	r := store.Room{ID: store.NewRoomID(), CustomerID: customer, AccountID: account, Name: name, HomeSite: site, Made: true, GuestRole: store.RoleSpeaker,
+		EntrySound: store.SoundNone, ExitSound: store.SoundNone, Keys: map[string]store.Action{}, Recording: store.RecordingSettings{Mode: store.RecordOnDemand}}
+	if name != "" {
+		r.ID = store.RoomID(uuid.NewSHA1(uuid.NameSpaceOID, []byte(string(account)+" "+site+" "+name)).String())
+	}
+	return r
+}
+
+// PairOf is a new room in which a call talks to one other.
+func PairOf(c Call, with string) store.Room {
+	r := RoomOf(c.Customer, c.Account, "", c.Node.Site)
+	r.Name, r.Pair, r.MaxParticipants = c.From+" to "+with, true, 2
+	return r
+}
+
+// both finds the call of a command, and another one of the same account.
+func (b *Board) both(ctx context.Context, k Command, other store.CallID) (first, second Call, err error) {
+	if first, err = b.Find(ctx, Filter{Scope: k.Scope, Account: k.Account, Call: k.Call}); err != nil {
+		return first, second, err
+	}
+	if second, err = b.Find(ctx, Filter{Scope: k.Scope, Call: other}); err == nil && (first.Account != second.Account || first.ID == second.ID) {
+		err = fmt.Errorf("%w call %s: name another call of the same account", store.ErrInvalid, other)
+	}
+	return first, second, err
+}
+
+// Bridge has two calls talk to one another. Each leaves what it is doing.
+func (b *Board) Bridge(ctx context.Context, k Command, other store.CallID) error {
+	first, second, err := b.both(ctx, k, other)
+	if err != nil {
+		return err
+	}
+	if second.Status != Answered && second.Direction == "out" {
+		return fmt.Errorf("%w: call %s still rings", ErrNotNow, other)
+	}
+	k.Verb, k.Room, k.Role = Enter, new(PairOf(first, second.From)), store.RoleModerator
+	entered, err := b.Do(ctx, k)
+	if err != nil {
+		return err
+	}
+	if k.Call, k.Key = other, KeyOf(string(k.Key), other); entered.Room != nil { // that of the first time, if the request has come before
+		k.Room = entered.Room
+	}
+	_, err = b.Do(ctx, k)
+	return err
+}
+
+// Join has a call come into the conference of another. If that talks to one other, they become a conference.
+func (b *Board) Join(ctx context.Context, k Command, other store.CallID) error {
+	if _, _, err := b.both(ctx, k, other); err != nil {
+		return err
+	}
+	opened, err := b.Do(ctx, Command{Verb: Open, Call: other, Scope: k.Scope, By: k.By})
+	if err != nil {
+		return err
+	}
+	k.Verb, k.Room = Enter, opened.Room
+	_, err = b.Do(ctx, k)
+	return err
+}

@@ -1,0 +1,111 @@
+package events
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Decided tells of what a conference has decided. It is conference.Config.Happened.
+func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
+	if !h.Wanted() {
+		return
+	}
+	for _, e := range decided {
+		data := conferenceOf(row, e.Participant)
+		data.Change, data.Caller, data.Role, data.Cause = string(e.Kind), e.Caller, e.Role, string(e.Cause)+string(e.Reason)
+		if e.Recording != nil {
+			data.RecordingID = e.Recording.ID
+		}
+		if e.Kind == roster.Returned {
+			data.Role = e.Standing.Role
+		}
+		if t := typeOf(e); t != "" {
+			h.Emit(t, About{Customer: row.CustomerID, Account: row.AccountID}, data)
+		}
+	}
+}
+
+func conferenceOf(row store.Conference, who store.ParticipantID) Conference {
+	return Conference{ConferenceID: row.ID, RoomID: row.RoomID, RoomName: row.RoomName, CustomerID: row.CustomerID, AccountID: row.AccountID, ParticipantID: who}
+}
+
+// typeOf is empty for what concerns the nodes alone.
+func typeOf(e roster.Event) store.EventType {
+	switch e.Kind {
+	case roster.MixedAt, roster.Restored, roster.RecordingResumed:
+		return ""
+	case roster.Started:
+		return store.EventConferenceStarted
+	case roster.Ended:
+		return store.EventConferenceEnded
+	case roster.Joined, roster.Returned:
+		return store.EventParticipantJoined
+	case roster.Left:
+		return store.EventParticipantLeft
+	case roster.RecordingStarted:
+		return store.EventRecordingStarted
+	case roster.RecordingStopped, roster.RecordingFailed:
+		return store.EventRecordingStopped
+	}
+	if e.Participant != "" {
+		return store.EventParticipantChanged
+	}
+	return store.EventConferenceChanged
+}
+
+// How often speakers are looked at, while somebody wants them and while nobody does.
+const speakersEvery, wishesEvery = 40 * time.Millisecond, 250 * time.Millisecond
+
+// WatchSpeakers tells who begins and ends to speak in a node's conferences, until ctx is done.
+func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
+	var before map[store.ConferenceID]map[store.ParticipantID]bool
+	for ctx.Err() == nil {
+		wanted := h.SpeakersWanted()
+		if wanted == nil {
+			before = nil
+			h.sleep(ctx, wishesEvery)
+			continue
+		}
+		now := map[store.ConferenceID]map[store.ParticipantID]bool{}
+		for _, c := range host.Conferences() {
+			if wanted(c.Row().CustomerID) {
+				now[c.ID()] = h.tellSpeakers(c, before[c.ID()])
+			}
+		}
+		before = now
+		h.sleep(ctx, speakersEvery)
+	}
+	return nil
+}
+
+// tellSpeakers tells what has changed, and returns who speaks.
+func (h *Hub) tellSpeakers(c *conference.Conference, before map[store.ParticipantID]bool) map[store.ParticipantID]bool {
+	row, now := c.Row(), map[store.ParticipantID]bool{}
+	for _, s := range c.Speakers() {
+		now[s.Participant] = true
+	}
+	about := About{Customer: row.CustomerID, Account: row.AccountID}
+	for who := range before {
+		if !now[who] {
+			c.While(who, func() { h.Emit(store.EventSpeakerStopped, about, conferenceOf(row, who)) })
+		}
+	}
+	for who := range now {
+		if !before[who] {
+			c.While(who, func() { h.Emit(store.EventSpeakerStarted, about, conferenceOf(row, who)) })
+		}
+	}
+	return now
+}
+
+// Charged tells of a usage record that has been made.
+func (h *Hub) Charged(x store.XDR) {
+	if amount := x.Total(); amount != 0 {
+		h.Emit(store.EventBalanceChanged, About{Customer: x.CustomerID, Account: x.AccountID},
+			Balance{CustomerID: x.CustomerID, AccountID: x.AccountID, Amount: -amount, Currency: x.Currency, CallID: x.CallID})
+	}
+}

@@ -1,0 +1,68 @@
+package events
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Cursor is how far a reader has come. As text it is the time at which the reader began, and SITE:ERA:NUMBER for each site
+// that it has a place in, with commas in between.
+type Cursor struct {
+	since  time.Time
+	places map[string]Place
+}
+
+// maxSites bounds a cursor.
+const maxSites = 64
+
+// ParseCursor reads one. The empty text is the cursor of who begins now. The error is store.ErrInvalid.
+func ParseCursor(text string, now time.Time) (Cursor, error) {
+	c := Cursor{since: now.Truncate(time.Microsecond), places: map[string]Place{}}
+	if text == "" {
+		return c, nil
+	}
+	wrong := fmt.Errorf("%w cursor %.64q: give the cursor of the last message as it is, or none to begin now", store.ErrInvalid, text)
+	parts := strings.Split(text, ",")
+	micros, err := strconv.ParseInt(parts[0], 10, 64)
+	if err != nil || len(parts) > maxSites {
+		return c, wrong
+	}
+	c.since = time.UnixMicro(micros)
+	for _, part := range parts[1:] {
+		fields := strings.Split(part, ":")
+		if len(fields) != 3 {
+			return c, wrong
+		}
+		site, badSite := url.QueryUnescape(fields[0])
+		_, badEra := strconv.ParseUint(fields[1], 36, 64)
+		next, badNumber := strconv.ParseUint(fields[2], 10, 63)
+		if badSite != nil || badEra != nil || badNumber != nil {
+			return c, wrong
+		}
+		c.places[site] = Place{fields[1], next}
+	}
+	return c, nil
+}
+
+func (c Cursor) String() string { return c.without("") }
+
+// without is the text, but for one site.
+func (c Cursor) without(but string) string {
+	text := strconv.FormatInt(c.since.UnixMicro(), 10)
+	for _, site := range slices.Sorted(maps.Keys(c.places)) {
+		if p := c.places[site]; site != but {
+			text += lead(site, p.Era) + strconv.FormatUint(p.Next, 10)
+		}
+	}
+	return text
+}
+
+// lead is what stands before the number of a place.
+func lead(site, era string) string { return "," + url.QueryEscape(site) + ":" + era + ":" }

@@ -1,0 +1,80 @@
+package events
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// What a reader is told beside events.
+const (
+	TypeReady  store.EventType = "stream.ready"  // all that happens from now on will be told
+	TypeCursor store.EventType = "stream.cursor" // nothing that it wants has happened
+	TypeLost   store.EventType = "stream.lost"   // its data is a Lost
+)
+
+// About is whom an event concerns.
+type About struct {
+	Customer store.CustomerID `json:",omitempty"` // empty: operators alone
+	Account  store.AccountID  `json:",omitempty"`
+	From, To string           `json:",omitempty"` // of its call, without a plus sign
+}
+
+// Event is something that has happened.
+type Event struct {
+	ID   store.EventID
+	Type store.EventType
+	At   time.Time
+	About
+	Data json.RawMessage
+}
+
+// Filter says which events a reader wants. An empty field leaves none out.
+type Filter struct {
+	Customer store.CustomerID
+	Account  store.AccountID
+	Numbers  []string          // forms of one number
+	Types    []store.EventType // none: all but those of speakers
+}
+
+func (f Filter) passes(e *Event) bool {
+	switch {
+	case e.Type == TypeLost:
+		return true
+	case f.Customer != "" && f.Customer != e.Customer, f.Account != "" && f.Account != e.Account:
+		return false
+	case len(f.Numbers) > 0 && !slices.Contains(f.Numbers, e.From) && !slices.Contains(f.Numbers, e.To):
+		return false
+	case len(f.Types) == 0:
+		return !ofSpeaker(e.Type)
+	}
+	return slices.Contains(f.Types, e.Type)
+}
+
+func ofSpeaker(t store.EventType) bool {
+	return t == store.EventSpeakerStarted || t == store.EventSpeakerStopped
+}
+
+// Types are those that words name: a type, or its first word for all that begin so. The error is store.ErrInvalid.
+func Types(words []string) (types []store.EventType, err error) {
+	for _, word := range words {
+		word = strings.TrimSuffix(strings.ToLower(strings.TrimSpace(word)), ".*")
+		had := len(types)
+		var groups []string
+		for _, k := range Kinds() {
+			group, _, _ := strings.Cut(string(k.Type), ".")
+			if word == string(k.Type) || word == group {
+				types = append(types, k.Type)
+			}
+			groups = append(groups, group)
+		}
+		if len(types) == had {
+			return nil, fmt.Errorf("%w type of events %.64q: write one such as call.ended, or for all of a kind one of %s", store.ErrInvalid, word, strings.Join(slices.Compact(groups), ", "))
+		}
+	}
+	return types, nil
+}

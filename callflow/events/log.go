@@ -1,0 +1,103 @@
+package events
+
+import (
+	"sync"
+	"time"
+)
+
+// Place is where a reader is in the events of a site.
+type Place struct {
+	// Era changes when a site counts anew: its Raft group has begun again, or a node without a cluster has. Empty: the reader
+	// has had nothing of the site yet.
+	Era  string `json:",omitempty"`
+	Next uint64 `json:",omitempty"` // the number of the next event
+}
+
+// Ask asks for the events of a site from a place on or, if there is none, from a time on.
+type Ask struct {
+	Place
+	Since time.Time
+	Wait  bool `json:",omitempty"` // a while, if there are none yet
+}
+
+// Page has events that follow one another.
+type Page struct {
+	Place           // of the first; the zero value: nothing is known of the site
+	Events []*Event // shared
+	// Gap is set if events are missing before these: until when.
+	Gap time.Time `json:",omitzero"`
+}
+
+func (p Page) end() Place { return Place{p.Era, p.Next + uint64(len(p.Events))} }
+
+// pageSize events fit an answer of a node, however long they are.
+const pageSize = 256
+
+// log has the last events of one site. Events that it has handed out are never written to.
+type log struct {
+	keep int
+
+	mu     sync.RWMutex
+	first  Place
+	events []*Event
+	whole  time.Time // it has all events after this
+}
+
+// add appends events. If they do not follow the ones that it has, it begins anew with them, and is whole from then on.
+func (l *log) add(at Place, events []*Event, whole time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch next := l.first.Next + uint64(len(l.events)); {
+	case at.Era != l.first.Era || at.Next > next:
+		l.first, l.events, l.whole = at, nil, whole
+	case at.Next < next:
+		events = events[min(next-at.Next, uint64(len(events))):]
+	}
+	l.events = append(l.events, events...)
+	if over := len(l.events) - l.keep; over > 0 {
+		l.whole, l.first.Next, l.events = l.events[over-1].At, l.first.Next+uint64(over), l.events[over:]
+	}
+}
+
+func (l *log) read(ask Ask) Page {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	page, skip := Page{Place: l.first}, 0
+	switch {
+	case l.first.Era == "":
+		return Page{}
+	case ask.Era == "":
+		for skip = len(l.events); skip > 0 && !l.events[skip-1].At.Before(ask.Since); {
+			skip--
+		}
+		if skip == 0 && ask.Since.Before(l.whole) {
+			page.Gap = l.whole
+		}
+	case ask.Era != l.first.Era || ask.Next < l.first.Next:
+		if page.Gap = l.whole; l.whole.IsZero() {
+			page.Gap = l.began(ask.Since)
+		}
+	case ask.Next-l.first.Next >= uint64(len(l.events)):
+		return Page{Place: ask.Place} // this node may be behind the one that has told the reader
+	default:
+		skip = int(ask.Next - l.first.Next)
+	}
+	end := min(skip+pageSize, len(l.events))
+	page.Next, page.Events = page.Next+uint64(skip), l.events[skip:end:end]
+	return page
+}
+
+// began is when the first event was. The lock is held.
+func (l *log) began(otherwise time.Time) time.Time {
+	if len(l.events) == 0 {
+		return otherwise
+	}
+	return l.events[0].At
+}
+
+// end is the place after the last event.
+func (l *log) end() Place {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return Page{Place: l.first, Events: l.events}.end()
+}

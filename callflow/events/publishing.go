@@ -1,0 +1,132 @@
+package events
+
+import (
+	"context"
+	"encoding/json"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// maxUnpublished events wait for the site's Raft group. Further ones are dropped, and readers are told.
+	maxUnpublished = 65_536
+	// batchPause lets events gather: each batch costs every node of the site a write to its disk.
+	batchPause = 10 * time.Millisecond
+	retryPause = 200 * time.Millisecond
+	// lastTime is how long a node that stops tries to publish what is left.
+	lastTime = 2 * time.Second
+)
+
+// outbox has the events of this node that are not in the order of the site yet.
+type outbox struct {
+	more               chan struct{} // of size 1
+	published, dropped atomic.Uint64
+
+	mu      sync.Mutex
+	waiting []happening
+	lost    bool // some were dropped after those that wait
+}
+
+// happening is an event whose data is not JSON yet: that is not done under the locks of who tells of it.
+type happening struct {
+	event *Event
+	data  any
+}
+
+// Emit tells of something that has happened. It does not wait.
+func (h *Hub) Emit(t store.EventType, about About, data any) {
+	if !h.Wanted() {
+		return
+	}
+	o := &h.outbox
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if len(o.waiting) >= maxUnpublished {
+		o.lost = true
+		o.dropped.Add(1)
+		return
+	}
+	o.waiting = append(o.waiting, happening{&Event{Type: t, At: h.config.Clock.Now().UTC(), About: about}, data})
+	select {
+	case o.more <- struct{}{}:
+	default:
+	}
+}
+
+// batch takes the next events out of the outbox.
+func (h *Hub) batch() []*Event {
+	o := &h.outbox
+	o.mu.Lock()
+	if now := h.config.Clock.Now().UTC(); o.lost && len(o.waiting) < maxUnpublished {
+		o.lost, o.waiting = false, append(o.waiting, happening{&Event{Type: TypeLost, At: now}, Lost{h.config.Site, now}})
+	}
+	n := min(len(o.waiting), pageSize)
+	taken := o.waiting[:n]
+	o.waiting = o.waiting[n:]
+	o.mu.Unlock()
+	batch := make([]*Event, n)
+	for i, t := range taken {
+		batch[i] = t.event
+		t.event.ID = store.NewEventID()
+		t.event.Data, _ = json.Marshal(t.data) // none of data.go can fail
+	}
+	return batch
+}
+
+// publish hands one batch after the other to the site, until ctx is done and nothing is left.
+func (h *Hub) publish(ctx context.Context) {
+	trying, giveUp := context.WithCancel(context.WithoutCancel(ctx))
+	defer giveUp()
+	defer context.AfterFunc(ctx, func() { h.config.Clock.AfterFunc(lastTime, giveUp) })()
+	for serial := uint64(1); trying.Err() == nil; serial++ {
+		batch := h.batch()
+		switch {
+		case len(batch) > 0:
+			if h.order(trying, serial, batch); len(batch) < pageSize {
+				h.sleep(ctx, batchPause)
+			}
+		case ctx.Err() != nil:
+			return
+		default:
+			select {
+			case <-h.outbox.more:
+			case <-ctx.Done():
+			}
+		}
+	}
+}
+
+// order gives a batch its place among the site's events.
+func (h *Hub) order(ctx context.Context, serial uint64, batch []*Event) {
+	if h.cluster == nil {
+		h.own.add(h.own.end(), batch, time.Time{})
+		h.outbox.published.Add(uint64(len(batch)))
+		h.wake()
+		return
+	}
+	if h.cluster.Ready() != nil { // then there is no reader either
+		return
+	}
+	data, _ := json.Marshal(batch) // no field can fail
+	for ctx.Err() == nil {
+		err := h.cluster.Publish(ctx, serial, len(batch), data)
+		if err == nil {
+			h.outbox.published.Add(uint64(len(batch)))
+			return
+		}
+		h.config.Logger.Debug("events wait, for the site does not take them", "error", err)
+		h.sleep(ctx, retryPause)
+	}
+}
+
+func (h *Hub) sleep(ctx context.Context, d time.Duration) {
+	timer := h.config.Clock.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.Chan():
+	case <-ctx.Done():
+	}
+}

@@ -1,0 +1,107 @@
+package program
+
+import (
+	"context"
+	"errors"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// ErrEnded: the call has ended, or is about to.
+var ErrEnded = errors.New("the call has ended")
+
+// Line is a call. Its methods are safe for concurrent use. Their errors are ErrEnded, or wrap control.ErrNotNow, unless they say more.
+type Line interface {
+	// Call is what it is now.
+	Call() control.Call
+	// Steerable says why a program may not say where the call goes; nil: it may.
+	Steerable() error
+	Answer() error
+	// End ends the call. If it is not answered, it is refused with the status; 0: with one that fits the cause.
+	End(cause store.ReleaseCause, status int)
+	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer.
+	Refer(ctx context.Context, to string) (statuses <-chan int, err error)
+
+	// Play returns when the caller has heard a sound. If ctx is done before, the sound stops.
+	Play(ctx context.Context, sound mixer.Sound) error
+	// Hush ends what the caller is being played.
+	Hush()
+	Prompt(id prompt.ID) mixer.Sound
+	Music() mixer.Sound
+	Language() string
+	Press(key byte) error
+	// Wire has a program hear the caller, and be heard; nil ends that.
+	Wire(w mixer.Wire) error
+
+	// Enter sets out for a conference. The call leaves the one that it is in.
+	Enter(e Entry) (*Seat, error)
+	// Seat is that of the conference that the call is in, or on its way to; nil: there is none.
+	Seat() *Seat
+	Leave()
+	// Join has a call that was made for a conference go into it.
+	Join()
+	// Open gives the conference that the call is in. Two who talk to one another become one; a call that is in none gets a new
+	// one, which it has yet to enter.
+	Open() (room store.Room, in bool, err error)
+	// Mute, Hold and Record are in force in the call's conference when they return. Mute and Record also hold for later ones.
+	Mute(on bool) error
+	Hold(on bool) error
+	Record(on bool) error
+	// Aside has one participant alone hear the caller; empty: all.
+	Aside(to store.ParticipantID) error
+	Tag(member string)
+
+	// Ring calls somebody into a room. The id is empty if it is not known yet. The errors are also those of calls to the outside.
+	Ring(r Ring) (store.CallID, error)
+	// Stand gives the call a place in a queue, in that of the one before; nil: none. result is why it waits no more.
+	Stand(p *control.Place, result string) error
+	// CallBack keeps the call's place for when it has ended.
+	CallBack() error
+	// Mail sends a message to one of the customer's people.
+	Mail(ctx context.Context, to string, wav []byte) error
+
+	// Keep has Session.State kept for other nodes.
+	Keep()
+	// Note adds to the call's trace. Mistake does so too, and is an event.
+	Note(step, detail string)
+	Mistake(err error)
+}
+
+// Entry is how a call comes into a conference.
+type Entry struct {
+	Room   store.Room
+	Role   store.Role
+	Muted  bool
+	Traits roster.Traits
+}
+
+// Seat is a call's time in a conference, however often that moves. The call closes each channel once.
+type Seat struct {
+	In        chan struct{}
+	Open      chan struct{} // the conference has begun
+	Connected chan struct{} // the other one of two is in
+	Out       chan struct{}
+	Cause     store.ReleaseCause // of Out
+}
+
+// NewSeat makes one that nothing has happened to.
+func NewSeat() *Seat {
+	return &Seat{In: make(chan struct{}), Open: make(chan struct{}), Connected: make(chan struct{}), Out: make(chan struct{})}
+}
+
+// Ring asks to call somebody.
+type Ring struct {
+	Room    store.Room
+	To      verb.Target
+	Shown   string   // the number that is to be shown, if the account may
+	Trusted []string // SIP hosts that may be called
+	Confirm *State   // what the called person goes through first; nil: nothing
+	Over    <-chan struct{}
+	// Told is told once which call has come in, or why none has. It must not wait.
+	Told func(call store.CallID, cause store.ReleaseCause)
+}

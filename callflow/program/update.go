@@ -1,0 +1,130 @@
+package program
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// readers make a command of each property by which jambonz changes a call.
+var readers = map[string]func(json.RawMessage) (control.Command, error){
+	"call_hook": reads(func(h verb.Hook) (control.Command, error) {
+		return control.Command{Verb: control.Redirect, Hook: h}, nil
+	}),
+	"call_status":      either(control.End, "completed", "no-answer"),
+	"mute_status":      either(control.Mute, "mute", "unmute"),
+	"conf_mute_status": either(control.Mute, "mute", "unmute"),
+	"conf_hold_status": either(control.Hold, "hold", "unhold"),
+	"listen_status":    either(control.Pause, "pause", "resume"),
+	"whisper": func(text json.RawMessage) (control.Command, error) {
+		if !strings.HasPrefix(string(text), "[") {
+			text = slices.Concat([]byte("["), text, []byte("]"))
+		}
+		verbs, err := verb.Parse(text)
+		return control.Command{Verb: control.Whisper, Verbs: verbs}, err
+	},
+	"record": reads(func(r verb.Record) (control.Command, error) {
+		return control.Command{Verb: control.Record, On: r.On()}, r.Check()
+	}),
+	"dtmf": reads(func(d struct{ Digit string }) (control.Command, error) {
+		return control.Command{Verb: control.Keys, Text: d.Digit}, nil
+	}),
+	"tag": func(text json.RawMessage) (control.Command, error) {
+		return control.Command{Verb: control.Tag, Data: text}, nil
+	},
+	"conferenceParticipantAction": reads(func(a struct{ Action, Tag string }) (control.Command, error) {
+		k, known := map[string]control.Command{
+			"tag": {Verb: control.Member, Text: a.Tag}, "untag": {Verb: control.Member}, "coach": {Verb: control.Coach, Text: a.Tag}, "uncoach": {Verb: control.Coach},
+			"mute": {Verb: control.Mute, On: true}, "unmute": {Verb: control.Mute}, "hold": {Verb: control.Hold, On: true}, "unhold": {Verb: control.Hold},
+		}[a.Action]
+		if !known || a.Action == "coach" && a.Tag == "" {
+			return k, fmt.Errorf("the action %.20q: write tag or coach with a tag, or untag, uncoach, mute, unmute, hold or unhold", a.Action)
+		}
+		return k, nil
+	}),
+}
+
+func reads[T any](command func(T) (control.Command, error)) func(json.RawMessage) (control.Command, error) {
+	return func(text json.RawMessage) (control.Command, error) {
+		var value T
+		if json.Unmarshal(text, &value) != nil {
+			return control.Command{}, fmt.Errorf("%.40s is not what it takes", text)
+		}
+		return command(value)
+	}
+}
+
+func either(v control.Verb, on, off string) func(json.RawMessage) (control.Command, error) {
+	return reads(func(word string) (control.Command, error) {
+		if word != on && word != off {
+			return control.Command{}, fmt.Errorf("write %s or %s", on, off)
+		}
+		return control.Command{Verb: v, On: word == on}, nil
+	})
+}
+
+// Commands are those of an update of a call, as jambonz's REST API takes it. The error is store.ErrInvalid.
+func Commands(update map[string]json.RawMessage) (list []control.Command, err error) {
+	known := strings.Join(slices.Sorted(maps.Keys(readers)), ", ")
+	if len(update) == 0 {
+		return nil, fmt.Errorf("%w update: it is empty; give one of %s", store.ErrInvalid, known)
+	}
+	for _, name := range slices.Sorted(maps.Keys(update)) {
+		read := readers[name]
+		if read == nil {
+			return nil, fmt.Errorf("%w update: there is no %.40q; there are %s", store.ErrInvalid, name, known)
+		}
+		k, err := read(update[name])
+		if err != nil {
+			return nil, fmt.Errorf("%w %s: %w", store.ErrInvalid, name, err)
+		}
+		list = append(list, k)
+	}
+	return list, nil
+}
+
+// properties are those that the commands of a WebSocket stand for. Their data is that property's value, or an object that has it.
+var properties = map[string]string{"redirect": "call_hook", "call:status": "call_status", "mute:status": "mute_status", "conf:mute-status": "conf_mute_status",
+	"conf:hold-status": "conf_hold_status", "listen:status": "listen_status", "whisper": "whisper", "record": "record", "dtmf": "dtmf", "tag": "tag",
+	"conf:participant-action": "conferenceParticipantAction"}
+
+func commandOf(m heard) (control.Command, error) {
+	name, known := properties[m.Command]
+	if !known {
+		return control.Command{}, fmt.Errorf("there is none; there are %s", strings.Join(slices.Sorted(maps.Keys(properties)), ", "))
+	}
+	if m.Command == "redirect" && strings.HasPrefix(string(m.Data), "[") {
+		verbs, err := verb.Parse(m.Data)
+		return control.Command{Verb: control.Redirect, Verbs: verbs, On: m.Later}, err
+	}
+	var within map[string]json.RawMessage
+	if json.Unmarshal(m.Data, &within) == nil && within[name] != nil && name != "tag" && name != "conferenceParticipantAction" {
+		m.Data = within[name]
+	}
+	return readers[name](m.Data)
+}
+
+// obey carries out a command that has come by the program's WebSocket: for its call, or for one that this has made.
+func (s *Session) obey(ctx context.Context, m heard) error {
+	k, err := commandOf(m)
+	switch me := s.line.Call(); {
+	case err != nil:
+	case m.Call == "" || m.Call == string(me.Known):
+		s.line.Note("command", string(k.Verb))
+		_, err = s.Do(ctx, k)
+	default:
+		k.Call, k.From, k.Account = store.CallID(m.Call), me.Known, me.Account
+		_, err = s.config.Board.Do(ctx, k)
+	}
+	if err != nil {
+		return fmt.Errorf("the command %.40q: %w", m.Command, err)
+	}
+	return nil
+}

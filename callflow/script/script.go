@@ -1,0 +1,213 @@
+package script
+
+import (
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/conclave-voice/conclave/callflow/verb"
+)
+
+// First is the hook that a call begins with.
+const First = "/"
+
+// Script is a file that has been read.
+type Script struct {
+	Variables map[string]string `yaml:"variables"`
+	Hooks     map[string][]step `yaml:"hooks"`
+}
+
+// step is a verb, and when it is used.
+type step struct {
+	line       int
+	when, not  condition
+	properties map[string]any
+}
+
+func (s *step) UnmarshalYAML(node *yaml.Node) error {
+	var conditions struct {
+		If     condition `yaml:"if"`
+		Unless condition `yaml:"unless"`
+	}
+	if err := errors.Join(node.Decode(&s.properties), node.Decode(&conditions)); err != nil {
+		return fmt.Errorf("line %d: write a verb such as {verb: say, text: Hello, if: {digits: 1}}", node.Line)
+	}
+	delete(s.properties, "if")
+	delete(s.properties, "unless")
+	s.line, s.when, s.not = node.Line, conditions.If, conditions.Unless
+	return nil
+}
+
+// Read reads a file, and says what is wrong with it. Variables take the place of those in the file.
+func Read(text string, variables map[string]string) (*Script, error) {
+	s := &Script{}
+	file := yaml.NewDecoder(strings.NewReader(text))
+	file.KnownFields(true)
+	if err := file.Decode(s); err != nil {
+		return nil, fmt.Errorf("the script cannot be read: %s", strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml:")), " "))
+	}
+	if len(s.Hooks[First]) == 0 {
+		return nil, fmt.Errorf("the script has no verbs to begin with; write them below hooks, at %s", First)
+	}
+	for name, value := range variables {
+		if s.Has(name) {
+			s.Variables[name] = value
+		}
+	}
+	return s, nil
+}
+
+// Has says whether the script has a variable.
+func (s *Script) Has(name string) bool {
+	_, has := s.Variables[name]
+	return has
+}
+
+// Knows says which of some variables it has not.
+func (s *Script) Knows(variables map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		if !s.Has(name) {
+			return fmt.Errorf("the script has no variable %q; it has %q", name, slices.Sorted(maps.Keys(s.Variables)))
+		}
+	}
+	return nil
+}
+
+// Check tries each verb that some call may come to.
+func (s *Script) Check() error {
+	facts := map[string]string{}
+	for _, name := range Facts {
+		facts[name] = "1"
+	}
+	for _, hook := range slices.Sorted(maps.Keys(s.Hooks)) {
+		for _, step := range s.Hooks[hook] {
+			if err := s.check(step, facts); err != nil {
+				return fmt.Errorf("the script, line %d: %w", step.line, err)
+			}
+		}
+	}
+	return nil
+}
+
+// Facts are what a script can know of a call.
+var Facts = []string{"call_sid", "from", "to", "caller_name", "direction", "digits", "reason", "dial_call_status", "dequeue_result", "queue_result", "queue_time",
+	"queue_size", "queue_position", "queue_place", "refer_status", "duration"}
+
+func (s *Script) check(step step, facts map[string]string) error {
+	f := s.filler(facts)
+	when, wrong := step.when.holds(f, time.Time{})
+	not, wrongToo := step.not.holds(f, time.Time{})
+	text, err := json.Marshal(f.fill(step.properties))
+	var v verb.Verb
+	if err := errors.Join(wrong, wrongToo, err, f.unknown); err != nil {
+		return err
+	}
+	if !when && s.decides(step.when) || not && s.decides(step.not) {
+		return nil
+	}
+	if err := v.UnmarshalJSON(text); err != nil {
+		return err
+	}
+	if len(v.Ignored) > 0 {
+		return fmt.Errorf("%s has no property %s", v.Name, strings.Join(v.Ignored, ", "))
+	}
+	for name, value := range step.properties {
+		if path, _ := value.(string); strings.HasSuffix(name, "Hook") && strings.HasPrefix(path, "/") && !strings.Contains(path, "${") && s.Hooks[path] == nil {
+			return fmt.Errorf("%s: there is no hook %s", name, path)
+		}
+	}
+	return nil
+}
+
+// decides says whether a condition is the same for all calls.
+func (s *Script) decides(c condition) bool {
+	return len(c) > 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(c)), func(name string) bool { return !s.Has(name) })
+}
+
+// Answer gives the verbs of a hook as JSON.
+func (s *Script) Answer(hook string, facts map[string]string, now time.Time) ([]byte, error) {
+	steps, has := s.Hooks[hook]
+	if !has {
+		return nil, fmt.Errorf("the script has no hook %.64q", hook)
+	}
+	verbs, f := []any{}, s.filler(facts)
+	for _, step := range steps {
+		when, wrong := step.when.holds(f, now)
+		not, wrongToo := step.not.holds(f, now)
+		if err := errors.Join(wrong, wrongToo); err != nil {
+			return nil, fmt.Errorf("the script, line %d: %w", step.line, err)
+		}
+		if when && (!not || len(step.not) == 0) {
+			verbs = append(verbs, f.fill(step.properties))
+		}
+	}
+	return json.Marshal(verbs)
+}
+
+// filler puts values in the place of ${name}. It does so after the file is read, so that what callers say stays text.
+type filler struct {
+	variables, facts map[string]string
+	unknown          error // the first name that there is no value for
+}
+
+func (s *Script) filler(facts map[string]string) *filler {
+	return &filler{variables: s.Variables, facts: facts}
+}
+
+var placeholder = regexp.MustCompile(`\$\{[^}]*\}`)
+
+func (f *filler) value(name string) string {
+	if value, is := f.variables[name]; is {
+		return value
+	}
+	if !slices.Contains(Facts, name) && f.unknown == nil {
+		f.unknown = fmt.Errorf("%q is no variable, and none of %s", name, strings.Join(Facts, ", "))
+	}
+	return f.facts[name]
+}
+
+func (f *filler) text(text string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(found string) string { return f.value(found[2 : len(found)-1]) })
+}
+
+func (f *filler) fill(value any) any {
+	switch v := value.(type) {
+	case string:
+		return f.text(v)
+	case []any:
+		list := make([]any, len(v))
+		for i := range v {
+			list[i] = f.fill(v[i])
+		}
+		return list
+	case map[string]any:
+		object := map[string]any{}
+		for name := range v {
+			object[name] = f.fill(v[name])
+		}
+		return object
+	}
+	return value
+}
+
+//go:embed examples/*.yaml
+var examples embed.FS
+
+// Examples are the scripts that are ready to be used, by their names.
+func Examples() map[string]string {
+	all := map[string]string{}
+	files, _ := examples.ReadDir("examples") // they are in the program
+	for _, file := range files {
+		text, _ := examples.ReadFile("examples/" + file.Name())
+		all[strings.TrimSuffix(file.Name(), ".yaml")] = string(text)
+	}
+	return all
+}

@@ -1,0 +1,184 @@
+package socket
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+
+	"github.com/gobwas/ws"
+	"github.com/gobwas/ws/wsutil"
+)
+
+const (
+	pingEvery = 20 * time.Second
+	// deadAfter so long without a frame, the peer has gone.
+	deadAfter = 50 * time.Second
+	// writeTime is how long a peer may take nothing.
+	writeTime = 30 * time.Second
+	closeTime = time.Second
+)
+
+// ErrClosed: the peer has closed the socket on purpose.
+var ErrClosed = errors.New("the program has closed the WebSocket")
+
+// Conn is an open WebSocket. One goroutine reads; any may write and close.
+type Conn struct {
+	conn   net.Conn
+	side   ws.State
+	frames wsutil.Reader
+	most   int // bytes of a message that is read
+	pinger *time.Timer
+	closed sync.Once
+	sends  sync.Mutex
+}
+
+// Dialer makes connections, and may refuse addresses.
+type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
+
+// Dial opens a WebSocket whose messages have most bytes at most. A name and password in the URL are sent as by HTTP.
+func Dial(ctx context.Context, dial Dialer, address *url.URL, protocol string, header http.Header, most int) (*Conn, error) {
+	if header = header.Clone(); header == nil {
+		header = http.Header{}
+	}
+	if password, given := address.User.Password(); given {
+		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(address.User.Username()+":"+password)))
+	}
+	d := ws.Dialer{NetDial: dial, Header: ws.HandshakeHeaderHTTP(header)}
+	if protocol != "" {
+		d.Protocols = []string{protocol}
+	}
+	conn, early, _, err := d.Dial(ctx, address.String())
+	if err != nil {
+		return nil, fmt.Errorf("open a WebSocket to %s: %w", address.Host, err)
+	}
+	if early == nil {
+		early = bufio.NewReader(conn)
+	}
+	return newConn(conn, early, ws.StateClientSide, most), nil
+}
+
+// Accept takes a request for a WebSocket. After an error the request has been answered.
+func Accept(w http.ResponseWriter, r *http.Request, most int) (*Conn, error) {
+	conn, buffers, _, err := ws.UpgradeHTTP(r, w)
+	if err != nil {
+		if conn != nil {
+			conn.Close()
+		}
+		return nil, fmt.Errorf("take a WebSocket: %w", err)
+	}
+	return newConn(conn, buffers.Reader, ws.StateServerSide, most), nil
+}
+
+func newConn(conn net.Conn, from io.Reader, side ws.State, most int) *Conn {
+	c := &Conn{conn: conn, side: side, most: most}
+	c.frames = wsutil.Reader{Source: from, State: side, CheckUTF8: true, MaxFrameSize: int64(most), OnIntermediate: c.control}
+	c.sends.Lock() // until ping can find the timer
+	defer c.sends.Unlock()
+	c.pinger = time.AfterFunc(pingEvery, c.ping)
+	return c
+}
+
+func (c *Conn) ping() {
+	if c.send(ws.OpPing, nil) == nil {
+		c.pinger.Reset(pingEvery)
+	}
+}
+
+// Read waits for the next message.
+func (c *Conn) Read() (message []byte, text bool, err error) {
+	for {
+		_ = c.conn.SetReadDeadline(time.Now().Add(deadAfter)) // the next read tells of a connection that is closed
+		head, err := c.frames.NextFrame()
+		if err == nil && head.OpCode.IsControl() {
+			if err = c.control(head, &c.frames); err == nil {
+				continue
+			}
+		}
+		if err == nil {
+			message, err = io.ReadAll(io.LimitReader(&c.frames, int64(c.most)+1))
+		}
+		if errors.Is(err, wsutil.ErrFrameTooLarge) || len(message) > c.most {
+			err = fmt.Errorf("a message has more than %d bytes", c.most)
+		}
+		return message, head.OpCode == ws.OpText, err
+	}
+}
+
+func (c *Conn) control(head ws.Header, r io.Reader) error {
+	payload, err := io.ReadAll(r)
+	switch {
+	case err != nil:
+		return err
+	case head.OpCode == ws.OpPing:
+		return c.send(ws.OpPong, payload)
+	case head.OpCode != ws.OpClose:
+		return nil
+	}
+	if code, _ := ws.ParseCloseFrameData(payload); code != 0 && code != ws.StatusNormalClosure {
+		return fmt.Errorf("the peer has closed the WebSocket with the code %d", code)
+	}
+	return ErrClosed
+}
+
+// WriteText sends messages, in one go.
+func (c *Conn) WriteText(messages ...[]byte) error { return c.send(ws.OpText, messages...) }
+
+// WriteBinary sends a message.
+func (c *Conn) WriteBinary(message []byte) error { return c.send(ws.OpBinary, message) }
+
+func (c *Conn) send(op ws.OpCode, payloads ...[]byte) error {
+	wire := c.framed(op, payloads...)
+	c.sends.Lock()
+	defer c.sends.Unlock()
+	_ = c.conn.SetWriteDeadline(time.Now().Add(writeTime)) // Write tells of a connection that is closed
+	_, err := c.conn.Write(wire)
+	if err != nil {
+		c.conn.Close() // half a frame may have gone
+	}
+	return err
+}
+
+func (c *Conn) framed(op ws.OpCode, payloads ...[]byte) []byte {
+	var wire bytes.Buffer
+	size := 0
+	for _, p := range payloads {
+		size += ws.MaxHeaderSize + len(p)
+	}
+	wire.Grow(size)
+	for _, p := range payloads {
+		frame := ws.NewFrame(op, true, p)
+		if c.side.ClientSide() {
+			frame = ws.MaskFrame(frame)
+		}
+		_ = ws.WriteFrame(&wire, frame) // memory takes all
+	}
+	return wire.Bytes()
+}
+
+// Close ends the socket for good.
+func (c *Conn) Close() { c.close(ws.StatusNormalClosure, "") }
+
+// Abandon ends it, and tells the peer that things go on by another one.
+func (c *Conn) Abandon(why string) { c.close(ws.StatusGoingAway, why) }
+
+func (c *Conn) close(code ws.StatusCode, why string) {
+	c.closed.Do(func() {
+		defer c.conn.Close()
+		if !c.sends.TryLock() { // the peer takes nothing; the next ping fails, and is the last
+			return
+		}
+		defer c.sends.Unlock()
+		c.pinger.Stop()
+		_ = c.conn.SetWriteDeadline(time.Now().Add(closeTime))
+		_, _ = c.conn.Write(c.framed(ws.OpClose, ws.NewCloseFrameBody(code, why))) // it may have gone
+	})
+}

@@ -1,0 +1,72 @@
+package sounds
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/media/soundfile"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+// serving is a library whose speech and files come from one server. asked has the paths and texts that this was asked for.
+func serving(t *testing.T) (l *Library, address *url.URL, clock *clockwork.FakeClock, asked chan string) {
+	asked, clock = make(chan string, 10), clockwork.NewFakeClock()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var fields map[string]string
+		json.NewDecoder(r.Body).Decode(&fields)
+		asked <- strings.Join(strings.Fields(r.URL.Path+" "+r.Header.Get("Authorization")+" "+fields["model"]+" "+fields["voice"]+" "+fields["input"]), " ")
+		switch r.URL.Path {
+		case "/gone":
+			http.NotFound(w, r)
+		case "/page":
+			w.Write([]byte("<html>"))
+		default:
+			w.Write(soundfile.WAV(tone.Sine(8000, 440, -20, time.Second).Samples, 8000, true))
+		}
+	}))
+	t.Cleanup(server.Close)
+	speech, err := NewSpeech(server.URL+"/v1/audio/speech?model=small&voice=ann", "key")
+	if address, _ = url.Parse(server.URL); err != nil {
+		t.Fatal(err)
+	}
+	return New(Config{Client: server.Client(), Speech: speech, Clock: clock, Logger: hclog.NewNullLogger()}), address, clock, asked
+}
+
+func TestTextIsSpokenOnce(t *testing.T) {
+	l, _, _, asked := serving(t)
+	for range 2 {
+		if sound, err := l.Say(t.Context(), "acme", `<speak>Tom <break/>&amp; Ann</speak>`, "en-US", "bob"); err != nil || !tone.Heard(sound.PCM(8000), 8000, 0, 900*time.Millisecond, 440) {
+			t.Fatal("it has not the server's sound: ", err)
+		}
+	}
+	if got := <-asked; got != "/v1/audio/speech Bearer key small bob Tom & Ann" || len(asked) > 0 {
+		t.Errorf("the server was asked %q, and %d more times", got, len(asked))
+	}
+	if _, err := l.Say(t.Context(), "acme", "Hello", "--output=/etc/passwd", ""); err == nil || len(asked) > 0 {
+		t.Error("a language may be an option of the command")
+	}
+}
+
+func TestFileIsKeptForAWhile(t *testing.T) {
+	l, address, clock, asked := serving(t)
+	for _, want := range []int{1, 1, 2} {
+		if _, err := l.File(t.Context(), "acme", address.JoinPath("music.wav")); err != nil || len(asked) != want {
+			t.Errorf("it was fetched %d times, want %d: %v", len(asked), want, err)
+		}
+		clock.Advance(fileTime * 2 / 3)
+	}
+	address.RawQuery = "token=secret"
+	for path, want := range map[string]string{"gone": "404 Not Found", "page": "the file "} {
+		if _, err := l.File(t.Context(), "acme", address.JoinPath(path)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package verb
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Seconds is a time, written as a number or as its text.
+type Seconds float64
+
+const maxSeconds = 24 * 60 * 60
+
+func (s *Seconds) UnmarshalJSON(text []byte) error {
+	if string(text) == "null" {
+		return nil
+	}
+	n, err := strconv.ParseFloat(strings.Trim(string(text), `" `), 64)
+	if err != nil || !(n >= 0 && n <= maxSeconds) {
+		return fmt.Errorf("%.20s is no time; write 0 to %d seconds", text, maxSeconds)
+	}
+	*s = Seconds(n)
+	return nil
+}
+
+// Duration is the same as one.
+func (s Seconds) Duration() time.Duration { return time.Duration(float64(s) * float64(time.Second)) }
+
+// Loop is how often something is played. The zero value is once.
+type Loop int
+
+func (l *Loop) UnmarshalJSON(text []byte) error {
+	n, err := strconv.Atoi(strings.Trim(string(text), `"`))
+	switch {
+	case string(text) == "null":
+	case string(text) == `"forever"` || err == nil && n == 0:
+		*l = math.MaxInt32
+	case err != nil || n < 0:
+		return fmt.Errorf(`loop %.20s: write how often, or "forever"`, text)
+	default:
+		*l = Loop(n)
+	}
+	return nil
+}
+
+// Times is how often.
+func (l Loop) Times() int { return max(int(l), 1) }
+
+// Texts are written as one string, or as an array of them.
+type Texts []string
+
+func (t *Texts) UnmarshalJSON(text []byte) error {
+	var one string
+	if json.Unmarshal(text, &one) == nil {
+		if *t = nil; one != "" {
+			*t = Texts{one}
+		}
+		return nil
+	}
+	if json.Unmarshal(text, (*[]string)(t)) != nil {
+		return fmt.Errorf("%.20s is neither a string nor an array of strings", text)
+	}
+	return nil
+}
+
+// Auth is a name and a password for HTTP.
+type Auth struct {
+	Username string `json:"username,omitempty"`
+	Password string `json:"password,omitempty"`
+}
+
+// Hook is where a program is asked or told something: a URL, or a path of its own. It is written as that, or as an object. The
+// zero value is none.
+type Hook struct {
+	URL    string `json:"url"`
+	Method string `json:"method,omitempty"` // GET; empty: POST
+	Auth   Auth   `json:"basicAuth,omitzero"`
+}
+
+func (h *Hook) UnmarshalJSON(text []byte) error {
+	var whole struct {
+		URL, Method string
+		BasicAuth   Auth
+		Auth
+	}
+	if json.Unmarshal(text, &whole.URL) != nil && json.Unmarshal(text, &whole) != nil {
+		return fmt.Errorf(`%.20s is no hook; write a path such as "/next", or a URL`, text)
+	}
+	if *h = (Hook{URL: whole.URL, Auth: cmp.Or(whole.BasicAuth, whole.Auth)}); strings.EqualFold(whole.Method, "GET") {
+		h.Method = "GET"
+	}
+	if len(h.URL) > maxURL {
+		return fmt.Errorf("a hook has more than %d bytes", maxURL)
+	}
+	return nil
+}
+
+const maxURL = 2000
+
+// Target is who is called.
+type Target struct {
+	Type        string `json:"type"` // phone, user or sip
+	Number      string `json:"number,omitempty"`
+	Name        string `json:"name,omitempty"`
+	SIPURI      string `json:"sipUri,omitempty"`
+	ConfirmHook Hook   `json:"confirmHook,omitzero"`
+}
+
+// Check says what it lacks.
+func (t Target) Check() error {
+	needs := map[string]string{"phone": "number", "user": "name", "sip": "sipUri"}[t.Type]
+	switch {
+	case needs == "":
+		return fmt.Errorf("there is no type of target %.20q; there are phone, user and sip", t.Type)
+	case t.String() == "":
+		return fmt.Errorf("a target of the type %s needs a %s", t.Type, needs)
+	}
+	return nil
+}
+
+func (t Target) String() string {
+	return map[string]string{"phone": t.Number, "user": t.Name, "sip": t.SIPURI}[t.Type]
+}
+
+// Voice says how text is spoken.
+type Voice struct {
+	Language string `json:"language,omitempty"`
+	Name     any    `json:"voice,omitempty"` // a string, but for some vendors
+}
+
+// Keys says what is wrong with keys that are to be pressed. w is a pause.
+func Keys(keys string) error {
+	if keys == "" || len(keys) > 64 || strings.Trim(strings.ToUpper(keys), "0123456789*#ABCDW") != "" {
+		return fmt.Errorf("%.20q are no keys; write 1 to 64 of 0 to 9, *, #, A to D, and w for a pause", keys)
+	}
+	return nil
+}
+
+// maxName bounds the names of conferences, queues and members.
+const maxName = 100
+
+func named(name string) error {
+	if strings.TrimSpace(name) == "" || len(name) > maxName || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' }) {
+		return fmt.Errorf("it needs a name of 1 to %d bytes, in one line", maxName)
+	}
+	return nil
+}
+
+func needs(property string, has bool) error {
+	if !has {
+		return errors.New("it needs " + property)
+	}
+	return nil
+}

@@ -1,0 +1,151 @@
+package verb
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// What a list has at most.
+const (
+	MaxVerbs = 100
+	MaxBytes = 256 << 10
+)
+
+// Verb is one step of a call.
+type Verb struct {
+	Name string
+	ID   string // that the program has given it
+	Does Action
+	// Ignored are properties that it was given, and that nothing is done about.
+	Ignored []string
+	raw     json.RawMessage
+}
+
+// Action is a pointer to one of the types of verbs.go.
+type Action interface {
+	// check says what is wrong with it, and fills in what was left out.
+	check() error
+}
+
+// MarshalJSON gives the verb as the program has written it.
+func (v Verb) MarshalJSON() ([]byte, error) { return v.raw, nil }
+
+// UnmarshalJSON reads one verb, and checks it.
+func (v *Verb) UnmarshalJSON(text []byte) error {
+	var properties map[string]json.RawMessage
+	if err := json.Unmarshal(text, &properties); err != nil || properties == nil {
+		return errors.New(`it is no object; write one such as {"verb": "say", "text": "Hello"}`)
+	}
+	*v = Verb{raw: bytes.Clone(text)}
+	_ = json.Unmarshal(properties["id"], &v.ID) // it may have none
+	if json.Unmarshal(properties["verb"], &v.Name) != nil {
+		return errors.New(`it has no name; give it one such as "verb": "say"`)
+	}
+	blank, is := known[v.Name]
+	if !is {
+		return fmt.Errorf("there is no verb %.40q; there are %s", v.Name, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+	}
+	v.Does = blank()
+	err := json.Unmarshal(text, v.Does)
+	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {
+		err = fmt.Errorf("%s is %s, and must be %s", wrong.Field, article(wrong.Value), kindOf(wrong.Type))
+	}
+	if err == nil {
+		err = v.Does.check()
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", v.Name, err)
+	}
+	v.Ignored = ignored(properties, v.Does)
+	return nil
+}
+
+func article(value string) string {
+	if value == "array" || value == "object" {
+		return "an " + value
+	}
+	return "a " + value
+}
+
+// kindOf is how a type is written in JSON.
+func kindOf(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.String:
+		return "a string"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Slice:
+		return "an array"
+	case reflect.Struct, reflect.Map:
+		return "an object"
+	case reflect.Int:
+		return "a whole number"
+	}
+	return "a number"
+}
+
+// harmless are properties whose wish is met without them.
+var harmless = []string{"verb", "id", "anchorMedia", "disableTtsCache"}
+
+func ignored(properties map[string]json.RawMessage, does Action) []string {
+	for _, f := range reflect.VisibleFields(reflect.TypeOf(does).Elem()) {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		delete(properties, name)
+	}
+	list := slices.DeleteFunc(slices.Sorted(maps.Keys(properties)), func(name string) bool { return slices.Contains(harmless, name) })
+	if g, gathers := does.(*Gather); gathers && slices.Contains(g.Input, "speech") {
+		list = append(list, "input by speech")
+	}
+	return list
+}
+
+// Parse reads a list. Nothing at all is an empty one.
+func Parse(text []byte) ([]Verb, error) {
+	if len(text) > MaxBytes {
+		return nil, fmt.Errorf("the verbs have more than %d bytes; send fewer, and the others by a redirect", MaxBytes)
+	}
+	if text = bytes.TrimSpace(bytes.TrimPrefix(text, []byte("\ufeff"))); len(text) == 0 {
+		return nil, nil
+	}
+	var list []json.RawMessage
+	if err := json.Unmarshal(text, &list); err != nil {
+		return nil, fmt.Errorf(`%.40q is no JSON array of verbs; write one such as [{"verb": "say", "text": "Hello"}]`, text)
+	}
+	if len(list) > MaxVerbs {
+		return nil, fmt.Errorf("%d verbs are too many; send %d at most, and the others by a redirect", len(list), MaxVerbs)
+	}
+	verbs := make([]Verb, len(list))
+	for i, raw := range list {
+		if err := verbs[i].UnmarshalJSON(raw); err != nil {
+			return nil, fmt.Errorf("verb %d: %w", i+1, err)
+		}
+	}
+	return verbs, nil
+}
+
+// Of makes a verb of its name and its properties.
+func Of(name string, properties map[string]any) (v Verb, err error) {
+	all := map[string]any{"verb": name}
+	maps.Copy(all, properties)
+	text, err := json.Marshal(all)
+	if err != nil {
+		return v, fmt.Errorf("%s: %w", name, err)
+	}
+	return v, v.UnmarshalJSON(text)
+}
+
+// Only says which verb of a list is none of some, for a place where only those can be.
+func Only(verbs []Verb, where string, names ...string) error {
+	for i, v := range verbs {
+		if !slices.Contains(names, v.Name) {
+			return fmt.Errorf("verb %d: %s cannot be used %s; there are %s", i+1, v.Name, where, strings.Join(names, ", "))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package verb
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestMistakesAreNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"verb":"say"}`:                                                     "no JSON array",
+		`<html>`:                                                             "no JSON array",
+		`[{"verb":"answer"},"hangup"]`:                                       "verb 2: it is no object",
+		`[{"say":"Hello"}]`:                                                  "it has no name",
+		`[{"verb":"sing"}]`:                                                  `there is no verb "sing"; there are answer,`,
+		`[{"verb":"say"}]`:                                                   "say: it needs a text",
+		`[{"verb":"say","text":7}]`:                                          "neither a string nor",
+		`[{"verb":"pause","length":-1}]`:                                     "is no time",
+		`[{"verb":"pause","length":"NaN"}]`:                                  "is no time",
+		`[{"verb":"gather","numDigits":"four"}]`:                             "numDigits is a string, and must be a whole number",
+		`[{"verb":"gather","input":["speech"]}]`:                             "speech is not recognized",
+		`[{"verb":"gather","play":{}}]`:                                      "gather: play: it needs",
+		`[{"verb":"dial","target":[]}]`:                                      "1 to 10 in target",
+		`[{"verb":"dial","target":[{"type":"teams"}]}]`:                      `no type of target "teams"`,
+		`[{"verb":"dial","target":[{"type":"user"}]}]`:                       "needs a name",
+		`[{"verb":"enqueue","name":"a\nb"}]`:                                 "in one line",
+		`[{"verb":"dtmf","dtmf":"1x2"}]`:                                     "are no keys",
+		`[{"verb":"sip:decline","status":200}]`:                              "400 to 699",
+		`[{"verb":"listen","url":"/","format":"twilio","sampleRate":16000}]`: "8000 alone",
+		`[{"verb":"tag","data":[1]}]`:                                        "an object",
+		"[" + strings.Repeat(`{"verb":"answer"},`, MaxVerbs) + "{}]":         "101 verbs are too many",
+		strings.Repeat("[", MaxBytes):                                        "no JSON array",
+		strings.Repeat(" ", MaxBytes+1):                                      "more than 262144 bytes",
+	} {
+		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) || len(err.Error()) > 300 {
+			t.Errorf("%.60s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestVerbsAsProgramsWriteThem(t *testing.T) {
+	for text, want := range map[string]Action{
+		`{"verb":"say","text":["Hi","Hello"],"loop":"2"}`:                                            &Say{Text: Texts{"Hi", "Hello"}, Loop: 2},
+		`{"verb":"pause","length":"1.5"}`:                                                            &Pause{Length: 1.5},
+		`{"verb":"gather","numDigits":4}`:                                                            &Gather{NumDigits: 4, MinDigits: 4, MaxDigits: 4, Timeout: 10, Between: 5},
+		`{"verb":"enqueue","name":"a","priority":0}`:                                                 &Enqueue{Name: "a", Priority: new(0)},
+		`{"verb":"enqueue","name":"a"}`:                                                              &Enqueue{Name: "a", Priority: new(999)},
+		`{"verb":"redirect","actionHook":{"url":"/a","method":"get","username":"u","password":"p"}}`: &Redirect{ActionHook: Hook{"/a", "GET", Auth{"u", "p"}}},
+	} {
+		if got, err := Parse([]byte("\ufeff [" + text + "]\r\n")); err != nil || !reflect.DeepEqual(got[0].Does, want) {
+			t.Errorf("%s: %+v, %v", text, got, err)
+		}
+	}
+}
+
+func TestWhatIsIgnoredIsTold(t *testing.T) {
+	v, err := Of("gather", map[string]any{"id": "a", "input": []string{"digits", "speech"}, "recognizer": map[string]any{}, "timeout": 3})
+	if want := []string{"recognizer", "input by speech"}; err != nil || !slices.Equal(v.Ignored, want) {
+		t.Errorf("%q, %v", v.Ignored, err)
+	}
+}
+
+// What a node has taken, the next one takes too, and does the same.
+func FuzzParse(f *testing.F) {
+	f.Add([]byte(`[{"verb":"dial","target":[{"type":"phone","number":"1"}],"listen":{"url":"/a"}},{"verb":"gather","say":{"text":"a"},"actionHook":"/b"}]`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		verbs, err := Parse(text)
+		if err != nil {
+			return
+		}
+		kept, err := json.Marshal(verbs)
+		var again []Verb
+		if err != nil || json.Unmarshal(kept, &again) != nil || !slices.EqualFunc(verbs, again, func(a, b Verb) bool { return a.Name == b.Name && a.ID == b.ID }) {
+			t.Errorf("%s is kept as %s: %v", text, kept, err)
+		}
+	})
+}

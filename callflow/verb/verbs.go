@@ -1,0 +1,348 @@
+package verb
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// known are the verbs. callback and voicemail are Conclave's own.
+var known = map[string]func() Action{
+	"answer": blank[Answer], "say": blank[Say], "play": blank[Play], "gather": blank[Gather], "pause": blank[Pause], "dtmf": blank[DTMF],
+	"dial": blank[Dial], "conference": blank[Conference], "room": blank[Conference], "enqueue": blank[Enqueue], "dequeue": blank[Dequeue], "leave": blank[Leave],
+	"listen": blank[Listen], "stream": blank[Listen], "redirect": blank[Redirect], "hangup": blank[Hangup], "sip:decline": blank[Decline], "sip:refer": blank[Refer],
+	"config": blank[Config], "tag": blank[Tag], "callback": blank[Callback], "voicemail": blank[VoiceMail],
+}
+
+func blank[T any, P interface {
+	*T
+	Action
+}]() Action {
+	return P(new(T))
+}
+
+// plain is a verb without properties.
+type plain struct{}
+
+func (plain) check() error { return nil }
+
+type (
+	// Answer answers the call.
+	Answer struct{ plain }
+	// Hangup ends it.
+	Hangup struct{ plain }
+	// Leave takes a caller who waits out of its queue or conference.
+	Leave struct{ plain }
+	// Callback takes a caller out of its queue, and keeps its place: it is called when it is its turn.
+	Callback struct{ plain }
+)
+
+// Say speaks one of its texts.
+type Say struct {
+	Text       Texts `json:"text"`
+	Loop       Loop  `json:"loop"`
+	Voice      Voice `json:"synthesizer"`
+	EarlyMedia bool  `json:"earlyMedia"`
+}
+
+// MaxText bounds what is said at once, in bytes.
+const MaxText = 4000
+
+func (s *Say) check() error {
+	if slices.ContainsFunc(s.Text, func(t string) bool { return len(t) > MaxText }) {
+		return fmt.Errorf("the text has more than %d bytes; say it in parts", MaxText)
+	}
+	return needs("a text", len(s.Text) > 0)
+}
+
+// Play plays files, one after the other.
+type Play struct {
+	URL        Texts   `json:"url"`
+	Loop       Loop    `json:"loop"`
+	EarlyMedia bool    `json:"earlyMedia"`
+	From       Seconds `json:"seekOffset"`
+	Longest    Seconds `json:"timeoutSecs"`
+	ActionHook Hook    `json:"actionHook"`
+}
+
+func (p *Play) check() error { return needs("1 to 20 URLs in url", len(p.URL) > 0 && len(p.URL) <= 20) }
+
+// Gather asks for keys.
+type Gather struct {
+	ActionHook  Hook     `json:"actionHook"`
+	Input       []string `json:"input"`
+	FinishOnKey string   `json:"finishOnKey"`
+	NumDigits   int      `json:"numDigits"`
+	MinDigits   int      `json:"minDigits"`
+	MaxDigits   int      `json:"maxDigits"`
+	Between     Seconds  `json:"interDigitTimeout"`
+	Timeout     Seconds  `json:"timeout"`
+	Listens     *bool    `json:"listenDuringPrompt"`
+	BargeIn     *bool    `json:"dtmfBargein"`
+	Say         *Say     `json:"say"`
+	Play        *Play    `json:"play"`
+}
+
+const maxDigits = 64
+
+func (g *Gather) check() error {
+	if len(g.Input) > 0 && !slices.Contains(g.Input, "digits") {
+		return errors.New(`speech is not recognized here; add "digits" to input, or send the audio to a recognizer by listen`)
+	}
+	if min(g.NumDigits, g.MinDigits, g.MaxDigits) < 0 || max(g.NumDigits, g.MinDigits, g.MaxDigits) > maxDigits {
+		return fmt.Errorf("it takes 1 to %d digits", maxDigits)
+	}
+	g.MinDigits, g.MaxDigits = cmp.Or(g.NumDigits, g.MinDigits, 1), cmp.Or(g.NumDigits, g.MaxDigits, maxDigits)
+	g.Timeout, g.Between = cmp.Or(g.Timeout, 10), cmp.Or(g.Between, 5)
+	return errors.Join(within("say", g.Say), within("play", g.Play))
+}
+
+// within checks a verb that is a property of another, if it is there.
+func within[T any, P interface {
+	*T
+	Action
+}](name string, inner P) error {
+	if inner == nil {
+		return nil
+	}
+	if err := inner.check(); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// Pause is silence.
+type Pause struct {
+	plain
+	Length Seconds `json:"length"`
+}
+
+// DTMF presses keys.
+type DTMF struct {
+	Keys string `json:"dtmf"`
+}
+
+func (d *DTMF) check() error { return Keys(d.Keys) }
+
+// Dial calls its targets at once, and connects the caller with the first who answers.
+type Dial struct {
+	Targets        []Target `json:"target"`
+	ActionHook     Hook     `json:"actionHook"`
+	ConfirmHook    Hook     `json:"confirmHook"`
+	AnswerOnBridge bool     `json:"answerOnBridge"`
+	CallerID       string   `json:"callerId"`
+	Music          string   `json:"dialMusic"`
+	Timeout        Seconds  `json:"timeout"`
+	TimeLimit      Seconds  `json:"timeLimit"`
+	Capture        Texts    `json:"dtmfCapture"`
+	DTMFHook       Hook     `json:"dtmfHook"`
+	Streams
+}
+
+// Streams are audio that goes to a program beside another verb.
+type Streams struct {
+	Listen *Listen `json:"listen"`
+	Stream *Listen `json:"stream"`
+}
+
+// Wanted is the one that is asked for; nil: none.
+func (s Streams) Wanted() *Listen { return cmp.Or(s.Stream, s.Listen) }
+
+const maxTargets = 10
+
+func (d *Dial) check() error {
+	for _, t := range d.Targets {
+		if err := t.Check(); err != nil {
+			return err
+		}
+	}
+	return errors.Join(needs(fmt.Sprintf("1 to %d in target", maxTargets), len(d.Targets) > 0 && len(d.Targets) <= maxTargets), within("stream", d.Wanted()))
+}
+
+// Conference brings the caller into one that has a name among those of the account.
+type Conference struct {
+	Name         string          `json:"name"`
+	Beep         bool            `json:"beep"`
+	Tag          string          `json:"memberTag"`
+	SpeakOnlyTo  string          `json:"speakOnlyTo"`
+	Starts       *bool           `json:"startConferenceOnEnter"`
+	Ends         bool            `json:"endConferenceOnExit"`
+	Most         int             `json:"maxParticipants"`
+	Muted        bool            `json:"joinMuted"`
+	ActionHook   Hook            `json:"actionHook"`
+	WaitHook     Hook            `json:"waitHook"`
+	EnterHook    Hook            `json:"enterHook"`
+	StatusHook   Hook            `json:"statusHook"`
+	StatusEvents []string        `json:"statusEvents"`
+	Record       json.RawMessage `json:"record"`
+	Streams
+}
+
+func (c *Conference) check() error {
+	return errors.Join(named(c.Name), needs("a memberTag of 100 bytes at most", len(c.Tag) <= maxName), within("stream", c.Wanted()))
+}
+
+// Enqueue has the caller wait in a queue of the account.
+type Enqueue struct {
+	Name       string  `json:"name"`
+	ActionHook Hook    `json:"actionHook"`
+	WaitHook   Hook    `json:"waitHook"`
+	Priority   *int    `json:"priority"` // the lowest is first
+	Timeout    Seconds `json:"timeout"`
+}
+
+func (e *Enqueue) check() error {
+	e.Priority = cmp.Or(e.Priority, new(999))
+	return named(e.Name)
+}
+
+// Dequeue connects an agent with the first caller of a queue.
+type Dequeue struct {
+	Name       string  `json:"name"`
+	ActionHook Hook    `json:"actionHook"`
+	Timeout    Seconds `json:"timeout"`
+	Beep       bool    `json:"beep"`
+	Call       string  `json:"callSid"`
+}
+
+func (d *Dequeue) check() error {
+	d.Timeout = cmp.Or(d.Timeout, 5)
+	return named(d.Name)
+}
+
+// Listen sends audio to a WebSocket, and plays what comes from there.
+type Listen struct {
+	URL         string          `json:"url"`
+	Format      string          `json:"format"` // jambonz or twilio
+	Name        string          `json:"name"`   // of the participant, in a conference
+	Auth        Auth            `json:"wsAuth"`
+	Mix         string          `json:"mixType"` // mono, stereo, mixed or speakers
+	Rate        int             `json:"sampleRate"`
+	Metadata    json.RawMessage `json:"metadata,omitempty"`
+	ActionHook  Hook            `json:"actionHook"`
+	FinishOnKey string          `json:"finishOnKey"`
+	Longest     Seconds         `json:"maxLength"`
+	PassKeys    bool            `json:"passDtmf"`
+	Beep        bool            `json:"playBeep"`
+	OneWay      bool            `json:"disableBidirectionalAudio"`
+	Back        struct {
+		Enabled *bool `json:"enabled"`
+		Rate    int   `json:"sampleRate"`
+	} `json:"bidirectionalAudio"`
+	Enable *bool `json:"enable"` // in config: false ends the one that runs
+}
+
+func (l *Listen) check() error {
+	if l.Enable != nil && !*l.Enable {
+		return nil
+	}
+	l.Format, l.Mix, l.Rate = cmp.Or(l.Format, "jambonz"), cmp.Or(l.Mix, "mono"), cmp.Or(l.Rate, 8000)
+	l.Back.Rate, l.OneWay = cmp.Or(l.Back.Rate, l.Rate), l.OneWay || l.Back.Enabled != nil && !*l.Back.Enabled
+	rates := []int{8000, 16000, 24000, 32000, 48000}
+	switch {
+	case l.Format != "jambonz" && l.Format != "twilio":
+		return fmt.Errorf("there is no format %.20q; there are jambonz and twilio", l.Format)
+	case !slices.Contains([]string{"mono", "stereo", "mixed", "speakers"}, l.Mix):
+		return fmt.Errorf("there is no mixType %.20q; there are mono, stereo, mixed and speakers", l.Mix)
+	case l.Format == "twilio" && (l.Rate != 8000 || l.Back.Rate != 8000):
+		return errors.New("the format twilio has the sampleRate 8000 alone")
+	case !slices.Contains(rates, l.Rate) || !slices.Contains(rates, l.Back.Rate):
+		return fmt.Errorf("the sampleRate must be one of %v", rates)
+	}
+	return errors.Join(needs("a url", l.URL != "" && len(l.URL) <= maxURL), named(cmp.Or(l.Name, "-")))
+}
+
+// Verb is the same as one, to be sent to another node.
+func (l Listen) Verb() (v Verb, err error) {
+	text, err := json.Marshal(struct {
+		Verb string `json:"verb"`
+		Listen
+	}{"listen", l})
+	if err != nil {
+		return v, fmt.Errorf("listen: %w", err)
+	}
+	return v, v.UnmarshalJSON(text)
+}
+
+// Redirect has another hook say how the call goes on.
+type Redirect struct {
+	ActionHook Hook `json:"actionHook"`
+	StatusHook Hook `json:"statusHook"`
+}
+
+func (r *Redirect) check() error { return needs("an actionHook", r.ActionHook.URL != "") }
+
+// Decline refuses a call that is not answered.
+type Decline struct {
+	Status int `json:"status"`
+}
+
+func (d *Decline) check() error {
+	return needs("a status of 400 to 699, but not 401 or 407", d.Status >= 400 && d.Status < 700 && d.Status != 401 && d.Status != 407)
+}
+
+// Refer asks the caller's telephone to call somebody else.
+type Refer struct {
+	To         string `json:"referTo"`
+	ActionHook Hook   `json:"actionHook"`
+	EventHook  Hook   `json:"eventHook"`
+}
+
+func (r *Refer) check() error { return needs("a referTo", r.To != "" && len(r.To) <= maxURL) }
+
+// Config sets what holds for the rest of the call.
+type Config struct {
+	Voice  *Voice  `json:"synthesizer"`
+	Notify *bool   `json:"notifyEvents"`
+	Record *Record `json:"record"`
+	Streams
+}
+
+func (c *Config) check() error {
+	return errors.Join(within("record", c.Record), within("stream", c.Wanted()))
+}
+
+// Record begins or ends a recording.
+type Record struct {
+	Action string `json:"action"`
+}
+
+// On says which of the two.
+func (r Record) On() bool {
+	return r.Action == "startCallRecording" || r.Action == "resumeCallRecording"
+}
+
+// Check says whether it is either.
+func (r Record) Check() error {
+	return needs("the action startCallRecording, stopCallRecording, pauseCallRecording or resumeCallRecording",
+		r.On() || r.Action == "stopCallRecording" || r.Action == "pauseCallRecording")
+}
+
+func (r *Record) check() error { return r.Check() }
+
+// Tag has data told with each hook.
+type Tag struct {
+	Data json.RawMessage `json:"data"`
+}
+
+// MaxTag bounds it, in bytes: other nodes keep it with the call.
+const MaxTag = 1000
+
+func (t *Tag) check() error {
+	return needs(fmt.Sprintf("an object of %d bytes at most in data", MaxTag), len(t.Data) > 0 && t.Data[0] == '{' && len(t.Data) <= MaxTag)
+}
+
+// VoiceMail records a message.
+type VoiceMail struct {
+	Mail        string  `json:"mail"`
+	Longest     Seconds `json:"maxLength"`
+	FinishOnKey string  `json:"finishOnKey"`
+	ActionHook  Hook    `json:"actionHook"`
+}
+
+func (v *VoiceMail) check() error {
+	v.Longest, v.FinishOnKey = cmp.Or(v.Longest, 120), cmp.Or(v.FinishOnKey, "#")
+	return needs("a maxLength of 600 seconds at most", v.Longest <= 600)
+}

@@ -1,0 +1,62 @@
+package acceptance
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+// Callers wait at two nodes, and that of the first one is killed. It keeps its place, and its program is told that it goes on.
+// An agent gets the urgent caller, and then it. A reader of events at the killed node goes on at another.
+func TestQueueOutlivesItsNode(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 4*time.Minute)
+	c := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
+	a1, a2, a3 := c.nodes["a1"], c.nodes["a2"], c.nodes["a3"]
+	p := startProgram(t, ctx, map[string]string{
+		"/usual":  `[{"verb":"enqueue","name":"help","waitHook":"/waits","actionHook":"/left"}]`,
+		"/urgent": `[{"verb":"enqueue","name":"help","priority":1}]`,
+		"/waits":  `[{"verb":"play","url":"/tone/5"}]`,
+		"/agent":  `[{"verb":"dequeue","name":"help","timeout":60},{"verb":"dequeue","name":"help","timeout":60},{"verb":"hangup"}]`})
+	for number, path := range map[string]string{"4930111": "/usual", "4930112": "/urgent", "4930113": "/agent"} {
+		lead(t, ctx, a1, "acme-1", number, "--url", p.ws(path))
+	}
+	whole, broken := follow(t, ctx, "queue,call", a1), follow(t, ctx, "queue,call", a2, a3)
+	first, second, urgent, agent := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{}), phone(t, 2, baresip.Options{}), phone(t, 3, baresip.Options{})
+	must(t, first.Call(ctx, "4930111", a2.SIP()))
+	waiting(t, ctx, a1, "acme-1", 1)
+	must(t, second.Call(ctx, "4930111", a3.SIP()))
+	p.told("/waits", "from", second.Name(), "queue_position", "1")
+	must(t, urgent.Call(ctx, "4930112", a1.SIP()))
+	before := waiting(t, ctx, a1, "acme-1", 3)
+	must(t, first.Hears(ctx, tone.Caller(5), time.Second))
+
+	a2.Kill9()
+	p.told("session:reconnect", "from", first.Name())
+	if after := waiting(t, ctx, a1, "acme-1", 3); !slices.EqualFunc(after.Callers, before.Callers, func(a, b v1.QueuedCall) bool { return a == b }) {
+		t.Errorf("the queue was %+v, and is %+v", before, after)
+	}
+	must(t, agent.Call(ctx, "4930113", a3.SIP()))
+	talk(t, ctx, urgent, 2, agent, 3)
+	must(t, urgent.Hangup(ctx))
+	talk(t, ctx, first, 0, agent, 3)
+	order(t, ctx, a1, "/accounts/acme-1/queues/help/next", "", `{"verbs":[{"verb":"play","url":"/tone/6"},{"verb":"hangup"}]}`)
+	must(t, second.Hears(ctx, tone.Caller(6), 500*time.Millisecond))
+	must(t, first.Hangup(ctx))
+	p.told("/left", "from", first.Name(), "queue_result", "bridged")
+	closedByNode(t, ctx, agent)
+
+	all := whole.until("call.ended", 4)
+	if got := broken.until("call.ended", 4); !slices.EqualFunc(got, all, sameEvent) {
+		t.Errorf("the reader who has lost its node has\n%v\nand the other one\n%v", got, all)
+	}
+	inOrder(t, all, first.Name(), "call.started", "call.answered", "queue.entered", "call.joined", "queue.left", "call.ended")
+	if records := charges(t, func(args ...string) string { return command(t, ctx, a1, args...) }, 4); len(records) != 4 {
+		t.Errorf("the records: %+v", records)
+	}
+	c.balanced()
+}

@@ -1,0 +1,94 @@
+package sites
+
+import (
+	"context"
+	"encoding/json"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/lab"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+// events reads those of queues at a node. next gives the site and the type of the next one.
+func (w *world) events(at string) (next func() string) {
+	w.Helper()
+	node := w.process(at)
+	there, err := w.Callers(node.Site)
+	w.must(err)
+	address := &url.URL{Scheme: "ws", Host: node.At(lab.HTTPPort).String(), Path: "/api/v1/events", RawQuery: "type=queue"}
+	conn, err := socket.Dial(w.ctx, there.DialContext, address, "", map[string][]string{"Authorization": {"Bearer " + w.operator.Token()}}, 1<<20)
+	w.must(err)
+	w.Cleanup(conn.Close)
+	next = func() string {
+		w.Helper()
+		within, cancel := context.WithTimeout(w.ctx, patience)
+		defer cancel()
+		defer context.AfterFunc(within, conn.Close)()
+		for {
+			var m events.Message
+			text, _, err := conn.Read()
+			if w.must(err, json.Unmarshal(text, &m)); m.Type != events.TypeCursor {
+				return strings.TrimSpace(m.Site + " " + string(m.Type))
+			}
+		}
+	}
+	next() // it is ready
+	return next
+}
+
+// A site is cut off from the other one and from the database. A caller there waits in a queue, an agent takes it, a command mutes it,
+// and a reader there is told. A reader at the other site is told when the link is back.
+func TestProgramsAtASiteThatIsCutOff(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1, 1)
+	const help = "4989777"
+	script := filepath.Join(t.TempDir(), "help.yaml")
+	w.must(os.WriteFile(script, []byte("hooks: {/: [{verb: dequeue, name: help, if: {from: agent}}, {verb: enqueue, name: help, unless: {from: agent}}]}"), 0o600))
+	var accounts []v1.Account
+	w.must(json.Unmarshal([]byte(w.do("beta-1", "accounts", "list", "-o", "json")), &accounts))
+	w.do("beta-1", "applications", "add", "Help", "--account", accounts[0].ID, "--script", script)
+	w.do("beta-1", "numbers", "add", help, "--application", "Help")
+	added := time.Now()
+	w.until("the node has copied them", func() bool {
+		return w.metrics("beta-1")["conclave_copy_age_seconds"] < time.Since(added).Seconds()-2
+	})
+	near, far := w.events("beta-1"), w.events("alpha-1")
+	w.cut("beta", "alpha")
+	w.cut("beta", "db")
+
+	phone, err := w.Phone("beta")
+	w.must(err)
+	call := func(from string, nth int) one {
+		c, err := phone.Call(w.ctx, caller.Dial{To: w.process("beta-1").At(lab.SIPPort), Number: help, From: from, Tone: int(tone.Caller(nth))})
+		w.must(err)
+		w.stays++
+		return one{c, int(tone.Caller(nth))}
+	}
+	ann, told := call("ann", 0), []string{near()}
+	agent := call("agent", 1)
+	w.hear(ann, agent)
+	var calls []v1.LiveCall
+	w.must(json.Unmarshal([]byte(w.do("beta-1", "calls", "live", "--number", "ann", "-o", "json")), &calls))
+	w.do("beta-1", "calls", "mute", calls[0].ID)
+	w.deaf([]one{agent}, []one{ann})
+	told = append(told, near())
+	w.hangUp(ann)
+	w.until("the agent is let go", func() bool { _, ended := agent.Ended(); return ended })
+
+	w.heal("beta", "alpha")
+	w.heal("beta", "db")
+	if told = append(told, far(), far()); !slices.Equal(told, slices.Repeat([]string{"beta queue.entered", "beta queue.left"}, 2)) {
+		t.Errorf("the two readers were told %q", told)
+	}
+	w.over()
+}

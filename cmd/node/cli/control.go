@@ -1,0 +1,147 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+// controlCommands are about calls that are going on. The API has more.
+func controlCommands(c *connection) []*cobra.Command {
+	off := false
+	toggle := func(cmd *cobra.Command) *cobra.Command {
+		cmd.Flags().BoolVar(&off, "off", false, "undo it")
+		return cmd
+	}
+	state := func([]string) any { return v1.Switch{On: !off} }
+	return []*cobra.Command{liveCalls(c), makeCall(c),
+		callCommand(c, "end ID", "End a call", nil),
+		toggle(callCommand(c, "hold ID", "Put a call on hold", state)),
+		toggle(callCommand(c, "mute ID", "Mute a call", state)),
+		callCommand(c, "whisper ID TEXT", "Say something to a call alone", func(args []string) any { return v1.Words{Text: args[1]} }),
+		callCommand(c, "transfer ID TO", "Connect a call with a number, a SIP user or a SIP URI", func(args []string) any { return targetOf(args[1]) }),
+		callCommand(c, "bridge ID OTHER", "Have two calls talk to one another", func(args []string) any { return v1.OtherCall{Call: args[1]} }),
+	}
+}
+
+// callCommand gives a call the command that use begins with. body is nil if that has none.
+func callCommand(c *connection, use, short string, body func(args []string) any) *cobra.Command {
+	words := strings.Fields(use)
+	return &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(len(words) - 1),
+		RunE: c.run(func(t task) error {
+			var sent any
+			if body != nil {
+				sent = body(t.args)
+			}
+			if err := client.Send(t, t.node, http.MethodPost, client.Path("calls", t.args[0], words[0]), sent, nil); err != nil {
+				return err
+			}
+			t.done("done")
+			return nil
+		})}
+}
+
+// targetOf takes what has letters for a name.
+func targetOf(typed string) v1.Target {
+	switch {
+	case strings.HasPrefix(typed, "sip:"):
+		return v1.Target{SIP: typed}
+	case strings.ToLower(typed) != strings.ToUpper(typed):
+		return v1.Target{User: typed}
+	}
+	return v1.Target{Number: typed}
+}
+
+func liveCalls(c *connection) *cobra.Command {
+	var number, account string
+	cmd := &cobra.Command{Use: "live", Short: "List the calls that are going on, at all nodes in reach", Args: cobra.NoArgs,
+		RunE: c.run(func(t task) error {
+			q := query{longPages()}
+			q.add("number", number)
+			q.add("account", account)
+			return table(t.printer, client.List[v1.LiveCall](t, t.node, "/live-calls", q.Values), "ID FROM TO STATUS STARTED NODE WITH QUEUE", func(v v1.LiveCall) []any {
+				return []any{v.ID, v.From, v.To, v.Status, v.StartedAt, v.Node.Node, v.RoomName, v.Queue}
+			})
+		})}
+	cmd.Flags().StringVar(&number, "number", "", "only from or to this `NUMBER` or SIP user")
+	cmd.Flags().StringVar(&account, "account", "", "only those that this `ACCOUNT` pays for")
+	return cmd
+}
+
+func makeCall(c *connection) *cobra.Command {
+	var in v1.NewCall
+	var account string
+	cmd := &cobra.Command{Use: "make TO --account NAME", Short: "Call a number, a SIP user or a SIP URI", Args: cobra.ExactArgs(1),
+		Example: "  conclave calls make \"+49 89 1234567\" --account conf1234 --application Reminder\n  conclave calls make bob --account conf1234 --join CALL",
+		RunE: c.run(func(t task) error {
+			in.To = targetOf(t.args[0])
+			var v v1.Commanded
+			if err := client.Send(t, t.node, http.MethodPost, client.Path("accounts", account, "calls"), in, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	f := cmd.Flags()
+	f.StringVar(&account, "account", "", "who pays: name or id")
+	f.StringVar(&in.Application, "application", "", "`APPLICATION` that steers the call when it is answered")
+	f.StringVar(&in.Join, "join", "", "`CALL` whose conference it comes into")
+	f.StringVar(&in.From, "from", "", "`NUMBER` of the customer that is shown")
+	_ = cmd.MarkFlagRequired("account") // the flag is there
+	cmd.MarkFlagsOneRequired("application", "join")
+	return cmd
+}
+
+func queuesCommand() *cobra.Command {
+	return group("queues", "See who waits for an agent", "Applications put callers into queues. A queue is there while somebody is in it.",
+		func(c *connection) []*cobra.Command {
+			return []*cobra.Command{{Use: "list ACCOUNT", Short: "List an account's queues", Args: cobra.ExactArgs(1),
+				RunE: c.run(func(t task) error {
+					return table(t.printer, client.List[v1.Queue](t, t.node, client.Path("accounts", t.args[0], "queues"), nil), "NAME WAITING LONGEST AGENTS-WAITING TALKING",
+						func(q v1.Queue) []any {
+							return []any{q.Name, q.Waiting, time.Duration(q.LongestWait) * time.Second, q.Agents, q.Talking}
+						})
+				})}}
+		})
+}
+
+func eventsCommand() *cobra.Command {
+	c := &connection{}
+	var types []string
+	var customer, account, number, cursor string
+	cmd := &cobra.Command{Use: "events", Short: "Print what happens to calls, conferences, queues and balances", Args: cobra.NoArgs,
+		Long:    "Prints one event in each line, as JSON, until it is stopped. docs/events.md tells more.",
+		Example: "  conclave events --type call,queue --account conf1234",
+		RunE: c.run(func(t task) error {
+			id, err := t.customer(customer)
+			if err != nil {
+				return err
+			}
+			q := newQuery()
+			for name, value := range map[string]string{"customer": id, "account": account, "number": number, "cursor": cursor, "type": strings.Join(types, ",")} {
+				q.add(name, value)
+			}
+			for message, err := range t.node.Events(t, q.Values) {
+				if err != nil && t.Err() == nil {
+					return errors.Join(err, errors.New("go on with --cursor, and that of the last line"))
+				} else if err == nil {
+					fmt.Fprintf(t.w, "%s\n", message)
+				}
+			}
+			return nil
+		})}
+	c.flags(cmd)
+	f := cmd.Flags()
+	f.StringSliceVar(&types, "type", nil, "only these `TYPES`, such as call.ended, or call for all that begin so; left out: all but speaker")
+	f.StringVar(&customer, "customer", "", "only those of this `CUSTOMER`: id or name")
+	f.StringVar(&account, "account", "", "only those of this `ACCOUNT`: id or name")
+	f.StringVar(&number, "number", "", "only those of calls from or to this `NUMBER`")
+	f.StringVar(&cursor, "cursor", "", "begin after the event that had this `CURSOR`")
+	return cmd
+}

@@ -1,0 +1,73 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/mail"
+	"github.com/conclave-voice/conclave/api/webhook"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/program"
+	"github.com/conclave-voice/conclave/callflow/sounds"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// usualSpeech is what conclave dev speaks by, if the machine has it.
+const usualSpeech = "espeak-ng --stdout -v {language}"
+
+// speech reads how programs have texts spoken.
+func (c Config) speech() (sounds.Speech, error) {
+	if _, err := exec.LookPath("espeak-ng"); c.Speech == "" && c.Seed && err == nil {
+		c.Speech = usualSpeech
+	}
+	var key []byte
+	if c.SpeechKeyFile != "" {
+		var err error
+		if key, err = os.ReadFile(c.SpeechKeyFile); err != nil {
+			return sounds.Speech{}, fmt.Errorf("--speech-key-file: %w; name a file with the key of the speech server", err)
+		}
+	}
+	speech, err := sounds.NewSpeech(c.Speech, strings.TrimSpace(string(key)))
+	if err != nil {
+		return speech, fmt.Errorf("--speech: %w; name a URL, or a command such as %q", err, usualSpeech)
+	}
+	return speech, nil
+}
+
+// programs is what calls need that programs of customers steer. Their addresses pass the guard that webhooks have.
+func (n *Node) programs(s settings) program.Config {
+	reach := n.reach()
+	n.outward = &http.Transport{DialContext: reach.Dial, MaxResponseHeaderBytes: 16 << 10, MaxIdleConnsPerHost: 16, MaxIdleConns: 256,
+		// Node.js closes a connection after 5 s, and a request that meets that would fail.
+		IdleConnTimeout: 4 * time.Second}
+	return program.Config{Check: reach.CheckURL, Dial: reach.Dial, Clock: n.clock, Logger: n.logger.Named("program"),
+		Client: &http.Client{Transport: n.outward, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
+		Sounds: sounds.New(sounds.Config{Client: &http.Client{Transport: n.outward}, Speech: s.speech, Clock: n.clock, Logger: n.logger.Named("program")})}
+}
+
+// sendVoiceMail sends a message to one of the customer's people. Other addresses would let customers send mail to anybody.
+func (n *Node) sendVoiceMail(ctx context.Context, call control.Call, to string, wav []byte) error {
+	address, _, err := store.CleanEmail(to)
+	if err != nil {
+		return err
+	}
+	if _, err := n.store.PersonByEmail(ctx, store.Scope{CustomerID: call.Customer}, address); errors.Is(err, store.ErrNotFound) {
+		return fmt.Errorf("%s is none of the customer's people; add it with conclave people add", address)
+	} else if err != nil {
+		return err
+	}
+	text := fmt.Sprintf("%s has called %s at %s UTC, and left the message that is attached.\n", call.From, call.To, call.StartedAt.Format(time.DateTime))
+	return n.mail.Send(address, "Voice mail from "+call.From, text, mail.Attachment{Name: "message.wav", Type: "audio/wav", Content: wav})
+}
+
+// feedWebhooks has webhooks told of the stream's events.
+func (n *Node) feedWebhooks(ctx context.Context) error {
+	feed := &webhook.Feed{Store: n.store, Hub: n.events, Deliverer: n.webhooks, Leads: func() bool { return n.cluster == nil || n.cluster.Raft().Leading }}
+	return feed.Run(ctx)
+}

@@ -1,0 +1,131 @@
+package mixer
+
+import (
+	"github.com/conclave-voice/conclave/media/playout"
+	"github.com/conclave-voice/conclave/media/session"
+)
+
+// Wire carries audio to a program, and back. It is called in the tick: it must not block, must not call the mixer or its
+// ports, and keeps no slice that it is given.
+type Wire interface {
+	// Form is asked once: the rates in Hz of what goes out and of what comes back, and whether Voice is wanted.
+	Form() (out, back int, voices bool)
+	// Pull fills a frame with what the program says; false: it is silent.
+	Pull(frame []int16) bool
+	// Voice is one of those whom the port hears in this tick, by the name of its port.
+	Voice(name string, frame []int16)
+	// Push ends a tick: what the port's caller has said, and what it has heard.
+	Push(said, heard []int16)
+}
+
+// wiring is a wire at its port. The tick owns it.
+type wiring struct {
+	Wire
+	out, back int
+	voices    map[*Port]*converter // nil: they are not wanted
+	said      []int16              // by the caller in this tick; nil: nothing
+	up, down  converter
+	in        converter
+}
+
+func newWiring(w Wire) *wiring {
+	if w == nil {
+		return nil
+	}
+	out, back, voices := w.Form()
+	made := &wiring{Wire: w, out: out, back: back}
+	if voices {
+		made.voices = map[*Port]*converter{}
+	}
+	return made
+}
+
+// SetWire has a program hear the caller, and the caller alone hear the program, in whatever mixer; nil ends that.
+func (p *Port) SetWire(w Wire) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.wire = newWiring(w)
+}
+
+// wireRate is that of a port without a telephone.
+const wireRate = 16000
+
+// NewWirePort makes the port of a participant that is a program. It is silent and deaf, as any new one.
+func NewWirePort(w Wire) *Port {
+	p := NewPort(nil, nil)
+	p.wire = newWiring(w)
+	return p
+}
+
+// SetName says how wires know the port. It is not to be changed while the port is in a mixer.
+func (p *Port) SetName(name string) { p.name = name }
+
+// takeWire is take for such a participant. What it says while it may not is lost, as with a telephone.
+func (p *Port) takeWire(m *Mixer) {
+	p.rate = wireRate
+	status := playout.Voice
+	if p.in = p.wire.pull(m, wireRate); p.in == nil {
+		p.in, status = m.silence(wireRate), playout.Silence
+	}
+	if p.input.may = p.mode.Speaks; p.input.may {
+		p.input.listen(p.in, p.rate, status, m.config.AutoGain)
+	}
+}
+
+func (m *Mixer) silence(rate int) []int16 {
+	frame := m.scratch.Narrow(rate / 50)
+	clear(frame)
+	return frame
+}
+
+// pull is what the program says in this tick, at a rate; nil: nothing.
+func (w *wiring) pull(m *Mixer, rate int) []int16 {
+	frame := m.scratch.Narrow(w.back / 50)
+	if !w.Pull(frame) {
+		return nil
+	}
+	return w.in.at(rate, frame, m.tick, m.scratch)
+}
+
+// push gives the program a tick, in which the port has heard a frame.
+func (w *wiring) push(m *Mixer, p *Port, heard []int16) {
+	if w.voices != nil && m.shared(p) == &m.full {
+		w.pushVoices(m, p)
+	}
+	said := m.silence(w.out)
+	if w.said != nil {
+		said, w.said = w.up.at(w.out, w.said, m.tick, m.scratch), nil
+	}
+	w.Push(said, w.down.at(w.out, heard, m.tick, m.scratch))
+}
+
+func (w *wiring) pushVoices(m *Mixer, p *Port) {
+	for _, speaker := range m.heard {
+		if speaker == p && p.media == nil || speaker.turn.quiet > trailing {
+			continue
+		}
+		if w.voices[speaker] == nil {
+			w.voices[speaker] = &converter{}
+		}
+		voice := m.scratch.Narrow(len(speaker.input.own))
+		for i, v := range speaker.input.own {
+			voice[i] = saturate(v)
+		}
+		w.Voice(speaker.name, w.voices[speaker].at(w.out, voice, m.tick, m.scratch))
+	}
+	for speaker, c := range w.voices {
+		if c.last+1 < m.tick {
+			delete(w.voices, speaker)
+		}
+	}
+}
+
+// at is a frame at a rate.
+func (c *converter) at(rate int, frame []int16, tick uint64, scratch *session.Scratch) []int16 {
+	if len(frame) == rate/50 {
+		return frame
+	}
+	out := scratch.Narrow(rate / 50)
+	c.run(out, frame, 50*len(frame), rate, tick)
+	return out
+}

@@ -1,0 +1,50 @@
+package conference
+
+import (
+	"fmt"
+
+	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A program that hears a conference is a participant like others: it has a name, and can be muted and ejected. Callers are told of it as
+// of a recording. It keeps no conference open, and does not follow one to another node.
+
+// Attend lets a program in. The errors are those of Host.Admit and Seat.Enter.
+func (c *Conference) Attend(name string, by mixer.Wire) (*Seat, error) {
+	if <-c.opened; c.room.Pair {
+		return nil, fmt.Errorf("%w: of two telephones that are connected, listen to a call", roster.ErrForbidden)
+	}
+	a := Admission{Room: *c.room, Role: store.RoleSpeaker, Participant: store.NewParticipantID(), Caller: name, Kind: c.row.Kind, Epoch: c.row.Epoch, Alone: c.alone,
+		Traits: roster.Traits{Program: true}}
+	if _, _, err := c.host.reserve(a); err != nil {
+		return nil, err
+	}
+	s, err := c.seat(a)
+	if err != nil {
+		c.host.unreserve(c.room.AccountID, a.Mixer)
+		return nil, fmt.Errorf("%w: %w", roster.ErrEnded, err)
+	}
+	return s, s.Enter(mixer.NewWirePort(by), nil)
+}
+
+// Participant is whose seat it is.
+func (s *Seat) Participant() store.ParticipantID { return s.id }
+
+// soundProgram tells callers that the first program has come, or that the last one has gone. The lock is held.
+func (b *Branch) soundProgram(come bool) {
+	r := b.last().roster
+	if r.Recording().On() && !r.Recording().Silent || r.Ended() || come && r.Programs() > 1 || !come && r.Programs() > 0 {
+		return
+	}
+	words := prompt.RecordingStopped
+	if come {
+		words = prompt.RecordingStarted
+	}
+	b.tellAll(b.announce.say(words)...)
+	for id, c := range b.callers {
+		c.toldRecorded = come && b.mode(id).Hears
+	}
+}

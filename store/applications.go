@@ -1,0 +1,75 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+)
+
+// Applications keeps the programs of customers that answer calls.
+type Applications interface {
+	// PutApplication adds an application, or replaces the one with its id. ErrConflict: its name is taken.
+	// If it is for its account's telephones, no other is any more.
+	PutApplication(ctx context.Context, p Program) error
+	// Application finds one by its id or its name. ErrConflict: several customers have one of that name.
+	Application(ctx context.Context, s Scope, idOrName string) (Program, error)
+	// PhonesApplication is the one that takes the calls of an account's SIP users.
+	PhonesApplication(ctx context.Context, account AccountID) (Program, error)
+	ListApplications(ctx context.Context, s Scope, p Page) ([]Program, error)
+	// DeleteApplication removes one. It is in use while an access number leads to it.
+	DeleteApplication(ctx context.Context, s Scope, id ApplicationID) error
+}
+
+// Program is an application of a customer. It says, by verbs, what is to happen in a call.
+type Program struct {
+	ID         ApplicationID
+	CustomerID CustomerID
+	AccountID  AccountID // pays for its calls
+	Name       string    // unique among those of its customer; as CleanName gives it
+	// URL, FallbackURL and Script are asked in this order: the next one when one fails. Each may be empty.
+	URL, FallbackURL, Script string
+	StatusURL                string            // is told how calls go, and of the program's mistakes; empty: nobody is
+	Variables                map[string]string // that the program is given with each call
+	Secret                   string            // signs the requests
+	Phones                   bool              // it takes what the account's SIP users dial, if that is nothing else
+	Trusted                  []string          // networks and names of SIP hosts that it may call, as in Forwarding
+	HomeSite                 string            // of its conferences
+	CreatedAt                time.Time
+}
+
+// What an application has at most.
+const (
+	MaxScript    = 32 << 10 // bytes
+	maxVariables = 50
+	maxVariable  = 1000 // bytes of a name with its value
+)
+
+func (p Program) Validate() error {
+	if p.URL+p.Script == "" {
+		return invalid("application", p.Name, "give it a URL or a script")
+	}
+	if len(p.Script) > MaxScript {
+		return invalid("script of the application", p.Name, fmt.Sprintf("it has %d bytes; write at most %d", len(p.Script), MaxScript))
+	}
+	if len(p.Variables) > maxVariables {
+		return invalid("variables of the application", p.Name, fmt.Sprintf("give at most %d", maxVariables))
+	}
+	for name, value := range p.Variables {
+		if name == "" || len(name)+len(value) > maxVariable {
+			return invalid("variable", name, fmt.Sprintf("give it a name, and at most %d bytes", maxVariable))
+		}
+	}
+	return first(identified("application id", p.ID), identified("account of the application", p.AccountID), needed("application name", p.Name),
+		ValidateProgramURL(p.URL), ValidateProgramURL(p.FallbackURL), ValidateProgramURL(p.StatusURL))
+}
+
+// ValidateProgramURL says what is wrong with the address of a program, if there is one.
+func ValidateProgramURL(address string) error {
+	u, err := url.Parse(address)
+	if address != "" && (err != nil || !slices.Contains([]string{"https", "http", "wss", "ws"}, u.Scheme) || u.Hostname() == "" || len(address) > maxURL) {
+		return invalid("URL", address, fmt.Sprintf("write https://HOST/PATH or wss://HOST/PATH, in at most %d bytes", maxURL))
+	}
+	return nil
+}
