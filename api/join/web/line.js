@@ -1,4 +1,5 @@
-// The call. When its socket or its audio fails, a new call names the old one, and the node gives it the same seat.
+// The call. When its audio loses its way, ICE is restarted. When that fails, or the socket does, a new call names the old one, and the
+// node gives it the same seat.
 
 const pingEvery = 1500; // ms
 const deadAfter = 4000; // without anything by the socket, or without a way for audio
@@ -73,8 +74,19 @@ export class Line extends EventTarget {
       attempt.seeksWay = this.#awaySince = undefined;
       this.#tell('away', false);
     }));
-    // Before JsSIP learns of it: that would hang up, and so give the seat away.
-    audio.addEventListener('iceconnectionstatechange', current(() => /disconnected|failed/.test(audio.iceConnectionState) && this.#noWay(attempt)), { capture: true });
+    // Before JsSIP learns of a failure: that would hang up, and so give the seat away.
+    audio.addEventListener('iceconnectionstatechange', current(() => {
+      if (audio.iceConnectionState === 'failed') this.#noWay(attempt);
+      if (audio.iceConnectionState === 'disconnected') this.#restart(attempt);
+    }), { capture: true });
+  }
+
+  /** restart has audio look for another way within the same call: an ICE restart. If that finds none, look makes a new call. */
+  #restart(attempt) {
+    if (attempt.seeksWay) return;
+    attempt.seeksWay = performance.now();
+    this.#tell('away', true);
+    if (!attempt.session.renegotiate({ rtcOfferConstraints: { iceRestart: true } })) this.#noWay(attempt);
   }
 
   #news(news) {
@@ -87,7 +99,7 @@ export class Line extends EventTarget {
   #look(attempt) {
     const now = performance.now();
     if (attempt.pinged > attempt.lastSign && now - attempt.pinged > deadAfter - pingEvery) return this.#lost();
-    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#turn && !attempt.relays ? 1 : 3)) return this.#noWay(attempt);
+    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#heard || this.#turn && !attempt.relays ? 1 : 3)) return this.#noWay(attempt);
     if (!(attempt.pinged > attempt.lastSign)) attempt.pinged = now;
     if (attempt.socket.isConnected()) attempt.socket.send('\r\n\r\n');
   }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/node"
@@ -150,4 +151,47 @@ func TestEncryptedCallersOutliveTheirNode(t *testing.T) {
 	}
 	c.hungUp("a1", 3)
 	c.balanced()
+}
+
+// The way of a browser's audio is lost, as when a NAT forgets it, and its WebSocket is not. It finds another way within the same call.
+func TestBrowserRestartsICE(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 3*time.Minute)
+	if !isAlone() {
+		againAlone(t, ctx)
+		return
+	}
+	n := startNode(t, ctx)
+	p, b := phone(t, 0, baresip.Options{}), browser.Speaking(t, tone.Caller(1))
+	dialIn(t, ctx, n, p, hostCode)
+	b.Open(linkTo(t, ctx, n, "Demo room", "--name", "Ann"))
+	b.Listen()
+	b.Click("main", "Join")
+	b.Hears(tone.Caller(0))
+	b.Evaluate(`window.way = () => connections[0].getSenders()[0].transport.iceTransport.getSelectedCandidatePair().local.port;
+		document.body.append(Object.assign(document.createElement('output'), { id: 'way', textContent: way() }))`)
+	lost := b.Read("#way")
+	filter(t, ctx, nil, "table ip lost { chain in { type filter hook input priority 0; udp sport "+lost+" drop; udp dport "+lost+" drop; }; }")
+	b.HearsNone(tone.Caller(0))
+	b.Hears(tone.Caller(0))
+	must(t, p.Hears(ctx, tone.Caller(1), time.Second))
+	b.Holds("connections.length === 1 && way() !== " + lost)
+	b.Shows("You are in.", "2 people")
+}
+
+// A browser whose node is an edge is mixed behind it.
+func TestBrowserAtAnEdge(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	c := startCluster(t, ctx, []string{"inside1", "inside2", "edge"})
+	p, b := c.call(0, "edge"), browser.Speaking(t, tone.Caller(1))
+	b.Open(linkTo(t, ctx, c.nodes["edge"], "Weekly", "--name", "Ann"))
+	b.Listen()
+	b.Click("main", "Join")
+	b.Shows("You are in.", "2 people")
+	b.Hears(tone.Caller(0))
+	hearsExactly(t, ctx, p, 2, 1)
+	b.Click("main", "Mute")
+	hearsExactly(t, ctx, p, 2)
 }
