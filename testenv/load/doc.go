@@ -22,5 +22,6 @@
 //	attendance.go, hear.go   who was there when, and what listeners heard of it
 //	target.go    the node; api.go questions to it, figures.go what it says of itself,
 //	             recordings.go its recordings
+//	commands.go  a customer's program beside the callers
 //	bare.go      what a bare loop costs on this machine
 package load

@@ -39,7 +39,7 @@ func picture(s Sound) [][]float64 {
 	size, step := samples(s.Rate, pictureWindow), samples(s.Rate, pictureStep)
 	var frames [][]float64
 	window := hann(size)
-	for first := 0; first+size <= len(s.Samples); first += step {
+	for first := 0; step > 0 && first+size <= len(s.Samples); first += step { // nothing at all has no rate
 		frame, shaped := make([]float64, 0, bands), window.shape(s.Samples[first:first+size])
 		for b := range bands {
 			frame = append(frame, max(pictureFloor, goertzel(shaped, s.Rate, bandFirst+bandStep*float64(b))))

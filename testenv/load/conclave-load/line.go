@@ -6,29 +6,31 @@ import (
 	"io"
 	"time"
 
+	"github.com/conclave-voice/conclave/testenv/load"
 	"github.com/conclave-voice/conclave/testenv/load/judge"
 )
 
 // line is what is told of a step.
 type line struct {
-	Callers       int           `json:"callers"`
-	Good          bool          `json:"good"`
-	LateP50       float64       `json:"lateP50Ms"`
-	LateP99       float64       `json:"lateP99Ms"`
-	LateP999      float64       `json:"lateP999Ms"`
-	LateMax       float64       `json:"lateMaxMs"`
-	LostPerMille  float64       `json:"lostPerMille"`
-	BadPercent    float64       `json:"badPercent"` // lost, or more than a frame late
-	LateTicks     uint64        `json:"lateTicks"`
-	SkippedTicks  uint64        `json:"skippedTicks"`
-	CPUShare      float64       `json:"cpuShare"`
-	CPUPerSecond  float64       `json:"cpuMicrosecondsPerParticipantSecond"`
-	BarePerSecond float64       `json:"systemCallsMicrosecondsPerParticipantSecond"` // what they cost alone, in the same run
-	Memory        float64       `json:"residentKilobytesPerParticipant"`             // beyond what the node had without callers
-	Heard         judge.Verdict `json:"heard"`
-	SenderP999    float64       `json:"toolLateP999Ms"`
-	Failed        int           `json:"callsFailed"`
-	Problems      []string      `json:"problems,omitempty"`
+	Callers       int            `json:"callers"`
+	Good          bool           `json:"good"`
+	LateP50       float64        `json:"lateP50Ms"`
+	LateP99       float64        `json:"lateP99Ms"`
+	LateP999      float64        `json:"lateP999Ms"`
+	LateMax       float64        `json:"lateMaxMs"`
+	LostPerMille  float64        `json:"lostPerMille"`
+	BadPercent    float64        `json:"badPercent"` // lost, or more than a frame late
+	LateTicks     uint64         `json:"lateTicks"`
+	SkippedTicks  uint64         `json:"skippedTicks"`
+	CPUShare      float64        `json:"cpuShare"`
+	CPUPerSecond  float64        `json:"cpuMicrosecondsPerParticipantSecond"`
+	BarePerSecond float64        `json:"systemCallsMicrosecondsPerParticipantSecond"` // what they cost alone, in the same run
+	Memory        float64        `json:"residentKilobytesPerParticipant"`             // beyond what the node had without callers
+	Heard         judge.Verdict  `json:"heard"`
+	SenderP999    float64        `json:"toolLateP999Ms"`
+	Commanded     load.Commanded `json:"commanded,omitzero"`
+	Failed        int            `json:"callsFailed"`
+	Problems      []string       `json:"problems,omitempty"`
 }
 
 const ticksPerSecond = 50
@@ -41,7 +43,7 @@ func (o *options) line(m measured) line {
 		CPUShare: cpu.Seconds() / o.duration.Seconds(), CPUPerSecond: float64(cpu.Microseconds()) / o.duration.Seconds() / n,
 		BarePerSecond: ticksPerSecond * float64(m.bare) / float64(time.Microsecond),
 		Memory:        float64(m.after.Memory-m.idle.Memory) / 1000 / n, Heard: m.report.Heard, SenderP999: ms(w.SenderLate.Quantile(0.999)),
-		Failed: calls.Failed, Problems: calls.Problems}
+		Failed: calls.Failed, Problems: calls.Problems, Commanded: m.commanded}
 	l.Good = calls.Failed == 0 && len(l.Heard.Faulty) == 0 && calls.Answered == m.callers && w.Received > 0 && l.BadPercent < o.bad &&
 		(o.limit == 0 || l.LateP999 <= ms(o.limit))
 	return l
@@ -69,6 +71,9 @@ func (o *options) print(out io.Writer, l line) {
 	fmt.Fprintf(out, "%8d %6.1f %6.1f %7.1f %6.1f %6.2f%% %6d %4.0f%% %7.0f %6.2f %7.0f %4d/%-4d %5.1f%s\n", l.Callers, l.LateP50, l.LateP99, l.LateP999, l.LateMax,
 		l.BadPercent, l.LateTicks+l.SkippedTicks, 100*l.CPUShare, l.CPUPerSecond, l.CPUPerSecond/l.BarePerSecond, l.Memory,
 		len(l.Heard.Faulty), l.Heard.Listeners, l.SenderP999, verdict)
+	if l.Commanded.Commands > 0 {
+		fmt.Fprintln(out, "        ", l.Commanded)
+	}
 	for _, p := range l.Problems {
 		fmt.Fprintln(out, "        ", p)
 	}

@@ -38,6 +38,7 @@ type options struct {
 	profiles            string
 	busy, onePort, srtp bool
 	ports               ports
+	commands            load.Commands
 }
 
 func rootCommand(p ports) *cobra.Command {
@@ -70,6 +71,8 @@ func holdCommand(o *options) *cobra.Command {
 	c := &cobra.Command{Use: "hold", Short: "Hold so many callers and tell how they fared", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.hold(cmd.Context(), cmd.OutOrStdout()) }}
 	c.Flags().IntVar(&o.first, "callers", 100, "how many")
+	c.Flags().IntVar(&o.commands.ToCalls, "call-commands", 0, "mute or unmute so many calls a second by the API, and read the events; needs --listen 0")
+	c.Flags().IntVar(&o.commands.ToRooms, "room-commands", 0, "the same for whole conferences")
 	o.stepFlags(c)
 	return c
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/conclave-voice/conclave/testenv/load"
 	"github.com/conclave-voice/conclave/testenv/load/judge"
 )
@@ -82,6 +84,7 @@ type measured struct {
 	callers             int
 	report              load.Report
 	idle, before, after load.Figures
+	commanded           load.Commanded
 	bare                time.Duration // the system calls of a caller's tick
 }
 
@@ -97,20 +100,23 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 		return m, err
 	}
 	var beforeErr, afterErr error
-	profiled := make(chan error, 1)
+	var beside errgroup.Group
 	l.Hold, l.Limits = o.duration, o.limits()
 	l.Begun = func() {
 		m.before, beforeErr = target.Figures(ctx)
-		go func() {
-			profiled <- o.profile(ctx, target, fmt.Sprint(l.Callers, "-callers"), max(o.duration-2*time.Second, time.Second))
-		}()
+		beside.Go(func() error {
+			return o.profile(ctx, target, fmt.Sprint(l.Callers, "-callers"), max(o.duration-2*time.Second, time.Second))
+		})
+		if o.commands != (load.Commands{}) {
+			beside.Go(func() (err error) { // they end before the callers leave
+				m.commanded, err = target.Command(ctx, o.commands, o.duration-time.Second)
+				return err
+			})
+		}
 	}
 	l.Done = func() { m.after, afterErr = target.Figures(ctx) }
 	m.report, err = load.Run(ctx, l)
-	if err == nil {
-		err = <-profiled
-	}
-	if err = errors.Join(err, beforeErr, afterErr); err != nil {
+	if err = errors.Join(err, beside.Wait(), beforeErr, afterErr); err != nil {
 		for _, p := range m.report.Calls.Problems {
 			err = errors.Join(err, errors.New(p))
 		}
