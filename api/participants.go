@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
@@ -72,11 +73,16 @@ func (s *server) listParticipants(ctx context.Context, in *struct {
 	Paging
 	Left bool `query:"left" doc:"Those who have left too"`
 }) (*reply[v1.Page[v1.Participant]], error) {
+	var roomless atomic.Bool // then the store has the calls, and only the nodes know that they are in this conference
 	rows, err := ask(ctx, s.Database, func(ctx context.Context) ([]store.Participant, error) {
 		scope := callerOf(ctx).scope
 		c, err := s.Store.Conference(ctx, scope, in.id())
 		if err != nil {
 			return nil, err
+		}
+		if c.EndedAt.IsZero() && !in.Left {
+			_, err := s.Store.Room(ctx, scope, c.RoomID)
+			roomless.Store(errors.Is(err, store.ErrNotFound))
 		}
 		rows, err := s.Store.ListParticipants(ctx, scope, c.ID, in.Left, in.page())
 		if err != nil {
@@ -89,6 +95,10 @@ func (s *server) listParticipants(ctx context.Context, in *struct {
 		source = s.fromNodes(nil)
 		rows, err = s.runningParticipants(ctx, conference.Question{Conference: in.id()})
 		rows = in.cut(rows)
+	} else if err == nil && roomless.Load() {
+		if present, unknown := s.runningParticipants(ctx, conference.Question{Conference: in.id()}); unknown == nil {
+			rows = in.cut(present)
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -14,7 +14,7 @@ import (
 var (
 	ErrNoCall = errors.New("no such call is going on")
 	// ErrNotNow is wrapped with what stands in the way.
-	ErrNotNow = errors.New("the call cannot do this now")
+	ErrNotNow = errors.New("this cannot be done now")
 	// ErrUnsure: the same request may be sent again.
 	ErrUnsure = errors.New("the call's node does not answer, or another one is taking the call over; try again")
 )

@@ -52,7 +52,7 @@ func Start(t testing.TB, o Options) *Phone {
 	p.writeConfiguration(t, dir)
 
 	p.process = process.Start(t, process.Command{Name: filepath.Base(dir), Path: tools.Baresip.Program,
-		Args: []string{"-f", dir, "-v", "-s"}, Env: []string{"HOME=" + dir}, In: o.In})
+		Args: []string{"-f", dir, "-v", "-s"}, Dir: dir, Env: []string{"HOME=" + dir}, In: o.In})
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	err = p.process.Poll(ctx, func() (err error) {
@@ -76,7 +76,7 @@ func (p *Phone) writeConfiguration(t testing.TB, dir string) {
 		t.Fatal(err)
 	}
 	for name, content := range map[string]string{
-		"config":   p.options.configuration(p.ports, voice, p.recordings),
+		"config":   p.options.configuration(p.ports, voice, filepath.Base(p.recordings)), // baresip cuts long paths short
 		"accounts": p.options.account(p.ports),
 		"contacts": "",
 	} {

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/sipp"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -59,4 +61,33 @@ func TestQueueOutlivesItsNode(t *testing.T) {
 		t.Errorf("the records: %+v", records)
 	}
 	c.balanced()
+}
+
+// A caller's time is up. The next one is taken by a telephone that is called for it, and the last by SIPp, which calls in.
+func TestAgentsOfAllKinds(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startRun(t, ctx, forPrograms...)
+	p := startProgram(t, ctx, map[string]string{"/brief": `[{"verb":"enqueue","name":"help","timeout":1,"actionHook":"/left"}]`, "/left": `[{"verb":"enqueue","name":"help"}]`,
+		"/agent": `[{"verb":"dequeue","name":"help","timeout":30}]`})
+	lead(t, ctx, n, "conf1234", "4930111", "--url", p.http("/brief"))
+	lead(t, ctx, n, "conf1234", "4930112", "--url", p.http("/agent"))
+	ann, bob, cyd := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{}), outside(t, ctx, n, "conf1234", "49891234567", 2, true)
+	for i, caller := range []*baresip.Phone{ann, bob} {
+		must(t, caller.Call(ctx, "4930111", n.SIP()))
+		p.told("/left", "queue_result", "timeout", "from", caller.Name())
+		waiting(t, ctx, n, "conf1234", i+1)
+	}
+	awaitMusic(t, ctx, loadWords(t), ann, true)
+	for range 2 {
+		order(t, ctx, n, "/accounts/conf1234/queues/help/next", "once", `{"verbs":[{"verb":"dial","target":[{"type":"phone","number":"+49891234567"}]}]}`)
+	}
+	talk(t, ctx, ann, 0, cyd, 2)
+	agent := sipp.Start(t, sipp.Caller{Target: n.SIP(), Number: "4930112", Echo: true, End: sipp.AwaitBye, Patience: time.Hour})
+	must(t, bob.Hears(ctx, tone.Caller(1), 500*time.Millisecond))
+	must(t, bob.Hangup(ctx))
+	if result, err := agent.Wait(ctx); err != nil || result.EndedBy(sipp.There) != 1 {
+		t.Errorf("the agent: %v, %v", result, err)
+	}
 }

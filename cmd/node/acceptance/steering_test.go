@@ -1,12 +1,14 @@
 package acceptance
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
@@ -116,4 +118,52 @@ func TestCallsAreSteeredFromAnyNode(t *testing.T) {
 	}
 	paid(t, ctx, a1, map[string]string{"4930111": "0.02 hangup", "49891234567": "0.05 program", "49892234567": "0.05"})
 	c.balanced()
+}
+
+// A caller and an agent become a conference. A supervisor drops in to listen, is appointed, and talks to the agent in private. The
+// agent leaves and goes on with its verbs; then the caller is removed.
+func TestSupervisorDropsIn(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	n := startRun(t, ctx, forPrograms...)
+	p := startProgram(t, ctx, map[string]string{"/caller": `[{"verb":"enqueue","name":"help"}]`, "/supervisor": `[{"verb":"answer"},{"verb":"pause","length":100}]`,
+		"/agent": `[{"verb":"dequeue","name":"help"},{"verb":"play","url":"/tone/5","loop":0}]`})
+	var phones []*baresip.Phone
+	var ids []string
+	for i, path := range []string{"/caller", "/agent", "/supervisor"} {
+		lead(t, ctx, n, "conf1234", fmt.Sprint(4930110+i), "--url", p.http(path))
+		phones = append(phones, phone(t, i, baresip.Options{}))
+		must(t, phones[i].Call(ctx, fmt.Sprint(4930110+i), n.SIP()))
+		ids = append(ids, p.call(path, phones[i].Name()))
+	}
+	caller, agent, supervisor := phones[0], phones[1], phones[2]
+	talk(t, ctx, caller, 0, agent, 1)
+	order(t, ctx, n, "/calls/"+ids[1]+"/conference", "", "")
+	order(t, ctx, n, "/calls/"+ids[2]+"/join", "", `{"call":"`+ids[0]+`","role":"listen-only"}`)
+	hearsExactly(t, ctx, supervisor, 3, 0, 1)
+	hearsExactly(t, ctx, agent, 3, 0)
+	conf := live(t, ctx, n, "all are in", func(calls []v1.LiveCall) bool { return len(calls) == 3 && calls[2].ConferenceID != "" })[2].ConferenceID
+	if in, err := client.Get[v1.Page[v1.Participant]](ctx, apiOf(t, n), "/conferences/"+conf+"/participants", nil); len(in.Items) != 3 {
+		t.Errorf("the participants: %+v, %v", in, err)
+	}
+	command(t, ctx, n, "conferences", "role", conf, supervisor.Name(), "moderator")
+	hearsExactly(t, ctx, caller, 3, 1, 2)
+	command(t, ctx, n, "conferences", "talk", conf, supervisor.Name(), "--to", agent.Name(), "--private")
+	hearsExactly(t, ctx, caller, 3)
+	hearsExactly(t, ctx, agent, 3, 2)
+
+	order(t, ctx, n, "/calls/"+ids[1]+"/leave", "", "")
+	hearsExactly(t, ctx, agent, 6, 5)
+	order(t, ctx, n, "/calls/"+ids[1]+"/keys", "", `{"keys":"7"}`)
+	if e, err := agent.Await(ctx, baresip.KeyDown); err != nil || e.Param != "7" {
+		t.Errorf("the key: %+v, %v", e, err)
+	}
+	order(t, ctx, n, "/calls/"+ids[0]+"/streams", "", `{"url":"`+p.ws("/audio")+`"}`)
+	s := p.stream()
+	s.says(ids[0])
+	s.hears(0, 8000, linear)
+	command(t, ctx, n, "conferences", "kick", conf, caller.Name())
+	closedByNode(t, ctx, caller)
+	closedByNode(t, ctx, supervisor)
 }

@@ -156,8 +156,8 @@ func TestProgramIsAParticipant(t *testing.T) {
 	w.hearsOver(ctx, phones[0], 1, prompt.RecordingStarted)
 	s.sings(5, 8000, time.Minute)
 	hearsExactly(t, ctx, phones[0], 6, 1, 5)
-	show(t, ctx, n, func(s shown) bool { return len(s.Participants) == 3 && s.Participants[2].Caller == "Minutes" }, conf)
-	command(t, ctx, n, "conferences", "mute", conf, it)
+	show(t, ctx, n, func(s shown) bool { return len(s.Participants) == 3 && s.Participants[2].ParticipantID == it }, conf)
+	command(t, ctx, n, "conferences", "mute", conf, "Minutes")
 	hearsExactly(t, ctx, phones[0], 6, 1)
 	for _, p := range phones {
 		must(t, p.Hangup(ctx))

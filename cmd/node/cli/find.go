@@ -6,6 +6,7 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -93,8 +94,17 @@ func (t task) participant(conference, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return pick(client.List[v1.Participant](t, t.node, client.Path("conferences", id, "participants"), longPages()), "participant", name,
+	found, err := pick(client.List[v1.Participant](t, t.node, client.Path("conferences", id, "participants"), longPages()), "participant", name,
 		func(p v1.Participant) string { return p.ID }, func(p v1.Participant) string { return p.Caller })
+	if err == nil {
+		return found, nil
+	}
+	// A program has no stay, so it is not in that list. If the conference cannot be shown either, the first error tells why.
+	state, _ := client.Get[v1.ConferenceState](t, t.node, client.Path("conferences", id), nil)
+	if named := slices.DeleteFunc(state.Participants, func(m v1.Member) bool { return !store.SameName(m.Caller, name) }); len(named) == 1 {
+		return named[0].ParticipantID, nil
+	}
+	return "", err
 }
 
 // customer is the id of a customer that is given by id or name.
