@@ -232,6 +232,9 @@ func (d *driver) Mute(on bool) error {
 		if d.c.phase != inConference && d.c.room.Kept() {
 			return false, errAlone
 		}
+		if !on && d.c.has.MutedByModerator {
+			return false, notNow("it was muted as a participant; unmute that")
+		}
 		d.Muted = on
 		d.c.keep()
 		return d.c.phase == inConference, nil

@@ -16,6 +16,7 @@ type Batch struct {
 	Events []ConferenceEvent // AppendConferenceEvents
 	Ends   []XDR             // SettleStay
 	Beats  []NodeRun         // Heartbeat: the run, and HeartbeatAt
+	Trail  []TrailEntry      // PutTrailEntry
 }
 
 // PromisedStay is a stay that began, or was extended, on a node's word.
@@ -26,7 +27,7 @@ type PromisedStay struct {
 
 // Empty says whether it holds no record.
 func (b Batch) Empty() bool {
-	return len(b.Calls)+len(b.Steps)+len(b.Stays)+len(b.Events)+len(b.Ends)+len(b.Beats) == 0
+	return len(b.Calls)+len(b.Steps)+len(b.Stays)+len(b.Events)+len(b.Ends)+len(b.Beats)+len(b.Trail) == 0
 }
 
 // Validate says what is wrong with the records, as their own methods would.
@@ -46,6 +47,9 @@ func (b Batch) Validate() error {
 	}
 	for _, x := range b.Ends {
 		errs = append(errs, about("xDR", x.ID, x.Validate()))
+	}
+	for _, e := range b.Trail {
+		errs = append(errs, about("entry of the audit trail", e.ID, e.Validate()))
 	}
 	return errors.Join(errs...)
 }

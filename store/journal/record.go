@@ -194,6 +194,7 @@ func (b *stayRecorded) join(all *store.Batch) {
 }
 func (b *conferenceEvents) join(all *store.Batch) { all.Events = append(all.Events, b.Events...) }
 func (b *staySettled) join(all *store.Batch)      { all.Ends = append(all.Ends, b.XDR) }
+func (b *trailEntered) join(all *store.Batch)     { all.Trail = append(all.Trail, b.Entry) }
 func (b *runBeat) join(all *store.Batch) {
 	all.Beats = append(all.Beats, b.run())
 }

@@ -44,6 +44,9 @@ func (s *Store) Deliver(ctx context.Context, b store.Batch) error {
 		if err := settleAll(ctx, q, b, charges); err != nil {
 			return err
 		}
+		if err := insertTrail(ctx, q, b.Trail...); err != nil {
+			return err
+		}
 		return beatAll(ctx, q, b.Beats)
 	})
 }

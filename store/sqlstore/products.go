@@ -69,7 +69,7 @@ func (s *Store) DeleteProduct(ctx context.Context, id store.ProductID) error {
 }
 
 // wholeProduct reads a product with its services.
-func wholeProduct(ctx context.Context, q querier, id store.ProductID) (p store.Product, err error) {
+func wholeProduct(ctx context.Context, q tx, id store.ProductID) (p store.Product, err error) {
 	if p, err = scanProduct(q.QueryRowContext(ctx, "SELECT "+productColumns+" FROM product WHERE id = $1", id)); err != nil {
 		return p, err
 	}
@@ -81,7 +81,7 @@ func wholeProduct(ctx context.Context, q querier, id store.ProductID) (p store.P
 }
 
 // enterProduct enters in the audit trail what a product becomes.
-func enterProduct(ctx context.Context, q querier, p store.Product) error {
+func enterProduct(ctx context.Context, q tx, p store.Product) error {
 	if store.ClerkOf(ctx) == nil {
 		return nil
 	}

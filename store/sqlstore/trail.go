@@ -26,21 +26,23 @@ func scanTrailEntry(r scanner) (e store.TrailEntry, err error) {
 	return e, err
 }
 
-func insertTrailEntry(ctx context.Context, q querier, e store.TrailEntry) error {
-	if err := e.Validate(); err != nil {
-		return err
-	}
-	var fields []byte
-	if len(e.Fields) > 0 {
-		var err error
-		if fields, err = json.Marshal(e.Fields); err != nil {
+func insertTrail(ctx context.Context, q tx, entries ...store.TrailEntry) error {
+	var all [][]any
+	for _, e := range entries {
+		if err := e.Validate(); err != nil {
 			return err
 		}
+		var fields []byte
+		if len(e.Fields) > 0 {
+			var err error
+			if fields, err = json.Marshal(e.Fields); err != nil {
+				return err
+			}
+		}
+		all = append(all, []any{e.ID, micros(e.At), e.CustomerID, findable(e.By.Name), e.By.TokenID, e.By.CustomerID, e.By.Address, e.Node.Site, e.Node.Node,
+			e.Operation, e.Object.Kind, e.Object.ID, findable(e.Object.Name), string(fields), e.Refused, e.Omitted})
 	}
-	_, err := insert(ctx, q, "trail_entry", trailColumns, "ON CONFLICT (id) DO NOTHING",
-		e.ID, micros(e.At), e.CustomerID, findable(e.By.Name), e.By.TokenID, e.By.CustomerID, e.By.Address, e.Node.Site, e.Node.Node,
-		e.Operation, e.Object.Kind, e.Object.ID, findable(e.Object.Name), string(fields), e.Refused, e.Omitted)
-	return err
+	return insertAll(ctx, q, "trail_entry", trailColumns, "ON CONFLICT (id) DO NOTHING", all)
 }
 
 // findable is a name as it is looked for: names of before may be kept in other spellings.
@@ -53,7 +55,7 @@ func findable(name string) string {
 
 // enter enters a change in the audit trail, if it is made under a clerk, in the transaction that makes
 // it. What was, or is, not there is nil.
-func enter(ctx context.Context, q querier, before, after any) error {
+func enter(ctx context.Context, q tx, before, after any) error {
 	clerk := store.ClerkOf(ctx)
 	if clerk == nil {
 		return nil
@@ -62,7 +64,7 @@ func enter(ctx context.Context, q querier, before, after any) error {
 	if !changed {
 		return nil
 	}
-	return insertTrailEntry(ctx, q, e)
+	return insertTrail(ctx, q, e)
 }
 
 // was reads a row before it changes, for enter; nil if there is none, or no clerk asks.
@@ -78,7 +80,7 @@ func was[T any](ctx context.Context, q querier, scan func(scanner) (T, error), q
 }
 
 func (s *Store) PutTrailEntry(ctx context.Context, e store.TrailEntry) error {
-	return s.transact(ctx, "audit trail", func(q tx) error { return insertTrailEntry(ctx, q, e) })
+	return s.transact(ctx, "audit trail", func(q tx) error { return insertTrail(ctx, q, e) })
 }
 
 func (s *Store) ListTrail(ctx context.Context, sc store.Scope, f store.TrailFilter, p store.Page) ([]store.TrailEntry, error) {

@@ -39,6 +39,9 @@ func (f *fixture) told(b store.Batch) {
 		_, err := f.s.SettleStay(ctx, x)
 		f.must(err)
 	}
+	for _, e := range b.Trail {
+		f.must(f.s.PutTrailEntry(ctx, e))
+	}
 	for _, r := range b.Beats {
 		f.must(f.s.Heartbeat(ctx, r.Node, r.Incarnation, r.HeartbeatAt))
 	}
@@ -232,7 +235,14 @@ func testLargeBatch(f *fixture) {
 	for seq := range 4400 {
 		b.Events = append(b.Events, store.ConferenceEvent{ConferenceID: c.ID, Seq: int64(seq + 1), At: t0, Kind: "x"})
 	}
+	for range 300 {
+		b.Trail = append(b.Trail, store.TrailEntry{ID: store.NewTrailID(), At: t0, Operation: "mute-call"})
+	}
+	b.Trail = append(b.Trail, b.Trail[0])
 	f.must(f.s.Deliver(f.Context(), b))
+	if trail, err := f.s.ListTrail(f.Context(), everything, store.TrailFilter{Operation: "mute-call"}, store.Page{Limit: 1000}); err != nil || len(trail) != 300 {
+		f.Errorf("%d entries of the audit trail, %v", len(trail), err)
+	}
 	events, err := f.s.ConferenceEvents(f.Context(), everything, c.ID, time.Time{})
 	if err != nil || len(events) != len(b.Events) {
 		f.Errorf("%d events, %v", len(events), err)

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -20,8 +21,7 @@ import (
 
 // Commands is how many a customer's program gives each second. Each mutes what is not muted, or the other way round.
 type Commands struct {
-	ToCalls int // each has one event
-	ToRooms int // each has one, and one for each caller
+	ToCalls, ToRooms int // each has one event, and one for each speaker who stops or starts by it
 }
 
 // Commanded is what has come of them.
@@ -43,7 +43,7 @@ func (t *Target) Command(ctx context.Context, rates Commands, d time.Duration) (
 	if err != nil {
 		return Commanded{}, err
 	}
-	conn, early, _, err := ws.Dial(ctx, "ws"+strings.TrimPrefix(t.api, "http")+"/api/v1/events")
+	conn, early, _, err := ws.Dial(ctx, "ws"+strings.TrimPrefix(t.api, "http")+"/api/v1/events?type=conference,participant,speaker")
 	if err != nil {
 		return Commanded{}, fmt.Errorf("ask for events: %w", err)
 	}
@@ -91,17 +91,28 @@ func (t *Target) Command(ctx context.Context, rates Commands, d time.Duration) (
 	return Commanded{float64(given.Load()) / seconds, float64(len(late)) / seconds, append(late, 0)[len(late)*99/100]}, err
 }
 
-// running are the paths by which the first calls, and their conferences, are muted.
+// running are the paths by which three of four conferences are muted, and the calls of the others.
 func (t *Target) running(ctx context.Context) (calls, conferences []string, err error) {
 	var live page[struct{ ID, ConferenceID string }]
 	if err := t.call(ctx, http.MethodGet, "/live-calls?limit=1000", nil, &live); err != nil {
 		return nil, nil, err
 	}
+	whole := map[string]bool{}
 	for _, c := range live.Items {
-		calls, conferences = append(calls, "/calls/"+c.ID+"/mute"), append(conferences, "/conferences/"+c.ConferenceID)
+		if _, known := whole[c.ConferenceID]; !known {
+			nth := len(whole)
+			if whole[c.ConferenceID] = nth%4 != 1; whole[c.ConferenceID] {
+				conferences = append(conferences, "/conferences/"+c.ConferenceID)
+			}
+		}
+		if !whole[c.ConferenceID] {
+			calls = append(calls, "/calls/"+c.ID+"/mute")
+		}
 	}
-	slices.Sort(conferences)
-	return calls, slices.Compact(conferences), nil
+	if len(calls) == 0 || len(conferences) == 0 {
+		return nil, nil, errors.New("commands need two rooms or more")
+	}
+	return calls, conferences, nil
 }
 
 // lateness is how long after it has happened each event is read, until the socket closes.

@@ -135,9 +135,9 @@ func (s sdk) called(number string) *baresip.Phone {
 
 func (s sdk) route(number, carrier string) {
 	if strings.Contains(command(s.T, s.ctx, s.steady, "routes", "list"), number) {
-		command(s.T, s.ctx, s.steady, "carriers", "set", number, carrier)
+		command(s.T, s.ctx, s.taker, "carriers", "set", number, carrier) // others learn of it in some seconds
 	} else {
-		routeTo(s.T, s.ctx, s.steady, "acme-1", number, carrier)
+		routeTo(s.T, s.ctx, s.taker, "acme-1", number, carrier)
 	}
 }
 
