@@ -74,6 +74,9 @@ func (c *call) emit(t store.EventType, v *control.Call) {
 	}
 	data := events.Call{CallID: v.ID, ParentID: v.Parent, CustomerID: v.Customer, AccountID: v.Account, Direction: v.Direction, From: v.From, To: v.To,
 		ConferenceID: v.Conference, ParticipantID: v.Participant, Cause: v.Cause}
+	if v.Known != v.ID {
+		data.MadeAs = v.Known
+	}
 	if t == store.EventCallEnded && c.isAnswered() {
 		data.Seconds = int(c.now().Sub(c.answeredAt).Seconds())
 	}

@@ -35,6 +35,10 @@ const (
 	WrongRoom Fault = "wrong-room"
 	// CallersMixedUp: at a shared port, packets from an unknown address are given to the latest call.
 	CallersMixedUp Fault = "callers-mixed-up"
+	// EventsShared: a customer is told the events of all customers.
+	EventsShared Fault = "events-shared"
+	// CommandRepeated: a request that comes again with its key is carried out again.
+	CommandRepeated Fault = "command-repeated"
 	// PortLeaked: the RTP ports of a call that has ended stay taken.
 	PortLeaked Fault = "port-leaked"
 	// PanicEscapes: a panic in one call, conference or request ends the node.

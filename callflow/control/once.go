@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // Key names a request, so that it is carried out once however often it comes. The empty key names none.
@@ -45,7 +47,7 @@ type deed struct {
 
 // Once carries a request out, unless that has been done. What has failed is tried again when it comes again.
 func (m *Memory) Once(ctx context.Context, key Key, now time.Time, do func() (Outcome, error)) (Outcome, error) {
-	if key == "" {
+	if key == "" || fault.Planted(fault.CommandRepeated) {
 		return do()
 	}
 	d, first := m.begin(key, now)

@@ -42,6 +42,7 @@ func Kinds() []Kind {
 type Call struct {
 	CallID        store.CallID        `json:"callId"`
 	ParentID      store.CallID        `json:"parentId,omitempty" doc:"The call whose program has made this one"`
+	MadeAs        store.CallID        `json:"madeAs,omitempty" doc:"The id that was told when the call was made, if it is another one: that of the first of a user's telephones"`
 	CustomerID    store.CustomerID    `json:"customerId,omitempty" doc:"Left out until the caller has named a room"`
 	AccountID     store.AccountID     `json:"accountId,omitempty"`
 	Direction     string              `json:"direction" enum:"in,out"`

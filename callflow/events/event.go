@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -45,7 +46,7 @@ func (f Filter) passes(e *Event) bool {
 	switch {
 	case e.Type == TypeLost:
 		return true
-	case f.Customer != "" && f.Customer != e.Customer, f.Account != "" && f.Account != e.Account:
+	case f.Customer != "" && f.Customer != e.Customer && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account:
 		return false
 	case len(f.Numbers) > 0 && !slices.Contains(f.Numbers, e.From) && !slices.Contains(f.Numbers, e.To):
 		return false

@@ -189,7 +189,11 @@ func (m *member) emit(list []string, n int) []string {
 
 // Nodes are replaced, sites are cut off, and the reader is, at any place. It has each event once, in the order of its site.
 func TestReaderGoesOnAtAnyNode(t *testing.T) {
-	for seed := range uint64(20) {
+	seeds := uint64(20)
+	if testing.Short() {
+		seeds = 2
+	}
+	for seed := range seeds {
 		synctest.Test(t, func(t *testing.T) {
 			w, dice, c := newWorld(t), rand.New(rand.NewPCG(seed, 1)), &customer{}
 			names, told := []string{"a1", "a2", "a3", "b1", "b2"}, map[string][]string{}
