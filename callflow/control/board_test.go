@@ -119,6 +119,11 @@ func TestQueueIsInOrderAcrossNodes(t *testing.T) {
 	if !whole || len(list) != 1 || fmt.Sprint(order) != "[first second third]" || len(list[0].Agents) != 1 || list[0].Talking != 1 {
 		t.Errorf("%+v", list)
 	}
+	for p, want := range map[Place]string{moving: "1 3", at("new", Waits, 2, 10): "1 4"} {
+		if got := fmt.Sprint(list[0].Position(p)); got != want {
+			t.Errorf("before %s, and in all: %s, want %s", p.Call, got, want)
+		}
+	}
 	if o, err := b.Next(t.Context(), Command{Text: "help"}); o.Call != "first" || err != nil {
 		t.Errorf("the next one is %+v: %v", o, err)
 	}

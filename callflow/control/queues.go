@@ -43,6 +43,19 @@ type Queue struct {
 	Talking int
 }
 
+func inTurn(a, b Place) int {
+	return cmp.Or(cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.Priority, b.Priority), a.Since.Compare(b.Since), cmp.Compare(a.Call, b.Call))
+}
+
+// Position is how many callers are before one, and how many there are with it. The queue need not know of it yet.
+func (q Queue) Position(p Place) (before, all int) {
+	before, known := slices.BinarySearchFunc(q.Callers, p, inTurn)
+	if known {
+		return before, len(q.Callers)
+	}
+	return before, len(q.Callers) + 1
+}
+
 // Queues are those of an account that somebody is in, by name. If a name is given it is that one, or none.
 func (b *Board) Queues(ctx context.Context, account store.AccountID, name string) (list []Queue, whole bool) {
 	places, _ := b.here.Places(ctx, account, name) // it does not fail
@@ -50,9 +63,7 @@ func (b *Board) Queues(ctx context.Context, account store.AccountID, name string
 	for more, err := range askOthers(ctx, b, listTime, func(ctx context.Context, n Node) ([]Place, error) { return n.Places(ctx, account, name) }) {
 		places, whole = append(places, more...), whole && err == nil
 	}
-	slices.SortFunc(places, func(a, b Place) int {
-		return cmp.Or(cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.Priority, b.Priority), a.Since.Compare(b.Since), cmp.Compare(a.Call, b.Call))
-	})
+	slices.SortFunc(places, inTurn)
 	for _, p := range slices.CompactFunc(places, func(a, b Place) bool { return a.Call == b.Call }) {
 		if len(list) == 0 || list[len(list)-1].Name != p.Queue {
 			list = append(list, Queue{Name: p.Queue})
@@ -72,7 +83,7 @@ func (b *Board) Queues(ctx context.Context, account store.AccountID, name string
 // GlanceTime is how old a Glance may be.
 const GlanceTime = 200 * time.Millisecond
 
-// glances are the last looks at queues, so that many agents of one node cost other nodes no more than one.
+// glances are the last looks at queues, so that many agents and callers of one node cost other nodes no more than one.
 type glances struct {
 	mu   sync.Mutex
 	last map[[2]string]glance

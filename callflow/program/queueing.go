@@ -140,10 +140,8 @@ func (s *Session) mayCallBack(w *waiter) bool {
 
 // standing adds to data where the caller is in its queue.
 func (s *Session) standing(place control.Place, data object) object {
-	list, _ := s.config.Board.Queues(s.ctx, s.line.Call().Account, place.Queue)
-	callers := append(list, control.Queue{})[0].Callers
-	position := max(0, slices.IndexFunc(callers, func(p control.Place) bool { return p.Call == place.Call }))
-	data["queue_size"], data["queue_position"], data["queue_place"] = len(callers), position, position+1
+	before, all := s.config.Board.Glance(s.line.Call().Account, place.Queue).Position(place)
+	data["queue_size"], data["queue_position"], data["queue_place"] = all, before, before+1
 	delete(data, "queue_result")
 	return data
 }

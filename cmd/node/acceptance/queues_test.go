@@ -1,6 +1,8 @@
 package acceptance
 
 import (
+	"fmt"
+	"net/netip"
 	"slices"
 	"testing"
 	"time"
@@ -8,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/sipp"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -90,4 +93,29 @@ func TestAgentsOfAllKinds(t *testing.T) {
 	if result, err := agent.Wait(ctx); err != nil || result.EndedBy(sipp.There) != 1 {
 		t.Errorf("the agent: %v, %v", result, err)
 	}
+}
+
+// Hundreds wait and are told their places. When they have hung up, nothing is left of them.
+func TestLongQueue(t *testing.T) {
+	testenv.Long(t)
+	const callers = 300
+	ctx := within(t, 3*time.Minute)
+	n, phones := startRun(t, ctx, forPrograms...), crowd(t)
+	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"enqueue","name":"help","waitHook":"/waits"}]`, "/waits": `[{"verb":"play","url":"/tone/5"}]`})
+	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/"))
+	before, err := n.Goroutines(ctx)
+	must(t, err)
+	for range callers {
+		_, err := phones.Call(ctx, caller.Dial{To: netip.MustParseAddrPort(n.SIP()), Number: "4930111"})
+		must(t, err)
+	}
+	p.told("/waits", "queue_position", fmt.Sprint(callers-1), "queue_size", fmt.Sprint(callers))
+	memory, err := n.Memory()
+	must(t, err)
+	t.Logf("the node has %d MB", memory>>20)
+	for _, call := range phones.Calls() {
+		must(t, call.HangUp(ctx))
+	}
+	waiting(t, ctx, n, "conf1234", 0)
+	await(t, ctx, "the goroutines have ended", func() (int, bool) { now, err := n.Goroutines(ctx); return now, err == nil && now < before+20 })
 }
