@@ -21,3 +21,15 @@ func narrowBlocks(out *int16, pcm *int32, n int)
 
 //go:noescape
 func subtractBlocks(out, all *int16, own *int32, n int)
+
+//go:noescape
+func widenBlocks(out *float32, pcm *int16, n int)
+
+//go:noescape
+func halveBlocks(out, in *float32, n int)
+
+//go:noescape
+func productBlocks(x, y *float32, n int) float32
+
+//go:noescape
+func highPassBlocks(f *HighPass, out, in *float32, n int)

@@ -1,3 +1,4 @@
+#include "go_asm.h"
 #include "textflag.h"
 
 // In each loop AX counts the samples up to CX, which is a multiple of 8 and not 0.
@@ -103,5 +104,111 @@ loop:
 	ADDQ    $8, AX
 	CMPQ    AX, CX
 	JB      loop
+	VZEROUPPER
+	RET
+
+TEXT ·widenBlocks(SB), NOSPLIT, $0-24
+	MOVQ out+0(FP), DI
+	MOVQ pcm+8(FP), SI
+	MOVQ n+16(FP), CX
+	XORQ AX, AX
+
+loop:
+	VPMOVSXWD (SI)(AX*2), Y0
+	VCVTDQ2PS Y0, Y0
+	VMOVUPS   Y0, (DI)(AX*4)
+	ADDQ      $8, AX
+	CMPQ      AX, CX
+	JB        loop
+	VZEROUPPER
+	RET
+
+TEXT ·halveBlocks(SB), NOSPLIT, $0-24
+	MOVQ         out+0(FP), DI
+	MOVQ         in+8(FP), SI
+	MOVQ         n+16(FP), CX
+	MOVL         $0x3f000000, AX // 0.5
+	VMOVD        AX, X7
+	VBROADCASTSS X7, Y7
+	XORQ         AX, AX
+
+loop:
+	VMOVUPS (SI)(AX*8), Y0
+	VHADDPS 32(SI)(AX*8), Y0, Y0
+	VPERMPD $0xd8, Y0, Y0        // each half of the register has added by itself
+	VMULPS  Y7, Y0, Y0
+	VMOVUPS Y0, (DI)(AX*4)
+	ADDQ    $8, AX
+	CMPQ    AX, CX
+	JB      loop
+	VZEROUPPER
+	RET
+
+TEXT ·productBlocks(SB), NOSPLIT, $0-28
+	MOVQ   x+0(FP), SI
+	MOVQ   y+8(FP), DI
+	MOVQ   n+16(FP), CX
+	VXORPS Y0, Y0, Y0
+	XORQ   AX, AX
+
+loop:
+	VMOVUPS      (SI)(AX*4), Y1
+	VMULPS       (DI)(AX*4), Y1, Y1
+	VADDPS       Y1, Y0, Y0
+	ADDQ         $8, AX
+	CMPQ         AX, CX
+	JB           loop
+	VEXTRACTF128 $1, Y0, X1
+	VADDPS       X1, X0, X0
+	VHADDPS      X0, X0, X0
+	VHADDPS      X0, X0, X0
+	VMOVSS       X0, ret+24(FP)
+	VZEROUPPER
+	RET
+
+// BEND adds to Y0 what a block gets of the second difference at one place. Y2 and Y3 have the first and the
+// second four of those, each twice.
+#define BEND(place, half, choice) \
+	VPERMILPS $choice, half, Y1; \
+	VMULPS    (HighPass_bend+32*place)(BX), Y1, Y1; \
+	VADDPS    Y1, Y0, Y0
+
+TEXT ·highPassBlocks(SB), NOSPLIT, $0-32
+	MOVQ         f+0(FP), BX
+	MOVQ         out+8(FP), DI
+	MOVQ         in+16(FP), SI
+	MOVQ         n+24(FP), CX
+	VBROADCASTSS (DI), Y6      // the last sample but one that came out
+	VBROADCASTSS 4(DI), Y7     // and the last
+	XORQ         AX, AX
+
+loop:
+	VMOVUPS    4(SI)(AX*4), Y1
+	VMOVUPS    8(SI)(AX*4), Y2
+	VSUBPS     Y1, Y2, Y2
+	VSUBPS     (SI)(AX*4), Y1, Y1
+	VSUBPS     Y1, Y2, Y2
+	VPERM2F128 $0x11, Y2, Y2, Y3
+	VPERM2F128 $0x00, Y2, Y2, Y2
+	VXORPS     Y0, Y0, Y0
+	BEND(0, Y2, 0x00)
+	BEND(1, Y2, 0x55)
+	BEND(2, Y2, 0xaa)
+	BEND(3, Y2, 0xff)
+	BEND(4, Y3, 0x00)
+	BEND(5, Y3, 0x55)
+	BEND(6, Y3, 0xaa)
+	BEND(7, Y3, 0xff)
+	VMULPS     HighPass_earlier(BX), Y6, Y6
+	VMULPS     (HighPass_earlier+32)(BX), Y7, Y7
+	VADDPS     Y6, Y0, Y0
+	VADDPS     Y7, Y0, Y0
+	VMOVUPS    Y0, 8(DI)(AX*4)
+	VPERM2F128 $0x11, Y0, Y0, Y0
+	VPERMILPS  $0xaa, Y0, Y6
+	VPERMILPS  $0xff, Y0, Y7
+	ADDQ       $8, AX
+	CMPQ       AX, CX
+	JB         loop
 	VZEROUPPER
 	RET

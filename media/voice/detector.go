@@ -34,7 +34,7 @@ func NewDetector(rate int) (*Detector, error) {
 	if rate < 8000 || rate > 48000 || rate%8000 != 0 {
 		return nil, fmt.Errorf("detect voice: %d Hz is not a multiple of 8000 up to 48000", rate)
 	}
-	return &Detector{analysis: analysis{each: rate / 8000, pass: newHighPass(), lag: shortest}, floor: newFloor()}, nil
+	return &Detector{analysis: analysis{each: rate / 8000, lag: shortest}, floor: newFloor()}, nil
 }
 
 // Process takes 20 ms. A frame of another length counts as Silence.
@@ -42,9 +42,10 @@ func (d *Detector) Process(pcm []int16) Activity {
 	if len(pcm) != frame*d.analysis.each {
 		return d.Silence()
 	}
-	level, hum := d.analysis.take(pcm)
+	var v view
+	level, hum := d.analysis.take(pcm, &v)
 	above := level - d.floor.level
-	pitched := above > doubtful && !hum && d.analysis.pitched()
+	pitched := above > doubtful && !hum && d.analysis.pitched(&v)
 	if !pitched {
 		d.floor.learn(level)
 	}

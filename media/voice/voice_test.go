@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/media/codec/codectest"
 	"github.com/conclave-voice/conclave/media/dtmf"
+	"github.com/conclave-voice/conclave/media/vector"
 )
 
 const text = `Good morning everybody. Shall we begin? The first point today is the budget for next year.
@@ -311,13 +312,21 @@ func TestDigitalSilence(t *testing.T) {
 	for _, idle := range []int16{0, 8} { // of the µ-law and the A-law
 		word := frames(tone(8000, 5*frame, -20, 440), 8000)
 		pause := slices.Repeat([][]int16{slices.Repeat([]int16{idle}, frame)}, 10)
-		a, reference := analysis{each: 1, pass: newHighPass()}, newHighPass()
-		for i, pcm := range slices.Concat(word, pause, word) {
-			whole, high := filter(&reference, (*[frame]int16)(pcm), new([slow]float32))
-			if level, hum := a.take(pcm); level != levelOf(high/frame) || hum != (high*humFactor < whole) {
+		all := slices.Concat(word, pause, word)
+		in, out := make([]float32, vector.Memory+len(all)*frame), make([]float32, vector.Memory+len(all)*frame)
+		vector.Widen(in[vector.Memory:], slices.Concat(all...))
+		highPass.Run(out, in)
+		power := func(signal []float32, i int) float32 {
+			piece := signal[vector.Memory+i*frame:][:frame]
+			return vector.Product(piece, piece)
+		}
+		a := analysis{each: 1}
+		for i, pcm := range all {
+			whole, high := power(in, i), power(out, i)
+			if level, hum := a.take(pcm, new(view)); level != levelOf(high/frame) || hum != (high*humFactor < whole) {
 				t.Errorf("frame %d, with pauses of %d: level %v, hum %v; the filter finds %v of %v", i, idle, level, hum, high, whole)
 			}
-			if i == len(word)+len(pause)-1 && !a.pass.rests(float32(idle)) {
+			if i == len(word)+len(pause)-1 && !a.rests(float32(idle)) {
 				t.Errorf("after 200 ms of %d the filter still runs", idle)
 			}
 		}
