@@ -42,7 +42,7 @@ type Mixer struct {
 	room       player // what everybody hears
 	announcing bool   // room plays in this tick
 	music      player
-	comfort    *noise.Generator // of the mix's rate; nil: none
+	comfort    *noise.Background // of the mix's rate; nil: none
 
 	may     []*Port // those who may be heard, this tick
 	waiting bool    // somebody hears music
@@ -228,7 +228,7 @@ func (m *Mixer) mixAll() {
 		m.room.next(sum, rate)
 	}
 	if m.comfort != nil {
-		m.comfort.Add(sum)
+		vector.Mix(sum, m.wide, m.comfort.Next(len(sum)), unity)
 	}
 	m.rate.smooth(sum)
 	m.limitAll(sum)

@@ -66,6 +66,6 @@ func (m *Mixer) settleRate(best int) {
 	}
 	m.comfort = nil
 	if level := m.config.Comfort; level != 0 {
-		m.comfort = noise.New(m.rate.now, noise.FromDBm0(level))
+		m.comfort = noise.NewBackground(m.rate.now, noise.FromDBm0(level))
 	}
 }

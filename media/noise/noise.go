@@ -34,14 +34,7 @@ func (g *Generator) SetLevel(level float64) {
 	g.gain = float32(math.Pow(10, level/20) * 32768 / uniform * math.Sqrt((1+keep)/(1-keep)) * (1 - keep))
 }
 
-// Add puts noise on top of pcm.
-func (g *Generator) Add(pcm []int32) {
-	for i := range pcm {
-		pcm[i] += g.next()
-	}
-}
-
-// AddTo is Add for a line of its own.
+// AddTo puts noise on top of pcm.
 func (g *Generator) AddTo(pcm []int16) {
 	for i, v := range pcm {
 		pcm[i] = int16(max(-32768, min(int32(v)+g.next(), 32767)))

@@ -13,14 +13,29 @@ func level(pcm []int16) float64 {
 	return 10*math.Log10(sum/float64(len(pcm))) - 20*math.Log10(32768)
 }
 
+// sources make so many seconds of noise.
+var sources = map[string]func(rate int, level float64, seconds int) []int16{
+	"Generator": func(rate int, level float64, seconds int) []int16 {
+		pcm := make([]int16, seconds*rate)
+		New(rate, level).AddTo(pcm)
+		return pcm
+	},
+	"Background": func(rate int, level float64, seconds int) (pcm []int16) {
+		for b := NewBackground(rate, level); len(pcm) < seconds*rate; {
+			pcm = append(pcm, b.Next(rate/50)...)
+		}
+		return pcm
+	},
+}
+
 // Comfort noise has the level that was asked for, at every rate.
 func TestLevel(t *testing.T) {
 	for _, rate := range []int{8000, 16000, 48000} {
 		for _, want := range []float64{-70, -60, -40} {
-			pcm := make([]int16, 2*rate)
-			New(rate, want).AddTo(pcm)
-			if got := level(pcm); math.Abs(got-want) > 1 {
-				t.Errorf("%d Hz: %.1f dBFS, want %v", rate, got, want)
+			for name, makeNoise := range sources {
+				if got := level(makeNoise(rate, want, 2)); math.Abs(got-want) > 1 {
+					t.Errorf("%s at %d Hz: %.1f dBFS, want %v", name, rate, got, want)
+				}
 			}
 		}
 	}
@@ -31,9 +46,13 @@ func TestLevel(t *testing.T) {
 
 // It does not repeat itself, and is softer above the corner than below.
 func TestShape(t *testing.T) {
+	for name, makeNoise := range sources {
+		t.Run(name, func(t *testing.T) { checkShape(t, makeNoise(8000, -40, 4)) })
+	}
+}
+
+func checkShape(t *testing.T, pcm []int16) {
 	const rate = 8000
-	pcm := make([]int16, 4*rate)
-	New(rate, -40).AddTo(pcm)
 	power := func(from, to float64) float64 {
 		sum := 0.0
 		for f := from; f < to; f += 25 {
@@ -50,7 +69,7 @@ func TestShape(t *testing.T) {
 	if d := power(250, 750) - power(3000, 3500); d < 6 || d > 16 {
 		t.Errorf("%.1f dB between 500 Hz and 3.25 kHz", d)
 	}
-	for lag := 40; lag < rate; lag += 40 {
+	for lag := 40; lag < 3*rate; lag += 40 {
 		var same, all float64
 		for i := range rate {
 			same += float64(pcm[i]) * float64(pcm[i+lag])
@@ -63,15 +82,8 @@ func TestShape(t *testing.T) {
 }
 
 func TestNoAllocation(t *testing.T) {
-	g, sum := New(48000, -60), make([]int32, 960)
-	if n := testing.AllocsPerRun(100, func() { g.Add(sum) }); n != 0 {
+	g, pcm := New(48000, -60), make([]int16, 960)
+	if n := testing.AllocsPerRun(100, func() { g.AddTo(pcm) }); n != 0 {
 		t.Errorf("%v allocations", n)
-	}
-}
-
-func BenchmarkAdd(b *testing.B) {
-	g, sum := New(8000, -60), make([]int32, 160)
-	for b.Loop() {
-		g.Add(sum)
 	}
 }
