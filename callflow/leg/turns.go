@@ -14,6 +14,8 @@ const (
 	maxWaiting = 16
 	// housekeeping is how often the application is called at least.
 	housekeeping = time.Second
+	// together is a grid that those calls keep to. To wake a thread costs more than a leg's housekeeping, so one waking serves many.
+	together = 100 * time.Millisecond
 	// frozenTime without a look at the clock says that the node stood still.
 	frozenTime = 3 * housekeeping
 )
@@ -68,8 +70,23 @@ func (t *turns) Closed() <-chan struct{} { return t.open.Done() }
 
 // Wake has the application asked what there is to do. It does not wait.
 func (t *turns) Wake() {
+	if t.rouse(false) {
+		go t.attend(nil)
+	}
+}
+
+// ring is the alarm, which has a goroutine of its own.
+func (t *turns) ring() {
+	if t.rouse(true) {
+		t.attend(nil)
+	}
+}
+
+// rouse notes that there is something to do. It says whether the leg has rested, so that a goroutine has to attend.
+func (t *turns) rouse(rang bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.rang = t.rang || rang
 	switch {
 	case !t.begun:
 	case t.busy:
@@ -77,16 +94,9 @@ func (t *turns) Wake() {
 	default:
 		t.busy = true
 		t.alarm.Stop()
-		go t.attend(nil)
+		return true
 	}
-}
-
-// ring is the alarm.
-func (t *turns) ring() {
-	t.mu.Lock()
-	t.rang = true
-	t.mu.Unlock()
-	t.Wake()
+	return false
 }
 
 // attend is the goroutine. It begins with what is given, if that is not nil. A leg whose application is
@@ -160,7 +170,7 @@ func (t *turns) rest() bool {
 		return false
 	}
 	t.rested = t.leg.config.Clock.Now()
-	left := housekeeping
+	left := housekeeping - time.Duration(t.rested.UnixNano())%together
 	if !due.IsZero() {
 		left = min(left, due.Sub(t.rested))
 	}
