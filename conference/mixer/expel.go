@@ -7,8 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
-// each does something with all ports, one after the other, each of them locked. A port that
-// it panics with is taken out, and the others go on. The lock is held.
+// each does something with all ports, one after the other. A port that it panics with is taken out, and the others go on.
+// The mixer's lock is held.
 func (m *Mixer) each(do func(*Port)) {
 	for m.at = 0; m.at < len(m.ports); {
 		if contain.Do("port", m.config.Logger, func() error { m.rest(do); return nil }) != nil {
@@ -17,11 +17,18 @@ func (m *Mixer) each(do func(*Port)) {
 	}
 }
 
+// eachLocked is each for what needs more of a port than the tick owns.
+func (m *Mixer) eachLocked(do func(*Port)) {
+	m.each(func(p *Port) {
+		warm.UseBefore(m.trail, p, &p.name)
+		p.locked(do)
+	})
+}
+
 // rest does it with those whose turn has not come yet.
 func (m *Mixer) rest(do func(*Port)) {
 	for ; m.at < len(m.ports); m.at++ {
-		warm.Use(m.trail, m.ports[m.at])
-		m.ports[m.at].locked(do)
+		do(m.ports[m.at])
 	}
 }
 

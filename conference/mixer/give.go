@@ -20,14 +20,19 @@ const (
 // giveAll sends all ports their frames: first to those who have one of their own, for an
 // encoder that goes over from a shared one takes its state as of the last tick.
 func (m *Mixer) giveAll(by *session.Traffic) {
-	m.each(func(p *Port) {
-		if p.output.alone = m.alone(p); p.output.alone {
+	m.eachLocked(func(p *Port) {
+		p.output.shares = nil
+		switch {
+		case p.rate == 0 || p.far != nil: // nothing negotiated yet, or nothing to be heard
+		case m.alone(p):
 			m.giveAlone(p, by)
+		default:
+			p.output.shares = m.shared(p)
 		}
 	})
 	m.each(func(p *Port) {
-		if !p.output.alone && p.rate != 0 && p.far == nil {
-			m.shared(p).send(p, by)
+		if f := p.output.shares; f != nil {
+			f.send(p, by)
 		}
 	})
 }
@@ -46,9 +51,6 @@ func (m *Mixer) shared(p *Port) *frame {
 
 // alone says whether a port has a frame of its own.
 func (m *Mixer) alone(p *Port) bool {
-	if p.rate == 0 || p.far != nil {
-		return false // nothing negotiated yet, or nothing to be heard
-	}
 	out := &p.output
 	if m.differs(p) {
 		out.since = 0

@@ -81,7 +81,7 @@ func (m *Mixer) Add(p *Port) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	p.mu.Lock()
-	p.turn, p.input.gain, p.output.gain = silent(), 0, p.hear
+	p.turn, p.input.gain, p.output.gain, p.output.shares = silent(), 0, p.hear, nil
 	p.mu.Unlock()
 	m.ports = append(m.ports, p)
 	if m.broken {
@@ -173,7 +173,7 @@ func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
 func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
 	first, second := 0, 0 // of the rates of all
-	m.each(func(p *Port) {
+	m.eachLocked(func(p *Port) {
 		switch {
 		case p.far != nil:
 			p.takeFar(now, m.scratch)

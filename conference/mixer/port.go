@@ -53,25 +53,19 @@ const maxEvents = 64
 
 // Port is one caller's leg. Its methods are safe for concurrent use.
 type Port struct {
-	media  *session.Session
-	notify func()      // events are there; nil: nobody wants to know
-	far    *link.Voice // of a caller whom another node mixes; nil: this one does
-	// forgotten: the far voice is not to be let in any more; the entrance's lock guards it.
-	forgotten bool
-	name      string // for wires
+	media *session.Session
+	far   *link.Voice // of a caller whom another node mixes; nil: this one does
 
 	mu      sync.Mutex
-	events  []Event // at most maxEvents
 	mode    Mode
 	player  player
 	hear    int // gains that the caller chose
 	speak   int
 	capture capture
-	dropped uint64
 	speaker *link.Speaker // nil: no other node is to hear it
 	wire    *wiring       // nil: no program is
 
-	// Owned by the tick.
+	// Owned by the tick: the mixer's lock guards them.
 	quiet  bool // the far voice has ended
 	rate   int  // of the session, this tick
 	tones  toneFilter
@@ -79,6 +73,14 @@ type Port struct {
 	input  input
 	turn   turn
 	output output
+
+	// What few ticks need comes last, for the processor's cache.
+	name   string // for wires
+	notify func() // events are there; nil: nobody wants to know
+	// forgotten: the far voice is not to be let in any more; the entrance's lock guards it.
+	forgotten bool
+	events    []Event // at most maxEvents; under mu
+	dropped   uint64  // likewise
 }
 
 // input is what becomes of a port's voice.
@@ -99,10 +101,10 @@ type input struct {
 
 // output is what a port hears, where that is not what others hear, too.
 type output struct {
-	gain  int // of the mix in it
-	down  converter
-	limit limiter
-	alone bool // it has a frame of its own in this tick
+	gain   int // of the mix in it
+	down   converter
+	limit  limiter
+	shares *frame // with others, in this tick; nil: none
 	// beside is what others say to it alone, if told is this tick.
 	beside []int32
 	told   uint64

@@ -79,20 +79,20 @@ type Media struct {
 	// ComfortNoise is the payload type of what a peer sends in pauses (RFC 3389); 0: none
 	// agreed, though the static type is taken all the same.
 	ComfortNoise uint8
+	Direction    Direction
+	PeerOnHold   bool // the peer does not want to hear us
 	// Remote is where the peer receives RTP. An unspecified address with PeerOnHold is hold as
 	// in RFC 2543; without, it is not known: the peer is where its RTP comes from.
 	Remote     netip.AddrPort
 	RemoteRTCP netip.AddrPort // RFC 3605, or one port above Remote, or with Mux that itself
 	Mux        bool           // RTCP uses the ports of RTP (RFC 5761)
 	RemoteSSRC uint32         // of what the peer sends, if it has named just one (RFC 5576); else 0
-	Direction  Direction
-	PacketTime time.Duration // how much audio a packet that we send holds, up to codec.MaxPacketTime
-	PeerOnHold bool          // the peer does not want to hear us
-	XR         bool          // the peer wants VoIP metrics in extended reports (RFC 3611 section 5)
-	Refused    Refused       // the dialog's other streams
-	Sequel     Sequel        // the stream that ours is to go on with; zero: none but itself
-	Profile    Profile       // how it is encrypted; zero: not at all
-	Keys       Keys          // the peer's, for that
+	PacketTime time.Duration  // how much audio a packet that we send holds, up to codec.MaxPacketTime
+	XR         bool           // the peer wants VoIP metrics in extended reports (RFC 3611 section 5)
+	Refused    Refused        // the dialog's other streams
+	Sequel     Sequel         // the stream that ours is to go on with; zero: none but itself
+	Profile    Profile        // how it is encrypted; zero: not at all
+	Keys       Keys           // the peer's, for that
 }
 
 // Sequel has a sender's stream go on with another's: who has received that notices no change.

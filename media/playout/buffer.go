@@ -72,7 +72,6 @@ type Buffer struct {
 	sizer     codec.Sizer
 	queue     queue
 	numbers   sequence
-	delay     estimator
 	conceal   concealer
 	jitter    jitter
 	stats     Stats // counts only
@@ -102,6 +101,8 @@ type Buffer struct {
 	wait  int  // frames before the delay may be shifted again
 	tried int  // frames for which a shift was wanted and found no good place
 	loud  float64
+
+	delay estimator // the last, see Warm
 }
 
 // New makes a buffer. It allocates later on only while the network asks for more delay, or
@@ -125,9 +126,9 @@ func New(config Config) *Buffer {
 
 // Warm notes what Push and Read need in the processor's cache.
 func (b *Buffer) Warm(t *warm.Trail) {
-	warm.Use(t, b)
-	warm.UseSlice(t, b.queue.packets[:cap(b.queue.packets)])
-	warm.UseSlice(t, b.queue.bytes)
+	warm.UseBefore(t, b, &b.delay.weight[8]) // few packets are later than that
+	warm.UseSlice(t, b.queue.packets)
+	warm.UseSlice(t, b.queue.bytes[:b.queue.used])
 	warm.UseSlice(t, b.conceal.history)
 }
 

@@ -26,10 +26,10 @@ type estimator struct {
 	base      int64
 	based     bool
 
-	weight   [buckets]float32 // share of packets by how much above origin they are, times scale
 	scale    float32          // grows with each packet, so that all before it weigh less
 	origin   int64            // the base that weight counts from; follows base in whole buckets
 	required int64            // the target
+	weight   [buckets]float32 // share of packets by how much above origin they are, times scale
 }
 
 func newEstimator(rate int, least, most time.Duration) estimator {
@@ -76,8 +76,11 @@ func (e *estimator) observe(transit, clock int64, late bool) {
 		}
 		e.scale = 1
 	}
-	e.weight[min((jitter+e.unit-1)/e.unit, buckets-1)] += share * e.scale
-	e.retarget()
+	bucket := min((jitter+e.unit-1)/e.unit, buckets-1)
+	e.weight[bucket] += share * e.scale
+	if e.required > e.least || bucket*e.unit > e.least { // else it can neither fall nor rise
+		e.retarget()
+	}
 }
 
 // roll opens a new window when a second has passed, and drops all after a pause

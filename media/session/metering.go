@@ -29,8 +29,7 @@ type Quality struct {
 // one by each report of the peer.
 type metering struct {
 	codec    quality.Codec
-	next     time.Duration  // when the interval ends
-	begin    quality.Counts // at its begin
+	begin    quality.Counts // at the begin of the interval
 	inbound  quality.Meter
 	outbound quality.Meter
 
@@ -50,10 +49,10 @@ func (m *metering) told() PeerMetrics {
 // meter rates what arrived since the last time, if it is due.
 func (s *Session) meter(now time.Duration) {
 	m := &s.metering
-	if s.decode.rate == 0 || now < m.next {
+	if s.decode.rate == 0 || now < s.rating {
 		return
 	}
-	m.next = now + meterInterval
+	s.rating = now + meterInterval
 	losses := s.decode.buffer.Losses()
 	part := losses.Counts().Since(m.begin)
 	if part.Total() < fewPackets {

@@ -40,7 +40,9 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.closed {
-		s.warm(by.Trail())
+		if s.warm(by.Trail()); s.decode.buffer != nil {
+			s.decode.buffer.Warm(by.Trail())
+		}
 		for _, d := range s.place.RTP(by.reader(now), by.limit()) {
 			if b, ok := s.opened(d, now, by); ok {
 				s.takeRTP(&by.packet, b, d.From, now)
@@ -56,11 +58,8 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 
 // warm notes what a tick needs of the session.
 func (s *Session) warm(t *warm.Trail) {
-	warm.Use(t, &s.ticking)
-	warm.Use(t, &s.metering.next)
-	if s.decode.buffer != nil {
-		s.decode.buffer.Warm(t)
-	}
+	warm.UseBefore(t, s, &s.source.peer)
+	warm.UseBefore(t, &s.agreed, &s.agreed.Remote)
 }
 
 // controlTime is how often a session looks for the peer's reports, of which there are some

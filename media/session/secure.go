@@ -24,7 +24,9 @@ func (s *Session) channel() *encryption {
 	return s.encryption
 }
 
-func (s *Session) encrypted() bool { return s.agreed.Profile.Keying != offeranswer.Plain }
+func (s *Session) encrypted() bool {
+	return s.encryption != nil && s.agreed.Profile.Keying != offeranswer.Plain
+}
 
 // Secrets are what our descriptions say of an encrypted stream.
 func (s *Session) Secrets() offeranswer.Secrets { return secrets{s} }

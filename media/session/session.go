@@ -33,22 +33,11 @@ const (
 
 // Session is one caller's RTP and RTCP. All methods are safe for concurrent use.
 type Session struct {
-	ports    *sockets.Ports
-	registry *codec.Registry
-
-	ticking
-	events   dtmf.Receiver
-	metering metering
-}
-
-// ticking is what each tick needs of a session. It is in one piece, for the processor's cache.
-type ticking struct {
+	// What each tick needs comes first, for the processor's cache: see warm.
 	mu         sync.Mutex // of the whole session
 	place      *sockets.Endpoint
 	closed     bool
 	clashes    bool // see Clashes
-	agreed     offeranswer.Media
-	source     source
 	decode     decoding
 	encode     encoding
 	digits     digitQueue
@@ -59,6 +48,14 @@ type ticking struct {
 	later      *later        // nil: none had to wait yet
 	last       time.Duration // when the last packet was taken, or the format agreed
 	newest     newest        // the last packet that was no telephone event
+	rating     time.Duration // when what has arrived is rated next
+
+	source   source
+	agreed   offeranswer.Media
+	events   dtmf.Receiver
+	metering metering
+	ports    *sockets.Ports
+	registry *codec.Registry
 }
 
 // decoding is the receiving half: of what was negotiated.
@@ -112,7 +109,7 @@ func Open(ports *sockets.Ports, registry *codec.Registry) (*Session, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a media session: %w", err)
 	}
-	s := &Session{ports: ports, registry: registry, ticking: ticking{place: place}}
+	s := &Session{ports: ports, registry: registry, place: place}
 	// A receiver of SRTP that misses the first packets must not miss that their numbers have run over (RFC 3711 section 3.3.1).
 	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: rand.N[uint16](1 << 15)}
 	return s, nil
@@ -155,8 +152,8 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	s.reports.start(now)
 	s.settle()
 	s.reports.arrived.anew(s.reports.packets)
-	if s.metering.next == 0 {
-		s.metering.next = now + meterInterval
+	if s.rating == 0 {
+		s.rating = now + meterInterval
 	}
 	return nil
 }

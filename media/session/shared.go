@@ -7,7 +7,6 @@ import (
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
-	"github.com/conclave-voice/conclave/media/warm"
 )
 
 // maxShared is how many packets a frame may end: 20 ms in packets of 5 ms, the shortest
@@ -184,7 +183,7 @@ func copyState(to, from codec.Encoder) {
 func (s *Session) SendShared(sh *Shared) bool { return s.sendShared(sh, &Traffic{}) }
 
 func (s *Session) sendShared(sh *Shared, by *Traffic) bool {
-	warm.Use(by.Trail(), &s.ticking)
+	s.warm(by.Trail())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := &s.encode

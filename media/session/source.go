@@ -41,19 +41,20 @@ type Peer struct {
 // source decides whose packets are taken, and where ours go. It is pure: time comes with each
 // call. See the package comment for what it trusts.
 type source struct {
+	// What each packet needs comes before peer.
+	locked netip.AddrPort // whose packets are taken; zero until one is
+	heard  time.Duration  // when the last packet came from there
+	to     netip.AddrPort // where our packets go; unspecified: nowhere
+	also   netip.AddrPort // and where else; zero: nowhere
+
 	peer      Peer
 	sure      bool           // the peer is where its SDP says, see certain
 	left      time.Duration  // of Peer.Patience
 	looked    time.Duration  // when that was counted last
 	exact     bool           // nobody but who was signalled is learned
 	signalled netip.AddrPort // from the SDP; unspecified: it names no address that can be used
-	locked    netip.AddrPort // whose packets are taken; zero until one is
 	previous  netip.AddrPort // locked before the last re-arm: taken until the new peer shows
 	deadline  time.Duration  // end of the window for learning; 0: it was never open
-	heard     time.Duration  // when the last packet came from locked
-
-	to   netip.AddrPort // where our packets go; unspecified: nowhere
-	also netip.AddrPort // and where else; zero: nowhere
 
 	candidate     netip.AddrPort
 	candidateAt   time.Duration // when its last packet came

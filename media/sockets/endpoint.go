@@ -53,7 +53,7 @@ func (e *Endpoint) RTP(r *Reader, most int) []Datagram {
 	e.pair.mu.Lock()
 	defer e.pair.mu.Unlock()
 	e.refill(e.pair.rtp, r)
-	warm.Use(r.Trail, e)
+	warm.UseBefore(r.Trail, e, &e.call.Value.rtcp)
 	warm.UseSlice(r.Trail, e.call.Value.rtp)
 	return e.call.Value.rtp.take(&r.taken, most)
 }

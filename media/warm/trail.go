@@ -25,6 +25,11 @@ func Use[T any](t *Trail, p *T) {
 	}
 }
 
+// UseBefore is Use for the fields of p that come before one of them.
+func UseBefore[T, F any](t *Trail, p *T, field *F) {
+	t.pass(step{uintptr(unsafe.Pointer(p)), uintptr(unsafe.Pointer(field)) - uintptr(unsafe.Pointer(p))})
+}
+
 // UseSlice is Use for the elements of s.
 func UseSlice[T any](t *Trail, s []T) {
 	var element T
