@@ -2,7 +2,6 @@ package callflow
 
 import (
 	"context"
-	"net"
 	"net/netip"
 	"strings"
 	"sync"
@@ -36,7 +35,12 @@ type testNode struct {
 	media  *engine.Engine
 	ports  *sockets.Ports
 	voices *link.Hub
+
+	firstPort uint16 // of testPorts
 }
+
+// testPorts is how many a node has for audio.
+const testPorts = 100
 
 // logger is that of a node. A test that has failed shows what was written.
 func (p *pair) logger(name string) hclog.Logger {
@@ -56,22 +60,22 @@ func (p *pair) logger(name string) hclog.Logger {
 func (p *pair) start(name string, prompts *prompt.Library) {
 	clock, logger := clockwork.NewRealClock(), p.logger(name)
 	place := store.Place{Site: "here", Node: name}
-	first := uint16(loopback.Ports(p, 100))
-	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+99)
+	first := uint16(loopback.Ports(p, testPorts))
+	ports, err := sockets.NewPorts(netip.MustParseAddr("127.0.0.1"), first, first+testPorts-1)
 	p.must(err)
 	challenger, err := screening.NewChallenger(screening.DefaultChallengerConfig("test"), clock)
 	p.must(err)
 	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), clock)
 	p.must(err)
-	n, messages := &testNode{media: engine.New(1), ports: ports}, ladder.NewBook(name, clock)
+	n, messages := &testNode{media: engine.New(1), ports: ports, firstPort: first}, ladder.NewBook(name, clock)
 	p.nodes[name] = n
 	bill := billing.NewService(p.asked, p.policy, clock, logger)
 	hosting := conference.Config{Place: place, Incarnation: 1, Engine: n.media, Store: p.store, Prompts: prompts, Clock: clock, Logger: logger,
 		CallOut: func(want conference.CallOut) { n.engine.CallOut(want) }}
 	if !p.old {
-		conn, err := ports.Listen()
+		conn, err := ports.OpenLinks()
 		p.must(err)
-		n.voices = link.NewHub(link.Config{Conn: conn, Address: conn.LocalAddr().(*net.UDPAddr).AddrPort(), Now: n.media.Now, Logger: logger,
+		n.voices = link.NewHub(link.Config{Conn: conn, Address: conn.Addr(), Now: n.media.Now, Logger: logger,
 			Near: func(string) bool { return true },
 			Greet: func(_ context.Context, node string, ours link.Terms) (link.Terms, error) {
 				there := store.Place{Site: "here", Node: node[len("here/"):]}

@@ -303,28 +303,26 @@ func TestNobodyKnowsWhenTheCallerLeft(t *testing.T) {
 // knows.
 func TestTakenCallWithoutAPort(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, 100*money.Unit)
+	p := newOldPair(t, 100*money.Unit) // a node with links has their ports at least
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	phone := p.dial(ctx, 0, "a", baresip.Options{})
 	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
-	taker := p.nodes["b"].engine.config
-	for err := error(nil); err == nil; {
-		var other *net.UDPConn
-		if other, err = taker.Ports.Listen(); err == nil {
-			defer other.Close()
-		}
+	for port := range testPorts {
+		other, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: int(p.nodes["c"].firstPort) + port})
+		p.must(err)
+		defer other.Close()
 	}
-	id := p.take(ctx, "b")
+	id := p.take(ctx, "c")
 	p.nodes["a"].engine.Lost(id)
 	_, err := phone.Closed(ctx)
 	p.must(err)
-	p.eventually("the call is over", func() bool { return p.nodes["b"].engine.Calls() == 0 })
+	p.eventually("the call is over", func() bool { return p.nodes["c"].engine.Calls() == 0 })
 	p.eventually("the node that took it has the last word", func() bool {
 		list := p.xdrs() // the first may have told of its end before
 		return len(list) == 1 && (list[0].Cause == store.CauseLost || list[0].Correction.Cause == store.CauseLost)
 	})
-	if got := p.nodes["b"].engine.TakeOvers(); got.Unreached != 1 {
+	if got := p.nodes["c"].engine.TakeOvers(); got.Unreached != 1 {
 		t.Errorf("%+v", got)
 	}
 }

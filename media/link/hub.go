@@ -23,9 +23,16 @@ func IDOf(participant string) ID {
 	return ID(sum[:16])
 }
 
+// Conn is a socket for UDP, as a [net.UDPConn] is.
+type Conn interface {
+	ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error)
+	WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error)
+	Close() error
+}
+
 // Config is what a Hub needs.
 type Config struct {
-	Conn    *net.UDPConn   // takes and sends all datagrams; Run closes it
+	Conn    Conn           // takes and sends all datagrams; Run closes it
 	Address netip.AddrPort // that others are told of
 	// Greet tells a node our terms, and gives its own.
 	Greet func(ctx context.Context, node string, ours Terms) (Terms, error)

@@ -8,6 +8,7 @@
 //	placing.go        which of them a call gets
 //	pair.go           the sockets for RTP and RTCP, and who is at them
 //	endpoint.go       one call's place there
+//	links.go          the place of other nodes' voices
 //	inbox.go          what has come for a call
 //	reader_linux.go   receiving in batches
 //	writer_linux.go   sending in batches

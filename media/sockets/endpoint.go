@@ -63,7 +63,9 @@ func (e *Endpoint) RTCP(r *Reader, most int) []Datagram {
 	e.pair.mu.Lock()
 	defer e.pair.mu.Unlock()
 	e.pair.age()
-	e.refill(e.pair.rtcp, r)
+	if !e.pair.linked.Load() {
+		e.refill(e.pair.rtcp, r)
+	}
 	reports := &e.call.Value.rtcp
 	taken := reports.take(&r.taken, most)
 	if len(*reports) == 0 {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/demux"
@@ -26,6 +27,7 @@ type pair struct {
 	ports     *Ports
 	rtp, rtcp *socket
 	room      int
+	linked    atomic.Bool // Links reads rtcp, and no call does
 
 	// Under the lock of ports.
 	users int  // endpoints, until what they have sent has left
@@ -140,28 +142,39 @@ func (pr *pair) drain(s *socket, r *Reader) {
 // deliver takes one datagram to its inbox. What is of no known kind is counted by a call that has the pair to itself.
 func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	b, from := r.datagram(i)
+	if s == pr.rtcp || isRTCP(b) {
+		pr.deliverReport(b, from, r.arrival(i))
+		return
+	}
 	var c *demux.Call[inboxes]
-	control := s == pr.rtcp || isRTCP(b)
 	switch {
-	case isRTCP(b):
-		c = pr.table.RTCP(from, binary.BigEndian.Uint32(b[4:]))
-	case !control && len(b) >= 12 && b[0]>>6 == 2:
+	case len(b) >= 12 && b[0]>>6 == 2:
 		c = pr.table.RTP(demux.Packet{From: from, Sequence: binary.BigEndian.Uint16(b[2:]), SSRC: binary.BigEndian.Uint32(b[8:])})
-	case !control && demux.IsSTUN(b):
+	case demux.IsSTUN(b):
 		c = cmp.Or(pr.table.STUN(b), pr.table.Only())
-	case !control && demux.IsDTLS(b):
+	case demux.IsDTLS(b):
 		c = cmp.Or(pr.table.DTLS(from), pr.table.Only())
 	default:
 		c = pr.table.Only()
 	}
-	switch {
-	case c == nil:
+	if c == nil {
 		pr.ports.unclaimed.Add(1)
-	case control:
-		c.Value.rtcp.put(b, from, r.arrival(i).UnixNano())
-	default:
-		c.Value.rtp.put(b, from, 0)
+		return
 	}
+	c.Value.rtp.put(b, from, 0)
+}
+
+// deliverReport is deliver for RTCP. The lock is held.
+func (pr *pair) deliverReport(b []byte, from netip.AddrPort, arrival time.Time) {
+	c := pr.table.Only()
+	if isRTCP(b) {
+		c = pr.table.RTCP(from, binary.BigEndian.Uint32(b[4:]))
+	}
+	if c == nil {
+		pr.ports.unclaimed.Add(1)
+		return
+	}
+	c.Value.rtcp.put(b, from, arrival.UnixNano())
 }
 
 // isRTCP tells it from RTP at the same port (RFC 5761 section 4). Only the types that begin a report count, for a peer that

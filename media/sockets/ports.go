@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"net/netip"
 	"slices"
 	"sync"
@@ -35,7 +34,7 @@ type Ports struct {
 
 	mu     sync.Mutex
 	open   []*pair
-	taken  map[netip.AddrPort]bool      // by a pair or by Listen
+	taken  map[netip.AddrPort]bool
 	rests  map[netip.AddrPort]time.Time // until when peers may still send to a pair that was closed
 	reader *Reader                      // for what has come before a call; nil: none was needed yet
 }
@@ -111,52 +110,29 @@ func (p *Ports) Facing(peer netip.Addr) (own netip.Addr, ok bool) {
 	return p.addrs[0], false
 }
 
-// Listen takes a port for something else that other nodes are to reach, for as long as the program runs.
-func (p *Ports) Listen() (conn *net.UDPConn, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	err = p.take(p.addrs[0], func(at netip.AddrPort) (err error) {
-		conn, err = net.ListenUDP("udp", net.UDPAddrFromAddrPort(at))
-		return err
-	})
-	return conn, err
-}
-
-// openPair opens one more. The lock is held.
-func (p *Ports) openPair(own netip.Addr) (pr *pair, err error) {
-	err = p.take(own, func(at netip.AddrPort) (err error) {
-		pr, err = newPair(p, at)
-		return err
-	})
-	if err == nil {
-		p.open = append(p.open, pr)
-	}
-	return pr, err
-}
-
-// take has a free pair bound. Which one is random, so that a stranger cannot guess it. A port that another program holds is
+// openPair opens one more. Which one is random, so that a stranger cannot guess it. A port that another program holds is
 // passed over. The lock is held.
-func (p *Ports) take(own netip.Addr, bind func(netip.AddrPort) error) error {
+func (p *Ports) openPair(own netip.Addr) (*pair, error) {
 	start, now := rand.IntN(p.size), time.Now()
 	for i := range 2 * p.size { // the second time round, those that rest will do
 		at := netip.AddrPortFrom(own, uint16(p.first+2*((start+i)%p.size)))
 		if p.taken[at] || i < p.size && now.Before(p.rests[at]) {
 			continue
 		}
-		err := bind(at)
+		pr, err := newPair(p, at)
 		if err == nil {
-			p.taken[at] = true
+			p.taken[at], p.open = true, append(p.open, pr)
 		}
 		if !errors.Is(err, syscall.EADDRINUSE) {
-			return err
+			return pr, err
 		}
 	}
-	return fmt.Errorf("%w between %d and %d", ErrNoPort, p.first, p.first+2*p.size-1)
+	return nil, fmt.Errorf("%w between %d and %d", ErrNoPort, p.first, p.first+2*p.size-1)
 }
 
 // closeIfUnused gives a pair back to the range. The lock is held.
 func (p *Ports) closeIfUnused(pr *pair) {
-	if pr.users > 0 || pr.held {
+	if pr.users > 0 || pr.held || pr.linked.Load() {
 		return
 	}
 	pr.rtp.close()

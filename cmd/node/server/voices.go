@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"net"
 	"strings"
 
 	"github.com/conclave-voice/conclave/media/link"
@@ -21,7 +20,7 @@ func (n *Node) openVoices() error {
 	if n.cluster == nil || n.config.Role == "edge" {
 		return nil
 	}
-	conn, err := n.ports.Listen()
+	conn, err := n.ports.OpenLinks()
 	if err != nil {
 		return fmt.Errorf("--rtp: take a port for the voices of other nodes: %w", err)
 	}
@@ -29,7 +28,7 @@ func (n *Node) openVoices() error {
 		site, name, _ := strings.Cut(node, "/")
 		return store.Place{Site: site, Node: name}
 	}
-	n.voices = link.NewHub(link.Config{Conn: conn, Address: conn.LocalAddr().(*net.UDPAddr).AddrPort(),
+	n.voices = link.NewHub(link.Config{Conn: conn, Address: conn.Addr(),
 		Greet: func(ctx context.Context, node string, ours link.Terms) (link.Terms, error) {
 			return n.cluster.Foci().Greet(ctx, place(node), ours)
 		},
