@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"golang.org/x/net/ipv4"
+	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
 	"github.com/conclave-voice/conclave/testenv/arrival"
@@ -75,6 +76,14 @@ func enlarge(conn *net.UDPConn) error {
 }
 
 func (a *audio) port() int { return a.conn.LocalAddr().(*net.UDPAddr).Port }
+
+// start sends and receives until stop is called, which closes.
+func (a *audio) start(ctx context.Context) (stop func() error) {
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return a.send(ctx) })
+	g.Go(func() error { return a.receive(ctx) })
+	return func() error { a.close(); return g.Wait() }
+}
 
 func (a *audio) close() {
 	a.mu.Lock()

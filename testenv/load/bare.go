@@ -10,7 +10,6 @@ import (
 	"time"
 	"unsafe"
 
-	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
 	"github.com/conclave-voice/conclave/testenv/load/codecs"
@@ -76,10 +75,7 @@ func callBare(ctx context.Context, at netip.AddrPort, callers int) (stop func() 
 	for n := range callers {
 		a.add(alike, path{addressOf(n), at.Port()}, nil, time.Now())
 	}
-	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return a.send(ctx) })
-	g.Go(func() error { return a.receive(ctx) })
-	return func() error { a.close(); return g.Wait() }, nil
+	return a.start(ctx), nil
 }
 
 // echo is the loop.

@@ -24,4 +24,5 @@
 //	             recordings.go its recordings
 //	commands.go  a customer's program beside the callers
 //	bare.go      what a bare loop costs on this machine
+//	other.go     the same callers on another mixer (load/janus)
 package load

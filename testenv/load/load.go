@@ -112,14 +112,19 @@ func hold(ctx context.Context, c *Crowd) (Window, error) {
 	if err := c.Enter(ctx); err != nil {
 		return Window{}, err
 	}
-	c.Cut() // what came before does not count
-	if c.options.Begun != nil {
-		c.options.Begun()
+	return c.audio.measure(ctx)
+}
+
+// measure measures for the time of Options.Hold.
+func (a *audio) measure(ctx context.Context) (Window, error) {
+	a.cut() // what came before does not count
+	if a.options.Begun != nil {
+		a.options.Begun()
 	}
-	err := sleep(ctx, c.options.Hold)
-	window := c.Cut()
-	if c.options.Done != nil {
-		c.options.Done()
+	err := sleep(ctx, a.options.Hold)
+	window := a.cut()
+	if a.options.Done != nil {
+		a.options.Done()
 	}
 	return window, err
 }

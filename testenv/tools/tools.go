@@ -30,6 +30,7 @@ var (
 	Coturn       = Tool{"turnserver", "coturn"}
 	NPM          = Tool{"npm", "npm"}
 	Pocketsphinx = Tool{"pocketsphinx_continuous", "pocketsphinx"}
+	Janus        = Tool{"janus", "janus"}
 	Nftables     = Tool{"nft", "nftables"}
 	// With its path, for it is where only root looks for programs.
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}

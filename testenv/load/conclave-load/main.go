@@ -37,6 +37,7 @@ type options struct {
 	nodeCPU, callerCPU  int
 	profiles            string
 	busy, onePort, srtp bool
+	janus               bool
 	ports               ports
 	commands            load.Commands
 }
@@ -90,6 +91,7 @@ func rampCommand(o *options) *cobra.Command {
 
 func (o *options) stepFlags(c *cobra.Command) {
 	c.Flags().DurationVar(&o.duration, "for", 20*time.Second, "how long each step is measured")
+	c.Flags().BoolVar(&o.janus, "janus", false, "measure the AudioBridge of Janus in place of a node")
 }
 
 func (o *options) rampFlags(c *cobra.Command) {

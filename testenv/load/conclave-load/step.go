@@ -90,6 +90,9 @@ type measured struct {
 
 // measureNode starts a node for the callers of l, and holds them on it.
 func (o *options) measureNode(ctx context.Context, program string, l load.Options) (m measured, err error) {
+	if o.janus {
+		return o.measureJanus(ctx, l)
+	}
 	m.callers = l.Callers
 	target, _, err := o.start(ctx, program, &l)
 	if err != nil {

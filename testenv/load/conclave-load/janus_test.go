@@ -1,0 +1,24 @@
+package main
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/tools"
+)
+
+// The peer takes the callers, sends each of them audio, and is measured.
+func TestJanus(t *testing.T) {
+	testenv.Long(t)
+	tools.Need(t, tools.Janus)
+	said, err := runCommand(t, "hold", "--janus", "--callers", "8", "--for", "4s", "--json")
+	if err != nil {
+		t.Fatalf("%v\n%s", err, said)
+	}
+	var l line
+	// One caller without audio would be an eighth of all.
+	if err := json.Unmarshal([]byte(said), &l); err != nil || l.LostPerMille > 100 || l.CPUPerSecond <= 0 || l.Memory <= 0 {
+		t.Errorf("%v\n%s", err, said)
+	}
+}
