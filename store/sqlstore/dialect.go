@@ -20,8 +20,7 @@ type dialect struct {
 	together any
 	// writesWithin: statements that write may be parts of others (WITH).
 	writesWithin bool
-	// parameters are in a statement for many rows at most.
-	parameters int
+	manyRows     manyRows
 	// classify says what an error means; none for nil.
 	classify func(error) class
 
@@ -66,4 +65,10 @@ func (c class) aborted() bool {
 		return true
 	}
 	return false
+}
+
+// manyRows is how a statement for many rows is written.
+type manyRows struct {
+	parameters int  // that it has at most
+	unnumbered bool // they are "?": SQLite and its driver search all numbers for each one
 }

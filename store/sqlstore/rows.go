@@ -302,7 +302,7 @@ func replace(ctx context.Context, q querier, table entity, columns string, row [
 func insertAll(ctx context.Context, q tx, table, columns, suffix string, all [][]any) error {
 	for len(all) > 0 {
 		n := min(len(all), q.parameters/len(all[0]))
-		if _, err := q.ExecContext(ctx, "INSERT INTO "+table+" ("+columns+") VALUES "+tuples(n, len(all[0]))+" "+suffix, slices.Concat(all[:n]...)...); err != nil {
+		if _, err := q.ExecContext(ctx, "INSERT INTO "+table+" ("+columns+") VALUES "+q.tuples(n, len(all[0]))+" "+suffix, slices.Concat(all[:n]...)...); err != nil {
 			return err
 		}
 		all = all[n:]
@@ -311,7 +311,11 @@ func insertAll(ctx context.Context, q tx, table, columns, suffix string, all [][
 }
 
 // tuples are the parameters of so many rows: ($1, $2), ($3, $4) and so on.
-func tuples(rows, columns int) string {
+func (m manyRows) tuples(rows, columns int) string {
+	if m.unnumbered {
+		row := "(?" + strings.Repeat(", ?", columns-1) + ")"
+		return row + strings.Repeat(", "+row, rows-1)
+	}
 	var b strings.Builder
 	for i := range rows * columns {
 		switch {

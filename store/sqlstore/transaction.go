@@ -25,9 +25,8 @@ type tx struct {
 	querier
 	// unsure: an earlier run of this transaction may have committed. What is found
 	// in the database may be its doing.
-	unsure bool
-	// parameters are in a statement at most (dialect).
-	parameters int
+	unsure   bool
+	manyRows // of the dialect
 }
 
 // mine says whether rows that are there already were written by an earlier run of
@@ -84,7 +83,7 @@ func (s *Store) attempt(ctx context.Context, unsure bool, do func(q tx) error) (
 		return false, err
 	}
 	defer t.Rollback() // does nothing after a commit; its error would hide the first one
-	if err := do(tx{texts{t, s.dialect.unprepared}, unsure, s.dialect.parameters}); err != nil {
+	if err := do(tx{texts{t, s.dialect.unprepared}, unsure, s.dialect.manyRows}); err != nil {
 		return false, err
 	}
 	return true, t.Commit()
