@@ -36,7 +36,7 @@ func (u unreadable) deliver(context.Context, Store) error { return u.err }
 func (j *Journal) Run(ctx context.Context) error {
 	attempts, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	d := &delivery{journal: j, ctx: attempts, schedule: newSchedule(atOnce), results: make(chan result, atOnce)}
+	d := &delivery{journal: j, ctx: attempts, schedule: newSchedule(atOnce, j.config.Gather), results: make(chan result, atOnce)}
 	d.loop(ctx.Done(), nil)
 	deadline := j.clock.NewTimer(lastTime)
 	defer deadline.Stop()
@@ -178,7 +178,7 @@ func (d *delivery) finish(a result) {
 	}
 	switch {
 	case a.err == nil:
-		d.schedule.fits()
+		d.schedule.fits(len(a.work), d.journal.clock.Now())
 		for _, r := range a.work {
 			d.finishOne(r, nil)
 		}

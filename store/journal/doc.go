@@ -22,7 +22,7 @@
 //
 // After an outage, records go in batches: many keys in one transaction. One by one, they would
 // take minutes if the database is far away. If a batch is refused, its records are delivered one
-// by one.
+// by one. A busy node lets records gather for a moment, unless a caller may wait for one of them.
 //
 // # What goes wrong
 //

@@ -62,6 +62,8 @@ type Config struct {
 	// They are called by Run, and must not wait. nil: nobody is told.
 	Recorded, Settled func(store.ParticipantID)
 	Superseded        func(store.Conference)
+	// Gather is how long records wait for others while many come, so that the store has fewer transactions; 0: not at all.
+	Gather time.Duration
 }
 
 // Journal is a node's journal. Make one with Open; call Run. Its methods are safe for

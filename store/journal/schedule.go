@@ -16,20 +16,26 @@ const (
 	// batchMost are in a batch: some hundred stays with all that is told of them, which takes
 	// no more round trips than a few stays one by one.
 	batchMost = 1024
+	// A transaction costs as much as a dozen records. So after a batch of smallLeast to smallMost, records gather for a while.
+	// With fewer the node is quiet, and with more it is behind.
+	smallLeast, smallMost = 4, 256
 )
 
 // schedule decides which records are delivered when: in order within a key, the keys side
 // by side, and one at a time while the store does not answer. Where many wait, those that
 // may be delivered together are, in one batch at a time. It is pure.
 type schedule struct {
-	atOnce   int
-	lanes    map[string]*lane
-	ready    []*lane // with a record to deliver now, first come, first served
-	paused   []*lane
-	underWay int  // attempts
-	batch    bool // one of them is of several records
-	room     int  // how many records a batch holds at most: fewer when one was not taken in time
-	held     int  // records in all lanes
+	atOnce     int
+	gatherTime time.Duration
+	lanes      map[string]*lane
+	ready      []*lane // with a record to deliver now, first come, first served
+	paused     []*lane
+	underWay   int       // attempts
+	batch      bool      // one of them is of several records
+	room       int       // how many records a batch holds at most: fewer when one was not taken in time
+	held       int       // records in all lanes
+	awaited    int       // of those, how many a caller may wait for: then none gather
+	gathering  time.Time // until when records wait that may be in a batch
 
 	failures  int       // in a row, of whatever record
 	notUntil  time.Time // the store is left alone so long
@@ -58,8 +64,8 @@ func (l *lane) joining() (n int) {
 	return n
 }
 
-func newSchedule(atOnce int) *schedule {
-	return &schedule{atOnce: atOnce, room: batchMost, lanes: map[string]*lane{}}
+func newSchedule(atOnce int, gatherTime time.Duration) *schedule {
+	return &schedule{atOnce: atOnce, gatherTime: gatherTime, room: batchMost, lanes: map[string]*lane{}}
 }
 
 // add puts a record behind those of its key.
@@ -72,6 +78,9 @@ func (s *schedule) add(r record) {
 	}
 	l.records = append(l.records, r)
 	s.held++
+	if precedes(r.body) {
+		s.awaited++
+	}
 }
 
 // next is what to deliver now, one record or a batch; else when there may be something, zero
@@ -89,13 +98,17 @@ func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 	if s.underWay >= most {
 		return nil, wake
 	}
-	if s.failures == 0 && !s.batch {
+	gathers := s.failures == 0 && s.awaited == 0 && now.Before(s.gathering)
+	if s.failures == 0 && !s.batch && !gathers {
 		work = s.gather()
 	}
 	if work == nil {
-		work = s.single()
+		work = s.single(s.batch || gathers)
 	}
 	if work == nil {
+		if gathers && (wake.IsZero() || s.gathering.Before(wake)) {
+			wake = s.gathering
+		}
 		return nil, wake
 	}
 	s.underWay++
@@ -146,9 +159,9 @@ func (s *schedule) gather() (work []record) {
 
 // single takes the first record of a lane. Beside a batch none is taken that could be in
 // one: what changes the same account would only get in its way.
-func (s *schedule) single() []record {
+func (s *schedule) single(besideBatch bool) []record {
 	for i, l := range s.ready {
-		if s.batch && l.joining() > 0 {
+		if besideBatch && l.joining() > 0 {
 			continue
 		}
 		s.ready = slices.Delete(s.ready, i, i+1)
@@ -172,6 +185,9 @@ func (s *schedule) ended(records int) {
 func (s *schedule) over(key string, answered bool) {
 	l := s.lanes[key]
 	s.held--
+	if precedes(l.records[0].body) {
+		s.awaited--
+	}
 	if answered {
 		s.failures, s.notUntil = 0, time.Time{}
 		s.successes++
@@ -204,7 +220,12 @@ func (s *schedule) unanswered(batch []record, now time.Time) {
 }
 
 // fits: a batch was taken. The next may be larger again.
-func (s *schedule) fits() { s.room = min(2*s.room, batchMost) }
+func (s *schedule) fits(records int, now time.Time) {
+	if records >= smallLeast && records < min(smallMost, s.room) {
+		s.gathering = now.Add(s.gatherTime)
+	}
+	s.room = min(2*s.room, batchMost)
+}
 
 // split has each record of a batch delivered by itself, and so it is found out whether one
 // of them is why it was not taken.
@@ -269,7 +290,7 @@ func (s *schedule) early(key string, now time.Time) bool {
 
 // hurry ends all pauses.
 func (s *schedule) hurry() {
-	s.notUntil = time.Time{}
+	s.notUntil, s.gathering = time.Time{}, time.Time{}
 	for _, l := range s.paused {
 		l.notUntil = time.Time{}
 	}

@@ -15,7 +15,7 @@ import (
 func TestSchedule(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const most = 3
-		s := newSchedule(most)
+		s := newSchedule(most, rapid.SampledFrom([]time.Duration{0, time.Second}).Draw(t, "gather"))
 		s.room = rapid.IntRange(2, 20).Draw(t, "room")
 		now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 		added, over := map[string]uint64{}, map[string]uint64{}
@@ -63,7 +63,7 @@ func TestSchedule(t *testing.T) {
 				s.failed(first.Key, now)
 				return
 			case len(work) > 1:
-				s.fits()
+				s.fits(len(work), now)
 			}
 			for _, r := range work {
 				over[r.Key]++
@@ -116,10 +116,56 @@ func TestSchedule(t *testing.T) {
 	})
 }
 
+// While many records come they gather, but for those that are delivered by themselves, and unless a caller may wait for one.
+func TestRecordsGather(t *testing.T) {
+	const gather = 50 * time.Millisecond
+	now, keys := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), 0
+	for _, c := range []struct {
+		name   string
+		before int // records of the last batch
+		with   body
+		want   int // that leave at once, of three
+	}{
+		{"a quiet node", smallLeast - 1, &trailEntered{}, 3},
+		{"a busy node", smallLeast, &trailEntered{}, 0},
+		{"a node that is behind", smallMost, &trailEntered{}, 3},
+		{"one that is in no batch", smallLeast, &segmentPut{}, 1},
+		{"one that a caller may wait for", smallLeast, &stayRecorded{}, 3},
+	} {
+		s := newSchedule(4, gather)
+		add := func(bodies ...body) {
+			for _, b := range bodies {
+				keys++
+				s.add(record{Key: fmt.Sprint(keys), body: b})
+			}
+		}
+		add(slices.Repeat([]body{&stayRecorded{}}, c.before)...)
+		work, _ := s.next(now)
+		s.ended(len(work))
+		s.fits(len(work), now)
+		for _, r := range work {
+			s.over(r.Key, true)
+		}
+		add(&conferenceEvents{}, &conferenceEvents{}, c.with)
+		if work, _ = s.next(now); len(work) != c.want {
+			t.Errorf("%s: %d leave at once, want %d", c.name, len(work), c.want)
+		}
+		if c.want == 3 {
+			continue
+		}
+		if _, wake := s.next(now); !wake.Equal(now.Add(gather)) {
+			t.Errorf("%s: it wakes after %v", c.name, wake.Sub(now))
+		}
+		if work, _ = s.next(now.Add(gather)); len(work) != 3-c.want {
+			t.Errorf("%s: %d leave later", c.name, len(work))
+		}
+	}
+}
+
 // A record that fails by itself does not keep the others, and is given up. None is while the
 // store is away, or does not answer in time about that record.
 func TestStubbornRecord(t *testing.T) {
-	s := newSchedule(4)
+	s := newSchedule(4, 0)
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	s.add(record{Key: "bad"})
 	for n := 0; ; n++ {
@@ -145,7 +191,7 @@ func TestStubbornRecord(t *testing.T) {
 		}
 		s.failed("bad", now)
 	}
-	locked := newSchedule(4)
+	locked := newSchedule(4, 0)
 	locked.add(record{Key: "locked"})
 	for n := range 10 * mostStrikes { // its account is, and others are delivered
 		locked.add(record{Key: fmt.Sprint(n)})
@@ -165,7 +211,7 @@ func TestStubbornRecord(t *testing.T) {
 			}
 		}
 	}
-	away := newSchedule(4)
+	away := newSchedule(4, 0)
 	away.add(record{Key: "a"})
 	away.add(record{Key: "b"})
 	for range 10 * mostStrikes {
@@ -181,7 +227,7 @@ func TestStubbornRecord(t *testing.T) {
 
 // What waits for another node's record is given up in the end, and holds nobody back.
 func TestEarlyRecord(t *testing.T) {
-	s := newSchedule(4)
+	s := newSchedule(4, 0)
 	begin := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	now := begin
 	s.add(record{Key: "early"})

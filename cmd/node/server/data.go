@@ -99,6 +99,7 @@ func (n *Node) firstCopy(ctx context.Context) {
 func (n *Node) openJournal(_ context.Context, s settings) (err error) {
 	n.credit = billing.NewCredit(s.offlineCredit, n.replica.CopiedAt, n.clock)
 	n.journal, err = journal.Open(journal.Config{
+		Gather:   50 * time.Millisecond,
 		Config:   wal.Config{Dir: filepath.Join(n.config.DataDir, journalDir), MaxBytes: int64(n.config.JournalSize) << 20},
 		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded,
 	}, n.store, n.breaker, n.clock, n.logger.Named("journal"))
