@@ -125,8 +125,8 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 	ownThread()
 	by := session.NewTraffic(e.sending)
 	defer by.Close()
-	timer := time.NewTimer(0)
-	defer timer.Stop()
+	alarm := alarm{now: e.Now, keep: keepProcessor, timer: time.NewTimer(0)}
+	defer alarm.timer.Stop()
 	due := w.next(e.Now())
 	for {
 		if w.len() == 0 {
@@ -138,11 +138,8 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 				due = w.next(e.Now())
 			}
 		}
-		timer.Reset(due - e.Now())
-		select {
-		case <-ctx.Done():
+		if !alarm.wait(ctx, due) {
 			return nil
-		case <-timer.C:
 		}
 		due = e.tick(w, due, by)
 	}

@@ -3,6 +3,7 @@ package engine
 import (
 	"runtime"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -19,6 +20,27 @@ func ownThread() {
 	if raw, err := unix.Getpriority(unix.PRIO_PROCESS, thread); err == nil { // 20 - nice
 		_ = unix.Setpriority(unix.PRIO_PROCESS, thread, max(20-raw-eager, -20)) // without the right to it, all threads are alike
 	}
+}
+
+// keepProcessor sleeps without telling Go's scheduler. That takes the processor back by a signal when it must.
+func keepProcessor(d time.Duration) {
+	if d <= 0 {
+		return
+	}
+	var now unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &now) // every kernel has this clock
+	until := unix.NsecToTimespec(now.Nano() + int64(d))
+	for interrupted(&until) {
+	}
+}
+
+// interrupted sleeps until a time, or a signal. The scheduler can step in where a function begins, but not in the system call. So
+// this one stays a function: else the garbage collector would wait for the whole sleep.
+//
+//go:noinline
+func interrupted(until *unix.Timespec) bool {
+	_, _, errno := unix.RawSyscall6(unix.SYS_CLOCK_NANOSLEEP, unix.CLOCK_MONOTONIC, unix.TIMER_ABSTIME, uintptr(unsafe.Pointer(until)), 0, 0, 0)
+	return errno == unix.EINTR
 }
 
 // threadTime is the processor time that this thread has had. It does not count what others do.

@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
 	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
@@ -113,10 +114,7 @@ func serve(cmd *cobra.Command, config server.Config, log settings.Log) error {
 	if err != nil {
 		return err
 	}
-	// The node ticks on as many threads as there are processors. One more may run at a time, so
-	// that a tick that is due takes its turn from the system, which knows that it comes first,
-	// and not from a goroutine that is at work.
-	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + 1)
+	runtime.GOMAXPROCS(engine.Processors(runtime.GOMAXPROCS(0))) // the node has a worker for each of the machine's by now
 	return node.Run(cmd.Context(), cmd.OutOrStdout())
 }
 
