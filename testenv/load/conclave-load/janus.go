@@ -27,7 +27,8 @@ func (o *options) measureJanus(ctx context.Context, l load.Options) (m measured,
 	}
 	look(&m.idle)
 	l.Local, l.Hold = netip.MustParseAddr("127.0.0.1"), o.duration
-	l.Begun, l.Done = func() { look(&m.before) }, func() { look(&m.after) }
+	l.Begun = func() { look(&m.before); m.stolen = stolen(o.nodeCPU) }
+	l.Done = func() { look(&m.after); m.stolen = stolen(o.nodeCPU) - m.stolen }
 	m.report.Window, err = load.RunOther(ctx, l, bridge)
 	m.callers, m.report.Calls.Answered = l.Callers, l.Callers // else there is an error
 	return m, errors.Join(err, failed)

@@ -28,6 +28,7 @@ type line struct {
 	Memory        float64        `json:"residentKilobytesPerParticipant"`             // beyond what the node had without callers
 	Heard         judge.Verdict  `json:"heard"`
 	SenderP999    float64        `json:"toolLateP999Ms"`
+	StolenShare   float64        `json:"stolenShare"` // of the node's processor, by the host of a virtual machine
 	Commanded     load.Commanded `json:"commanded,omitzero"`
 	Failed        int            `json:"callsFailed"`
 	Problems      []string       `json:"problems,omitempty"`
@@ -43,7 +44,7 @@ func (o *options) line(m measured) line {
 		CPUShare: cpu.Seconds() / o.duration.Seconds(), CPUPerSecond: float64(cpu.Microseconds()) / o.duration.Seconds() / n,
 		BarePerSecond: ticksPerSecond * float64(m.bare) / float64(time.Microsecond),
 		Memory:        float64(m.after.Memory-m.idle.Memory) / 1000 / n, Heard: m.report.Heard, SenderP999: ms(w.SenderLate.Quantile(0.999)),
-		Failed: calls.Failed, Problems: calls.Problems, Commanded: m.commanded}
+		Failed: calls.Failed, Problems: calls.Problems, Commanded: m.commanded, StolenShare: m.stolen.Seconds() / o.duration.Seconds()}
 	l.Good = calls.Failed == 0 && len(l.Heard.Faulty) == 0 && calls.Answered == m.callers && w.Received > 0 && l.BadPercent < o.bad &&
 		(o.limit == 0 || l.LateP999 <= ms(o.limit))
 	return l
@@ -56,7 +57,7 @@ func (o *options) head(out io.Writer) {
 		return
 	}
 	fmt.Fprintf(out, "%v; %v a step; lateness in ms; µs of a second for each participant, and how many times the bare loop\n", &o.shape, o.duration)
-	fmt.Fprintf(out, "%8s %6s %6s %7s %6s %7s %6s %5s %7s %6s %7s %8s %6s\n", "callers", "p50", "p99", "p99.9", "max", "bad", "ticks", "CPU", "µs/p·s", "×sys", "kB/p", "wrong", "tool")
+	fmt.Fprintf(out, "%8s %6s %6s %7s %6s %7s %6s %5s %7s %6s %7s %8s %6s %6s\n", "callers", "p50", "p99", "p99.9", "max", "bad", "ticks", "CPU", "µs/p·s", "×sys", "kB/p", "wrong", "tool", "stolen")
 }
 
 func (o *options) print(out io.Writer, l line) {
@@ -68,9 +69,9 @@ func (o *options) print(out io.Writer, l line) {
 	if !l.Good {
 		verdict = "  too many"
 	}
-	fmt.Fprintf(out, "%8d %6.1f %6.1f %7.1f %6.1f %6.2f%% %6d %4.0f%% %7.0f %6.2f %7.0f %4d/%-4d %5.1f%s\n", l.Callers, l.LateP50, l.LateP99, l.LateP999, l.LateMax,
+	fmt.Fprintf(out, "%8d %6.1f %6.1f %7.1f %6.1f %6.2f%% %6d %4.0f%% %7.0f %6.2f %7.0f %4d/%-4d %5.1f %5.1f%%%s\n", l.Callers, l.LateP50, l.LateP99, l.LateP999, l.LateMax,
 		l.BadPercent, l.LateTicks+l.SkippedTicks, 100*l.CPUShare, l.CPUPerSecond, l.CPUPerSecond/l.BarePerSecond, l.Memory,
-		len(l.Heard.Faulty), l.Heard.Listeners, l.SenderP999, verdict)
+		len(l.Heard.Faulty), l.Heard.Listeners, l.SenderP999, 100*l.StolenShare, verdict)
 	if l.Commanded.Commands > 0 {
 		fmt.Fprintln(out, "        ", l.Commanded)
 	}

@@ -86,6 +86,7 @@ type measured struct {
 	idle, before, after load.Figures
 	commanded           load.Commanded
 	bare                time.Duration // the system calls of a caller's tick
+	stolen              time.Duration // of the node's processor, while it was measured
 }
 
 // measureNode starts a node for the callers of l, and holds them on it.
@@ -107,6 +108,7 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 	l.Hold, l.Limits = o.duration, o.limits()
 	l.Begun = func() {
 		m.before, beforeErr = target.Figures(ctx)
+		m.stolen = stolen(o.nodeCPU)
 		beside.Go(func() error {
 			return o.profile(ctx, target, fmt.Sprint(l.Callers, "-callers"), max(o.duration-2*time.Second, time.Second))
 		})
@@ -117,7 +119,10 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 			})
 		}
 	}
-	l.Done = func() { m.after, afterErr = target.Figures(ctx) }
+	l.Done = func() {
+		m.after, afterErr = target.Figures(ctx)
+		m.stolen = stolen(o.nodeCPU) - m.stolen
+	}
 	m.report, err = load.Run(ctx, l)
 	if err = errors.Join(err, beside.Wait(), beforeErr, afterErr); err != nil {
 		for _, p := range m.report.Calls.Problems {
