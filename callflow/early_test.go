@@ -50,7 +50,10 @@ func (h *handset) begin(ctx context.Context, number string) (early, result chan 
 		h.dialog, _, err = h.sip.Dial(ctx, signaling.DialRequest{Target: "sip:" + number + "@" + h.nodes["a"].sip.Addrs()[0].Addr.String(),
 			From: signaling.Party{User: "caller1"}, Offer: offer, Progress: func(status int, answer []byte) {
 				if status == 183 {
-					early <- h.RemoteAnswer(answer)
+					select {
+					case early <- h.RemoteAnswer(answer):
+					default: // it has come again, and nobody waits for it
+					}
 				}
 			}}, h)
 		result <- err

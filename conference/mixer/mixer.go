@@ -81,7 +81,7 @@ func (m *Mixer) Add(p *Port) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	p.mu.Lock()
-	p.turn, p.input.gain, p.output.gain, p.output.shares = silent(), 0, p.hear, nil
+	p.turn, p.input.gain, p.output.gain = silent(), 0, p.hear
 	p.mu.Unlock()
 	m.ports = append(m.ports, p)
 	if m.broken {

@@ -5,7 +5,7 @@
 // per call or per packet. A ticker stays with its worker, so that its memory stays in one core's
 // cache. Packets of all tickers of a worker leave together ([session.Traffic]), at the latest at
 // the end of the tick. Where the system allows it, workers have threads with a higher priority
-// than the rest of the program.
+// than the rest of the program. wait.go says how they get past Go's scheduler.
 //
 // Ticks that begin late are counted. The node refuses new callers when there are too many.
 package engine

@@ -39,6 +39,7 @@ type Engine struct {
 	workers []*worker
 	sending sockets.Method
 	spent   func() time.Duration // processor time of a worker's thread
+	keep    func(time.Duration)  // see alarm
 
 	ticks, late, skipped atomic.Uint64
 	own                  atomic.Uint64
@@ -125,7 +126,7 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 	ownThread()
 	by := session.NewTraffic(e.sending)
 	defer by.Close()
-	alarm := alarm{now: e.Now, keep: keepProcessor, timer: time.NewTimer(0)}
+	alarm := alarm{now: e.Now, keep: e.keep, timer: time.NewTimer(0)}
 	defer alarm.timer.Stop()
 	due := w.next(e.Now())
 	for {

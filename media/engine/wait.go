@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"runtime"
 	"time"
 )
 
@@ -20,14 +21,14 @@ const (
 // alarm is what a worker waits for its ticks by.
 type alarm struct {
 	now   func() time.Duration
-	keep  func(time.Duration) // sleeps, and keeps the processor
+	keep  func(time.Duration) // sleeps, and keeps the processor; nil: there are too few for that
 	timer *time.Timer
 	wary  time.Duration // until when it rings early
 }
 
 // wait returns at a time; false: ctx is done.
 func (a *alarm) wait(ctx context.Context, due time.Duration) bool {
-	if due < a.wary {
+	if a.keep != nil && due < a.wary {
 		if !a.ring(ctx, due-lead) {
 			return false
 		}
@@ -54,6 +55,9 @@ func (a *alarm) ring(ctx context.Context, at time.Duration) bool {
 	return true
 }
 
-// Processors is how many Go's scheduler needs (GOMAXPROCS) on a machine with so many. Workers keep theirs while they wait, and the
-// garbage collector takes some.
-func Processors(machine int) int { return 2*machine + 2 }
+// TakeProcessors lets the workers keep processors of Go's scheduler while they wait. It raises GOMAXPROCS by enough for them and for the
+// garbage collector. So it is for the only engine of a program, before Run.
+func (e *Engine) TakeProcessors() {
+	runtime.GOMAXPROCS(2*len(e.workers) + 2)
+	e.keep = keepProcessor
+}

@@ -72,6 +72,7 @@ type Local struct {
 // Media is what both ends have agreed on. It does not change; a re-INVITE makes
 // a new one.
 type Media struct {
+	// What each packet needs comes before Remote, for the processor's cache.
 	Format codec.Format // the codec, with the payload type that this call uses in Format.PayloadType
 	DTMF   uint8        // payload type of telephone events, both ways; 0: none agreed
 	// DTMFClock is the Hz of those events, if it is not Format.ClockRate; else 0.

@@ -2,5 +2,6 @@
 //
 // Each loop is written twice: in Go (plain.go), which says what it does, and for processors with AVX2
 // (avx2_amd64.s), which take 8 samples at once. Both give the same bits. The assembly does the whole
-// blocks of a frame, and Go does the rest. GODEBUG=cpu.avx2=off leaves all to Go.
+// blocks of a frame, and Go does the rest. Filters (filter.go) take whole blocks only.
+// GODEBUG=cpu.avx2=off leaves all to Go.
 package vector

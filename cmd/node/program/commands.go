@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"runtime"
 	"slices"
 	"time"
 
@@ -20,7 +19,6 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
 	"github.com/conclave-voice/conclave/fault"
-	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
@@ -114,7 +112,7 @@ func serve(cmd *cobra.Command, config server.Config, log settings.Log) error {
 	if err != nil {
 		return err
 	}
-	runtime.GOMAXPROCS(engine.Processors(runtime.GOMAXPROCS(0))) // the node has a worker for each of the machine's by now
+	node.TakeProcessors()
 	return node.Run(cmd.Context(), cmd.OutOrStdout())
 }
 

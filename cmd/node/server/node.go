@@ -339,6 +339,9 @@ func inUse(flag, value string, err error) error {
 	return fmt.Errorf("%s %s: %w", flag, value, err)
 }
 
+// TakeProcessors helps audio to be on time. It is for the only node of a program, before Run.
+func (n *Node) TakeProcessors() { n.media.TakeProcessors() }
+
 // Run serves until ctx is done, then lets go of all calls and stops.
 func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	defer n.close()
