@@ -1,7 +1,5 @@
 package mixer
 
-import "github.com/conclave-voice/conclave/media/noise"
-
 // soon is for how many ticks a change of the rate waits for a moment in which nobody
 // makes a sound: half a second.
 const soon = 25
@@ -66,6 +64,6 @@ func (m *Mixer) settleRate(best int) {
 	}
 	m.comfort = nil
 	if level := m.config.Comfort; level != 0 {
-		m.comfort = noise.NewBackground(m.rate.now, noise.FromDBm0(level))
+		m.comfort = newComfort(m.rate.now, level)
 	}
 }
