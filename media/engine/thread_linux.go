@@ -22,7 +22,7 @@ func ownThread() {
 	}
 }
 
-// keepProcessor sleeps without telling Go's scheduler. That takes the processor back by a signal when it must.
+// keepProcessor sleeps without telling Go's scheduler. If the scheduler needs the processor, it interrupts the sleep by a signal.
 func keepProcessor(d time.Duration) {
 	if d <= 0 {
 		return

@@ -8,7 +8,7 @@ import (
 
 // Go's scheduler knows no priorities. A timer that is due waits until its processor is free, which another goroutine may keep for
 // 10 ms. So on a busy node a worker has its timer ring early, and sleeps the rest of the time without giving its processor back.
-// Then the system alone has to wake it, which knows that it comes first. A quiet node saves the second waking.
+// Then only the kernel has to wake it, and the kernel knows its priority. On a quiet node the timer alone will do.
 const (
 	// tardy is how late a timer must ring to show that the node is busy. Any may take a millisecond.
 	tardy = 2 * time.Millisecond

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A worker keeps its processor before its ticks only while timers have rung late of late. Either way it wakes on time.
+// A worker keeps its processor before its ticks only for a while after a timer has rung late. Either way it wakes on time.
 func TestAlarmRingsEarlyOnABusyNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begun, kept := time.Now(), time.Duration(0)

@@ -53,7 +53,7 @@ func TestLinksShareTheSocketOfReports(t *testing.T) {
 	}
 }
 
-// Their port stays open when the last call has left it, and no longer than they do.
+// Links keep their port open without any call, and give it back when they are closed.
 func TestLinksKeepTheirPort(t *testing.T) {
 	ports := rangeOf(t, 2)
 	links, err := ports.OpenLinks()
