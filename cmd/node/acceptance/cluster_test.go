@@ -59,9 +59,8 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 			address := loopback.Address(loopback.Ports(t, 4))
 			flags := []string{"--store", dsn, "--cluster-dir", dir, "--cluster", address, "--founders", strings.Join(names, ",")}
 			flags = append(flags, more...)
-			ports := 4 // a pair for links, and one for all calls
 			if name == "edge" {
-				flags, ports = append(flags, "--role", "edge"), 2
+				flags = append(flags, "--role", "edge")
 			}
 			if strings.HasPrefix(name, "inside") {
 				flags = append(flags, "--role", "processing")
@@ -71,7 +70,7 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 			} else {
 				flags = append(flags, "--join", join)
 			}
-			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: ports,
+			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: 2, // for all calls, and links
 				TLS: slices.Contains(more, "--sip-tls-cert")})
 		}
 	}
