@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -42,12 +43,23 @@ func newUser(t *testing.T) *user {
 		if _, err := os.Stat(u.dir); err != nil {
 			return
 		}
+		u.tellLogs()
 		last, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		out, err := u.command(last, "down").CombinedOutput()
 		t.Logf("the lab was left to the end of the test: %s %v", out, err)
 	})
 	return u
+}
+
+// tellLogs has the last lines of each log in the test's output: they go with the lab.
+func (u *user) tellLogs() {
+	logs, _ := filepath.Glob(filepath.Join(u.dir, "*.log")) // the pattern is good
+	for _, name := range logs {
+		text, err := os.ReadFile(name)
+		lines := strings.SplitAfter(string(text), "\n")
+		u.Logf("%s: %v\n%s", filepath.Base(name), err, strings.Join(lines[max(len(lines)-25, 0):], ""))
+	}
 }
 
 func (u *user) command(ctx context.Context, args ...string) *exec.Cmd {
@@ -91,15 +103,19 @@ func (u *user) sees(pattern string, args ...string) {
 	wanted := regexp.MustCompile(pattern)
 	ticker := time.NewTicker(300 * time.Millisecond)
 	defer ticker.Stop()
+	var shown string // by the last try that the end of the test has not cut short
 	for {
 		out, err := u.tries(args...)
 		if err == nil && wanted.MatchString(out) {
 			return
 		}
+		if u.ctx.Err() == nil {
+			shown = fmt.Sprintln(out, err)
+		}
 		select {
 		case <-ticker.C:
 		case <-u.ctx.Done():
-			u.Fatalf("conclave lab %s never showed %q: %v\n%s", strings.Join(args, " "), pattern, err, out)
+			u.Fatalf("conclave lab %s never showed %q, but:\n%s", strings.Join(args, " "), pattern, shown)
 		}
 	}
 }
