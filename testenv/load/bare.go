@@ -89,15 +89,18 @@ func echo(ctx context.Context, conn *net.UDPConn, span time.Duration) (time.Dura
 	b, packets, before := newMessages(), 0, threadTime()
 	ticks := time.NewTicker(frame)
 	defer ticks.Stop()
-	for end := time.Now().Add(span); packets == 0 || time.Now().Before(end); {
+	end := time.Now().Add(span)
+	for packets == 0 || time.Now().Before(end) {
 		select {
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		case <-ticks.C:
 		}
-		for n := batch; n == batch; packets += n {
-			n = b.move(unix.SYS_RECVMMSG, fd, batch)
+		for more := true; more; {
+			n := b.move(unix.SYS_RECVMMSG, fd, batch)
 			b.move(unix.SYS_SENDMMSG, fd, n)
+			packets += n
+			more = n == batch && time.Now().Before(end) // with too many callers the socket is never empty
 		}
 	}
 	return (threadTime() - before) / time.Duration(packets), nil
