@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -62,9 +63,13 @@ func (u *user) tellLogs() {
 	}
 }
 
+// patient are settings for the lab's nodes. The lab's network is a process, too. With the defaults, sites lose each other
+// when a busy machine keeps it waiting for 1.3 s, and callers stay in local conferences that no command has caused.
+var patient = []string{"CONCLAVE_NODE_TIMEOUT=6s", "CONCLAVE_SITE_TIMEOUT=11s"}
+
 func (u *user) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, u.program, append([]string{"lab"}, args...)...)
-	cmd.Env = append(os.Environ(), "CONCLAVE_LAB="+u.dir)
+	cmd.Env = slices.Concat(os.Environ(), patient, []string{"CONCLAVE_LAB=" + u.dir})
 	return cmd
 }
 
