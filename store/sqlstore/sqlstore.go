@@ -17,8 +17,9 @@ import (
 // Store keeps everything in a SQL database. It implements store.Store and is safe
 // for concurrent use.
 type Store struct {
-	write   *sql.DB // transactions
-	read    *sql.DB // single SELECTs; on PostgreSQL the same pool
+	write   *sql.DB  // transactions
+	read    *sql.DB  // single SELECTs; on PostgreSQL the same pool
+	lookups *lookups // read, with statements that are remembered; nil: the driver does that
 	dialect dialect
 	logger  hclog.Logger
 	nearby  atomic.Bool            // the nearest replica may be asked: see CheckRegion
@@ -41,7 +42,7 @@ type options struct {
 func WithLogger(l hclog.Logger) Option { return func(o *options) { o.logger = l } }
 
 // WithConnections is how many connections to PostgreSQL there may be at most, 32 if
-// not said. What finds none free waits for one. SQLite has one that writes and eight
+// not said. What finds none free waits for one. SQLite has one that writes and four
 // that read.
 func WithConnections(most int) Option { return func(o *options) { o.connections = most } }
 
@@ -131,7 +132,7 @@ func (s *Store) Once(ctx context.Context, name string, seed func(ctx context.Con
 
 // within is the store of which everything happens in a transaction.
 func (s *Store) within(q tx) *Store {
-	return &Store{write: s.write, read: s.read, dialect: s.dialect, logger: s.logger, tx: &q}
+	return &Store{write: s.write, read: s.read, lookups: s.lookups, dialect: s.dialect, logger: s.logger, tx: &q}
 }
 
 // Together runs do in one transaction, or behind a savepoint of the one that there is.

@@ -95,7 +95,7 @@ func (s *Store) query(ctx context.Context, what string, do func(q querier) error
 		return s.wrap(what, do(s.tx))
 	}
 	return s.retry(ctx, what, func() (class, error) {
-		err := do(texts{s.read, s.dialect.unprepared})
+		err := do(texts{s.reader(), s.dialect.unprepared})
 		return s.dialect.classify(err), err
 	})
 }

@@ -1,0 +1,51 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	"sync"
+)
+
+// lookups has SQLite read each query for one row once. Calls and commands make the same few all
+// the time, and to read one takes longer than to run it. The pool closes what was prepared.
+type lookups struct {
+	*sql.DB
+	mu       sync.Mutex
+	prepared map[string]*sql.Stmt
+}
+
+// reader runs statements outside transactions.
+func (s *Store) reader() querier {
+	if s.lookups != nil {
+		return s.lookups
+	}
+	return s.read
+}
+
+func (l *lookups) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	if s := l.statement(ctx, query); s != nil {
+		return s.QueryRowContext(ctx, args...)
+	}
+	return l.DB.QueryRowContext(ctx, query, args...)
+}
+
+// statement is nil for one that is not remembered.
+func (l *lookups) statement(ctx context.Context, query string) *sql.Stmt {
+	l.mu.Lock()
+	known, taken := l.prepared[query]
+	if taken || len(l.prepared) == mostPrepared {
+		l.mu.Unlock()
+		return known
+	}
+	l.prepared[query] = nil // others do without it meanwhile
+	l.mu.Unlock()
+	made, err := l.PrepareContext(ctx, query)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err != nil {
+		delete(l.prepared, query)
+		return nil // whoever runs it hears why
+	}
+	l.prepared[query] = made
+	return made
+}
