@@ -26,6 +26,10 @@ func (t *Target) AddRooms(ctx context.Context, n int) (rooms []Room, err error) 
 	if err := t.call(ctx, http.MethodPost, "/accounts/conf1234/top-ups", map[string]any{"amount": "100000.00", "reason": "load"}, nil); err != nil {
 		return nil, err
 	}
+	// Callers may come faster than the store lets them in. The usual offline credit would then be used up by some 130 of them.
+	if err := t.call(ctx, http.MethodPatch, "/accounts/conf1234", map[string]any{"offlineCredit": "100000.00"}, nil); err != nil {
+		return nil, err
+	}
 	for i := range n {
 		code := strconv.Itoa(5000000 + i)
 		room := map[string]any{"account": "conf1234", "name": "load " + code, "guestCode": code, "entrySound": "none", "exitSound": "none",
