@@ -333,6 +333,7 @@ var refusals = []struct {
 	{roster.ErrEnded, store.CauseEnded, prompt.ConferenceEnded},
 	{billing.ErrNotAllowed, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrBlocked, store.CauseRefused, prompt.NotAllowed},
+	{billing.ErrOfflineCredit, store.CauseFunds, prompt.NoFunds}, // so that the trace does not blame the balance
 	{store.ErrInsufficientFunds, store.CauseFunds, prompt.NoFunds},
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -28,11 +29,14 @@ type coast struct {
 	direct *sqlstore.Store // past the proxy
 }
 
-func startCoast(t *testing.T) *coast {
+func startCoast(t *testing.T, changes ...func(*Config)) *coast {
 	t.Helper()
 	dsn := postgres.Start(t)
 	c := &coast{config: labConfig(t), proxy: postgres.NewProxy(t, dsn)}
 	c.config.Store = c.proxy.DSN()
+	for _, change := range changes {
+		change(&c.config)
+	}
 	c.lab = newLab(t, c.config)
 	var err error
 	if c.direct, err = sqlstore.Open(t.Context(), dsn); err != nil {
@@ -64,12 +68,17 @@ func (c *coast) heal() {
 	})
 }
 
+// keysTheCode is a caller of the demo room, who waits until it is hung up on.
+func (c *coast) keysTheCode() sipp.Caller {
+	return sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, End: sipp.AwaitBye, Patience: 5 * time.Minute,
+		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}}
+}
+
 // joinAlone lets a caller in while the store is away.
 func (c *coast) joinAlone() *sipp.Running {
 	c.Helper()
 	before, seats := c.node.billing.Stats().Offline, c.node.host.Load().Seats
-	call := sipp.Start(c.T, sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, End: sipp.AwaitBye, Patience: 5 * time.Minute,
-		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}})
+	call := sipp.Start(c.T, c.keysTheCode())
 	c.eventually("the caller is in", func() bool {
 		return c.node.billing.Stats().Offline == before+1 && c.node.host.Load().Seats == seats+1 && c.seen()
 	})
@@ -215,6 +224,32 @@ func TestStalledStore(t *testing.T) {
 	c.leave(call)
 	c.heal()
 	c.complete(1)
+}
+
+// A caller is refused for want of offline credit, though the account has money. The trace says so.
+func TestRefusalWithoutTheStoreIsExplained(t *testing.T) {
+	c := startCoast(t, func(c *Config) { c.OfflineCredit = "0" })
+	c.cut(c.proxy.Cut)
+	refused := sipp.Call(t, t.Context(), c.keysTheCode())
+	if refused.Successful != 1 {
+		t.Fatalf("%v\n%s", refused, refused.Errors)
+	}
+	c.eventually("the call is over", func() bool { return c.node.calls.Calls() == 0 })
+	c.heal()
+	var steps []store.CallStep
+	c.eventually("the trace has the refusal", func() bool {
+		c.clock.Advance(100 * time.Millisecond)
+		calls, err := c.direct.ListCalls(t.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		if err != nil || len(calls) != 1 {
+			return false
+		}
+		_, steps, err = c.direct.Call(t.Context(), store.Scope{}, calls[0].ID)
+		steps = slices.DeleteFunc(steps, func(s store.CallStep) bool { return s.Step != "authorize" })
+		return err == nil && len(steps) > 0
+	})
+	if s := steps[0]; s.Outcome != "refused" || !strings.Contains(s.Detail, "the offline credit is used up") {
+		t.Errorf("%+v", s)
+	}
 }
 
 // A conference that was opened without the store, and has lost to one of a higher epoch,
