@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// lookups has SQLite read each query for one row once. Calls and commands make the same few all
-// the time, and to read one takes longer than to run it. The pool closes what was prepared.
+// lookups keeps SQLite's single-row queries prepared. Calls and commands make the same few all the
+// time, and parsing one takes longer than running it. Closing the pool closes them.
 type lookups struct {
 	*sql.DB
 	mu       sync.Mutex
