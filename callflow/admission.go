@@ -34,7 +34,7 @@ func (c *call) broken(in *signaling.Invite, step string, err error) {
 // admit decides whether the call is answered: by the rules, the caller's password
 // where they ask for one, and what the called number is.
 func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNumber, bool) {
-	ctx, cancel := context.WithTimeout(ctx, lookupTime)
+	ctx, cancel := c.engine.forStore(ctx)
 	defer cancel()
 	if f := in.Flow(); f.Encrypted() || f.WebSocket() {
 		if err := c.engine.modern(); err != nil {

@@ -46,7 +46,7 @@ func (c *call) answer(ctx context.Context, in *signaling.Invite, number store.Ac
 		return false
 	}
 	if number.Application == store.ApplicationProgram {
-		ctx, cancel := context.WithTimeout(ctx, lookupTime)
+		ctx, cancel := c.engine.forStore(ctx)
 		defer cancel()
 		if err := c.findProgram(ctx); err != nil {
 			c.log().Warn("the number's application cannot be had", "error", err)

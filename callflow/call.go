@@ -138,9 +138,9 @@ func (c *call) log() hclog.Logger {
 // Log says which call something is about.
 func (c *call) Log() hclog.Logger { return c.trace.log() }
 
-// within is a context for one question to the store.
+// within is a context for one step that asks the store.
 func (c *call) within() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.Background(), lookupTime)
+	return c.engine.forStore(context.Background())
 }
 
 // enterDialogue is how an answered call begins.

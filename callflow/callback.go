@@ -30,7 +30,7 @@ func (c *call) callBack() {
 	go func() {
 		defer e.gone.Done()
 		_ = contain.Do("call back", e.config.Logger, func() error {
-			ctx, cancel := context.WithTimeout(context.Background(), askTime)
+			ctx, cancel := e.forStore(context.Background())
 			defer cancel()
 			if _, err := e.Invite(ctx, in); err != nil {
 				e.config.Logger.Info("a participant whose call was lost is not called", "room", in.Room.ID, "number", in.Number, "reason", err)

@@ -334,9 +334,6 @@ func (c *call) void(cause store.ReleaseCause) {
 	c.stay = nil
 }
 
-// askTime bounds the questions before a call that a conference wants.
-const askTime = 5 * time.Second
-
 // CallOut calls somebody whom a conference wants in, and tells who asks what comes of it. It does not wait.
 func (e *Engine) CallOut(want conference.CallOut) {
 	e.gone.Add(1)
@@ -361,7 +358,7 @@ func (e *Engine) callOut(want conference.CallOut) {
 	if n := e.config.Country.Read(want.Caller); n.Known() {
 		in.InviterNumber = n.Key()
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+	ctx, cancel := e.forStore(context.Background())
 	defer cancel()
 	if user, is := e.userAt(ctx, want.Room.Forward.Contact, want.Room.CustomerID); is {
 		e.ringUser(ctx, in, want.Caller, user)

@@ -104,7 +104,7 @@ func (c *call) callElsewhere(number string) bool {
 	in.Contact, in.Number, in.By = "", c.engine.config.Country.Read(number).String(), "call "+string(c.row.ID)+", which was redirected"
 	done := false
 	_ = contain.Do("redirect", c.engine.config.Logger, func() error {
-		ctx, cancel := context.WithTimeout(context.Background(), askTime)
+		ctx, cancel := c.engine.forStore(context.Background())
 		defer cancel()
 		id, err := c.engine.Invite(ctx, in)
 		if done = err == nil; done {

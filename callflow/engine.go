@@ -138,6 +138,8 @@ type Config struct {
 	Refuses func() (why string)
 	// MediaTimeout releases a caller whose RTP has stopped for so long without hold.
 	MediaTimeout time.Duration
+	// StorePatience is how long one question waits for the store, before it is answered without it.
+	StorePatience time.Duration
 	// Patience is how long a conference's node at a site may be silent before its callers are
 	// taken elsewhere; nil: 1.5 s.
 	Patience func(site string) time.Duration
@@ -154,8 +156,15 @@ const maxTraces = 4096
 // refusedPause is when a caller may try again whom the node has refused.
 const refusedPause = 10 * time.Second
 
-// lookupTime bounds each question to the store on a call's way.
-const lookupTime = 5 * time.Second
+// locateTime bounds asking other nodes where a conference runs, or for a seat in it.
+const locateTime = 5 * time.Second
+
+// forStore bounds a step on a call's way that asks the store. A step has up to ten questions, and a slow store may take
+// all its patience for each. The node's own copy must have its time after that, or the caller is refused for nothing.
+func (e *Engine) forStore(ctx context.Context) (context.Context, context.CancelFunc) {
+	const questions, copyTime = 10, 5 * time.Second
+	return context.WithTimeout(ctx, questions*e.config.StorePatience+copyTime)
+}
 
 // Engine handles the calls of one node. It is a signaling.Handler.
 type Engine struct {

@@ -287,7 +287,7 @@ func (c *call) stood(st roster.Standing) {
 // this one, for all who are in.
 func (c *call) wayAround(where sites.Assignment) (sites.Assignment, error) {
 	c.log().Error("this node cannot reach another node that is alive: check firewalls for TCP to its SIP and RPC ports, and for UDP from and to its RTP ports", "node", where.Focus.Node, "at", where.Focus.Site)
-	ctx, cancel := c.within()
+	ctx, cancel := context.WithTimeout(context.Background(), locateTime)
 	defer cancel()
 	around, err := c.engine.config.Locator.Around(ctx, *c.room, where)
 	if err == nil {

@@ -44,7 +44,9 @@ var errUnreachable = errors.New("the conference's node cannot be reached")
 // seat there, the money here, then the call itself. The error comes with the step that
 // failed.
 func (c *call) forward(ctx context.Context, where sites.Assignment, a conference.Admission) (step string, err error) {
-	got, err := c.engine.config.Foci.Reserve(ctx, where.Focus, Reservation{Admission: a, Name: narrowband(c.name), Mixes: c.engine.config.Host.Linked()})
+	asking, cancel := context.WithTimeout(ctx, locateTime)
+	got, err := c.engine.config.Foci.Reserve(asking, where.Focus, Reservation{Admission: a, Name: narrowband(c.name), Mixes: c.engine.config.Host.Linked()})
+	cancel()
 	if err != nil {
 		c.notTaken(where.Focus, err)
 		return "seat", err

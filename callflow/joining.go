@@ -169,7 +169,7 @@ func outdated(err error) bool {
 
 // locate asks where the room's conference runs. over is an assignment that has ended, or zero.
 func (c *call) locate(over sites.Assignment) (sites.Assignment, error) {
-	ctx, cancel := c.within()
+	ctx, cancel := context.WithTimeout(context.Background(), locateTime)
 	defer cancel()
 	if c.where == (sites.Assignment{}) || c.homeward {
 		return c.engine.config.Locator.Locate(ctx, *c.room, over)

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/control"
@@ -20,6 +21,9 @@ import (
 
 // maxListeners are in one conference.
 const maxListeners = 4
+
+// connectTime bounds reaching a program and seating it.
+const connectTime = 5 * time.Second
 
 type listeners struct {
 	mu sync.Mutex
@@ -137,7 +141,7 @@ func (e *Engine) listenTo(ctx context.Context, conf *conference.Conference, k co
 }
 
 func (e *Engine) seatProgram(ctx context.Context, conf *conference.Conference, want *verb.Listen) (*conference.Seat, *audiostream.Stream, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, connectTime)
 	defer cancel()
 	address, _ := url.Parse(want.URL) // it is valid
 	stream, err := audiostream.Open(ctx, e.programs.Dial, address, want, audiostream.About{Conference: string(conf.ID()), Account: string(conf.Row().AccountID)})

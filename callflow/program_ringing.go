@@ -26,7 +26,7 @@ const allHops = 70
 // Ring is that of program.Line.
 func (d *driver) Ring(r program.Ring) (store.CallID, error) {
 	e, me := d.c.engine, d.Call()
-	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+	ctx, cancel := e.forStore(context.Background())
 	defer cancel()
 	in := Invitation{Room: r.Room, By: "call " + string(me.ID), Over: r.Over, Steering: &Steering{Known: store.NewCallID(), Parent: me.Known, Application: me.Application, Program: r.Confirm}}
 	in.Room.Forward.Hops, in.Room.Language = cmp.Or(d.c.hops, allHops), d.c.number.Language
@@ -79,7 +79,7 @@ func (e *Engine) callTarget(ctx context.Context, in Invitation, to verb.Target, 
 	}
 	go func() {
 		defer e.gone.Done()
-		ctx, cancel := context.WithTimeout(context.Background(), askTime)
+		ctx, cancel := e.forStore(context.Background())
 		defer cancel()
 		_ = contain.Do("call out", e.config.Logger, func() error { ring(ctx); return nil })
 	}()

@@ -48,7 +48,7 @@ func (e *Engine) logIn(ctx context.Context, from signaling.Origin, method, calle
 
 // ServeRegister notes where a user's telephone is.
 func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
-	ctx, cancel := context.WithTimeout(ctx, lookupTime)
+	ctx, cancel := e.forStore(ctx)
 	defer cancel()
 	name, refused := e.logIn(ctx, r.Origin, "REGISTER", r.User)
 	if refused != nil {

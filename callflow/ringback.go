@@ -77,7 +77,7 @@ func (c *call) ringBack(ctx context.Context, in *signaling.Invite) {
 		defer e.gone.Done()
 		<-e.config.Clock.After(hangUpPause)
 		_ = contain.Do("callback", e.config.Logger, func() error {
-			ctx, cancel := context.WithTimeout(context.Background(), askTime)
+			ctx, cancel := e.forStore(context.Background())
 			defer cancel()
 			if _, err := e.RingBack(ctx, phone, "", by); err != nil {
 				e.config.Logger.Info("a caller is not rung back", "number", phone.Number, "reason", err)

@@ -55,7 +55,7 @@ func (e *Engine) roomBy(ctx context.Context, id, user string) (store.Room, bool)
 
 // ServeSubscribe has a SIP user watch the conferences of a room.
 func (e *Engine) ServeSubscribe(ctx context.Context, v signaling.Visitor) (signaling.Watcher, *signaling.Rejection) {
-	ctx, cancel := context.WithTimeout(ctx, lookupTime)
+	ctx, cancel := e.forStore(ctx)
 	defer cancel()
 	user, refused := e.logIn(ctx, v.Origin, "SUBSCRIBE", v.User())
 	if refused != nil {

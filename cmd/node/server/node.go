@@ -207,7 +207,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		Place: n.run.Place, Incarnation: n.run.Incarnation, Catalogue: n.reader, Callbacks: n.store, Traces: n.journal, Billing: n.billing, Locator: locator,
 		Host: n.host, Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Registry: n.codecs, Ports: n.ports, Media: n.media,
 		Prompts: prompts, Dialogue: dialogue.DefaultConfig(), Country: s.country, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses,
-		MediaTimeout: n.config.MediaTimeout, Tracer: n.tracer, Clock: n.clock, Logger: n.logger.Named("call"),
+		MediaTimeout: n.config.MediaTimeout, StorePatience: n.config.StorePatience, Tracer: n.tracer, Clock: n.clock, Logger: n.logger.Named("call"),
 	}
 	n.trunks = trunk.NewBook(apiStore{n.store, n.reader}, n.clock)
 	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))

@@ -226,6 +226,15 @@ func TestStalledStore(t *testing.T) {
 	c.complete(1)
 }
 
+// The caller who finds the store away is let in too, however long the node is told to wait for it.
+func TestCallerOutlastsThePatience(t *testing.T) {
+	c := startCoast(t, func(c *Config) { c.StorePatience = 5 * time.Second })
+	c.proxy.Stall()
+	c.leave(c.joinAlone())
+	c.heal()
+	c.complete(1)
+}
+
 // A caller is refused for want of offline credit, though the account has money. The trace says so.
 func TestRefusalWithoutTheStoreIsExplained(t *testing.T) {
 	c := startCoast(t, func(c *Config) { c.OfflineCredit = "0" })
