@@ -301,12 +301,7 @@ func (c *Conference) record(events []roster.Event) {
 	} else {
 		c.happened(events)
 	}
-	c.host.outbox.Put(outbox.Write{
-		What: "events of conference " + string(c.row.ID),
-		Do: func(ctx context.Context) error {
-			return c.host.config.Store.AppendConferenceEvents(ctx, list)
-		},
-	})
+	c.host.writeHistory(list)
 	for _, e := range events {
 		if e.Kind == roster.RoleChanged || e.Kind == roster.OwnerChanged {
 			c.recordRole(e.Participant)

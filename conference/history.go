@@ -1,15 +1,57 @@
 package conference
 
 import (
+	"context"
 	"encoding/json"
+	"sync"
 
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/outbox"
 )
 
 // maxUnwritten is how many writes of a host's conferences may wait for the store.
 // When that many do, commands to conferences wait too; audio does not.
 const maxUnwritten = 4096
+
+// eventsAtOnce is how many events are enough for one write.
+const eventsAtOnce = 256
+
+// backlog holds the events of a host's conferences that wait for the store. Each list has a write in the outbox, which bounds them.
+type backlog struct {
+	mu    sync.Mutex
+	lists [][]store.ConferenceEvent
+}
+
+func (b *backlog) add(list []store.ConferenceEvent) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.lists = append(b.lists, list)
+}
+
+// take takes the oldest lists, whole.
+func (b *backlog) take() (events []store.ConferenceEvent) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for len(b.lists) > 0 && len(events) < eventsAtOnce {
+		events = append(events, b.lists[0]...)
+		b.lists[0], b.lists = nil, b.lists[1:]
+	}
+	return events
+}
+
+// writeHistory queues events for the store. A write takes along those that have come since: else all conferences
+// together could do no more each second than the disk has fsyncs.
+func (h *Host) writeHistory(list []store.ConferenceEvent) {
+	h.backlog.add(list)
+	taken := sync.OnceValue(h.backlog.take) // the write may be tried again
+	h.outbox.Put(outbox.Write{What: "events of conferences", Do: func(ctx context.Context) error {
+		if len(taken()) == 0 {
+			return nil
+		}
+		return h.config.Store.AppendConferenceEvents(ctx, taken())
+	}})
+}
 
 // rows are a conference's events as the store keeps them, numbered from first.
 func rows(id store.ConferenceID, first int64, events []roster.Event) []store.ConferenceEvent {

@@ -78,6 +78,7 @@ type Config struct {
 type Host struct {
 	config     Config
 	outbox     *outbox.Outbox
+	backlog    backlog
 	recordings sync.WaitGroup // segments that are being written
 	telling    tasks          // other nodes
 	recents    sync.Map       // *Branch by store.RecordingID: which has the last seconds of a recording

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal/wal"
@@ -133,5 +134,33 @@ func TestWhatTheDiskDoesNotTakeIsToldTheStore(t *testing.T) {
 	w.until(w.empty)
 	if _, _, err := w.Store.Call(ctx, store.Scope{}, before.ID); err != nil {
 		t.Error(err)
+	}
+}
+
+// Events of several conferences come in one write. Those that the store refuses take no others with them, whether the disk has room or not.
+func TestEventsOfSeveralConferences(t *testing.T) {
+	for _, full := range []bool{false, true} {
+		w := newWorld(t)
+		w.stop()
+		w.config.SegmentBytes, w.config.MaxBytes = 4096, 16<<10
+		w.open()
+		ctx := t.Context()
+		known := w.conference(1)
+		w.must(w.Store.OpenConference(ctx, known))
+		if full {
+			w.fill(w.conference(2))
+		}
+		var events []store.ConferenceEvent
+		for i, id := range []store.ConferenceID{store.NewConferenceID(), known.ID, store.NewConferenceID(), known.ID} {
+			events = append(events, store.ConferenceEvent{ConferenceID: id, Seq: int64(i + 1), At: t0, Kind: "joined"})
+		}
+		if err := w.journal.AppendConferenceEvents(ctx, events); !store.Answered(err) || (err != nil) != full {
+			t.Errorf("full %v: %v", full, err)
+		}
+		w.run()
+		w.until(w.empty)
+		if kept, err := w.Store.ConferenceEvents(ctx, store.Scope{}, known.ID, time.Time{}); err != nil || len(kept) != 2 {
+			t.Errorf("full %v: %d of 2 events, %v", full, len(kept), err)
+		}
 	}
 }

@@ -215,20 +215,26 @@ func (j *Journal) Promises() []Promise {
 // Close closes the log. Run must have ended. What waits is delivered by the next run.
 func (j *Journal) Close() error { return j.log.Close() }
 
-// append keeps a record, and returns when it is on the disk. Essential is what money
+// append keeps records, all or none, and returns when they are on the disk. Essential is what money
 // depends on.
-func (j *Journal) append(essential bool, key string, b body) error {
-	text, err := encode(key, j.clock.Now().UTC(), b)
-	if err != nil {
-		return fmt.Errorf("journal: %w (%w)", store.ErrInvalid, err)
+func (j *Journal) append(essential bool, records ...record) (err error) {
+	texts := make([][]byte, len(records))
+	for i, r := range records {
+		if texts[i], err = encode(r.Key, j.clock.Now().UTC(), r.body); err != nil {
+			return fmt.Errorf("journal: %w (%w)", store.ErrInvalid, err)
+		}
 	}
-	return j.put(essential, key, b, text)
+	return j.put(essential, records, texts...)
 }
 
-func (j *Journal) put(essential bool, key string, b body, text []byte) error {
-	j.expect(key, b)
-	if _, err := j.log.Append(essential, text); err != nil {
-		j.gone(key, b)
+func (j *Journal) put(essential bool, records []record, texts ...[]byte) error {
+	for _, r := range records {
+		j.expect(r.Key, r.body)
+	}
+	if _, err := j.log.Append(essential, texts...); err != nil {
+		for _, r := range records {
+			j.gone(r.Key, r.body)
+		}
 		j.unkept.Store(&err)
 		return fmt.Errorf("journal: %w", err)
 	}

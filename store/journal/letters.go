@@ -80,7 +80,7 @@ func (j *Journal) Requeue(ids []string, by string) (int, error) {
 			}
 			return fmt.Errorf("%w: dead letter %s: %w; discard it, or requeue it with the program that wrote it", store.ErrInvalid, l.id(), err)
 		}
-		if err := j.put(true, r.Key, r.body, l.Record); err != nil {
+		if err := j.put(true, []record{r}, l.Record); err != nil {
 			return err
 		}
 		j.logger.Info("dead letter requeued", "id", l.id(), "kind", r.Kind, "key", r.Key, "by", by)

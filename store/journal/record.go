@@ -303,11 +303,10 @@ type record struct {
 }
 
 func encode(key string, at time.Time, b body) ([]byte, error) {
-	text, err := json.Marshal(b)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(record{Kind: kindOf(b), Key: key, At: at, Body: text})
+	return json.Marshal(struct {
+		record
+		Body body `json:"body"` // in place of the record's, which would be written and then read again
+	}{record{Kind: kindOf(b), Key: key, At: at}, b})
 }
 
 // decode reads a record. One that cannot be read has what could be read of it.

@@ -27,7 +27,7 @@ func (j *Journal) direct(ctx context.Context, key string, ask func(context.Conte
 // report returns when a record is on the disk or, where that takes no more, when the store itself
 // has it, behind all that waits of the same key. "On the disk" below means either.
 func (j *Journal) report(ctx context.Context, essential bool, key string, b body) error {
-	unkept := j.append(essential, key, b)
+	unkept := j.append(essential, record{Key: key, body: b})
 	if unkept == nil || errors.Is(unkept, store.ErrInvalid) {
 		return unkept
 	}
@@ -35,6 +35,22 @@ func (j *Journal) report(ctx context.Context, essential bool, key string, b body
 		return errors.Join(unkept, err)
 	}
 	return nil
+}
+
+// reportAll reports records that are not essential, by one fsync. If the log does not take them, each is reported by itself, so
+// that one which the store refuses takes no other with it.
+func (j *Journal) reportAll(ctx context.Context, records []record) (refused error) {
+	if j.append(false, records...) == nil {
+		return nil
+	}
+	for _, r := range records {
+		err := j.report(ctx, false, r.Key, r.body)
+		if !store.Answered(err) {
+			return err
+		}
+		refused = errors.Join(refused, err)
+	}
+	return refused
 }
 
 // behind asks the store when nothing of a key waits any more. The store is not blamed for the
@@ -87,7 +103,7 @@ func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error 
 	asked := false
 	err := j.direct(ctx, key, func(ctx context.Context) error { asked = true; return j.store.OpenConference(ctx, c) })
 	if !store.Answered(err) && (asked || ctx.Err() == nil) {
-		err = j.append(true, key, &conferenceOpened{c})
+		err = j.append(true, record{Key: key, body: &conferenceOpened{c}})
 	}
 	if err == nil {
 		j.keep(string(c.ID), key)
@@ -100,18 +116,25 @@ func (j *Journal) CloseConference(ctx context.Context, id store.ConferenceID, at
 	return j.report(ctx, true, j.keyOf(string(id), conferenceKey(id)), &conferenceClosed{id, at, reason})
 }
 
-// AppendConferenceEvents returns when the events, all of one conference, are on the disk.
+// AppendConferenceEvents returns when the events, of any conferences, are on the disk.
 func (j *Journal) AppendConferenceEvents(ctx context.Context, events []store.ConferenceEvent) error {
+	var records []record
+	of := map[store.ConferenceID]*conferenceEvents{}
 	for _, e := range events {
 		if err := e.Validate(); err != nil {
 			return fmt.Errorf("record conference events: %w", err)
 		}
+		id := e.ConferenceID
+		if of[id] == nil {
+			of[id] = &conferenceEvents{}
+			records = append(records, record{Key: j.keyOf(string(id), conferenceKey(id)), body: of[id]})
+		}
+		of[id].Events = append(of[id].Events, e)
 	}
-	if len(events) == 0 {
+	if len(records) == 0 {
 		return nil
 	}
-	id := events[0].ConferenceID
-	return j.report(ctx, false, j.keyOf(string(id), conferenceKey(id)), &conferenceEvents{events})
+	return j.reportAll(ctx, records)
 }
 
 // SetParticipantRole returns when the change is on the disk.
@@ -200,7 +223,7 @@ func (j *Journal) RecordStay(_ context.Context, p store.Participant, total, know
 	key := roomKey(p.RoomID)
 	begun := j.keyOf(string(p.ID), "") != ""
 	j.keep(string(p.ID), key)
-	err := j.append(begun, key, &stayRecorded{p, total, known})
+	err := j.append(begun, record{Key: key, body: &stayRecorded{p, total, known}})
 	if err != nil && !begun {
 		j.forget(string(p.ID))
 	}
@@ -224,7 +247,7 @@ func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, er
 		return false, fmt.Errorf("settle a stay: %w", err)
 	}
 	key := j.keyOf(string(x.ID), roomKey(x.RoomID))
-	unkept := j.append(true, key, &staySettled{x})
+	unkept := j.append(true, record{Key: key, body: &staySettled{x}})
 	if unkept == nil {
 		return true, nil
 	}
