@@ -32,7 +32,9 @@ type Config struct {
 	Losses   Losses
 	// Focus is how the conferences that a node hosts are commanded.
 	Focus func(node store.Place) Focus
-	Nodes Nodes
+	// Hosted finds a conference in progress at this node, so that a command to it need not wait for the database.
+	Hosted func(store.Scope, store.ConferenceID) (store.Conference, bool)
+	Nodes  Nodes
 	// Media tells how the media of participants is; nil: nobody does.
 	Media Media
 	// Cluster is NewAlone for a node without one.

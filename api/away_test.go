@@ -87,7 +87,7 @@ func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest 
 	reader := replica.NewReader(f.store, r, direct{})
 	f.config.Store, f.config.Copy = copied{f.store, reader}, reader
 	f.config.Focus = func(at store.Place) Focus { return everywhere.At(at) }
-	f.config.Nodes = everywhere
+	f.config.Nodes, f.config.Hosted = everywhere, host.Hosted
 	f.server.Config.Handler = New(f.config)
 	f.must(f.store.Close())
 	return f, c, guest

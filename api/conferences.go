@@ -157,16 +157,24 @@ func eventView(e store.ConferenceEvent) v1.ConferenceEvent {
 	return v1.ConferenceEvent{Seq: e.Seq, At: e.At, Kind: e.Kind, ParticipantID: string(e.ParticipantID), By: e.By, Detail: e.Detail}
 }
 
-// running finds a conference that may be commanded.
-func (s *server) running(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
+// findConference asks this node, the database, and without that all nodes.
+func (s *server) findConference(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
+	if c, found := s.Hosted(callerOf(ctx).scope, id); found {
+		return c, nil
+	}
 	c, err := ask(ctx, s.Database, func(ctx context.Context) (store.Conference, error) {
 		return s.Store.Conference(ctx, callerOf(ctx).scope, id)
 	})
 	if errors.Is(err, errAway) {
-		var found conference.Running
-		found, err = s.findRunning(ctx, conference.Question{Conference: id})
-		c = found.Row
+		found, err := s.findRunning(ctx, conference.Question{Conference: id})
+		return found.Row, err
 	}
+	return c, err
+}
+
+// running finds a conference that may be commanded.
+func (s *server) running(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
+	c, err := s.findConference(ctx, id)
 	if err == nil {
 		about(ctx, store.Object{Kind: "conference", ID: string(c.ID), Name: c.RoomName}, c.CustomerID)
 	}

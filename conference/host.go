@@ -293,7 +293,9 @@ func (h *Host) Conferences() []*Conference {
 
 // Conference finds one that this node hosts, or ErrNoSuch.
 func (h *Host) Conference(id store.ConferenceID) (*Conference, error) {
-	for _, c := range h.Conferences() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, c := range h.rooms {
 		if c.row.ID == id {
 			return c, nil
 		}

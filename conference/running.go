@@ -42,6 +42,16 @@ func (h *Host) Running(q Question) []Running {
 	return q.Cut(found)
 }
 
+// Hosted finds a conference in progress that is this node's to tell of.
+func (h *Host) Hosted(s store.Scope, id store.ConferenceID) (row store.Conference, found bool) {
+	c, err := h.Conference(id)
+	if err != nil {
+		return row, false
+	}
+	told, found := c.running(Question{Scope: s})
+	return told.Row, found
+}
+
 // running is what the conference tells, if it is one of those that are asked about.
 func (c *Conference) running(q Question) (told Running, asked bool) {
 	if !q.asksFor(c.row) {

@@ -39,7 +39,15 @@ func TestRunning(t *testing.T) {
 	if r := roster.Replay(events); r.Len() != 2 || !r.Member(guest.id).MutedByModerator || r.Member(host.id).MutedByModerator {
 		t.Errorf("%+v", events)
 	}
+	for customer, want := range map[store.CustomerID]bool{"": true, "acme": true, "other": false} {
+		if row, found := h.host.Hosted(store.Scope{CustomerID: customer}, c.ID()); found != want || (row == c.Row()) != want {
+			t.Errorf("customer %q finds %+v, %v", customer, row, found)
+		}
+	}
 	h.host.Supersede(h.room.ID, store.KindMain, h.epoch+1)
+	if _, found := h.host.Hosted(store.Scope{}, c.ID()); found {
+		t.Error("a conference that goes on at another node is commanded here")
+	}
 	if list := h.host.Running(Question{}); len(list) != 0 {
 		t.Errorf("a conference that goes on at another node is told of: %+v", list)
 	}
