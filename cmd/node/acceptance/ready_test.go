@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/smtp"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -40,7 +41,7 @@ func attached(t *testing.T, letter *mail.Message) tone.Sound {
 	}
 }
 
-// Nobody answers. The caller's message is among the recordings, and comes by mail.
+// Nobody answers. The caller's message comes by mail, and is heard in the portal.
 func TestVoiceMail(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -64,6 +65,19 @@ func TestVoiceMail(t *testing.T) {
 	if subject := letter.Header.Get("Subject"); !strings.Contains(subject, ann.Name()) || !has(attached(t, letter), 0) {
 		t.Errorf("the letter %q has not what the caller said", subject)
 	}
+
+	var invited struct{ Link string }
+	must(t, n.Read(ctx, &invited, "people", "invite", "bob@example.com"))
+	b := browser.Start(t)
+	b.Open(strings.Replace(invited.Link, "https://example.com", n.API(), 1))
+	b.Shows("Welcome")
+	b.Type("[name=password]", "four words are enough")
+	b.Click("form", "Go on")
+	b.Shows("Balance")
+	b.Click("nav", "Recordings")
+	b.Shows("Voice mail from " + ann.Name() + " to 4930111")
+	b.Click("main", "Play")
+	b.Holds("document.querySelector('audio')?.duration > 0")
 }
 
 // By day the attendant connects whom the caller chooses. On a holiday it takes a message.
