@@ -29,7 +29,9 @@ type Account struct {
 	Balance     money.Amount // always the sum of the account's ledger entries
 	CreditLimit money.Amount // how far below zero the balance may go, >= 0
 	Reserved    money.Amount // the sum of the account's open reservations
-	Blocked     bool         // no new call may be charged to it
+	// Leased is the part of its funds that nodes hold for stays to come. They give it back when it is needed.
+	Leased  money.Amount `json:"-"`
+	Blocked bool         // no new call may be charged to it
 	// LowBalance is what its owner is warned at, by webhooks, when the balance falls below
 	// it; nil: at nothing.
 	LowBalance *money.Amount

@@ -34,6 +34,9 @@ const (
 // copies look for them from time to time. With details, only some rows of that name have
 // changed ([part]); nodes of the version before take it for all.
 func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, details ...string) error {
+	if t, ok := q.(tx); ok {
+		t.edits.note(e)
+	}
 	_, err := insert(ctx, q, "change", "at, id, entity, name, detail", "", micros(fault.Clock().Now()), uuid.NewString(), e, name, strings.Join(details, " "))
 	return err
 }

@@ -15,6 +15,8 @@ type dialect struct {
 	// unprepared, as the first argument, has a statement carried out without preparing it;
 	// nil: there is no such thing.
 	unprepared any
+	// pipelines: a [pipeline] can be sent as one message.
+	pipelines bool
 	// together, as the first argument, has several statements carried out as one transaction, each of
 	// which sees what was committed before it; nil: there is no such thing.
 	together any

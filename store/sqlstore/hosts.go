@@ -42,7 +42,7 @@ func connectorTo(config *pgx.ConnConfig) driver.Connector {
 		c := config.Copy()
 		c.Host, c.Port, c.TLSConfig = way.Host, way.Port, way.TLSConfig
 		c.Fallbacks = slices.Concat(ways[i+1:], ways[:i])
-		h.from = append(h.from, stdlib.GetConnector(*c))
+		h.from = append(h.from, stdlib.GetConnector(*c, stdlib.OptionShouldPing(disturbed)))
 	}
 	return h
 }
@@ -57,3 +57,6 @@ func (h *hosts) Connect(ctx context.Context) (driver.Conn, error) {
 }
 
 func (h *hosts) Driver() driver.Driver { return h.from[0].Driver() }
+
+// disturbed has an idle connection checked by a ping only if something has happened to it.
+func disturbed(_ context.Context, p stdlib.ShouldPingParams) bool { return !undisturbed(p.Conn) }

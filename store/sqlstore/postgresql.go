@@ -56,13 +56,22 @@ func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error
 		config.AfterConnect = limitTransactions
 	}
 	config.OnNotice = s.noticed
-	db := sql.OpenDB(connectorTo(config))
+	// Preparing a statement would cost a round trip on each connection. pgx takes the mode of a batch from the
+	// connection, so that is set for pipelines, and single statements name theirs.
+	mode := config.DefaultQueryExecMode
+	if mode == pgx.QueryExecModeCacheStatement { // pgx's default
+		mode = pgx.QueryExecModeExec
+	}
+	config.DefaultQueryExecMode = pgx.QueryExecModeSimpleProtocol
+	config.RuntimeParams["client_encoding"], config.RuntimeParams["standard_conforming_strings"] = "UTF8", "on" // it quotes for these
+	s.spares = &spares{Connector: connectorTo(config)}
+	db := sql.OpenDB(s.spares)
 	db.SetMaxOpenConns(o.connections)
 	db.SetMaxIdleConns(o.connections)
 	db.SetConnMaxLifetime(30 * time.Minute) // so that they spread again over what is behind a balancer
 	s.write, s.read = db, db
 	s.dialect = dialect{name: postgreSQL, classify: classifyPostgreSQL, isolation: &sql.TxOptions{Isolation: sql.LevelSerializable},
-		unprepared: pgx.QueryExecModeExec, together: pgx.QueryExecModeSimpleProtocol, writesWithin: true, manyRows: manyRows{parameters: 30_000}, // of 65,535
+		unprepared: mode, pipelines: true, together: pgx.QueryExecModeSimpleProtocol, writesWithin: true, manyRows: manyRows{parameters: 30_000}, // of 65,535
 		goose: goose.DialectPostgres, migrations: func(files fs.FS) fs.FS { return files }, locker: tableLocker}
 	if o.unasked {
 		return nil
@@ -84,6 +93,8 @@ func classifyPostgreSQL(err error) class {
 		return none
 	case errors.Is(err, sql.ErrNoRows):
 		return noRows
+	case errors.Is(err, errGuard):
+		return raceLost
 	case errors.As(err, &connect), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return other // the server is away, or the caller's time is up
 	case errors.As(err, &pg):
@@ -95,6 +106,12 @@ func classifyPostgreSQL(err error) class {
 		return connectionLost
 	}
 	return other
+}
+
+// dividedByZero recognizes a failed guard of a pipeline.
+func dividedByZero(err error) bool {
+	var pg *pgconn.PgError
+	return errors.As(err, &pg) && pg.Code == "22012"
 }
 
 // metRollback knows a lost race that PostgreSQL reports as an internal error: the statement changed a

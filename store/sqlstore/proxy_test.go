@@ -89,7 +89,7 @@ func (l *link) up() {
 		if err != nil {
 			return
 		}
-		commit, at := bytes.Contains(buf[:n], []byte("commit\x00")), l.at.Load()
+		commit, at := bytes.Contains(buf[:n], []byte("commit\x00")) || bytes.Contains(buf[:n], []byte(transactionMark)), l.at.Load()
 		if commit {
 			l.commits.Add(1)
 		}

@@ -199,6 +199,8 @@ func (s *Store) DeleteAccount(ctx context.Context, id store.AccountID, at time.T
 			return err
 		case open > 0 || a.Reserved != 0:
 			return fmt.Errorf("%s is %w: it pays for %d calls that go on; end them first", a.Name, store.ErrInUse, open)
+		case a.Leased != 0:
+			return fmt.Errorf("%s is %w: nodes still lease some of its funds for new calls; try again a minute after its last call", a.Name, store.ErrInUse)
 		case a.Balance != 0:
 			return fmt.Errorf("%s is %w: its balance is %s %s; refund or adjust that first", a.Name, store.ErrInUse, a.Balance, a.Currency)
 		}

@@ -24,7 +24,9 @@ type Store struct {
 	logger  hclog.Logger
 	nearby  atomic.Bool            // the nearest replica may be asked: see CheckRegion
 	notice  atomic.Pointer[string] // the last about CockroachDB's licence
-	tx      *tx                    // set within Once: everything happens in it
+	spares  *spares                // nil: connecting costs nothing
+	edits   editLog
+	tx      *tx // set within Once: everything happens in it
 }
 
 var _ store.Store = (*Store)(nil)

@@ -27,6 +27,7 @@ type tx struct {
 	// in the database may be its doing.
 	unsure   bool
 	manyRows // of the dialect
+	edits    *edits
 }
 
 // mine says whether rows that are there already were written by an earlier run of
@@ -83,9 +84,11 @@ func (s *Store) attempt(ctx context.Context, unsure bool, do func(q tx) error) (
 		return false, err
 	}
 	defer t.Rollback() // does nothing after a commit; its error would hide the first one
-	if err := do(tx{texts{t, s.dialect.unprepared}, unsure, s.dialect.manyRows}); err != nil {
+	var edited edits
+	if err := do(tx{texts{t, s.dialect.unprepared}, unsure, s.dialect.manyRows, &edited}); err != nil {
 		return false, err
 	}
+	defer s.edits.add(edited) // also after an error: the commit may have succeeded
 	return true, t.Commit()
 }
 
@@ -171,13 +174,9 @@ func (t texts) QueryRowContext(ctx context.Context, query string, args ...any) *
 	return t.querier.QueryRowContext(ctx, query, t.ready(args)...)
 }
 
-// seldom is how many arguments only statements for many rows have. Their number is hardly
-// ever the same, so that to prepare them would take a round trip each time.
-const seldom = 40
-
 func (t texts) ready(args []any) []any {
 	args = clean(args)
-	if t.unprepared == nil || len(args) <= seldom {
+	if t.unprepared == nil {
 		return args
 	}
 	return append([]any{t.unprepared}, args...)

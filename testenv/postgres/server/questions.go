@@ -20,6 +20,9 @@ const (
 // fails is a statement that fails as one whose transaction has lost a race.
 const fails = `DO $$BEGIN RAISE EXCEPTION 'could not serialize access (on purpose)' USING ERRCODE = '40001'; END$$`
 
+// wholeTransaction begins a query whose statements are one transaction, which commits at its end.
+const wholeTransaction = "/* transaction */"
+
 // questions are what a client asks, message by message.
 type questions struct {
 	*link
@@ -80,11 +83,11 @@ func (q *questions) message(p *Proxy) error {
 			return q.instead(size, message(parse, "\x00"+fails+"\x00\x00\x00"), message(bind, "\x00\x00\x00\x00\x00\x00\x00\x00"))
 		}
 	case query:
-		text, err := q.in.Peek(min(size, len("QLLLLcommit")+1))
+		text, err := q.in.Peek(min(size, len("QLLLL"+wholeTransaction)))
 		if err != nil {
 			return err
 		}
-		if !bytes.EqualFold(text[5:], []byte("commit\x00")) {
+		if !bytes.EqualFold(text[5:], []byte("commit\x00")) && string(text[5:]) != wholeTransaction {
 			break
 		}
 		f := p.befalls(q.from)
