@@ -43,6 +43,24 @@ type NodeStatus struct {
 	CopyAgeSeconds float64   `json:"copyAgeSeconds,omitempty" doc:"Of the copy that calls are decided by while the database is away; none: there is no copy"`
 	JournalRecords int64     `json:"journalRecords" doc:"That wait for the database"`
 	DeadLetters    int64     `json:"deadLetters" doc:"Records that the database has refused for good"`
+
+	// Nodes of older releases omit the fields below.
+
+	JournalOldest      time.Time   `json:"journalOldest,omitzero" doc:"When the oldest waiting record was written"`
+	JournalLagSeconds  float64     `json:"journalLagSeconds,omitempty" doc:"Age of that record, by the node's clock"`
+	JournalFailures    Occurrences `json:"journalFailures,omitzero" doc:"Failed deliveries to a reachable database since the journal stalled"`
+	StoreTimeouts      Occurrences `json:"storeTimeouts,omitzero" doc:"Times the database was marked unavailable in the last 5 minutes"`
+	OfflineStays       Occurrences `json:"offlineStays,omitzero" doc:"Stays that drew on offline credit in the last 5 minutes"`
+	OfflineCreditStays int         `json:"offlineCreditStays,omitempty" doc:"Stays that hold offline credit now"`
+}
+
+// RecentWindow is how far back NodeStatus counts timeouts and offline stays.
+const RecentWindow = 5 * time.Minute
+
+// Occurrences counts a recurring problem.
+type Occurrences struct {
+	Count int       `json:"count"`
+	Since time.Time `json:"since" doc:"When the problem began, which may be before the period that is counted"`
 }
 
 // NodeDetail is a node with what it says of itself.

@@ -95,6 +95,7 @@ type Node struct {
 	capture    *capture.Sender     // nil: SIP is not mirrored
 	messages   *ladder.Book
 	history    history
+	symptoms   symptoms
 	prompts    *prompt.Library
 	sip        *signaling.Endpoint
 	carriers   []netip.Prefix // trusted when the ports were bound
@@ -376,6 +377,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 		part{name: "mail", run: n.mail.Run},
 		part{name: "audit trail", run: n.forgetTrail},
 		part{name: "history", run: n.keepHistory},
+		part{name: "symptoms", run: n.sampleSymptoms},
 	)
 	if n.profiles != nil {
 		parts = append(parts, part{name: "profiles", run: n.serveProfiles})

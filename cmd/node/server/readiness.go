@@ -76,7 +76,24 @@ func (n *Node) status() v1.NodeStatus {
 	if age, copied := n.replica.Age(); copied {
 		s.CopyAgeSeconds = age.Seconds()
 	}
+	n.symptoms.observe(n.storeSample)
+	n.symptoms.describe(&s)
 	return s
+}
+
+// storeSample reads the counters that show trouble with the database.
+func (n *Node) storeSample() storeSample {
+	journal := n.journal.Stats()
+	return storeSample{at: n.clock.Now(), away: n.breaker.Open(), trips: n.breaker.Trips(), oldest: journal.Oldest, failed: journal.Failed,
+		offline: n.billing.Stats().Offline, onCredit: n.credit.Stays()}
+}
+
+// sampleSymptoms samples until ctx is done, so that events are dated when they happen and not when an operator asks.
+func (n *Node) sampleSymptoms(ctx context.Context) error {
+	for n.sleep(ctx, sampleEvery) == nil {
+		n.symptoms.observe(n.storeSample)
+	}
+	return nil
 }
 
 // admit lets new calls in, or refuses them, as the node is.

@@ -131,8 +131,8 @@ func (l *lab) account() store.Account {
 // the journal, the local copy, the watch, the watch of the rooms' assignments, of trust, of the
 // recorder, of old recordings, of webhooks, of audio, of the parts of the offline credit, of
 // health, of whether the database answers operators, of old entries of the audit trail, of mail,
-// of the certificate, of how much there was to do, of speakers, and of events for webhooks.
-const parts = 22
+// of the certificate, of how much there was to do, of speakers, of events for webhooks, and of database symptoms.
+const parts = 23
 
 // With one more part than is counted, tests would move the clock before a call has looked at it, and fail now and then.
 func TestPartsAreCounted(t *testing.T) {
