@@ -34,6 +34,7 @@ func alarmsOf(list []v1.SiteDetail) []v1.Alarm {
 		a.links(s)
 	}
 	a.database(list)
+	a.list = append(a.list, overloadAlarms(list)...)
 	slices.SortStableFunc(a.list, func(x, y v1.Alarm) int {
 		if x.Severe != y.Severe {
 			return map[bool]int{true: -1, false: 1}[x.Severe]
@@ -91,7 +92,7 @@ func (a *alarms) node(n v1.NodeDetail) {
 		a.add(false, site, name, time.Time{}, fmt.Sprintf("The database has refused %d records of node %s for good.", n.DeadLetters, name),
 			"See why, and deliver them again: conclave journal list, asked of this node.")
 	}
-	if n.Store != "away" && n.JournalRecords > longWaiting {
+	if n.Store != "away" && n.JournalRecords > longWaiting && !journalBehind(n.NodeStatus) { // older nodes report no lag
 		a.add(false, site, name, time.Time{}, fmt.Sprintf("%d records of node %s wait for the database, though it answers.", n.JournalRecords, name), "See the node's log, and how busy the database is.")
 	}
 	if age := time.Duration(n.CopyAgeSeconds) * time.Second; n.Store != "away" && age > oldCopy {

@@ -1,7 +1,7 @@
 import { get, put, path } from '../api.js';
 import { h, table, time, word, button, source } from '../dom.js';
 import { head, panel, facts, link } from '../parts.js';
-import { count, number, since } from '../words.js';
+import { count, number, since, span } from '../words.js';
 import { dialog, toast } from '../dialogs.js';
 import { icon } from '../icons.js';
 import { map } from './map.js';
@@ -107,6 +107,7 @@ function one({ sites, alarms, site }) {
     panel('Nodes', nodeTable(s.members, [
       ['Database', n => n.store === 'away' ? word('away', 'bad') : n.store],
       ['Records waiting', n => number(n.journalRecords ?? 0), 'number'],
+      ['Lag', n => n.journalLagSeconds ? span(n.journalLagSeconds) : '', 'number'],
       ['Refused records', n => n.deadLetters ? word(number(n.deadLetters), 'bad') : 0, 'number'],
     ])),
     sites.length > 1 && panel('As others see it', table('A link may be cut in one direction only.', [
