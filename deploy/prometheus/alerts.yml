@@ -111,11 +111,11 @@ groups:
           summary: "{{ $labels.node }} goes on without the database"
           runbook: "Calls go on by its copy, for --copy-max-age. See to the database; conclave doctor on the node tells whether it is reached from there."
       - alert: DatabaseComesAndGoes
-        expr: increase(conclave_store_away_total[15m]) > 5
+        expr: increase(conclave_store_away_total[15m]) > 5 or (increase(conclave_store_away_total[15m]) and increase(conclave_store_away_total[5m]) >= 3)
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.node }} has lost the database {{ $value | humanize }} times within 15 minutes"
-          runbook: "journalctl -u conclave tells why. XXC02: CockroachDB takes only five transactions at once until it has a valid licence; see docs/cockroachdb.md."
+          summary: "{{ $labels.node }} has lost the database {{ $value | printf \"%.0f\" }} times within 15 minutes"
+          runbook: "Queries fail or exceed --store-patience; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB takes only five transactions at once until it has a valid licence; see docs/cockroachdb.md."
       # Needs the metrics of CockroachDB itself: see prometheus.yml. A single server needs no licence.
       - alert: CockroachDBLicence
         expr: max(seconds_until_enterprise_license_expiry) < 14 * 86400 and count(seconds_until_enterprise_license_expiry) > 1
@@ -124,6 +124,29 @@ groups:
         annotations:
           summary: "CockroachDB has no licence, or one that ends within two weeks"
           runbook: "Give it a key in time: docs/cockroachdb.md. Without a valid one it takes only five transactions at once, and nodes go on without the database."
+      # A healthy journal holds 1 to 2 s of records at a round trip of 300 ms. A full outage is left to DatabaseAway;
+      # min_over_time keeps the alert up while the database comes and goes.
+      - alert: JournalBehind
+        expr: conclave_journal_oldest_seconds > 15 and min_over_time(conclave_store_away[1m]) == 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "The journal of {{ $labels.node }} is {{ $value | humanizeDuration }} behind although the database is reachable"
+          runbook: "Usage records and balances are late. After an outage this clears by itself. Otherwise check the database's load and locks, and the round trip to it."
+      # Retries that soon succeed are normal, so failures count only while the journal is stalled.
+      - alert: JournalDeliveriesFail
+        expr: increase(conclave_journal_failures_total[2m]) >= 3 and conclave_journal_oldest_seconds > 10 and min_over_time(conclave_store_away[1m]) == 0
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Journal deliveries of {{ $labels.node }} keep failing although the database is reachable"
+          runbook: "No record is lost. Look for lock conflicts and slow statements in the database, or for another node that is cut off from it. The node logs the errors at --log-level debug."
+      - alert: OfflineCreditInUse
+        expr: conclave_offline_credit_stays > 0 or increase(conclave_offline_stays_total[5m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} uses offline credit, or did in the last 5 minutes"
+          runbook: "The database did not authorize these stays in time. Callers are refused once an account's offline credit is used up. Check the database and the network to it."
       - alert: JournalFills
         expr: conclave_journal_bytes / conclave_journal_max_bytes > 0.5
         for: 1m

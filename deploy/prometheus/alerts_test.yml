@@ -59,7 +59,7 @@ tests:
           - exp_labels: {severity: page, site: munich, node: m1}
             exp_annotations:
               summary: "m1 has lost the database 60 times within 15 minutes"
-              runbook: "journalctl -u conclave tells why. XXC02: CockroachDB takes only five transactions at once until it has a valid licence; see docs/cockroachdb.md."
+              runbook: "Queries fail or exceed --store-patience; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB takes only five transactions at once until it has a valid licence; see docs/cockroachdb.md."
 
   - name: CockroachDB has no licence, which its metric says with 0
     interval: 15s
@@ -81,3 +81,95 @@ tests:
       - {series: 'seconds_until_enterprise_license_expiry{instance="192.0.2.20:8080"}', values: "0x80"}
     alert_rule_test:
       - {eval_time: 15m, alertname: CockroachDBLicence}
+
+  - name: three timeouts in five minutes alert and clear; two do not alert
+    interval: 15s
+    input_series:
+      - {series: 'conclave_store_away_total{site="munich",node="m1"}', values: "0x60 1 2 3x40"}
+      - {series: 'conclave_store_away_total{site="munich",node="m2"}', values: "0x60 1 2x41"}
+    alert_rule_test:
+      - eval_time: 17m
+        alertname: DatabaseComesAndGoes
+        exp_alerts:
+          - exp_labels: {severity: page, site: munich, node: m1}
+            exp_annotations:
+              summary: "m1 has lost the database 3 times within 15 minutes"
+              runbook: "Queries fail or exceed --store-patience; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB takes only five transactions at once until it has a valid licence; see docs/cockroachdb.md."
+      - {eval_time: 22m, alertname: DatabaseComesAndGoes}
+
+  - name: a journal is behind while the database is up (m1) or flaps (m2); not in an outage (m3), nor at a distant database (m4)
+    interval: 15s
+    input_series:
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m1"}', values: "0+15x20 1x10"}
+      - {series: 'conclave_store_away{site="munich",node="m1"}', values: "0x31"}
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m2"}', values: "0+15x20 1x10"}
+      - {series: 'conclave_store_away{site="munich",node="m2"}', values: "0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0x10"}
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m3"}', values: "0+15x31"}
+      - {series: 'conclave_store_away{site="munich",node="m3"}', values: "1x31"}
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m4"}', values: "2x31"}
+      - {series: 'conclave_store_away{site="munich",node="m4"}', values: "0x31"}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: JournalBehind
+        exp_alerts:
+          - exp_labels: {severity: page, site: munich, node: m1}
+            exp_annotations:
+              summary: "The journal of m1 is 4m 0s behind although the database is reachable"
+              runbook: "Usage records and balances are late. After an outage this clears by itself. Otherwise check the database's load and locks, and the round trip to it."
+          - exp_labels: {severity: page, site: munich, node: m2}
+            exp_annotations:
+              summary: "The journal of m2 is 4m 0s behind although the database is reachable"
+              runbook: "Usage records and balances are late. After an outage this clears by itself. Otherwise check the database's load and locks, and the round trip to it."
+      - {eval_time: 6m, alertname: JournalBehind}
+
+  - name: deliveries keep failing (m1); retries that succeed (m2) and an outage (m3) do not count
+    interval: 15s
+    input_series:
+      - {series: 'conclave_journal_failures_total{site="munich",node="m1"}', values: "0+1x20 20x10"}
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m1"}', values: "0+15x20 1x10"}
+      - {series: 'conclave_store_away{site="munich",node="m1"}', values: "0x31"}
+      - {series: 'conclave_journal_failures_total{site="munich",node="m2"}', values: "0+50x31"}
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m2"}', values: "2x31"}
+      - {series: 'conclave_store_away{site="munich",node="m2"}', values: "0x31"}
+      - {series: 'conclave_journal_failures_total{site="munich",node="m3"}', values: "0+15x31"}
+      - {series: 'conclave_journal_oldest_seconds{site="munich",node="m3"}', values: "0+15x31"}
+      - {series: 'conclave_store_away{site="munich",node="m3"}', values: "1x31"}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: JournalDeliveriesFail
+        exp_alerts:
+          - exp_labels: {severity: ticket, site: munich, node: m1}
+            exp_annotations:
+              summary: "Journal deliveries of m1 keep failing although the database is reachable"
+              runbook: "No record is lost. Look for lock conflicts and slow statements in the database, or for another node that is cut off from it. The node logs the errors at --log-level debug."
+      - {eval_time: 6m, alertname: JournalDeliveriesFail}
+
+  - name: offline credit was used between two scrapes (m1), is held (m2), or was used long ago (m3)
+    interval: 15s
+    input_series:
+      - {series: 'conclave_offline_stays_total{site="munich",node="m1"}', values: "0x3 1x45"}
+      - {series: 'conclave_offline_credit_stays{site="munich",node="m1"}', values: "0x49"}
+      - {series: 'conclave_offline_stays_total{site="munich",node="m2"}', values: "0x3 4x45"}
+      - {series: 'conclave_offline_credit_stays{site="munich",node="m2"}', values: "0x3 4x32 0x12"}
+      - {series: 'conclave_offline_stays_total{site="munich",node="m3"}', values: "7x49"}
+      - {series: 'conclave_offline_credit_stays{site="munich",node="m3"}', values: "0x49"}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OfflineCreditInUse
+        exp_alerts:
+          - exp_labels: {severity: ticket, site: munich, node: m1}
+            exp_annotations:
+              summary: "m1 uses offline credit, or did in the last 5 minutes"
+              runbook: "The database did not authorize these stays in time. Callers are refused once an account's offline credit is used up. Check the database and the network to it."
+          - exp_labels: {severity: ticket, site: munich, node: m2}
+            exp_annotations:
+              summary: "m2 uses offline credit, or did in the last 5 minutes"
+              runbook: "The database did not authorize these stays in time. Callers are refused once an account's offline credit is used up. Check the database and the network to it."
+      - eval_time: 8m
+        alertname: OfflineCreditInUse
+        exp_alerts:
+          - exp_labels: {severity: ticket, site: munich, node: m2}
+            exp_annotations:
+              summary: "m2 uses offline credit, or did in the last 5 minutes"
+              runbook: "The database did not authorize these stays in time. Callers are refused once an account's offline credit is used up. Check the database and the network to it."
+      - {eval_time: 10m, alertname: OfflineCreditInUse}
