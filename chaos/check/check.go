@@ -44,6 +44,7 @@ const (
 	Money    = "money"
 	Crashes  = "crashes"
 	Leftover = "leftover"
+	Load     = "load" // only of a run that has a load
 )
 
 // All judges a run.
@@ -54,6 +55,9 @@ func All(run history.Run, b Budgets) []Verdict {
 		w.oneFocus(), w.oneMain(), w.localOnlyWhenCut(), w.goHome(), w.linearizable(),
 		w.callsGoOn(), w.silence(h), w.oneWay(h), w.gaps(h), w.privacy(),
 		w.records(), w.money(), w.crashes(), w.leftover(),
+	}
+	if run.Load != nil {
+		all = append(all, w.keepsUp())
 	}
 	for i, v := range all {
 		if what := w.unseen(v, h); what != "" {

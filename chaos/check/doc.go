@@ -10,6 +10,7 @@
 //	privacy.go     who must not be heard
 //	pauses.go      what follows from mutes and holds
 //	books.go       records and money
+//	load.go        refusals, offline credit and late usage records under load
 //	world.go       the history, arranged; fault.go: what a fault may excuse
 //	unseen.go      checks that found nothing to look at, though there was something
 //	machine.go     when the machine of the run had no time

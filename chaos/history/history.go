@@ -27,6 +27,8 @@ type Run struct {
 	// Stood are times in which the machine that listens had no time itself: of what callers
 	// heard then, nothing is known.
 	Stood []Span `json:"stood,omitempty"`
+	// Load is nil if the scenario has none.
+	Load *Load `json:"load,omitempty"`
 	Books
 }
 

@@ -14,6 +14,9 @@ func Budgets(s scenario.Scenario) check.Budgets {
 	for kind, gap := range s.Expect.After {
 		b.After[string(kind)] = gap
 	}
+	if s.Expect.Stored > 0 {
+		b.Stored = s.Expect.Stored
+	}
 	b.Lost = s.Expect.Lost
 	return b
 }

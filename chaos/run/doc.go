@@ -5,6 +5,9 @@
 //	run.go       the order of things
 //	furnish.go   the account, the access number and the rooms
 //	callers.go   who calls, and who calls next
+//	load.go      short calls at a fixed rate; loadrooms.go: their rooms
+//	offline.go   stays on offline credit during the load
+//	stored.go    when its usage records reach the database
 //	timeline.go  the faults in their time
 //	watch.go     what is looked at while callers talk
 //	rest.go      what is left after the end
@@ -17,5 +20,5 @@
 // # Goroutines
 //
 // Each place in a room has one that calls, stays and calls again. Each fault has one. Three more
-// observe. Run waits for all.
+// observe. A load has one that dials, one for each call, and one for each node. Run waits for all.
 package run

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -45,6 +46,9 @@ func (f furniture) in(room string) string { return f.name + " " + room }
 // rooms.
 func (r *runner) furnish(ctx context.Context) error {
 	if r.system.Store() == nil {
+		if r.HasLoad() {
+			return errors.New("a load needs Conclave's database, and this is another conference server: choose a scenario without load")
+		}
 		return r.borrow(r.system.Rooms())
 	}
 	second := r.seen.Began.Unix()
@@ -58,7 +62,7 @@ func (r *runner) furnish(ctx context.Context) error {
 		// As many may call as a scenario wants, while the database is away too.
 		{"accounts", "edit", r.name, "--offline-credit", "100000.00"},
 		{"numbers", "add", r.number},
-		{"rules", "add", "trust", "--position", strconv.FormatInt(second%1e9, 10), "--called", r.number},
+		{"rules", "add", "trust", "--position", strconv.FormatInt(second%1e9, 10), "--called", r.number + "*"},
 	} {
 		if err := r.make(ctx, by, args...); err != nil {
 			return fmt.Errorf("furnish the system: %w", err)
@@ -85,6 +89,9 @@ func (r *runner) furnish(ctx context.Context) error {
 		}
 		r.rooms = append(r.rooms, next)
 		r.seen.Rooms = append(r.seen.Rooms, history.Room{Name: known.Name, Codes: []string{next.guest, next.host}, Home: known.Home, Grace: known.Grace, Bridge: known.Bridge})
+	}
+	if r.HasLoad() {
+		return r.furnishLoad(ctx, by)
 	}
 	return nil
 }

@@ -84,11 +84,11 @@ func (r *runner) live(ctx context.Context) error {
 	r.began = time.Now()
 	close(callers.there)
 	r.Say("all callers are in: %d", callers.places)
-	faults := r.startFaults(ctx)
-	pass(ctx, r.Lasts)
-	err := faults.end()
-	r.Say("all is mended; the callers hang up")
-	callers.leave()
+	talk := r.talk
+	if r.HasLoad() {
+		talk = r.talkUnderLoad
+	}
+	err := talk(ctx, callers)
 	if ctx.Err() != nil {
 		return errors.Join(context.Cause(ctx), err)
 	}
@@ -98,6 +98,34 @@ func (r *runner) live(ctx context.Context) error {
 	if r.system.Store() != nil {
 		r.awaitRest(ctx)
 	}
+	return nil
+}
+
+// talk plays the faults while the callers talk, and then has them hang up.
+func (r *runner) talk(ctx context.Context, callers *callers) error {
+	faults := r.startFaults(ctx)
+	pass(ctx, r.Lasts)
+	err := faults.end()
+	r.Say("all is mended; the callers hang up")
+	callers.leave()
+	return err
+}
+
+// talkUnderLoad is talk beside the scenario's load, and waits for the load's usage records.
+func (r *runner) talkUnderLoad(ctx context.Context, callers *callers) (err error) {
+	offline := watchOffline(ctx, r.system, r.nodes())
+	defer offline.halt()
+	load, err := r.startLoad(ctx, callers.choose)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, load.close()) }()
+	if err := r.talk(ctx, callers); err != nil || ctx.Err() != nil {
+		return err
+	}
+	r.seen.Load = &history.Load{Calls: load.wait()}
+	r.awaitStored(ctx, r.seen.Load.Calls)
+	offline.end(ctx, r.seen.Load)
 	return nil
 }
 

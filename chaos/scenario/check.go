@@ -59,6 +59,12 @@ func (s Scenario) problems() (all []problem) {
 			wrong("room "+r.Name, "room %s: %w", r.Name, err)
 		}
 	}
+	if err := s.checkLoad(); err != nil {
+		wrong("load", "%w", err)
+	}
+	if s.Expect.Stored > 0 && !s.HasLoad() {
+		wrong("expect", "stored applies to the calls of a load: add one, or leave stored out")
+	}
 	for _, f := range s.Faults {
 		if err := s.checkStep(f); err != nil {
 			wrong("fault "+f.String(), "%s: %w", f, err)

@@ -43,6 +43,7 @@ func readScenario(r *document.Reader, n *yaml.Node, s *Scenario) {
 		"sites":  mark("sites", func(n *yaml.Node) { readSites(r, n, &s.Sites) }),
 		"wan":    document.Scalar(r, &s.WAN, wan.ParseImpairment),
 		"rooms":  mark("rooms", func(n *yaml.Node) { readRooms(r, n, &s.Rooms, lines) }),
+		"load":   mark("load", func(n *yaml.Node) { readLoad(r, n, &s.Load) }),
 		"pace":   mark("pace", document.Scalar(r, &s.Pace, number)),
 		"lasts":  mark("lasts", document.Scalar(r, &s.Lasts, duration)),
 		"faults": func(n *yaml.Node) { readFaults(r, n, &s.Faults, lines) },
@@ -118,9 +119,10 @@ func readFaults(r *document.Reader, n *yaml.Node, to *[]Step, lines map[string]*
 
 func readExpect(r *document.Reader, n *yaml.Node, e *Expect) {
 	known := map[string]func(*yaml.Node){
-		"calm": document.Scalar(r, &e.Calm, duration),
-		"rest": document.Scalar(r, &e.Rest, duration),
-		"lost": document.Words(r, &e.Lost),
+		"calm":   document.Scalar(r, &e.Calm, duration),
+		"rest":   document.Scalar(r, &e.Rest, duration),
+		"stored": document.Scalar(r, &e.Stored, duration),
+		"lost":   document.Words(r, &e.Lost),
 	}
 	for _, entry := range menu {
 		known[string(entry.Kind)] = func(n *yaml.Node) {

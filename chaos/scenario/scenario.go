@@ -19,6 +19,7 @@ type Scenario struct {
 	Sites  []Site
 	WAN    wan.Impairment // between all places, when nothing is broken
 	Rooms  []Room
+	Load   Traffic       // beside the callers of Rooms, for as long as the scenario lasts
 	Pace   float64       // calls that are begun in a second at most
 	Lasts  time.Duration // from when all callers are in, until they hang up
 	Faults []Step        // in the order of their times
@@ -81,6 +82,8 @@ type Expect struct {
 	// Rest is how long after the end, when all faults are mended and all callers have hung
 	// up, something may be left.
 	Rest time.Duration
+	// Stored is how long after the last call of the load its usage records may take; 0: the default.
+	Stored time.Duration
 }
 
 // The values of what a scenario does not say.

@@ -57,6 +57,9 @@ func (s Scenario) String() string {
 			line("      - %s", p)
 		}
 	}
+	if s.HasLoad() {
+		line("load: %s", s.Load)
+	}
 	if s.Pace != defaultPace {
 		line("pace: %s", strconv.FormatFloat(s.Pace, 'g', -1, 64))
 	}
@@ -72,7 +75,7 @@ func (s Scenario) String() string {
 }
 
 func (e Expect) write(line func(string, ...any)) {
-	if e.Calm == 0 && len(e.After)+len(e.Lost) == 0 && e.Rest == defaultRest {
+	if e.Calm == 0 && e.Stored == 0 && len(e.After)+len(e.Lost) == 0 && e.Rest == defaultRest {
 		return
 	}
 	line("expect:")
@@ -86,6 +89,9 @@ func (e Expect) write(line func(string, ...any)) {
 	}
 	if len(e.Lost) > 0 {
 		line("  lost: [%s]", strings.Join(e.Lost, ", "))
+	}
+	if e.Stored > 0 {
+		line("  stored: %s", Duration(e.Stored))
 	}
 	if e.Rest != defaultRest {
 		line("  rest: %s", Duration(e.Rest))

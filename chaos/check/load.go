@@ -1,0 +1,147 @@
+package check
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
+)
+
+// keepsUp judges the load: while the database is reachable, no call is refused or needs offline credit, and all usage
+// records are stored soon after the last call.
+func (w *world) keepsUp() Verdict {
+	return Verdict{Name: Load, Says: "Under load no call is refused or needs offline credit, and usage records are stored in time",
+		Checked: len(w.Load.Calls), Of: "load calls", Broken: slices.Concat(w.offlineStays(), w.failedLoadCalls(), w.lateRecords())}
+}
+
+// loadExcused reports whether a fault explains trouble with the load. Its rooms are at all sites, so any fault that callers
+// may notice counts. Mere delay on the way to the database does not.
+func (w *world) loadExcused(s span) bool {
+	return slices.ContainsFunc(w.faults, func(f fault) bool {
+		return w.disturbsLoad(f) && s.from.Before(f.to.Add(w.budgets.Return)) && s.to.After(f.from)
+	})
+}
+
+func (w *world) disturbsLoad(f fault) bool { return w.noticed(f) || f.Kind == "database" }
+
+// perNode merges events into one violation for each node.
+type perNode map[string]*nodeEvents
+
+type nodeEvents struct {
+	span
+	count int
+	first string // details of the first event
+}
+
+func (p perNode) add(node string, s span, count int, details string) {
+	e := p[node]
+	if e == nil {
+		e = &nodeEvents{span: s, first: details}
+		p[node] = e
+	}
+	e.from, e.to, e.count = earlier(e.from, s.from), later(e.to, s.to), e.count+count
+}
+
+func (p perNode) violations(what func(node string, e *nodeEvents) string) (broken []Violation) {
+	for _, node := range slices.Sorted(maps.Keys(p)) {
+		broken = append(broken, Violation{At: p[node].from, Until: p[node].to, Node: node, What: what(node, p[node])})
+	}
+	return broken
+}
+
+func (w *world) offlineStays() []Violation {
+	offline := perNode{}
+	for _, o := range w.Load.Offline {
+		if s := (span{o.From, o.To}); !w.loadExcused(s) {
+			offline.add(o.Node, s, o.Stays, "")
+		}
+	}
+	broken := offline.violations(func(node string, e *nodeEvents) string {
+		return fmt.Sprintf("%s used offline credit for %s although the database was reachable.", node, several(e.count, "stay"))
+	})
+	last := w.lastLoadCall()
+	for _, node := range w.Load.Unread {
+		if !w.loadExcused(span{last, w.Ended}) {
+			broken = append(broken, Violation{At: last, Until: last, Node: node,
+				What: fmt.Sprintf("The metrics of %s could not be read, so its use of offline credit is unknown.", node)})
+		}
+	}
+	return broken
+}
+
+func (w *world) failedLoadCalls() []Violation {
+	failed := perNode{}
+	for _, c := range w.Load.Calls {
+		if s := (span{c.Dialed, c.Ended}); c.Failure != "" && !w.loadExcused(s) {
+			failed.add(c.Node, s, 1, fmt.Sprintf("%s (%s)", c.From, c.Failure))
+		}
+	}
+	return failed.violations(func(node string, e *nodeEvents) string {
+		return fmt.Sprintf("%s refused or dropped %s although nothing was broken, first that of %s.", node, several(e.count, "call"), e.first)
+	})
+}
+
+func (w *world) lateRecords() []Violation {
+	last, deadline, late := w.lastLoadCall(), w.storeDeadline(), perNode{}
+	for _, c := range w.Load.Calls {
+		if w.isLate(c, deadline) {
+			late.add(c.Node, span{deadline, w.until(c.Stored)}, 1, c.From)
+		}
+	}
+	return late.violations(func(node string, e *nodeEvents) string {
+		return fmt.Sprintf("The database lacked the usage records of %s at %s %s after the last call, first that of %s.",
+			several(e.count, "call"), node, took(deadline.Sub(last)), e.first)
+	})
+}
+
+// isLate is false for a call whose node was lost meanwhile: its BYE may have reached nobody.
+func (w *world) isLate(c history.LoadCall, deadline time.Time) bool {
+	if c.Answered.IsZero() || w.away[c.Node].within(span{c.Dialed, c.Ended.Add(w.budgets.Record)}) > 0 {
+		return false
+	}
+	return c.Stored.IsZero() || c.Stored.After(deadline)
+}
+
+func (w *world) lastLoadCall() (last time.Time) {
+	for _, c := range w.Load.Calls {
+		last = later(last, c.Ended)
+	}
+	return last
+}
+
+// storeDeadline is when all usage records of the load are due. Nodes get time to recover from a fault that ended late.
+func (w *world) storeDeadline() time.Time {
+	from := w.lastLoadCall()
+	for _, f := range w.faults {
+		if w.disturbsLoad(f) {
+			from = later(from, f.to.Add(w.budgets.Return))
+		}
+	}
+	return from.Add(w.budgets.Stored)
+}
+
+// loadFigures are the slowest answer and the latest usage record.
+func (w *world) loadFigures() []Figure {
+	last, deadline := w.lastLoadCall(), w.storeDeadline()
+	answer := Figure{Says: "Load: from dialling to the answer"}
+	stored := Figure{Says: "Load: from the last call until a usage record is stored", Promised: deadline.Sub(last)}
+	for _, c := range w.Load.Calls {
+		if c.Answered.IsZero() {
+			continue
+		}
+		answer.Seen++
+		stored.Seen++
+		if d := c.Answered.Sub(c.Dialed); d > answer.Worst {
+			answer.Worst, answer.At = d, c.Dialed
+		}
+		if d := w.until(c.Stored).Sub(last); d > stored.Worst {
+			stored.Worst, stored.At = d, last
+		}
+		if w.isLate(c, deadline) {
+			stored.Late++
+		}
+	}
+	return []Figure{answer, stored}
+}

@@ -1,0 +1,47 @@
+package run
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
+)
+
+const storedEvery = 250 * time.Millisecond
+
+// awaitStored polls until each answered call has its usage record, and notes when each was first seen. It goes on beyond the
+// budget, so that the report can say how late records were.
+func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
+	missing := map[string]*history.LoadCall{}
+	for i, c := range calls {
+		if !c.Answered.IsZero() {
+			missing[c.From] = &calls[i]
+		}
+	}
+	budgets, answered, began := Budgets(r.Scenario), len(missing), time.Now()
+	ctx, cancel := context.WithTimeout(ctx, budgets.Stored+budgets.Return)
+	defer cancel()
+	for ctx.Err() == nil {
+		asked := time.Now()
+		b := books{ctx: ctx, db: r.system.Store(), name: r.name}
+		b.rows(`SELECT p.caller FROM xdr x JOIN participant p ON p.id = x.id WHERE x.account_id IN (SELECT id FROM account WHERE name = $1)`,
+			func(scan func(...any) error) error {
+				var from string
+				err := scan(&from)
+				if c := missing[from]; c != nil {
+					c.Stored = asked
+					delete(missing, from)
+				}
+				return err
+			})
+		if b.err != nil && ctx.Err() == nil {
+			r.Log.Warn("cannot read the usage records", "error", b.err)
+		}
+		if len(missing) == 0 {
+			break
+		}
+		pass(ctx, storedEvery)
+	}
+	r.Say("load: %d calls, %d answered, %d usage records stored after %v",
+		len(calls), answered, answered-len(missing), time.Since(began).Round(100*time.Millisecond))
+}
