@@ -46,21 +46,32 @@ func (e AccountEdit) Validate() error {
 	if err != nil {
 		return err
 	}
-	calls := SafeCallLimits()
-	if e.CallsTo != nil {
-		calls.To = *e.CallsTo
+	return e.Applied(Account{Calls: SafeCallLimits()}).Calls.Validate()
+}
+
+// Applied returns the account with the changes.
+func (e AccountEdit) Applied(a Account) Account {
+	apply(&a.Name, e.Name)
+	apply(&a.TariffID, e.TariffID)
+	apply(&a.ProductID, e.ProductID)
+	apply(&a.CreditLimit, e.CreditLimit)
+	apply(&a.LowBalance, e.LowBalance)
+	apply(&a.OfflineCredit, e.OfflineCredit)
+	apply(&a.MaxParticipants, e.MaxParticipants)
+	apply(&a.Calls.To, e.CallsTo)
+	apply(&a.Calls.Price, e.CallsPrice)
+	apply(&a.Calls.AtOnce, e.CallsAtOnce)
+	apply(&a.Calls.ADay, e.CallsADay)
+	apply(&a.Calls.From, e.CallsFrom)
+	apply(&a.Blocked, e.Blocked)
+	if len(a.Calls.To) == 0 {
+		a.Calls.To = nil // as the store reads it
 	}
-	if e.CallsPrice != nil {
-		calls.Price = *e.CallsPrice
+	return a
+}
+
+func apply[T any](field, given *T) {
+	if given != nil {
+		*field = *given
 	}
-	if e.CallsAtOnce != nil {
-		calls.AtOnce = *e.CallsAtOnce
-	}
-	if e.CallsADay != nil {
-		calls.ADay = *e.CallsADay
-	}
-	if e.CallsFrom != nil {
-		calls.From = *e.CallsFrom
-	}
-	return calls.Validate()
 }

@@ -47,6 +47,11 @@ type Store interface {
 	// error. do may be run again from its beginning. Within a transaction, tx.Together does so for a part:
 	// after its error, the rest may go on. Errors that are no answers (Answered) must be returned.
 	Together(ctx context.Context, do func(ctx context.Context, tx Store) error) error
+	// Draft runs do, and saves all that it has changed through d in one transaction, or nothing if it returns an
+	// error. The round trips to the database hardly grow with the number of changes, and no lock is held while do runs.
+	// do is run several times, at first with rows missing, and only the last run counts. So it must have no other
+	// effect, must read the same rows each time, and should go on to its next change after an error.
+	Draft(ctx context.Context, do func(ctx context.Context, d Draft) error) error
 	// Ping says whether the database answers.
 	Ping(ctx context.Context) error
 	Close() error

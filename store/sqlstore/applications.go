@@ -34,11 +34,12 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 		if err != nil {
 			return err
 		}
-		n, err := insert(ctx, q, string(applications), applicationColumns, "ON CONFLICT (id) DO NOTHING", row...)
-		if err == nil && n == 0 {
-			err = replace(ctx, q, applications, applicationColumns, row)
+		var set []string
+		for _, column := range columnNames(applicationColumns)[1:] {
+			set = append(set, column+" = excluded."+column)
 		}
-		if err != nil {
+		upsert := "ON CONFLICT (id) DO UPDATE SET " + strings.Join(set, ", ")
+		if _, err := insert(ctx, q, string(applications), applicationColumns, upsert, row...); err != nil {
 			return s.taken(err, "the name")
 		}
 		if p.Phones {
@@ -95,7 +96,7 @@ func (s *Store) DeleteApplication(ctx context.Context, sc store.Scope, id store.
 	return s.transact(ctx, "remove application", func(q tx) error {
 		var w where
 		w.and("id = ?", id).scope(sc, "customer_id")
-		old, err := scanApplication(q.QueryRowContext(ctx, "SELECT "+applicationColumns+" FROM application"+w.text(), w.args...))
+		old, err := scanApplication(queryRow(ctx, q, "SELECT "+applicationColumns+" FROM application"+w.text(), w.args...))
 		if err != nil {
 			return q.gone(err)
 		}

@@ -18,16 +18,7 @@ func scanCustomer(r scanner) (c store.Customer, err error) {
 }
 
 func (s *Store) CreateCustomer(ctx context.Context, c store.Customer) error {
-	if err := c.Validate(); err != nil {
-		return fmt.Errorf("create customer: %w", err)
-	}
-	what := fmt.Sprintf("create customer %q", c.Name)
-	err := s.query(ctx, what, func(q querier) error { return alone(ctx, q, customers, string(c.ID), c.Name) })
-	if err != nil {
-		return err
-	}
-	return s.create(ctx, what, "the name", c, customers, customerColumns,
-		c.ID, c.Name, micros(c.CreatedAt), 0, "")
+	return s.draftOne(ctx, fmt.Sprintf("create customer %q", c.Name), func(d *draft) error { return d.CreateCustomer(ctx, c) })
 }
 
 // create inserts a row unless one with the same id is there already, which makes
@@ -58,7 +49,7 @@ func (s *Store) createFor(ctx context.Context, what, unique string, made any, c 
 // taken says in our words what is taken, where a unique column refused the row.
 func (s *Store) taken(err error, unique string) error {
 	if s.dialect.classify(err) == uniqueViolation {
-		return fmt.Errorf("%w: %s is taken; choose another", store.ErrConflict, unique)
+		return errTaken(unique)
 	}
 	return err
 }
@@ -75,16 +66,9 @@ func (s *Store) Customer(ctx context.Context, sc store.Scope, id store.CustomerI
 	return find(ctx, s, "customer "+string(id), scanCustomer, "SELECT "+customerColumns+" FROM customer"+w.text(), w.args...)
 }
 
-func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string) ([]store.Customer, error) {
-	var w where
-	w.scope(sc, "id")
-	what := fmt.Sprintf("customers called %q", name)
-	found, err := listNamed(ctx, s, what, scanCustomer, customerColumns, "customer", w, "name", name, store.Page{})
-	if err != nil || len(found) > 0 {
-		return found, err
-	}
-	err = s.query(ctx, what, func(q querier) error {
-		found, err = customerKind.removedNamed(ctx, q, sc, "id", name)
+func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string) (found []store.Customer, err error) {
+	err = s.draftOne(ctx, fmt.Sprintf("customers called %q", name), func(d *draft) (err error) {
+		found, err = d.CustomersNamed(ctx, sc, name)
 		return err
 	})
 	return found, err
@@ -102,14 +86,8 @@ func scanNumber(r scanner) (n store.AccessNumber, err error) {
 }
 
 func (s *Store) CreateAccessNumber(ctx context.Context, n store.AccessNumber) error {
-	if err := n.Validate(); err != nil {
-		return fmt.Errorf("create access number: %w", err)
-	}
-	return s.createFor(ctx, "create access number "+n.Number, "the number", n, n.CustomerID, accessNumbers, numberColumns, numberRow(n)...)
+	return s.draftOne(ctx, "create access number "+n.Number, func(d *draft) error { return d.CreateAccessNumber(ctx, n) })
 }
-
-// onlyNumber is what to do about rooms that no other number leads to.
-const onlyNumber = "no other number leads there: add one with the same code space first"
 
 func numberRow(n store.AccessNumber) []any {
 	return []any{n.ID, n.Number, n.Application, n.CodeSpace, optional(n.RoomID), optional(n.CustomerID), n.Language, flag(n.EarlyMedia),
@@ -118,49 +96,11 @@ func numberRow(n store.AccessNumber) []any {
 }
 
 func (s *Store) UpdateAccessNumber(ctx context.Context, n store.AccessNumber) error {
-	if err := n.Validate(); err != nil {
-		return fmt.Errorf("change access number: %w", err)
-	}
-	return s.transact(ctx, "change access number "+n.Number, func(q tx) error {
-		old, err := scanNumber(q.QueryRowContext(ctx, "SELECT "+numberColumns+" FROM access_number WHERE id = $1", n.ID))
-		if err != nil {
-			return err
-		}
-		if err := there(ctx, q, customers, n.CustomerID); err != nil {
-			return err
-		}
-		if old.CodeSpace != n.CodeSpace || old.RoomID != n.RoomID || old.Application != n.Application {
-			if err := unused(ctx, q, accessNumbers, n.ID, old.Number, onlyNumber); err != nil {
-				return err
-			}
-		}
-		if err := enter(ctx, q, old, n); err != nil {
-			return err
-		}
-		if err := replace(ctx, q, accessNumbers, numberColumns, numberRow(n)); err != nil {
-			return s.taken(err, "the number")
-		}
-		return changed(ctx, q, accessNumbers, n.ID)
-	})
+	return s.draftOne(ctx, "change access number "+n.Number, func(d *draft) error { return d.UpdateAccessNumber(ctx, n) })
 }
 
 func (s *Store) DeleteAccessNumber(ctx context.Context, id store.AccessNumberID) error {
-	return s.transact(ctx, "remove access number", func(q tx) error {
-		old, err := scanNumber(q.QueryRowContext(ctx, "SELECT "+numberColumns+" FROM access_number WHERE id = $1", id))
-		if err != nil {
-			return q.gone(err)
-		}
-		if err := unused(ctx, q, accessNumbers, id, old.Number, onlyNumber); err != nil {
-			return err
-		}
-		if _, err := q.ExecContext(ctx, "DELETE FROM access_number WHERE id = $1", id); err != nil {
-			return err
-		}
-		if err := enter(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, accessNumbers, id)
-	})
+	return s.draftOne(ctx, "remove access number", func(d *draft) error { return d.deleteAccessNumber(ctx, id) })
 }
 
 // Numbers that a customer ($1) may use: its own, those of nobody, and those that enter its rooms. One
@@ -249,7 +189,7 @@ func (s *Store) UpdateCallRule(ctx context.Context, r store.CallRule) error {
 		return fmt.Errorf("change call rule: %w", err)
 	}
 	return s.transact(ctx, "change call rule "+string(r.ID), func(q tx) error {
-		old, err := scanRule(q.QueryRowContext(ctx, "SELECT "+ruleColumns+" FROM call_rule WHERE id = $1", r.ID))
+		old, err := scanRule(queryRow(ctx, q, "SELECT "+ruleColumns+" FROM call_rule WHERE id = $1", r.ID))
 		if err != nil {
 			return err
 		}
@@ -269,7 +209,7 @@ func (s *Store) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
 
 func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
 	return s.transact(ctx, "delete call rule "+string(id), func(q tx) error {
-		old, err := scanRule(q.QueryRowContext(ctx, "DELETE FROM call_rule WHERE id = $1 RETURNING "+ruleColumns, id))
+		old, err := scanRule(queryRow(ctx, q, "DELETE FROM call_rule WHERE id = $1 RETURNING "+ruleColumns, id))
 		if err != nil {
 			return q.gone(err)
 		}
@@ -288,25 +228,7 @@ func scanUser(r scanner) (u store.SIPUser, err error) {
 }
 
 func (s *Store) PutSIPUser(ctx context.Context, u store.SIPUser) error {
-	if err := u.Validate(); err != nil {
-		return fmt.Errorf("put SIP user: %w", err)
-	}
-	return s.transact(ctx, fmt.Sprintf("put SIP user %q", u.Username), func(q tx) error {
-		if err := there(ctx, q, accounts, u.AccountID); err != nil {
-			return err
-		}
-		old, err := was(ctx, q, scanUser, "SELECT "+userColumns+" FROM sip_user WHERE realm = $1 AND username = $2", u.Realm, u.Username)
-		if err != nil {
-			return err
-		}
-		if err := enter(ctx, q, old, u); err != nil {
-			return err
-		}
-		n, err := insert(ctx, q, "sip_user", userColumns, `ON CONFLICT (realm, username) DO UPDATE SET
-			account_id = excluded.account_id, ha1_md5 = excluded.ha1_md5, ha1_sha256 = excluded.ha1_sha256`,
-			u.Realm, u.Username, u.AccountID, u.HA1MD5, u.HA1SHA256)
-		return noted(ctx, q, sipUsers, u.Username, n, err)
-	})
+	return s.draftOne(ctx, fmt.Sprintf("put SIP user %q", u.Username), func(d *draft) error { return d.PutSIPUser(ctx, u) })
 }
 
 func (s *Store) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
@@ -324,33 +246,12 @@ func (s *Store) ListSIPUsers(ctx context.Context, p store.Page) ([]store.SIPUser
 }
 
 func (s *Store) RenameSIPUser(ctx context.Context, username string, u store.SIPUser) error {
-	if err := u.Validate(); err != nil {
-		return fmt.Errorf("rename SIP user: %w", err)
-	}
-	return s.transact(ctx, fmt.Sprintf("rename SIP user %q", username), func(q tx) error {
-		if err := there(ctx, q, accounts, u.AccountID); err != nil {
-			return err
-		}
-		old, err := scanUser(q.QueryRowContext(ctx, "DELETE FROM sip_user WHERE realm = $1 AND username = $2 RETURNING "+userColumns, u.Realm, username))
-		if err != nil {
-			return q.gone(err)
-		}
-		if _, err := insert(ctx, q, "sip_user", userColumns, "", u.Realm, u.Username, u.AccountID, u.HA1MD5, u.HA1SHA256); err != nil {
-			return s.taken(err, "the name")
-		}
-		if err := enter(ctx, q, old, u); err != nil {
-			return err
-		}
-		if err := changed(ctx, q, sipUsers, username); err != nil {
-			return err
-		}
-		return changed(ctx, q, sipUsers, u.Username)
-	})
+	return s.draftOne(ctx, fmt.Sprintf("rename SIP user %q", username), func(d *draft) error { return d.RenameSIPUser(ctx, username, u) })
 }
 
 func (s *Store) DeleteSIPUser(ctx context.Context, realm, username string) error {
 	return s.transact(ctx, fmt.Sprintf("remove SIP user %q", username), func(q tx) error {
-		old, err := scanUser(q.QueryRowContext(ctx, "DELETE FROM sip_user WHERE realm = $1 AND username = $2 RETURNING "+userColumns, realm, username))
+		old, err := scanUser(queryRow(ctx, q, "DELETE FROM sip_user WHERE realm = $1 AND username = $2 RETURNING "+userColumns, realm, username))
 		if err != nil {
 			return q.gone(err)
 		}
@@ -399,11 +300,11 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		return fmt.Errorf("change API token: %w", err)
 	}
 	return s.transact(ctx, fmt.Sprintf("change API token %q", t.Name), func(q tx) error {
-		old, err := scanToken(q.QueryRowContext(ctx, "SELECT "+tokenColumns+" FROM api_token WHERE id = $1", t.ID))
+		old, err := scanToken(queryRow(ctx, q, "SELECT "+tokenColumns+" FROM api_token WHERE id = $1", t.ID))
 		if err != nil {
 			return err
 		}
-		is, err := scanToken(q.QueryRowContext(ctx, "UPDATE api_token SET name = $1, expires_at = $2 WHERE id = $3 RETURNING "+tokenColumns, t.Name, micros(t.ExpiresAt), t.ID))
+		is, err := scanToken(queryRow(ctx, q, "UPDATE api_token SET name = $1, expires_at = $2 WHERE id = $3 RETURNING "+tokenColumns, t.Name, micros(t.ExpiresAt), t.ID))
 		if err != nil {
 			return err
 		}
@@ -416,7 +317,7 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 
 func (s *Store) DeleteToken(ctx context.Context, id store.TokenID) error {
 	return s.transact(ctx, "delete API token", func(q tx) error {
-		old, err := scanToken(q.QueryRowContext(ctx, "DELETE FROM api_token WHERE id = $1 RETURNING "+tokenColumns, id))
+		old, err := scanToken(queryRow(ctx, q, "DELETE FROM api_token WHERE id = $1 RETURNING "+tokenColumns, id))
 		if err != nil {
 			return q.gone(err)
 		}

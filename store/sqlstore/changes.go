@@ -29,15 +29,20 @@ const (
 	prompts       entity = "customer_prompt"
 )
 
+const noteColumns = "at, id, entity, name, detail"
+
 // changed notes that something was made, changed or removed, in the transaction that
 // does it. Balances and reservations are not noted: they change with every stay, and
 // copies look for them from time to time. With details, only some rows of that name have
 // changed ([part]); nodes of the version before take it for all.
 func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, details ...string) error {
+	row := []any{micros(fault.Clock().Now()), uuid.NewString(), e, name, strings.Join(details, " ")}
 	if t, ok := q.(tx); ok {
 		t.edits.note(e)
+		t.later.insert("change", noteColumns, "", [][]any{row})
+		return nil
 	}
-	_, err := insert(ctx, q, "change", "at, id, entity, name, detail", "", micros(fault.Clock().Now()), uuid.NewString(), e, name, strings.Join(details, " "))
+	_, err := insert(ctx, q, "change", noteColumns, "", row...)
 	return err
 }
 

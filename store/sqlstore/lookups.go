@@ -14,6 +14,9 @@ type lookups struct {
 	prepared map[string]*sql.Stmt
 }
 
+// mostPrepared bounds how many statements are remembered.
+const mostPrepared = 200
+
 // reader runs statements outside transactions.
 func (s *Store) reader() querier {
 	if s.lookups != nil {

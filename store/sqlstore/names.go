@@ -16,16 +16,15 @@ import (
 func listNamed[T any](ctx context.Context, s *Store, what string, scan func(scanner) (T, error), columns, table string, w where, column, name string, p store.Page) ([]T, error) {
 	exact := where{slices.Clone(w.conditions), slices.Clone(w.args)}
 	exact.and(column+" = ?", name)
-	var found int64
-	err := s.query(ctx, what, func(q querier) (err error) {
-		found, err = count(ctx, q, "SELECT COUNT(*) FROM (SELECT 1 FROM "+table+exact.text()+" LIMIT 1) AS one", exact.args...)
-		return err
-	})
-	if err != nil {
-		return nil, err
+	found, err := list(ctx, s, what, scan, columns, table, exact, p)
+	if err != nil || len(found) > 0 {
+		return found, err
 	}
-	if found > 0 {
-		return list(ctx, s, what, scan, columns, table, exact, p)
+	if p.After != "" { // the earlier pages may have had some
+		n, err := find(ctx, s, what, scanCount, "SELECT COUNT(*) FROM (SELECT 1 FROM "+table+exact.text()+" LIMIT 1) AS one", exact.args...)
+		if err != nil || n > 0 {
+			return nil, err
+		}
 	}
 	// Within, there is no order for which SQLite would rather take the index of ids.
 	w.in(column, store.Spellings(name))
@@ -56,22 +55,22 @@ func findNamed[T any](ctx context.Context, s *Store, scan func(scanner) (T, erro
 	return one, fmt.Errorf("%w name %q: the names of %d look so; give the id, one of %s", store.ErrInvalid, idOrName, len(alike), strings.Join(ids, ", "))
 }
 
-func (s *Store) TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error) {
-	t, err := findNamed(ctx, s, scanTariff, tariffColumns, "tariff", idOrName, func(t store.Tariff) string { return string(t.ID) })
+func (s *Store) TariffNamed(ctx context.Context, idOrName string) (t store.Tariff, err error) {
+	what := fmt.Sprintf("tariff %q", idOrName)
+	if s.memo == nil { // a draft asks all that follows in one round trip
+		err = s.draftOne(ctx, what, func(d *draft) (err error) {
+			t, err = d.TariffNamed(ctx, idOrName)
+			return err
+		})
+		return t, err
+	}
+	t, err = findNamed(ctx, s, scanTariff, tariffColumns, "tariff", idOrName, func(t store.Tariff) string { return string(t.ID) })
 	if !errors.Is(err, store.ErrNotFound) {
 		return t, err
 	}
-	removedErr := s.query(ctx, fmt.Sprintf("tariff %q", idOrName), func(q querier) error {
-		gone, err := tariffKind.removedNamed(ctx, q, store.Scope{}, "", idOrName)
-		if len(gone) > 0 {
-			t = gone[0]
-		}
-		return err
-	})
-	if removedErr != nil || t.ID != "" {
-		err = removedErr
-	}
-	return t, err
+	var w where
+	w.is("removed_at > 0").in("removed_name", store.Spellings(idOrName))
+	return find(ctx, s, what, scanTariff, "SELECT "+tariffColumns+" FROM tariff"+w.text()+" ORDER BY removed_at DESC LIMIT 1", w.args...)
 }
 
 func (s *Store) ProductNamed(ctx context.Context, idOrName string) (store.Product, error) {

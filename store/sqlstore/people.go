@@ -69,7 +69,7 @@ func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonI
 	err = s.transact(ctx, "edit person "+string(id), func(q tx) error {
 		var w where
 		w.and("id = ?", id).scope(sc, "customer_id")
-		old, err := scanPerson(q.QueryRowContext(ctx, "SELECT "+personColumns+" FROM person"+w.text(), w.args...))
+		old, err := scanPerson(queryRow(ctx, q, "SELECT "+personColumns+" FROM person"+w.text(), w.args...))
 		if err != nil {
 			return err
 		}
@@ -135,7 +135,7 @@ func (s *Store) DeletePerson(ctx context.Context, sc store.Scope, id store.Perso
 	return s.transact(ctx, "remove person "+string(id), func(q tx) error {
 		var w, sessions where
 		w.and("id = ?", id).scope(sc, "customer_id")
-		old, err := scanPerson(q.QueryRowContext(ctx, "DELETE FROM person"+w.text()+" RETURNING "+personColumns, w.args...))
+		old, err := scanPerson(queryRow(ctx, q, "DELETE FROM person"+w.text()+" RETURNING "+personColumns, w.args...))
 		if err != nil {
 			return q.gone(err)
 		}
@@ -151,7 +151,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 		return fmt.Errorf("begin a session: %w", err)
 	}
 	return s.transact(ctx, "begin a session", func(q tx) error {
-		p, err := scanPerson(q.QueryRowContext(ctx, "SELECT "+personColumns+" FROM person WHERE id = $1", t.PersonID))
+		p, err := scanPerson(queryRow(ctx, q, "SELECT "+personColumns+" FROM person WHERE id = $1", t.PersonID))
 		if err != nil {
 			return err
 		}
@@ -195,7 +195,7 @@ func (s *Store) ListSessions(ctx context.Context, id store.PersonID) ([]store.AP
 
 func (s *Store) EndSession(ctx context.Context, id store.PersonID, session store.TokenID) error {
 	return s.transact(ctx, "end a session", func(q tx) error {
-		old, err := scanToken(q.QueryRowContext(ctx, "DELETE FROM api_token WHERE id = $1 AND person_id = $2 AND person_id <> '' RETURNING "+tokenColumns, session, id))
+		old, err := scanToken(queryRow(ctx, q, "DELETE FROM api_token WHERE id = $1 AND person_id = $2 AND person_id <> '' RETURNING "+tokenColumns, session, id))
 		if err != nil {
 			return q.gone(err)
 		}

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -31,19 +32,41 @@ func (s *Store) PutProduct(ctx context.Context, p store.Product) error {
 		if err != nil {
 			return s.taken(err, "the name")
 		}
-		if _, err := q.ExecContext(ctx, "DELETE FROM product_service WHERE product_id = $1", p.ID); err != nil {
+		var ids []store.TariffID
+		var services [][]any
+		for _, v := range p.Services {
+			ids, services = append(ids, v.TariffID), append(services, []any{p.ID, v.Service, v.Prefix, v.TariffID, p.Currency})
+		}
+		if err := cmp.Or(s.tariffsFit(ctx, q, ids, p.Currency), changed(ctx, q, products, p.ID)); err != nil {
 			return err
 		}
-		for _, v := range p.Services {
-			if err := tariffFits(ctx, q, v.TariffID, p.Currency); err != nil {
-				return err
-			}
-			if _, err := insert(ctx, q, "product_service", serviceColumns, "", p.ID, v.Service, v.Prefix, v.TariffID, p.Currency); err != nil {
-				return err
-			}
-		}
-		return changed(ctx, q, products, p.ID)
+		return s.finish(ctx, q, func(w *pipeline) {
+			w.exec("DELETE FROM product_service WHERE product_id = $1", p.ID)
+			w.insert("product_service", serviceColumns, "", services)
+		})
 	})
+}
+
+// tariffsFit returns an error unless all the tariffs can charge in a currency. The table would refuse some of it too,
+// but not say why.
+func (s *Store) tariffsFit(ctx context.Context, q tx, ids []store.TariffID, currency string) error {
+	var list []store.Tariff
+	p := s.newPipeline()
+	queryAmong(p, collect(&list, scanTariff), "SELECT "+tariffColumns+" FROM tariff WHERE id", ids)
+	if err := q.run(ctx, p); err != nil {
+		return err
+	}
+	byID := map[store.TariffID]store.Tariff{}
+	for _, t := range list {
+		byID[t.ID] = t
+	}
+	for _, id := range ids {
+		t, found := byID[id]
+		if err := usableTariff(id, t, found, currency); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *Store) DeleteProduct(ctx context.Context, id store.ProductID) error {
@@ -70,7 +93,7 @@ func (s *Store) DeleteProduct(ctx context.Context, id store.ProductID) error {
 
 // wholeProduct reads a product with its services.
 func wholeProduct(ctx context.Context, q tx, id store.ProductID) (p store.Product, err error) {
-	if p, err = scanProduct(q.QueryRowContext(ctx, "SELECT "+productColumns+" FROM product WHERE id = $1", id)); err != nil {
+	if p, err = scanProduct(queryRow(ctx, q, "SELECT "+productColumns+" FROM product WHERE id = $1", id)); err != nil {
 		return p, err
 	}
 	p.Services, err = rows(ctx, q, func(r scanner) (v store.ProductService, err error) {
@@ -127,7 +150,7 @@ func (s *Store) addServices(ctx context.Context, list []store.Product) error {
 // tariffOfProduct is the tariff that an account with a product pays by.
 func tariffOfProduct(ctx context.Context, q querier, a store.Account, service store.Service, number string) (tariff store.TariffID, err error) {
 	condition, args := startsOf(number, a.ProductID, service)
-	err = q.QueryRowContext(ctx, "SELECT tariff_id FROM product_service WHERE product_id = $1 AND service = $2 AND "+condition+
+	err = queryRow(ctx, q, "SELECT tariff_id FROM product_service WHERE product_id = $1 AND service = $2 AND "+condition+
 		" ORDER BY length(prefix) DESC LIMIT 1", args...).Scan(&tariff)
 	if errors.Is(err, sql.ErrNoRows) {
 		return a.TariffID, nil

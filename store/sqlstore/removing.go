@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -62,12 +61,16 @@ func (k kind[T]) read(ctx context.Context, q querier, id string, removed bool) (
 	if removed {
 		is = ">"
 	}
-	return k.scan(q.QueryRowContext(ctx, fmt.Sprintf("SELECT %s FROM %s WHERE id = $1 AND removed_at %s 0", k.columns, k.table, is), id))
+	return k.scan(queryRow(ctx, q, fmt.Sprintf("SELECT %s FROM %s WHERE id = $1 AND removed_at %s 0", k.columns, k.table, is), id))
 }
 
-// remove removes one that nothing refers to. free says whether anything else keeps it.
-func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, fix string, free func(tx, T) error) error {
-	return s.transact(ctx, "remove "+string(k.table), func(q tx) error {
+// remove removes one that nothing refers to. free says whether anything else keeps it, and idle is the same as a condition
+// on the row ($1); empty: there is none.
+//
+// It runs at READ COMMITTED, because calls keep updating accounts. Changing the unique name waits for transactions that
+// have written a reference to the row, and blocks new ones. So the checks are repeated behind it.
+func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, fix string, free func(tx, T) error, idle string) error {
+	return s.transactAt(ctx, readCommitted, "remove "+string(k.table), func(q tx) error {
 		old, err := k.read(ctx, q, id, false)
 		if err != nil {
 			return q.gone(err)
@@ -81,10 +84,20 @@ func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, 
 		if err := enter(ctx, q, old, nil); err != nil {
 			return err
 		}
-		if _, err := q.ExecContext(ctx, "UPDATE "+string(k.table)+" SET removed_at = $1, removed_name = name, name = name || ' (removed, ' || id || ')' WHERE id = $2", micros(at), id); err != nil {
+		if err := changed(ctx, q, k.table, id); err != nil {
 			return err
 		}
-		return changed(ctx, q, k.table, id)
+		return s.finish(ctx, q, func(p *pipeline) {
+			p.expect("removed_id, was_called, at", [][]any{{id, k.name(old), micros(at)}}, "UPDATE "+string(k.table)+`
+				SET removed_at = v.at, removed_name = name, name = name || ' (removed, ' || id || ')'
+				FROM v WHERE id = v.removed_id AND name = v.was_called AND removed_at = 0`)
+			for _, u := range usesOf[k.table] {
+				p.require("NOT EXISTS (SELECT 1 FROM "+u.from+")", id)
+			}
+			if idle != "" {
+				p.require(idle, id)
+			}
+		})
 	})
 }
 
@@ -118,10 +131,8 @@ func (k kind[T]) restore(ctx context.Context, s *Store, id string, free func(tx,
 
 // rename gives one another name.
 func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed T, err error) {
-	if clean, err := store.CleanName(name); err != nil {
-		return renamed, fmt.Errorf("rename %s: %w", k.table, err)
-	} else if clean != name {
-		return renamed, fmt.Errorf("rename %s: %w name %q: it must be as CleanName gives it", k.table, store.ErrInvalid, name)
+	if err := validateRename(k.table, name); err != nil {
+		return renamed, err
 	}
 	err = s.transact(ctx, "rename "+string(k.table), func(q tx) error {
 		old, err := k.read(ctx, q, id, false)
@@ -145,34 +156,37 @@ func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed
 	return renamed, err
 }
 
+func validateRename(table entity, name string) error {
+	clean, err := store.CleanName(name)
+	if err == nil && clean != name {
+		err = fmt.Errorf("%w name %q: it must be as CleanName gives it", store.ErrInvalid, name)
+	}
+	return failed(err, "rename %s", table)
+}
+
 // alone says whether another one has the name, in any of its spellings.
 func alone(ctx context.Context, q querier, table entity, id, name string) error {
 	w := spelled(store.Spellings(name))
 	w.and("id <> ?", id)
 	n, err := count(ctx, q, "SELECT COUNT(*) FROM "+string(table)+w.text(), w.args...)
 	if err == nil && n > 0 {
-		err = fmt.Errorf("%w: the name is taken; choose another", store.ErrConflict)
+		err = errTaken("the name")
 	}
 	return err
 }
 
-// removedNamed are removed ones that were called so, the latest first.
-func (k kind[T]) removedNamed(ctx context.Context, q querier, scope store.Scope, column, name string) ([]T, error) {
-	var w where
-	w.is("removed_at > 0")
-	w.in("removed_name", store.Spellings(name))
-	w.scope(scope, column)
-	return rows(ctx, q, k.scan, "SELECT "+k.columns+" FROM "+string(k.table)+w.text()+" ORDER BY removed_at DESC", w.args...)
-}
-
 func free[T any](tx, T) error { return nil }
 
-func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name string) (store.Customer, error) {
-	return customerKind.rename(ctx, s, string(id), name)
+func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name string) (c store.Customer, err error) {
+	err = s.draftOne(ctx, "rename customer", func(d *draft) (err error) {
+		c, err = d.RenameCustomer(ctx, id, name)
+		return err
+	})
+	return c, err
 }
 
 func (s *Store) DeleteCustomer(ctx context.Context, id store.CustomerID, at time.Time) error {
-	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", free[store.Customer])
+	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", free[store.Customer], "")
 }
 
 func (s *Store) RestoreCustomer(ctx context.Context, id store.CustomerID) (store.Customer, error) {
@@ -184,7 +198,7 @@ func (s *Store) RenameTariff(ctx context.Context, id store.TariffID, name string
 }
 
 func (s *Store) DeleteTariff(ctx context.Context, id store.TariffID, at time.Time) error {
-	return tariffKind.remove(ctx, s, string(id), at, "give those another tariff first", free[store.Tariff])
+	return tariffKind.remove(ctx, s, string(id), at, "give those another tariff first", free[store.Tariff], "")
 }
 
 func (s *Store) RestoreTariff(ctx context.Context, id store.TariffID) (store.Tariff, error) {
@@ -205,7 +219,8 @@ func (s *Store) DeleteAccount(ctx context.Context, id store.AccountID, at time.T
 			return fmt.Errorf("%s is %w: its balance is %s %s; refund or adjust that first", a.Name, store.ErrInUse, a.Balance, a.Currency)
 		}
 		return nil
-	})
+	}, `EXISTS (SELECT 1 FROM account WHERE id = $1 AND balance = 0 AND reserved = 0)
+		AND NOT EXISTS (SELECT 1 FROM participant WHERE account_id = $1 AND left_at = 0)`)
 }
 
 func (s *Store) RestoreAccount(ctx context.Context, id store.AccountID) (store.Account, error) {
@@ -214,7 +229,9 @@ func (s *Store) RestoreAccount(ctx context.Context, id store.AccountID) (store.A
 			table entity
 			id    string
 		}{{customers, string(a.CustomerID)}, {tariffs, string(a.TariffID)}} {
-			if err := there(ctx, q, of.table, of.id); errors.Is(err, store.ErrNotFound) {
+			// An update and no mere read, so that it conflicts with a removal.
+			err := one(q.ExecContext(ctx, "UPDATE "+string(of.table)+" SET removed_at = 0 WHERE id = $1 AND removed_at = 0", of.id))
+			if errors.Is(err, store.ErrNotFound) {
 				return fmt.Errorf("%w: the %s of %s is removed, too; restore that first", store.ErrInUse, of.table, a.Name)
 			} else if err != nil {
 				return err
@@ -225,25 +242,23 @@ func (s *Store) RestoreAccount(ctx context.Context, id store.AccountID) (store.A
 }
 
 func (s *Store) Names(ctx context.Context, ids []string) (map[string]string, error) {
+	var found [][2]string
+	err := s.readAll(ctx, "names", func(p *pipeline) {
+		found = nil
+		for _, e := range []entity{customers, accounts, tariffs, products, rooms, applications} {
+			name := "name"
+			if e == customers || e == accounts || e == tariffs {
+				name = "CASE WHEN removed_at > 0 THEN removed_name ELSE name END"
+			}
+			queryAmong(p, collect(&found, scanPair), "SELECT id, "+name+" FROM "+string(e)+" WHERE id", ids)
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
 	names := map[string]string{}
-	for _, e := range []entity{customers, accounts, tariffs, products, rooms, applications} {
-		name := "name"
-		if e == customers || e == accounts || e == tariffs {
-			name = "CASE WHEN removed_at > 0 THEN removed_name ELSE name END"
-		}
-		for part := range slices.Chunk(ids, copiedAtOnce) {
-			condition, args := among("id", part)
-			found, err := all(ctx, s, "names", func(r scanner) (n [2]string, err error) {
-				err = r.Scan(&n[0], &n[1])
-				return n, err
-			}, "SELECT id, "+name+" FROM "+string(e)+" WHERE "+condition, args...)
-			if err != nil {
-				return nil, err
-			}
-			for _, n := range found {
-				names[n[0]] = n[1]
-			}
-		}
+	for _, n := range found {
+		names[n[0]] = n[1]
 	}
 	return names, nil
 }

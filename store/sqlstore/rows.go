@@ -178,6 +178,12 @@ func rows[T any](ctx context.Context, q querier, scan func(scanner) (T, error), 
 
 // find reads one row, or is store.ErrNotFound.
 func find[T any](ctx context.Context, s *Store, what string, scan func(scanner) (T, error), query string, args ...any) (found T, err error) {
+	if s.memo != nil {
+		if list := recall(s.memo, scan, query, args...); len(list) > 0 {
+			return list[0], nil
+		}
+		return found, s.wrap(what, store.ErrNotFound)
+	}
 	err = s.query(ctx, what, func(q querier) error {
 		found, err = scan(q.QueryRowContext(ctx, query, args...))
 		return err
@@ -187,6 +193,9 @@ func find[T any](ctx context.Context, s *Store, what string, scan func(scanner) 
 
 // all reads rows.
 func all[T any](ctx context.Context, s *Store, what string, scan func(scanner) (T, error), query string, args ...any) (found []T, err error) {
+	if s.memo != nil {
+		return recall(s.memo, scan, query, args...), nil
+	}
 	err = s.query(ctx, what, func(q querier) error {
 		found, err = rows(ctx, q, scan, query, args...)
 		return err
@@ -342,6 +351,6 @@ func among[ID ~string](column string, ids []ID) (condition string, args []any) {
 
 // count is the answer of a SELECT COUNT(*).
 func count(ctx context.Context, q querier, query string, args ...any) (n int64, err error) {
-	err = q.QueryRowContext(ctx, query, args...).Scan(&n)
+	err = queryRow(ctx, q, query, args...).Scan(&n)
 	return n, err
 }

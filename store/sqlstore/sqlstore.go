@@ -26,7 +26,8 @@ type Store struct {
 	notice  atomic.Pointer[string] // the last about CockroachDB's licence
 	spares  *spares                // nil: connecting costs nothing
 	edits   editLog
-	tx      *tx // set within Once: everything happens in it
+	tx      *tx   // set within Once: everything happens in it
+	memo    *memo // set within a draft: it answers find and all
 }
 
 var _ store.Store = (*Store)(nil)
@@ -104,14 +105,6 @@ func (s *Store) Close() error {
 	return err
 }
 
-// Ping says whether the database answers.
-func (s *Store) Ping(ctx context.Context) error {
-	if err := s.answers(ctx); err != nil {
-		return fmt.Errorf("%s does not answer: %w", s.dialect.name, err)
-	}
-	return nil
-}
-
 // Once runs seed in one transaction unless it has succeeded before.
 func (s *Store) Once(ctx context.Context, name string, seed func(ctx context.Context, tx store.Store) error) (bool, error) {
 	run := uuid.NewString() // tells this call's mark from another's
@@ -141,14 +134,16 @@ func (s *Store) within(q tx) *Store {
 func (s *Store) Together(ctx context.Context, do func(ctx context.Context, tx store.Store) error) error {
 	const what = "several changes"
 	if s.tx == nil {
-		return s.transact(ctx, what, func(q tx) error { return do(ctx, s.within(s.remember(q))) })
+		return s.transact(ctx, what, func(q tx) error { return do(ctx, s.within(q)) })
 	}
 	if _, err := s.tx.ExecContext(ctx, "SAVEPOINT part"); err != nil {
 		return s.wrap(what, err)
 	}
 	end := "RELEASE SAVEPOINT part"
+	queued := len(s.tx.later.statements)
 	failed := do(ctx, s)
 	if failed != nil {
+		s.tx.later.statements = s.tx.later.statements[:queued]
 		end = "ROLLBACK TO SAVEPOINT part"
 	}
 	if _, err := s.tx.ExecContext(context.WithoutCancel(ctx), end); err != nil && (failed == nil || store.Answered(failed)) {

@@ -24,7 +24,7 @@ func (s *Store) CreateTariff(ctx context.Context, t store.Tariff) error {
 
 func (s *Store) SetFreeWaiting(ctx context.Context, id store.TariffID, free bool) (t store.Tariff, err error) {
 	err = s.transact(ctx, "change tariff "+string(id), func(q tx) error {
-		old, err := scanTariff(q.QueryRowContext(ctx, "SELECT "+tariffColumns+" FROM tariff WHERE id = $1", id))
+		old, err := scanTariff(queryRow(ctx, q, "SELECT "+tariffColumns+" FROM tariff WHERE id = $1", id))
 		if err != nil {
 			return err
 		}
@@ -50,6 +50,10 @@ func scanRate(r scanner) (t store.Rate, err error) {
 	return t, err
 }
 
+func rateRow(r store.Rate) []any {
+	return append([]any{r.TariffID, r.Service, r.Prefix, micros(r.From)}, priceOf(r.Price, time.Time{})...)
+}
+
 // oneRate finds the rate of a tariff, service, prefix and time.
 const oneRate = " WHERE tariff_id = $1 AND service = $2 AND prefix = $3 AND begins_at = $4"
 
@@ -68,9 +72,10 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 		if err := enter(ctx, q, old, r); err != nil {
 			return err
 		}
-		n, err := insert(ctx, q, "tariff_rate", rateColumns, replaceRate,
-			append([]any{r.TariffID, r.Service, r.Prefix, micros(r.From)}, priceOf(r.Price, time.Time{})...)...)
-		return noted(ctx, q, rates, r.TariffID, n, err, string(r.Service), r.Prefix)
+		if err := changed(ctx, q, rates, r.TariffID, string(r.Service), r.Prefix); err != nil {
+			return err
+		}
+		return s.finish(ctx, q, func(p *pipeline) { p.insert("tariff_rate", rateColumns, replaceRate, [][]any{rateRow(r)}) })
 	})
 }
 
@@ -98,13 +103,13 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 			return fmt.Errorf("put rates: %w", err)
 		}
 		seen[key] = true
-		all = append(all, append([]any{r.TariffID, r.Service, r.Prefix, micros(r.From)}, priceOf(r.Price, time.Time{})...))
+		all = append(all, rateRow(r))
 	}
 	return s.transact(ctx, "put rates", func(q tx) error {
 		if err := enter(ctx, q, nil, store.RateList(list)); err != nil {
 			return err
 		}
-		if err := insertAll(ctx, q, "tariff_rate", rateColumns, replaceRate, all); err != nil {
+		if err := s.finish(ctx, q, func(p *pipeline) { p.insert("tariff_rate", rateColumns, replaceRate, all) }); err != nil {
 			return err
 		}
 		if len(list) > notedSingly {
@@ -121,7 +126,7 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 
 func (s *Store) DeleteRate(ctx context.Context, r store.Rate) error {
 	return s.transact(ctx, "delete rate", func(q tx) error {
-		old, err := scanRate(q.QueryRowContext(ctx, "DELETE FROM tariff_rate"+oneRate+" RETURNING "+rateColumns, r.TariffID, r.Service, r.Prefix, micros(r.From)))
+		old, err := scanRate(queryRow(ctx, q, "DELETE FROM tariff_rate"+oneRate+" RETURNING "+rateColumns, r.TariffID, r.Service, r.Prefix, micros(r.From)))
 		if err != nil {
 			return err
 		}
@@ -154,7 +159,7 @@ func (s *Store) RateFor(ctx context.Context, a store.Account, service store.Serv
 		}
 		condition, args := startsOf(number, tariff, service, micros(at))
 		free := false
-		r, err = scanRate(beside{q.QueryRowContext(ctx, "SELECT "+rateColumns+`, (SELECT free_waiting FROM tariff WHERE tariff.id = tariff_rate.tariff_id) FROM tariff_rate
+		r, err = scanRate(beside{queryRow(ctx, q, "SELECT "+rateColumns+`, (SELECT free_waiting FROM tariff WHERE tariff.id = tariff_rate.tariff_id) FROM tariff_rate
 			WHERE tariff_id = $1 AND service = $2 AND begins_at <= $3 AND `+condition+`
 			ORDER BY length(prefix) DESC, begins_at DESC LIMIT 1`, args...), &free})
 		r.FreeWaiting = free

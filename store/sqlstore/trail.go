@@ -26,7 +26,12 @@ func scanTrailEntry(r scanner) (e store.TrailEntry, err error) {
 	return e, err
 }
 
-func insertTrail(ctx context.Context, q tx, entries ...store.TrailEntry) error {
+// insertTrail writes entries when the transaction commits.
+func insertTrail(_ context.Context, q tx, entries ...store.TrailEntry) error {
+	return queueTrail(q.later, entries...)
+}
+
+func queueTrail(p *pipeline, entries ...store.TrailEntry) error {
 	var all [][]any
 	for _, e := range entries {
 		if err := e.Validate(); err != nil {
@@ -42,7 +47,8 @@ func insertTrail(ctx context.Context, q tx, entries ...store.TrailEntry) error {
 		all = append(all, []any{e.ID, micros(e.At), e.CustomerID, findable(e.By.Name), e.By.TokenID, e.By.CustomerID, e.By.Address, e.Node.Site, e.Node.Node,
 			e.Operation, e.Object.Kind, e.Object.ID, findable(e.Object.Name), string(fields), e.Refused, e.Omitted})
 	}
-	return insertAll(ctx, q, "trail_entry", trailColumns, "ON CONFLICT (id) DO NOTHING", all)
+	p.insert("trail_entry", trailColumns, "ON CONFLICT (id) DO NOTHING", all)
+	return nil
 }
 
 // findable is a name as it is looked for: names of before may be kept in other spellings.
@@ -72,7 +78,7 @@ func was[T any](ctx context.Context, q querier, scan func(scanner) (T, error), q
 	if store.ClerkOf(ctx) == nil {
 		return nil, nil
 	}
-	v, err := scan(q.QueryRowContext(ctx, query, args...))
+	v, err := scan(queryRow(ctx, q, query, args...))
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, nil
 	}

@@ -28,7 +28,13 @@ type tx struct {
 	unsure   bool
 	manyRows // of the dialect
 	edits    *edits
+	session  session
+	// later are writes that nothing in the transaction reads. They are sent with COMMIT.
+	later *pipeline
 }
+
+// run runs a pipeline within the transaction, in one round trip.
+func (t tx) run(ctx context.Context, p *pipeline) error { return t.session.run(ctx, p) }
 
 // mine says whether rows that are there already were written by an earlier run of
 // this very transaction. query counts marks that nobody else makes.
@@ -62,12 +68,16 @@ const (
 // as long as it loses races and ctx allows. do must have no effect but on the
 // database and on variables that it sets anew. what is for errors.
 func (s *Store) transact(ctx context.Context, what string, do func(q tx) error) error {
+	return s.transactAt(ctx, serializable, what, do)
+}
+
+func (s *Store) transactAt(ctx context.Context, level isolation, what string, do func(q tx) error) error {
 	if s.tx != nil {
 		return s.wrap(what, do(*s.tx))
 	}
 	unsure := false
 	return s.retry(ctx, what, func() (class, error) {
-		committing, err := s.attempt(ctx, unsure, do)
+		committing, err := s.attempt(ctx, level, unsure, do)
 		c := s.dialect.classify(err)
 		if committing && c != none && !c.aborted() {
 			unsure = true
@@ -77,19 +87,31 @@ func (s *Store) transact(ctx context.Context, what string, do func(q tx) error) 
 	})
 }
 
-// attempt runs the transaction once, and says whether an error came from COMMIT.
-func (s *Store) attempt(ctx context.Context, unsure bool, do func(q tx) error) (committing bool, err error) {
-	t, err := s.write.BeginTx(ctx, s.dialect.isolation)
+// attempt runs the transaction once, and says whether an error came from COMMIT or from the writes sent with it.
+func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, do func(q tx) error) (committing bool, err error) {
+	t, err := s.begin(ctx, level)
 	if err != nil {
 		return false, err
 	}
-	defer t.Rollback() // does nothing after a commit; its error would hide the first one
-	var edited edits
-	if err := do(tx{texts{t, s.dialect.unprepared}, unsure, s.dialect.manyRows, &edited}); err != nil {
+	defer t.close(ctx)
+	q := tx{querier: texts{t, s.dialect.unprepared}, unsure: unsure, manyRows: s.dialect.manyRows, edits: new(edits),
+		session: t, later: s.newPipeline()}
+	if err := do(q); err != nil {
 		return false, err
 	}
-	defer s.edits.add(edited) // also after an error: the commit may have succeeded
-	return true, t.Commit()
+	defer s.edits.add(*q.edits) // also after an error: the commit may have succeeded
+	return true, t.commit(ctx, q.later)
+}
+
+// finish adds the last writes of a method. They go with COMMIT, unless the transaction is a caller's, who may read them.
+func (s *Store) finish(ctx context.Context, q tx, build func(*pipeline)) error {
+	if s.tx == nil {
+		build(q.later)
+		return nil
+	}
+	p := s.newPipeline()
+	build(p)
+	return q.run(ctx, p)
 }
 
 // query runs a single SELECT, again if the connection broke.
@@ -131,6 +153,8 @@ func (s *Store) retry(ctx context.Context, what string, attempt func() (class, e
 	}
 }
 
+const danglingReference = "it refers to something that does not exist, or that is another's"
+
 // wrap says what was being done, and turns what databases say into store's errors.
 func (s *Store) wrap(what string, err error) error {
 	if err == nil {
@@ -142,7 +166,7 @@ func (s *Store) wrap(what string, err error) error {
 	case uniqueViolation:
 		err = fmt.Errorf("%w (%w)", store.ErrConflict, err)
 	case referenceViolation:
-		err = fmt.Errorf("%w: it refers to something that does not exist, or that is another's (%w)", store.ErrNotFound, err)
+		err = fmt.Errorf("%w: %s (%w)", store.ErrNotFound, danglingReference, err)
 	case valueRefused:
 		err = fmt.Errorf("%w value: the database refuses it (%w)", store.ErrInvalid, err)
 	case tableMissing:

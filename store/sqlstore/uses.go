@@ -15,9 +15,6 @@ type use struct {
 	from      string // the table, and which of its rows
 }
 
-// leadsToRoom is the condition that callers of a number reach the room by a code.
-const leadsToRoom = `code_space = room.code_space AND room_id IS NULL AND application = 'conference' AND (customer_id IS NULL OR customer_id = room.customer_id)`
-
 // usesOf are those that keep a thing from being removed.
 var usesOf = map[entity][]use{
 	customers: {
@@ -46,48 +43,54 @@ var usesOf = map[entity][]use{
 	products: {
 		{"account", "accounts", "name", "account WHERE product_id = $1 AND removed_at = 0"},
 	},
-	// A number is used by the rooms that no other one leads to.
-	accessNumbers: {
-		{"room", "rooms", "name", `room WHERE code_space = (SELECT code_space FROM access_number WHERE id = $1)
-			AND EXISTS (SELECT 1 FROM access_number WHERE id = $1 AND ` + leadsToRoom + `)
-			AND NOT EXISTS (SELECT 1 FROM access_number WHERE id <> $1 AND ` + leadsToRoom + `)`},
-	},
 }
 
 // namedUses is how many of those that use a thing an error names.
 const namedUses = 3
 
-// unused says by whom a thing is used, as ErrInUse; nil: by nobody. fix is what to do.
-func unused[ID ~string](ctx context.Context, q querier, e entity, id ID, name, fix string) error {
+// unused returns ErrInUse if anything uses a thing. fix is what to do.
+func unused[ID ~string](ctx context.Context, q tx, e entity, id ID, name, fix string) error {
+	uses := usesOf[e]
+	counts, names := make([][]int64, len(uses)), make([][]string, len(uses))
+	p := &pipeline{}
+	for i, u := range uses {
+		p.query(collect(&counts[i], scanCount), "SELECT COUNT(*) FROM "+u.from, id)
+		if u.name != "" {
+			p.query(collect(&names[i], scanName), fmt.Sprintf("SELECT %s FROM %s ORDER BY 1 LIMIT %d", u.name, u.from, namedUses), id)
+		}
+	}
+	if err := q.run(ctx, p); err != nil {
+		return err
+	}
 	var by []string
-	for _, u := range usesOf[e] {
-		n, err := count(ctx, q, "SELECT COUNT(*) FROM "+u.from, id)
-		if err != nil {
-			return err
+	for i, u := range uses {
+		if n := int(counts[i][0]); n > 0 {
+			by = append(by, u.describe(n, names[i]))
 		}
-		if n == 0 {
-			continue
-		}
-		what := u.many
-		if n == 1 {
-			what = u.one
-		}
-		if u.name == "" {
-			by = append(by, fmt.Sprintf("%d %s", n, what))
-			continue
-		}
-		names, err := rows(ctx, q, scanName, fmt.Sprintf("SELECT %s FROM %s ORDER BY 1 LIMIT %d", u.name, u.from, namedUses), id)
-		if err != nil {
-			return err
-		}
-		if int(n) > len(names) {
-			names = append(names, "…")
-		}
-		by = append(by, fmt.Sprintf("%d %s (%s)", n, what, strings.Join(names, ", ")))
 	}
 	if len(by) == 0 {
 		return nil
 	}
+	return errUsed(name, fix, by...)
+}
+
+// describe tells of n such rows, of which names are the first.
+func (u use) describe(n int, names []string) string {
+	what := u.many
+	if n == 1 {
+		what = u.one
+	}
+	if len(names) == 0 {
+		return fmt.Sprintf("%d %s", n, what)
+	}
+	list := strings.Join(names, ", ")
+	if n > len(names) {
+		list += ", …"
+	}
+	return fmt.Sprintf("%d %s (%s)", n, what, list)
+}
+
+func errUsed(name, fix string, by ...string) error {
 	return fmt.Errorf("%s is %w by %s; %s", name, store.ErrInUse, strings.Join(by, ", "), fix)
 }
 
@@ -99,7 +102,11 @@ func there[ID ~string](ctx context.Context, q querier, e entity, id ID) error {
 	}
 	n, err := count(ctx, q, "SELECT COUNT(*) FROM "+string(e)+" WHERE id = $1 AND removed_at = 0", id)
 	if err == nil && n == 0 {
-		err = fmt.Errorf("%s %s: %w, or it has been removed", e, id, store.ErrNotFound)
+		err = errNotThere(e, id)
 	}
 	return err
+}
+
+func errNotThere[ID ~string](e entity, id ID) error {
+	return fmt.Errorf("%s %s: %w, or it has been removed", e, id, store.ErrNotFound)
 }

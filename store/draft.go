@@ -1,0 +1,46 @@
+package store
+
+import (
+	"context"
+	"time"
+)
+
+// Draft is a view of the store that collects changes in memory: see [Store.Draft]. Its methods have the contracts of
+// the Store's, and its reads see its writes. The ids of what it creates must be new.
+type Draft interface {
+	Names(ctx context.Context, ids []string) (map[string]string, error)
+	TariffNamed(ctx context.Context, idOrName string) (Tariff, error)
+	ProductNamed(ctx context.Context, idOrName string) (Product, error)
+	Application(ctx context.Context, s Scope, idOrName string) (Program, error)
+	ListConferences(ctx context.Context, s Scope, room RoomID, ended bool, p Page) ([]Conference, error)
+
+	Customer(ctx context.Context, s Scope, id CustomerID) (Customer, error)
+	CustomersNamed(ctx context.Context, s Scope, name string) ([]Customer, error)
+	CreateCustomer(ctx context.Context, c Customer) error
+	RenameCustomer(ctx context.Context, id CustomerID, name string) (Customer, error)
+
+	Account(ctx context.Context, s Scope, id AccountID) (Account, error)
+	AccountByName(ctx context.Context, s Scope, name string) (Account, error)
+	CreateAccount(ctx context.Context, a Account, author string) error
+	EditAccount(ctx context.Context, s Scope, id AccountID, e AccountEdit) (Account, error)
+
+	Room(ctx context.Context, s Scope, id RoomID) (Room, error)
+	// RoomsNamed lists the first page only.
+	RoomsNamed(ctx context.Context, s Scope, name string, p Page) ([]Room, error)
+	// ChooseCodes counts a guess whether or not the draft is saved.
+	ChooseCodes(ctx context.Context, s Scope, r Room, at time.Time) error
+	CreateRoom(ctx context.Context, r Room, codeDigits int) (Room, error)
+	UpdateRoom(ctx context.Context, s Scope, r Room) (Room, error)
+
+	AccessNumber(ctx context.Context, s Scope, id AccessNumberID) (AccessNumber, error)
+	AccessNumberByNumber(ctx context.Context, number string) (AccessNumber, error)
+	// CodeSpaces does not see the draft's changes to numbers.
+	CodeSpaces(ctx context.Context, c CustomerID, space string) ([]string, error)
+	CreateAccessNumber(ctx context.Context, n AccessNumber) error
+	// UpdateAccessNumber does not see the draft's changes to rooms.
+	UpdateAccessNumber(ctx context.Context, n AccessNumber) error
+
+	SIPUser(ctx context.Context, realm, username string) (SIPUser, error)
+	PutSIPUser(ctx context.Context, u SIPUser) error
+	RenameSIPUser(ctx context.Context, username string, u SIPUser) error
+}

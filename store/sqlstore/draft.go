@@ -1,0 +1,221 @@
+package sqlstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// draft implements [store.Draft]. It makes any number of changes in a few round trips, and holds no lock while it
+// works them out.
+//
+// The caller's function runs in passes. A row that is not in memory counts as absent, and is noted. After the pass all
+// noted rows are read together, and the function runs again from the beginning. The first pass that misses nothing has
+// the true result. Its changes are written by one pipeline, which checks that the rows behind them are still the same.
+//
+// The parts that implement the rules of each table are in draft_*.go. The Store's own methods use them too.
+type draft struct {
+	store *Store
+	// The reads of tables that a draft does not change are the Store's, answered from memo.
+	unchanged
+	memo *memo
+
+	*customerDraft
+	*accountDraft
+	*roomDraft
+	*numberDraft
+	*userDraft
+	codes    *codeDraft
+	tariffs  *table[store.Tariff]
+	products *table[store.Product]
+	programs *table[store.Program]
+	tables   []anyTable
+
+	// repeatable: the ids of what is created may be those of an earlier call, which then is not repeated.
+	repeatable bool
+	pass
+}
+
+type unchanged interface {
+	TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error)
+	ProductNamed(ctx context.Context, idOrName string) (store.Product, error)
+	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
+	ListConferences(ctx context.Context, s store.Scope, room store.RoomID, ended bool, p store.Page) ([]store.Conference, error)
+	CodeSpaces(ctx context.Context, c store.CustomerID, space string) ([]string, error)
+}
+
+// pass is what one run of the caller's function has done besides changing rows.
+type pass struct {
+	audited []auditedChange
+	notes   []note
+	ledger  [][]any
+	guesses []guess
+	// referred are the ids of customers, accounts and tariffs that must not have been removed.
+	referred map[entity][]string
+}
+
+// auditedChange becomes an entry of the audit trail when the draft is saved.
+type auditedChange struct {
+	clerk         store.Clerk
+	before, after any
+}
+
+func newDraft(s *Store) *draft {
+	d := &draft{store: s, memo: &memo{results: map[string]any{}}}
+	d.unchanged = &Store{dialect: s.dialect, logger: s.logger, memo: d.memo}
+	d.customerDraft, d.accountDraft, d.roomDraft = newCustomerDraft(d), newAccountDraft(d), newRoomDraft(d)
+	d.numberDraft, d.userDraft, d.codes = newNumberDraft(d), newUserDraft(d), newCodeDraft(d)
+	d.tariffs = newTable(d, tariffs, tariffColumns, scanTariff, "id", func(t store.Tariff) key { return keyOf(t.ID) })
+	d.products = newTable(d, products, productColumns, scanProduct, "id", func(p store.Product) key { return keyOf(p.ID) })
+	d.programs = newTable(d, applications, applicationColumns, scanApplication, "id", func(p store.Program) key { return keyOf(p.ID) })
+	return d
+}
+
+func (s *Store) Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error {
+	return s.drafted(ctx, "save changes", false, func(d *draft) error { return do(ctx, d) })
+}
+
+// draftOne makes one change through a draft.
+func (s *Store) draftOne(ctx context.Context, what string, do func(*draft) error) error {
+	return s.drafted(ctx, what, true, do)
+}
+
+// maxViolations is how often a draft starts again because a constraint has refused it. The usual reason is a
+// concurrent writer, whose row the next draft reads.
+const maxViolations = 20
+
+func (s *Store) drafted(ctx context.Context, what string, repeatable bool, do func(*draft) error) error {
+	var refused error
+	violations := 0
+	err := s.retry(ctx, what, func() (class, error) {
+		d := newDraft(s)
+		d.repeatable = repeatable
+		var err error
+		if refused, err = d.evaluate(ctx, do); err != nil {
+			return other, err
+		}
+		if err := d.countGuesses(ctx); err != nil {
+			refused = err
+		}
+		if refused != nil {
+			return none, nil
+		}
+		err = d.save(ctx)
+		c := s.dialect.classify(err)
+		if c == uniqueViolation || c == referenceViolation {
+			violations++
+		}
+		stale := errors.Is(err, errGuard) || (c == uniqueViolation || c == referenceViolation) && violations < maxViolations
+		if s.tx == nil && (stale || c == raceLost) {
+			return raceLost, err
+		}
+		return other, err
+	})
+	if err != nil {
+		return err
+	}
+	return refused
+}
+
+// maxPasses ends a function that asks for other rows each time. Others need one pass for each lookup that depends on
+// an earlier one.
+const maxPasses = 100
+
+// evaluate runs do until it has had all the rows that it asks for. refused is its error then.
+func (d *draft) evaluate(ctx context.Context, do func(*draft) error) (refused, err error) {
+	for range maxPasses {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		d.pass = pass{referred: map[entity][]string{}}
+		d.codes.rewind()
+		for _, t := range d.tables {
+			t.reset()
+		}
+		refused = do(d)
+		if len(d.memo.missed) == 0 && !slices.ContainsFunc(d.tables, anyTable.incomplete) {
+			return refused, nil
+		}
+		if err := d.load(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return nil, fmt.Errorf("still missing rows after %d passes", maxPasses)
+}
+
+// load reads what the last pass has missed.
+func (d *draft) load(ctx context.Context) error {
+	err := d.store.readAll(ctx, "read", func(p *pipeline) {
+		d.memo.fetch(p)
+		for _, t := range d.tables {
+			t.fetch(p)
+		}
+	})
+	d.memo.missed = nil
+	for _, t := range d.tables {
+		t.fetched()
+	}
+	return err
+}
+
+// record notes a change for the audit trail and for replicas. What was, or is, not there is nil.
+func (d *draft) record(ctx context.Context, before, after any, e entity, names ...string) {
+	if clerk := store.ClerkOf(ctx); clerk != nil {
+		d.audited = append(d.audited, auditedChange{clerk, before, after})
+	}
+	for _, name := range names {
+		d.notes = append(d.notes, note{entity: e, name: name})
+	}
+}
+
+// refer notes that a change needs a customer, account or tariff that has not been removed.
+func refer[ID ~string](d *draft, e entity, id ID) {
+	if id != "" {
+		d.referred[e] = append(d.referred[e], string(id))
+	}
+}
+
+func (d *draft) Names(_ context.Context, ids []string) (map[string]string, error) {
+	names := map[string]string{}
+	for _, id := range ids {
+		// Memory first: ids are unique across tables, so one that is there needs no query.
+		for _, ask := range []bool{false, true} {
+			if nameIn(d.customers, id, ask, names, func(c store.Customer) string { return c.Name }) ||
+				nameIn(d.accounts, id, ask, names, func(a store.Account) string { return a.Name }) ||
+				nameIn(d.tariffs, id, ask, names, func(t store.Tariff) string { return t.Name }) ||
+				nameIn(d.products, id, ask, names, func(p store.Product) string { return p.Name }) ||
+				nameIn(d.rooms, id, ask, names, func(r store.Room) string { return r.Name }) ||
+				nameIn(d.programs, id, ask, names, func(p store.Program) string { return p.Name }) {
+				break
+			}
+		}
+	}
+	return names, nil
+}
+
+func nameIn[T any](t *table[T], id string, ask bool, names map[string]string, name func(T) string) bool {
+	if ask {
+		t.primary.want(key{id})
+	}
+	row := t.current(key{id})
+	if row != nil {
+		names[id] = name(*row)
+	}
+	return row != nil
+}
+
+// failed adds what was being done to an error.
+func failed(err error, what string, args ...any) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", fmt.Sprintf(what, args...), err)
+}
+
+// visible says whether a scope may see what belongs to a customer.
+func visible(sc store.Scope, owner store.CustomerID) bool {
+	return sc.CustomerID == "" || sc.CustomerID == owner
+}

@@ -1,0 +1,105 @@
+package sqlstore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// save writes the changes of the last pass in one transaction. errGuard or a violated constraint means that others have
+// changed what the draft has read.
+func (d *draft) save(ctx context.Context) error {
+	if len(d.notes) == 0 {
+		return nil
+	}
+	s, at := d.store, micros(fault.Clock().Now())
+	var edited edits
+	for i := range d.notes {
+		d.notes[i].at, d.notes[i].id = at, uuid.NewString()
+		edited.note(d.notes[i].entity)
+	}
+	p, err := d.plan()
+	if err != nil {
+		return err
+	}
+	if s.tx != nil {
+		for _, e := range edited {
+			s.tx.edits.note(e)
+		}
+		return s.tx.run(ctx, p)
+	}
+	defer s.edits.add(edited) // also after an error: the commit may have succeeded
+	unsure := false
+	err = s.retry(ctx, "write", func() (class, error) {
+		committing, err := s.attempt(ctx, readCommitted, false, func(q tx) error {
+			*q.later = *p
+			return nil
+		})
+		c := s.dialect.classify(err)
+		if c != connectionLost {
+			return other, err
+		}
+		unsure = unsure || committing
+		return c, err
+	})
+	if err == nil || !unsure {
+		return err
+	}
+	// If the attempt whose answer was lost has committed, the next one has failed at its first note.
+	n, unknown := find(ctx, s, "look for an earlier commit", scanCount, "SELECT COUNT(*) FROM change WHERE at = $1 AND id = $2", at, d.notes[0].id)
+	switch {
+	case unknown != nil:
+		return fmt.Errorf("it is not known whether the transaction is in: %w", unknown)
+	case n > 0:
+		return nil
+	}
+	return err
+}
+
+// plan makes the statements. The rows that calls read and update come last, so that they are locked for the shortest time.
+func (d *draft) plan() (*pipeline, error) {
+	p := d.store.newPipeline()
+	var notes [][]any
+	for _, n := range d.notes {
+		notes = append(notes, []any{n.at, n.id, n.entity, n.name, n.detail})
+	}
+	p.insert("change", noteColumns, "", notes)
+	var entries []store.TrailEntry
+	for _, c := range d.audited {
+		if e, changed := c.clerk(c.before, c.after); changed {
+			entries = append(entries, e)
+		}
+	}
+	if err := queueTrail(p, entries...); err != nil {
+		return nil, err
+	}
+	// In the order of the foreign keys.
+	d.customers.write(p)
+	d.accounts.write(p)
+	p.insert("ledger_entry", entryColumns, "", d.ledger)
+	d.codes.rows.write(p)
+	d.rooms.write(p)
+	d.codes.rows.remove(p)
+	d.numbers.write(p)
+	d.numbers.remove(p)
+	d.users.write(p)
+	d.users.remove(p)
+	// After the writes: their foreign keys have locked these rows against removal ([kind.remove]).
+	for _, e := range []entity{customers, tariffs, accounts} {
+		for part := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(d.referred[e]))), p.parameters) {
+			condition, args := among("id", part)
+			p.require("NOT EXISTS (SELECT 1 FROM "+string(e)+" WHERE "+condition+" AND removed_at > 0)", args...)
+		}
+	}
+	return p, nil
+}
+
+func scanCount(r scanner) (n int64, err error) {
+	err = r.Scan(&n)
+	return n, err
+}

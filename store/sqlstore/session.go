@@ -1,0 +1,240 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
+)
+
+// isolation is the isolation level of a transaction. SQLite has one writer at a time, and ignores it.
+type isolation string
+
+const (
+	serializable isolation = "SERIALIZABLE"
+	// readCommitted waits for a row's other writer where serializable fails, so it makes progress on rows that calls
+	// keep updating. The transaction must lock and check what it relies on.
+	readCommitted isolation = "READ COMMITTED"
+)
+
+// session is the connection of one transaction.
+type session interface {
+	querier
+	// run runs a pipeline within the transaction.
+	run(ctx context.Context, p *pipeline) error
+	// commit runs a last pipeline, and commits.
+	commit(ctx context.Context, last *pipeline) error
+	// close rolls back what was not committed, and releases the connection.
+	close(ctx context.Context)
+}
+
+func (s *Store) begin(ctx context.Context, level isolation) (session, error) {
+	if !s.dialect.pipelines {
+		t, err := s.write.BeginTx(ctx, s.dialect.isolation)
+		return localSession{t}, err
+	}
+	conn, err := s.write.Conn(ctx)
+	return &remoteSession{Conn: conn, level: level}, err
+}
+
+// localSession is a transaction of SQLite.
+type localSession struct{ *sql.Tx }
+
+func (l localSession) run(ctx context.Context, p *pipeline) error {
+	return p.runOn(ctx, texts{querier: &repeating{Tx: l.Tx}})
+}
+
+func (l localSession) commit(ctx context.Context, last *pipeline) error {
+	if err := l.run(ctx, last); err != nil {
+		return err
+	}
+	return l.Commit()
+}
+
+func (l localSession) close(context.Context) { _ = l.Rollback() } // does nothing after a commit
+
+// remoteSession is a transaction of PostgreSQL or CockroachDB. It sends BEGIN and COMMIT in one message with other
+// statements, where database/sql would spend a round trip on each.
+type remoteSession struct {
+	*sql.Conn
+	level isolation
+	begun bool
+}
+
+// errAborted is the error of a commit after a failed statement, whose error was dropped.
+var errAborted = errors.New("the transaction was aborted by an earlier error")
+
+func (r *remoteSession) run(ctx context.Context, p *pipeline) error {
+	for part := range p.messages() {
+		if _, err := r.send(ctx, "", part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *remoteSession) commit(ctx context.Context, last *pipeline) error {
+	if r.status() == 'E' {
+		return errAborted
+	}
+	parts := slices.Collect(last.messages())
+	var final []statement
+	if n := len(parts); n > 0 {
+		parts, final = parts[:n-1], parts[n-1]
+	}
+	for _, part := range parts {
+		if _, err := r.send(ctx, "", part); err != nil {
+			return err
+		}
+	}
+	_, err := r.send(ctx, transactionMark, slices.Concat(final, []statement{{text: "commit"}}))
+	return err
+}
+
+// rollbackTimeout bounds a rollback. After it the connection is closed, which rolls back too.
+const rollbackTimeout = 2 * time.Second
+
+func (r *remoteSession) close(ctx context.Context) {
+	defer r.Close()
+	if r.status() == 'I' {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, rollbackTimeout)
+	defer cancel()
+	if _, err := r.Conn.ExecContext(ctx, "rollback"); err != nil {
+		_ = r.Raw(func(any) error { return driver.ErrBadConn }) // keeps it out of the pool
+	}
+}
+
+// status is the server's transaction status: I for idle, T for in a transaction, E for failed. 0: no connection.
+func (r *remoteSession) status() (status byte) {
+	_ = r.Raw(func(c any) error {
+		status = c.(*stdlib.Conn).Conn().PgConn().TxStatus()
+		return nil
+	})
+	return status
+}
+
+// send sends statements as one message, behind BEGIN if they are the first. It returns how many rows the last changed.
+func (r *remoteSession) send(ctx context.Context, comment string, statements []statement) (changed int64, err error) {
+	if !r.begun {
+		r.begun = true
+		statements = slices.Concat([]statement{{text: "BEGIN ISOLATION LEVEL " + string(r.level)}}, statements)
+	}
+	var batch pgx.Batch
+	for _, st := range statements {
+		batch.Queue(comment+st.checked(), clean(st.args)...).Query(func(rows pgx.Rows) (err error) {
+			if st.each != nil {
+				err = st.read(rows)
+			}
+			rows.Close()
+			changed = rows.CommandTag().RowsAffected()
+			return err
+		})
+		comment = ""
+	}
+	err = r.Raw(func(c any) error { return c.(*stdlib.Conn).Conn().SendBatch(ctx, &batch).Close() })
+	if dividedByZero(err) {
+		err = errGuard
+	}
+	return changed, err
+}
+
+func (r *remoteSession) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	if r.begun {
+		return r.Conn.ExecContext(ctx, query, args...)
+	}
+	if len(args) > 0 {
+		if _, mode := args[0].(pgx.QueryExecMode); mode {
+			args = args[1:]
+		}
+	}
+	n, err := r.send(ctx, "", []statement{{text: query, args: args}})
+	return driver.RowsAffected(n), err
+}
+
+// QueryContext cannot take BEGIN along, because only database/sql can make sql.Rows. [queryRow] and [tx.run] can.
+func (r *remoteSession) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
+	if !r.begun {
+		if _, err := r.send(ctx, "", nil); err != nil {
+			return nil, err
+		}
+	}
+	return r.Conn.QueryContext(ctx, query, args...)
+}
+
+func (r *remoteSession) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	if !r.begun {
+		if _, err := r.send(ctx, "", nil); err != nil {
+			// A sql.Row cannot be given an error. On a closed connection the query fails, and is tried again.
+			_ = r.Raw(func(c any) error { return c.(*stdlib.Conn).Close() })
+		}
+	}
+	return r.Conn.QueryRowContext(ctx, query, args...)
+}
+
+// maxMessage is the size at which a pipeline is split. CockroachDB refuses messages over 16 MiB
+// (sql.conn.max_read_buffer_message_size), and quoting adds to the size.
+const maxMessage = 6 << 20
+
+// messages divides the statements into parts that fit into one message each.
+func (p *pipeline) messages() iter.Seq[[]statement] {
+	return func(yield func([]statement) bool) {
+		from, size := 0, 0
+		for i, st := range p.statements {
+			n := len(st.with) + len(st.text)
+			for _, a := range st.args {
+				text, _ := a.(string)
+				n += max(len(text), 16)
+			}
+			if size += n; size > maxMessage && i > from {
+				if !yield(p.statements[from:i]) {
+					return
+				}
+				from, size = i, n
+			}
+		}
+		if from < len(p.statements) {
+			yield(p.statements[from:])
+		}
+	}
+}
+
+// queryRow is QueryRowContext that can share a round trip with BEGIN.
+func queryRow(ctx context.Context, q querier, query string, args ...any) scanner {
+	if t, ok := q.(tx); ok {
+		if r, ok := t.session.(*remoteSession); ok && !r.begun {
+			return firstRow{ctx, r, query, args}
+		}
+	}
+	return q.QueryRowContext(ctx, query, args...)
+}
+
+// firstRow is the result of a transaction's first statement, which is sent when it is scanned.
+type firstRow struct {
+	ctx     context.Context
+	session *remoteSession
+	query   string
+	args    []any
+}
+
+func (f firstRow) Scan(dest ...any) error {
+	found := false
+	_, err := f.session.send(f.ctx, "", []statement{{text: f.query, args: f.args, each: func(r scanner) error {
+		if found {
+			return nil
+		}
+		found = true
+		return r.Scan(dest...)
+	}}})
+	if err == nil && !found {
+		return sql.ErrNoRows
+	}
+	return err
+}

@@ -1,0 +1,232 @@
+package sqlstore
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// key is the value of an index of one or two columns.
+type key [2]string
+
+func keyOf[S ~string](value S) key { return key{string(value)} }
+
+func compareKeys(a, b key) int { return cmp.Or(cmp.Compare(a[0], b[0]), cmp.Compare(a[1], b[1])) }
+
+// table has the rows of one table that a draft has read, and its changes to them.
+type table[T any] struct {
+	name    entity
+	columns string
+	extra   string // further expressions that scan reads, each behind a comma
+	scan    func(scanner) (T, error)
+	primary *index[T]
+	indexes []*index[T]
+
+	// For tables that are written (table_write.go):
+	values func(T) []any // of columns
+	// compared says whether a column must still have the value that was read; nil: all must.
+	compared func(column string) bool
+	// unique is a value that no two rows may have besides their key; nil: there is none.
+	unique func(T) string
+
+	stored  map[key]*T // as they were read
+	written map[key]*T // in this pass; nil: deleted
+	order   []key      // of written
+}
+
+// anyTable is what a draft does with all its tables.
+type anyTable interface {
+	reset()
+	incomplete() bool
+	fetch(*pipeline)
+	fetched()
+}
+
+// newTable adds a table to a draft. keyColumns are those of its primary key, with ", " between them.
+func newTable[T any](d *draft, name entity, columns string, scan func(scanner) (T, error), keyColumns string, of func(T) key) *table[T] {
+	t := &table[T]{name: name, columns: columns, scan: scan, stored: map[key]*T{}, written: map[key]*T{}}
+	t.primary = t.index(keyColumns, "", of)
+	d.tables = append(d.tables, t)
+	return t
+}
+
+// index finds the rows of a table by other columns.
+type index[T any] struct {
+	table   *table[T]
+	columns []string
+	filter  string      // a condition that its rows meet; empty: none
+	of      func(T) key // the zero key for a row that does not meet it
+
+	asked   map[key]bool
+	missing []key // asked for, and not read yet
+	stored  map[key][]*T
+	written map[key][]*T // with versions that have been replaced
+}
+
+func (t *table[T]) index(columns, filter string, of func(T) key) *index[T] {
+	x := &index[T]{table: t, columns: strings.Split(columns, ", "), filter: filter, of: of,
+		asked: map[key]bool{}, stored: map[key][]*T{}, written: map[key][]*T{}}
+	t.indexes = append(t.indexes, x)
+	return x
+}
+
+// current is the row with a primary key, if it is in memory.
+func (t *table[T]) current(id key) *T {
+	if row, written := t.written[id]; written {
+		return row
+	}
+	return t.stored[id]
+}
+
+// get returns the row with a primary key.
+func (t *table[T]) get(id key) (row T, found bool) {
+	_, written := t.written[id]
+	if !written && t.stored[id] == nil {
+		t.primary.want(id)
+	}
+	if r := t.current(id); r != nil {
+		return *r, true
+	}
+	return row, false
+}
+
+// put inserts or replaces a row. Putting a row as it is makes the draft depend on it.
+func (t *table[T]) put(row T) {
+	t.set(t.primary.of(row), &row)
+	for _, x := range t.indexes[1:] {
+		x.add(x.written, &row)
+	}
+}
+
+// set is put without the indexes; nil deletes the row.
+func (t *table[T]) set(id key, row *T) {
+	if _, again := t.written[id]; !again {
+		t.order = append(t.order, id)
+	}
+	t.written[id] = row
+}
+
+func (x *index[T]) add(to map[key][]*T, row *T) {
+	if k := x.of(*row); k != (key{}) {
+		to[k] = append(to[k], row)
+	}
+}
+
+func (x *index[T]) want(k key) {
+	if !x.asked[k] {
+		x.asked[k] = true
+		x.missing = append(x.missing, k)
+	}
+}
+
+// rows yields the rows with a key, in no particular order.
+func (x *index[T]) rows(k key) iter.Seq[T] {
+	x.want(k)
+	return x.inMemory(k)
+}
+
+// inMemory is rows for a key whose rows another index has read.
+func (x *index[T]) inMemory(k key) iter.Seq[T] {
+	return func(yield func(T) bool) {
+		for _, versions := range [][]*T{x.written[k], x.stored[k]} {
+			for _, row := range slices.Backward(versions) {
+				if x.table.current(x.table.primary.of(*row)) == row && !yield(*row) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func firstOf[T any](rows iter.Seq[T]) (row T, found bool) {
+	for row := range rows {
+		return row, true
+	}
+	return row, false
+}
+
+func (t *table[T]) reset() {
+	clear(t.written)
+	t.order = nil
+	for _, x := range t.indexes {
+		clear(x.written)
+	}
+}
+
+func (t *table[T]) incomplete() bool {
+	return slices.ContainsFunc(t.indexes, func(x *index[T]) bool { return len(x.missing) > 0 })
+}
+
+// fetch adds queries for the missing keys to a pipeline.
+func (t *table[T]) fetch(p *pipeline) {
+	for _, x := range t.indexes {
+		for condition, args := range p.matching(x.columns, x.missing) {
+			if x.filter != "" {
+				condition = "(" + condition + ") AND " + x.filter
+			}
+			p.query(t.remember, fmt.Sprintf("SELECT %s%s FROM %s WHERE %s", t.columns, t.extra, t.name, condition), args...)
+		}
+	}
+}
+
+func (t *table[T]) fetched() {
+	for _, x := range t.indexes {
+		x.missing = nil
+	}
+}
+
+// remember keeps a row as it was first read, so that passes agree.
+func (t *table[T]) remember(r scanner) error {
+	row, err := t.scan(r)
+	if id := t.primary.of(row); err == nil && t.stored[id] == nil {
+		t.stored[id] = &row
+		for _, x := range t.indexes[1:] {
+			x.add(x.stored, &row)
+		}
+	}
+	return err
+}
+
+// keysAtOnce is how many keys a condition has at most. With many more, planners prefer to read the whole table.
+const keysAtOnce = 250
+
+// matching yields conditions, with their arguments, that together find the rows with the keys, in the order of the keys.
+func (m manyRows) matching(columns []string, keys []key) iter.Seq2[string, []any] {
+	return func(yield func(string, []any) bool) {
+		for part := range slices.Chunk(slices.SortedFunc(slices.Values(keys), compareKeys), keysAtOnce) {
+			var args []any
+			parameter := func(value string) string {
+				if args = append(args, value); m.unnumbered {
+					return "?"
+				}
+				return fmt.Sprint("$", len(args))
+			}
+			// Keys of two columns are grouped by the first: not every database finds "(a, b) IN" by an index.
+			groups := map[string][]string{}
+			for _, k := range part {
+				if len(columns) == 1 {
+					k = key{"", k[0]}
+				}
+				groups[k[0]] = append(groups[k[0]], k[1])
+			}
+			var either []string
+			for _, first := range slices.Sorted(maps.Keys(groups)) {
+				text := ""
+				if len(columns) == 2 {
+					text = columns[0] + " = " + parameter(first) + " AND "
+				}
+				list := groups[first]
+				for i, value := range list {
+					list[i] = parameter(value)
+				}
+				either = append(either, text+columns[len(columns)-1]+" IN ("+strings.Join(list, ", ")+")")
+			}
+			if !yield(strings.Join(either, " OR "), args) {
+				return
+			}
+		}
+	}
+}
