@@ -26,7 +26,11 @@
 //
 // # Transactions
 //
-// Every write is one serializable transaction. If it loses a race, or the connection breaks, it
+// The database may be far, so round trips count. Customers, accounts, rooms, numbers and SIP users are changed through
+// a [draft]: it reads in bulk outside any transaction, and writes with one guarded pipeline at READ COMMITTED. Other
+// transactions send BEGIN with their first statement, and audit entries and change notes with COMMIT (session.go).
+//
+// These are serializable. If one loses a race, or the connection breaks, it
 // is run again from the beginning. If the connection breaks at COMMIT, nobody knows whether the
 // transaction has succeeded. Running it again is right in either case, because every write names
 // an id and counts once. If the answer tells who was first, the second run finds its own mark in

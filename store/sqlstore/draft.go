@@ -33,6 +33,7 @@ type draft struct {
 	products *table[store.Product]
 	programs *table[store.Program]
 	tables   []anyTable
+	size     int // an estimate of the bytes that the tables hold
 
 	// repeatable: the ids of what is created may be those of an earlier call, which then is not repeated.
 	repeatable bool
@@ -47,7 +48,7 @@ type unchanged interface {
 	CodeSpaces(ctx context.Context, c store.CustomerID, space string) ([]string, error)
 }
 
-// pass is what one run of the caller's function has done besides changing rows.
+// pass is the state of one run of the caller's function, besides its changes to rows.
 type pass struct {
 	audited []auditedChange
 	notes   []note
@@ -55,6 +56,8 @@ type pass struct {
 	guesses []guess
 	// referred are the ids of customers, accounts and tariffs that must not have been removed.
 	referred map[entity][]string
+	// namedRooms are the results of RoomsNamed, by scope and name.
+	namedRooms map[key][]store.Room
 }
 
 // auditedChange becomes an entry of the audit trail when the draft is saved.
@@ -124,18 +127,26 @@ func (s *Store) drafted(ctx context.Context, what string, repeatable bool, do fu
 // an earlier one.
 const maxPasses = 100
 
+// maxDraft bounds a draft's memory. A name is looked up in one spelling for each of its blanks, so that a small file could
+// need gigabytes. keySize and rowSize are estimates.
+const maxDraft, keySize, rowSize = 192 << 20, 64, 512
+
+var errDraftSize = fmt.Errorf("%w request: it needs too many rows or names at once; divide it", store.ErrInvalid)
+
 // evaluate runs do until it has had all the rows that it asks for. refused is its error then.
 func (d *draft) evaluate(ctx context.Context, do func(*draft) error) (refused, err error) {
 	for range maxPasses {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		d.pass = pass{referred: map[entity][]string{}}
+		d.pass = pass{referred: map[entity][]string{}, namedRooms: map[key][]store.Room{}}
 		d.codes.rewind()
 		for _, t := range d.tables {
 			t.reset()
 		}
-		refused = do(d)
+		if refused = do(d); d.size > maxDraft {
+			return nil, errDraftSize
+		}
 		if len(d.memo.missed) == 0 && !slices.ContainsFunc(d.tables, anyTable.incomplete) {
 			return refused, nil
 		}

@@ -24,9 +24,9 @@ func newAccountDraft(d *draft) *accountDraft {
 			micros(a.CreatedAt), optional(a.ProductID), perhaps(a.LowBalance), perhaps(a.OfflineCredit),
 			strings.Join(a.Calls.To, ","), a.Calls.Price, a.Calls.AtOnce, a.Calls.ADay, a.Calls.From, 0, 0, ""}
 	}
-	// Calls change the money all the time, and no edit depends on it.
-	t.compared = func(column string) bool { return column != "balance" && column != "reserved" && column != "leased" }
-	return &accountDraft{d, t, newNameIndex(t, func(a store.Account) string { return a.Name }, func(a store.Account) time.Time { return a.RemovedAt })}
+	t.compared = []string{"removed_at"} // calls change the money all the time, and no edit depends on it
+	names := newNameIndex(t, func(a store.Account) string { return a.Name }, func(a store.Account) time.Time { return a.RemovedAt })
+	return &accountDraft{d, t, names}
 }
 
 func (p *accountDraft) Account(_ context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
@@ -81,11 +81,14 @@ func (p *accountDraft) edit(ctx context.Context, sc store.Scope, id store.Accoun
 	if err := e.Validate(); err != nil {
 		return store.Account{}, err
 	}
+	var tariff, product, removed, name error
+	if e.Name != nil { // before the account is known, to share its round trip
+		name = p.accountNames.free(keyOf(id), *e.Name)
+	}
 	old, found := p.accounts.get(keyOf(id))
 	if !found || !visible(sc, old.CustomerID) {
 		return store.Account{}, store.ErrNotFound
 	}
-	var tariff, product, removed, name error
 	if e.TariffID != nil {
 		tariff = p.needTariff(*e.TariffID, old.Currency)
 	}
@@ -94,9 +97,6 @@ func (p *accountDraft) edit(ctx context.Context, sc store.Scope, id store.Accoun
 	}
 	if !old.RemovedAt.IsZero() {
 		removed = fmt.Errorf("%w: it has been removed; restore it first", store.ErrClosed)
-	}
-	if e.Name != nil {
-		name = p.accountNames.free(keyOf(id), *e.Name)
 	}
 	if err := cmp.Or(tariff, product, removed, name); err != nil {
 		return store.Account{}, err

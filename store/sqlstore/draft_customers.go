@@ -66,7 +66,8 @@ type customerDraft struct {
 func newCustomerDraft(d *draft) *customerDraft {
 	t := newTable(d, customers, customerColumns, scanCustomer, "id", func(c store.Customer) key { return keyOf(c.ID) })
 	t.values = func(c store.Customer) []any { return []any{c.ID, c.Name, micros(c.CreatedAt), 0, ""} }
-	return &customerDraft{d, t, newNameIndex(t, func(c store.Customer) string { return c.Name }, func(c store.Customer) time.Time { return c.RemovedAt })}
+	names := newNameIndex(t, func(c store.Customer) string { return c.Name }, func(c store.Customer) time.Time { return c.RemovedAt })
+	return &customerDraft{d, t, names}
 }
 
 func (p *customerDraft) Customer(_ context.Context, sc store.Scope, id store.CustomerID) (store.Customer, error) {

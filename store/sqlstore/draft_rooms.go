@@ -20,7 +20,7 @@ type roomDraft struct {
 func newRoomDraft(d *draft) *roomDraft {
 	t := newTable(d, rooms, roomColumns, scanPlainRoom, "id", func(r store.Room) key { return keyOf(r.ID) })
 	t.values = roomRow
-	t.compared = func(column string) bool { return column == "version" }
+	t.compared = []string{"version"}
 	return &roomDraft{d, t, t.index("name", "", func(r store.Room) key { return key{r.Name} }),
 		t.index("customer_id, name", "", func(r store.Room) key { return key{string(r.CustomerID), r.Name} })}
 }
@@ -41,7 +41,17 @@ func (p *roomDraft) RoomsNamed(_ context.Context, sc store.Scope, name string, p
 	if err != nil {
 		return nil, failed(err, "rooms called %q", name)
 	}
-	var found []store.Room
+	// Each account may have a room of the same name, and each line of an import asks for it.
+	asked := key{string(sc.CustomerID), name}
+	found, known := p.d.namedRooms[asked]
+	if !known {
+		found = p.named(sc, name)
+		p.d.namedRooms[asked] = found
+	}
+	return slices.Clone(found[:min(len(found), limit)]), nil
+}
+
+func (p *roomDraft) named(sc store.Scope, name string) (found []store.Room) {
 	add := func(name string) {
 		if sc.CustomerID == "" {
 			found = slices.AppendSeq(found, p.byName.rows(key{name}))
@@ -55,7 +65,12 @@ func (p *roomDraft) RoomsNamed(_ context.Context, sc store.Scope, name string, p
 		}
 	}
 	slices.SortFunc(found, func(a, b store.Room) int { return cmp.Compare(a.ID, b.ID) })
-	return found[:min(len(found), limit)], nil
+	return found
+}
+
+func (p *roomDraft) put(r store.Room) {
+	p.rooms.put(r)
+	clear(p.d.namedRooms)
 }
 
 func (p *roomDraft) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (store.Room, error) {
@@ -79,7 +94,7 @@ func (p *roomDraft) CreateRoom(ctx context.Context, r store.Room, codeDigits int
 	}
 	refer(p.d, accounts, r.AccountID)
 	p.d.codes.assign(store.Room{}, r)
-	p.rooms.put(r)
+	p.put(r)
 	p.d.record(ctx, nil, r, rooms, string(r.ID))
 	return r, nil
 }
@@ -119,7 +134,7 @@ func (p *roomDraft) update(ctx context.Context, sc store.Scope, r store.Room) (s
 		}
 		p.d.codes.assign(old, r)
 	}
-	p.rooms.put(r)
+	p.put(r)
 	p.d.record(ctx, old, r, rooms, string(r.ID))
 	return r, nil
 }

@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"context"
 	"fmt"
+	"time"
 )
 
 // Ping returns an error if the database does not answer. It does not queue behind other work: a long import keeps
@@ -10,7 +11,7 @@ import (
 func (s *Store) Ping(ctx context.Context) error {
 	ping := s.read.PingContext // on SQLite not the one connection that writes
 	if pool := s.read.Stats(); s.spares != nil && 2*pool.InUse >= pool.MaxOpenConnections {
-		ping = s.spares.ping
+		ping = s.pingBesidePool
 	}
 	if err := ping(ctx); err != nil {
 		return fmt.Errorf("%s does not answer: %w", s.dialect.name, err)
@@ -18,14 +19,28 @@ func (s *Store) Ping(ctx context.Context) error {
 	return nil
 }
 
-// ping uses a connection outside the pool.
+// sparePingTimeout bounds a ping that several callers share.
+const sparePingTimeout = 3 * time.Second
+
+// pingBesidePool has concurrent callers share one ping, so that they do not open a connection each.
+func (s *Store) pingBesidePool(ctx context.Context) error {
+	shared := s.pings.DoChan("", func() (any, error) {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sparePingTimeout)
+		defer cancel()
+		return nil, s.spares.ping(ctx)
+	})
+	select {
+	case r := <-shared:
+		return r.Err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
 func (s *spares) ping(ctx context.Context) error {
 	c := s.take()
 	if c == nil {
-		if err := s.add(ctx); err != nil {
-			return err
-		}
-		return nil // connecting has shown that the server answers
+		return s.add(ctx) // connecting shows that the server answers
 	}
 	if err := c.Ping(ctx); err != nil {
 		c.Close()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -25,6 +26,7 @@ type Store struct {
 	nearby  atomic.Bool            // the nearest replica may be asked: see CheckRegion
 	notice  atomic.Pointer[string] // the last about CockroachDB's licence
 	spares  *spares                // nil: connecting costs nothing
+	pings   singleflight.Group
 	edits   editLog
 	tx      *tx   // set within Once: everything happens in it
 	memo    *memo // set within a draft: it answers find and all

@@ -22,13 +22,14 @@ type table[T any] struct {
 	columns string
 	extra   string // further expressions that scan reads, each behind a comma
 	scan    func(scanner) (T, error)
+	size    *int // of the draft
 	primary *index[T]
 	indexes []*index[T]
 
 	// For tables that are written (table_write.go):
 	values func(T) []any // of columns
-	// compared says whether a column must still have the value that was read; nil: all must.
-	compared func(column string) bool
+	// compared are the columns that must still have the values that were read, besides those that change; nil: all.
+	compared []string
 	// unique is a value that no two rows may have besides their key; nil: there is none.
 	unique func(T) string
 
@@ -47,7 +48,7 @@ type anyTable interface {
 
 // newTable adds a table to a draft. keyColumns are those of its primary key, with ", " between them.
 func newTable[T any](d *draft, name entity, columns string, scan func(scanner) (T, error), keyColumns string, of func(T) key) *table[T] {
-	t := &table[T]{name: name, columns: columns, scan: scan, stored: map[key]*T{}, written: map[key]*T{}}
+	t := &table[T]{name: name, columns: columns, scan: scan, size: &d.size, stored: map[key]*T{}, written: map[key]*T{}}
 	t.primary = t.index(keyColumns, "", of)
 	d.tables = append(d.tables, t)
 	return t
@@ -116,7 +117,8 @@ func (x *index[T]) add(to map[key][]*T, row *T) {
 }
 
 func (x *index[T]) want(k key) {
-	if !x.asked[k] {
+	if !x.asked[k] && *x.table.size <= maxDraft {
+		*x.table.size += len(k[0]) + len(k[1]) + keySize
 		x.asked[k] = true
 		x.missing = append(x.missing, k)
 	}
@@ -180,6 +182,9 @@ func (t *table[T]) fetched() {
 
 // remember keeps a row as it was first read, so that passes agree.
 func (t *table[T]) remember(r scanner) error {
+	if *t.size += rowSize; *t.size > maxDraft {
+		return errDraftSize
+	}
 	row, err := t.scan(r)
 	if id := t.primary.of(row); err == nil && t.stored[id] == nil {
 		t.stored[id] = &row

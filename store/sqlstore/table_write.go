@@ -6,37 +6,47 @@ import (
 	"strings"
 )
 
+// rowUpdate has the values of a row as it was read, and as it is to be.
+type rowUpdate struct{ before, after []any }
+
 // write adds the statements that insert and update the table's written rows.
 func (t *table[T]) write(p *pipeline) {
-	var added, before, after [][]any
+	var added [][]any
 	var locked []key
-	renamed := false
+	// The rows of one statement are updated in any order, so a row that takes a name follows the one that frees it in
+	// a later batch.
+	batches := [][]rowUpdate{nil}
+	freedIn := map[string]int{}
 	for _, id := range t.order {
 		old, row := t.stored[id], t.written[id]
-		switch {
-		case old == nil && row != nil:
-			added = append(added, t.values(*row))
-		case old != nil:
-			locked, before = append(locked, id), append(before, clean(t.values(*old)))
+		if old == nil {
 			if row != nil {
-				after = append(after, t.values(*row))
-				renamed = renamed || t.unique != nil && t.unique(*old) != t.unique(*row)
+				added = append(added, t.values(*row))
 			}
+			continue
 		}
+		if row == nil {
+			row = old // to be checked before remove deletes it
+		}
+		if t.unique != nil && t.unique(*old) != t.unique(*row) {
+			if freedIn[t.unique(*row)] == len(batches) {
+				batches = append(batches, nil)
+			}
+			freedIn[t.unique(*old)] = len(batches)
+		}
+		last := &batches[len(batches)-1]
+		locked, *last = append(locked, id), append(*last, rowUpdate{clean(t.values(*old)), clean(t.values(*row))})
 	}
 	// Updates lock rows that calls need, so they come last, unless a new row may take a name that one of them frees.
-	if !renamed {
+	if len(freedIn) == 0 {
 		p.insert(string(t.name), t.columns, "", added)
+		added = nil
 	}
-	if len(locked) > 0 {
-		t.lock(p, locked)
-		t.requireSame(p, before)
-		// An upsert gives the parameters the types of their columns. The rows are locked, so it only updates.
-		p.insert(string(t.name), t.columns, t.onConflict(), after)
+	t.lock(p, locked)
+	for _, batch := range batches {
+		t.update(p, batch)
 	}
-	if renamed {
-		p.insert(string(t.name), t.columns, "", added)
-	}
+	p.insert(string(t.name), t.columns, "", added)
 }
 
 // remove adds the statements that delete rows. It follows write, which locks and checks them.
@@ -49,62 +59,60 @@ func (t *table[T]) remove(p *pipeline) {
 
 // lock locks rows in the order of their keys, as lockRows does.
 func (t *table[T]) lock(p *pipeline, ids []key) {
-	if !p.remote {
+	if !p.remote || len(ids) < 2 {
 		return
 	}
+	order := strings.Join(t.primary.columns, ", ")
 	for condition, args := range p.matching(t.primary.columns, ids) {
-		p.exec(fmt.Sprintf("SELECT 1 FROM %s WHERE %s ORDER BY %s FOR NO KEY UPDATE", t.name, condition, strings.Join(t.primary.columns, ", ")), args...)
+		p.exec(fmt.Sprintf("SELECT 1 FROM %s WHERE %s ORDER BY %s FOR NO KEY UPDATE", t.name, condition, order), args...)
 	}
 }
 
-// requireSame ends the pipeline unless the rows are as they were read. It compares text, which serves all types and NULL.
-func (t *table[T]) requireSame(p *pipeline, rows [][]any) {
-	var conditions []string
-	texts := make([][]any, len(rows))
-	for i, column := range columnNames(t.columns) {
-		switch n := len(conditions) + 1; {
-		case slices.Contains(t.primary.columns, column):
-			conditions = append(conditions, fmt.Sprintf("t.%s = v.column%d", column, n))
-		case t.compared == nil || t.compared(column):
-			conditions = append(conditions, fmt.Sprintf("COALESCE(CAST(t.%s AS TEXT), '') = v.column%d", column, n))
-		default:
-			continue
-		}
-		for r, row := range rows {
-			text := ""
-			if row[i] != nil {
-				text = fmt.Sprint(row[i])
-			}
-			texts[r] = append(texts[r], text)
-		}
-	}
-	for part := range p.chunks(texts) {
-		p.require(fmt.Sprintf("(SELECT COUNT(*) FROM (VALUES %s) AS v JOIN %s AS t ON %s) = %d",
-			p.tuples(len(part), len(conditions)), t.name, strings.Join(conditions, " AND "), len(part)), slices.Concat(part...)...)
-	}
-}
-
-// onConflict sets only the columns that some row changes. Setting a unique one takes a lock that blocks the foreign keys
-// of calls, and an account's money is not the draft's to write.
-func (t *table[T]) onConflict() string {
+// update sets the columns that some row changes, and no others: an account's money is not the draft's to write. It ends
+// the pipeline unless these columns, and the compared ones, still have the values that were read.
+func (t *table[T]) update(p *pipeline, updates []rowUpdate) {
 	columns := columnNames(t.columns)
-	differs := make([]bool, len(columns))
-	differs[len(columns)-1] = true // there must be one
-	for id, row := range t.written {
-		if old := t.stored[id]; old != nil && row != nil {
-			was := clean(t.values(*old))
-			for i, value := range clean(t.values(*row)) {
-				differs[i] = differs[i] || value != was[i]
+	var set, conditions []string
+	var given int
+	rows := make([][]any, len(updates))
+	// value adds a column to the table v.
+	value := func(column int, of func(rowUpdate) []any) string {
+		kind := "TEXT"
+		for i, u := range updates {
+			rows[i] = append(rows[i], of(u)[column])
+			if isWhole(u.before[column]) || isWhole(u.after[column]) {
+				kind = "BIGINT"
 			}
 		}
+		given++
+		return fmt.Sprintf("CAST(v.column%d AS %s)", given, kind)
 	}
-	var set []string
+	before, after := func(u rowUpdate) []any { return u.before }, func(u rowUpdate) []any { return u.after }
 	for i, column := range columns {
-		if differs[i] {
-			set = append(set, column+" = excluded."+column)
+		differs := slices.ContainsFunc(updates, func(u rowUpdate) bool { return u.before[i] != u.after[i] })
+		switch {
+		case slices.Contains(t.primary.columns, column):
+			conditions = append(conditions, column+" = "+value(i, before))
+		case differs || t.compared == nil || slices.Contains(t.compared, column):
+			conditions = append(conditions, column+" IS NOT DISTINCT FROM "+value(i, before))
+		}
+		if differs {
+			set = append(set, column+" = "+value(i, after))
 		}
 	}
-	return "ON CONFLICT (" + strings.Join(t.primary.columns, ", ") + ") DO UPDATE SET " + strings.Join(set, ", ")
+	if last := columns[len(columns)-1]; len(set) == 0 {
+		set = []string{last + " = " + last}
+	}
+	text := fmt.Sprintf("UPDATE %s SET %s FROM v WHERE %s", t.name, strings.Join(set, ", "), strings.Join(conditions, " AND "))
+	for part := range p.chunks(rows) {
+		with := "v AS (VALUES " + p.tuples(len(part), given) + ")"
+		p.add(statement{with: with, text: text, args: slices.Concat(part...), rows: len(part)})
+	}
+}
+
+func isWhole(v any) bool {
+	_, whole := v.(int64)
+	return whole
 }
 
 func columnNames(columns string) []string {

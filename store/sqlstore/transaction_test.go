@@ -118,6 +118,18 @@ func TestLostCommit(t *testing.T) {
 				return same(changed, errors.Join(err, updateErr), func() (store.Room, error) { return w.s.Room(ctx, store.Scope{}, r.ID) })
 			}
 		},
+		"Draft": func(t *testing.T) func() error {
+			return func() error {
+				err := w.s.Draft(ctx, func(ctx context.Context, d store.Draft) error {
+					r := w.newRoom() // with another id each time
+					r.Name = t.Name()
+					_, err := d.CreateRoom(ctx, r, 8)
+					return err
+				})
+				made, readErr := w.s.RoomsNamed(ctx, store.Scope{}, t.Name(), store.Page{})
+				return yes(len(made) == 1, errors.Join(err, readErr))
+			}
+		},
 		"DeleteRoom": func(t *testing.T) func() error {
 			r, err := w.s.CreateRoom(ctx, w.newRoom(), 8)
 			return func() error { return errors.Join(err, w.s.DeleteRoom(ctx, store.Scope{}, r.ID)) }

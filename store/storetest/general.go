@@ -11,6 +11,11 @@ import (
 
 var generalTests = []test{
 	{"SeveralChangesTogether", testTogether},
+	{"DraftSeesItsChanges", testDraftSeesItsChanges},
+	{"DraftPassesNamesOn", testDraftPassesNamesOn},
+	{"DraftIsAllOrNothing", testDraftIsAllOrNothing},
+	{"DraftStartsAgain", testDraftStartsAgain},
+	{"DraftKeepsOneNumber", testDraftKeepsOneNumber},
 	{"OnceRunsOnce", testOnce},
 	{"OneOfManyRunsOnce", testOnceRace},
 	{"MigrateAgain", testMigrateAgain},

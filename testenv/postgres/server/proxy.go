@@ -21,6 +21,7 @@ type Proxy struct {
 	network, address string // of the server
 	dsn              string
 	pumps            sync.WaitGroup
+	roundTrips       atomic.Int64
 
 	mu      sync.Mutex
 	links   map[*link]bool
@@ -66,6 +67,9 @@ func (p *Proxy) Close() error {
 
 // DSN is the way to the database through the proxy.
 func (p *Proxy) DSN() string { return p.dsn }
+
+// RoundTrips counts the requests for whose answer a client has had to wait. It does not see those within TLS.
+func (p *Proxy) RoundTrips() int { return int(p.roundTrips.Load()) }
 
 // Cut breaks all connections, and refuses new ones until Heal.
 func (p *Proxy) Cut() {

@@ -13,6 +13,7 @@ import (
 const (
 	query     = 'Q' // a statement, or several, as text
 	parse     = 'P'
+	syncPoint = 'S' // ends the messages of a statement, and asks for their answers
 	bind      = 'B' // gives a parsed statement its parameters; it is executed next
 	handshake = 0x16
 )
@@ -77,6 +78,9 @@ func (q *questions) message(p *Proxy) error {
 		return err
 	}
 	size := 1 + int(binary.BigEndian.Uint32(head[1:]))
+	if head[0] == query || head[0] == syncPoint {
+		p.roundTrips.Add(1)
+	}
 	switch head[0] {
 	case bind:
 		if falls(p.befalls(q.from).Conflict) {
