@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -17,11 +17,13 @@ func (s *server) accounts() {
 	register(s, endpoint{method: http.MethodGet, path: "/accounts", id: "list-accounts", tag: "Accounts",
 		summary: "List accounts", access: seer}, s.listAccounts)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts", id: "add-account", tag: "Accounts",
-		summary: "Add an account", access: operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addAccount)
+		summary: "Add an account", access: operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
+		drafted(s, (*server).addAccount))
 	register(s, endpoint{method: http.MethodGet, path: "/accounts/{account}", id: "get-account", tag: "Accounts",
 		summary: "Show an account", access: seer, errors: []int{http.StatusNotFound}}, s.getAccount)
 	register(s, endpoint{method: http.MethodPatch, path: "/accounts/{account}", id: "limit-account", tag: "Accounts",
-		summary: "Change an account's name, limits or tariff, or block it", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.limitAccount)
+		summary: "Change an account's name, limits or tariff, or block it", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		drafted(s, (*server).limitAccount))
 	register(s, endpoint{method: http.MethodDelete, path: "/accounts/{account}", id: "remove-account", tag: "Accounts",
 		summary: "Remove an account", doc: "It must have no money, no calls that go on, and no rooms, SIP users, numbers and callbacks. Its ledger and records stay readable, and it can be restored.",
 		access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeAccount)

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/api/password"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
@@ -89,6 +89,8 @@ type server struct {
 	refusals  refusals      // of who has a token
 	strangers refusals      // of others, who are not to use up the room of these
 	workbooks chan struct{} // that are being made
+	// rescheduled are the rooms whose schedules a draft has changed.
+	rescheduled []store.Room
 }
 
 // New makes the handler of everything under /api/.

@@ -49,9 +49,16 @@ type origins map[store.ParticipantID]callflow.Origin
 
 func (o origins) Origins([]store.ParticipantID) map[store.ParticipantID]callflow.Origin { return o }
 
-// withoutDatabase is a fixture whose node hosts a conference of customer one, with a host and a guest whose number is
-// withheld. Then the database goes.
+// withoutDatabase is withConference, after which the database goes.
 func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
+	f, c, guest = withConference(t, func(f *fixture) conference.Store { return f.journal })
+	f.must(f.store.Close())
+	return f, c, guest
+}
+
+// withConference is a fixture whose node hosts a conference of customer one, with a host and a guest whose number is
+// withheld. The node writes about it to records.
+func withConference(t *testing.T, records func(*fixture) conference.Store) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
 	f = newFixture(t, false)
 	self := store.Place{Site: "here", Node: "n1"}
 	r, err := replica.Open(t.Context(), replica.DefaultConfig(filepath.Join(t.TempDir(), "copy.db")), f.store, f.clock, hclog.NewNullLogger())
@@ -62,7 +69,7 @@ func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest 
 	prompts, err := prompt.Load()
 	f.must(err)
 	ticks := engine.New(1)
-	host := conference.NewHost(conference.Config{Place: self, Engine: ticks, Store: f.journal, Prompts: prompts, Clock: f.clock, Logger: hclog.NewNullLogger()})
+	host := conference.NewHost(conference.Config{Place: self, Engine: ticks, Store: records(f), Prompts: prompts, Clock: f.clock, Logger: hclog.NewNullLogger()})
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 2)
 	go func() { done <- ticks.Run(ctx) }()
@@ -89,7 +96,6 @@ func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest 
 	f.config.Focus = func(at store.Place) Focus { return everywhere.At(at) }
 	f.config.Nodes, f.config.Hosted = everywhere, host.Hosted
 	f.server.Config.Handler = New(f.config)
-	f.must(f.store.Close())
 	return f, c, guest
 }
 
@@ -207,7 +213,8 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 		status, body := f.ask("operator", method, path, bodies(f.one)[op.OperationID])
 		named := status == http.StatusServiceUnavailable && strings.Contains(body, errAway.Error())
 		switch {
-		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events", "jambonz"}, op.Tags[0]) && op.OperationID != "remove-node", strings.HasSuffix(path, "/streams"):
+		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events", "jambonz"}, op.Tags[0]) && op.OperationID != "remove-node", strings.HasSuffix(path, "/streams"),
+			op.OperationID == "call-into-room", op.OperationID == "connect-numbers":
 			if named {
 				t.Errorf("%s needs no database: %s", name, body)
 			}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/store"
@@ -22,17 +22,17 @@ type Inviter interface {
 func (s *server) callOuts() {
 	register(s, endpoint{method: http.MethodPost, path: "/rooms/{room}/calls", id: "call-into-room", tag: "Rooms",
 		summary: "Call people into a room's conference", doc: "Each hears who calls, and joins by a key. The room's account pays. The answer comes when the telephones begin to ring; the traces of the calls tell what becomes of them.",
-		access: manager, status: http.StatusAccepted, errors: []int{http.StatusNotFound}}, s.callIntoRoom)
+		access: manager, asks: true, status: http.StatusAccepted, errors: []int{http.StatusNotFound}}, s.callIntoRoom)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/connections", id: "connect-numbers", tag: "Calls",
 		summary: "Connect two numbers", doc: "Calls the first and, when that has answered, the second. Both calls end when one of them does. The account pays for both.",
-		access: manager, status: http.StatusAccepted, errors: []int{http.StatusPaymentRequired, http.StatusNotFound, http.StatusConflict}}, s.connectNumbers)
+		access: manager, asks: true, status: http.StatusAccepted, errors: []int{http.StatusPaymentRequired, http.StatusNotFound, http.StatusConflict}}, s.connectNumbers)
 }
 
 func (s *server) connectNumbers(ctx context.Context, in *struct {
 	Named
 	Body v1.NewConnection
 }) (*reply[v1.Connecting], error) {
-	account, err := s.account(ctx, in.Account)
+	account, err := s.copiedAccount(ctx, in.Account)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (s *server) callIntoRoom(ctx context.Context, in *struct {
 	InRoom
 	Body v1.NewCalls
 }) (*reply[v1.Page[v1.CalledNumber]], error) {
-	room, err := s.Store.Room(ctx, callerOf(ctx).scope, in.id())
+	room, err := s.Copy.Room(ctx, callerOf(ctx).scope, in.id())
 	if err != nil {
 		return nil, err
 	}

@@ -2,13 +2,14 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"time"
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -100,6 +101,11 @@ func (s *server) getCall(ctx context.Context, in *struct {
 	Call string `path:"call" maxLength:"64" doc:"Id"`
 }) (*reply[v1.CallTrace], error) {
 	c, steps, err := s.Store.Call(ctx, callerOf(ctx).scope, store.CallID(in.Call))
+	if errors.Is(err, store.ErrNotFound) {
+		if trace, found := s.unrecordedCall(ctx, store.CallID(in.Call)); found {
+			return &reply[v1.CallTrace]{trace}, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

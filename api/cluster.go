@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 )
 
 func (s *server) cluster() {

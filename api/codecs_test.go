@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/media/codec"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -67,12 +67,14 @@ func (s *server) listConferences(ctx context.Context, in *struct {
 		}
 		return s.Store.ListConferences(ctx, scope, store.RoomID(in.Room), in.Ended, page)
 	})
+	q := conference.Question{Scope: scope, Room: store.RoomID(in.Room), Page: page}
 	if errors.Is(err, errAway) && !in.Ended {
-		return s.listRunning(ctx, conference.Question{Scope: scope, Room: store.RoomID(in.Room), Page: page}, in.RoomName), nil
+		return s.listRunning(ctx, q, in.RoomName), nil
 	}
 	if err != nil {
 		return nil, err
 	}
+	rows = s.withUnrecorded(ctx, rows, q, in.RoomName)
 	return pageOf(page, rows, func(c store.Conference) string { return string(c.ID) }, conferenceView), nil
 }
 
@@ -85,6 +87,10 @@ func (s *server) getConference(ctx context.Context, in *struct {
 	})
 	if errors.Is(err, errAway) && in.At.IsZero() {
 		state, err = s.runningState(ctx, in.id())
+	} else if in.At.IsZero() && (errors.Is(err, store.ErrNotFound) || err == nil && state.EndedAt.IsZero() && len(state.Participants) == 0) {
+		if c, found := s.atNodes(ctx, conference.Question{Conference: in.id()}); found {
+			state, err = s.stateOf(c)
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -146,18 +152,26 @@ func (s *server) listEvents(ctx context.Context, in *struct {
 	scope := callerOf(ctx).scope
 	if in.After == 0 && in.Limit == 0 {
 		rows, err := s.Store.ConferenceEvents(ctx, scope, in.id(), time.Time{})
-		return whole(rows, eventView), err
+		return whole(rows, eventView), s.historyError(ctx, in.id(), err)
 	}
 	p := store.Page{Limit: cmp.Or(in.Limit, maxPage)}
 	rows, err := s.Store.ConferenceEventsAfter(ctx, scope, in.id(), in.After, p.Limit)
-	return pageOf(p, rows, func(e store.ConferenceEvent) string { return strconv.FormatInt(e.Seq, 10) }, eventView), err
+	return pageOf(p, rows, func(e store.ConferenceEvent) string { return strconv.FormatInt(e.Seq, 10) }, eventView), s.historyError(ctx, in.id(), err)
+}
+
+// historyError is nil for a conference in progress whose history has not reached the database yet.
+func (s *server) historyError(ctx context.Context, id store.ConferenceID, err error) error {
+	if _, found := s.unrecorded(ctx, err, conference.Question{Conference: id}); found {
+		return nil
+	}
+	return err
 }
 
 func eventView(e store.ConferenceEvent) v1.ConferenceEvent {
 	return v1.ConferenceEvent{Seq: e.Seq, At: e.At, Kind: e.Kind, ParticipantID: string(e.ParticipantID), By: e.By, Detail: e.Detail}
 }
 
-// findConference asks this node, the database, and without that all nodes.
+// findConference asks this node, the database, and all nodes if that does not answer or has no row yet.
 func (s *server) findConference(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
 	if c, found := s.Hosted(callerOf(ctx).scope, id); found {
 		return c, nil
@@ -168,6 +182,9 @@ func (s *server) findConference(ctx context.Context, id store.ConferenceID) (sto
 	if errors.Is(err, errAway) {
 		found, err := s.findRunning(ctx, conference.Question{Conference: id})
 		return found.Row, err
+	}
+	if running, found := s.unrecorded(ctx, err, conference.Question{Conference: id}); found {
+		return running.Row, nil
 	}
 	return c, err
 }

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -28,8 +28,9 @@ type Switchboard interface {
 	Board() *control.Board
 }
 
-// Copy is the store or, while that does not answer, the node's copy of it.
+// Copy reads from the store, or from the node's replica while the database is far or does not answer.
 type Copy interface {
+	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
@@ -219,7 +220,9 @@ func targetOf(to v1.Target) (verb.Target, error) {
 // copiedAccount finds an account by id or name, also while the database does not answer.
 func (s *server) copiedAccount(ctx context.Context, idOrName string) (store.Account, error) {
 	if scope := callerOf(ctx).scope; uuid.Validate(idOrName) == nil {
-		return s.Copy.Account(ctx, scope, store.AccountID(idOrName))
+		if a, err := s.Copy.Account(ctx, scope, store.AccountID(idOrName)); !errors.Is(err, store.ErrNotFound) {
+			return a, err
+		}
 	}
 	return s.Copy.AccountByName(ctx, callerOf(ctx).scope, idOrName)
 }

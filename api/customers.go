@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -12,11 +12,13 @@ func (s *server) customers() {
 	register(s, endpoint{method: http.MethodGet, path: "/customers", id: "list-customers", tag: "Customers",
 		summary: "List customers", access: seer}, s.listCustomers)
 	register(s, endpoint{method: http.MethodPost, path: "/customers", id: "add-customer", tag: "Customers",
-		summary: "Add a customer", access: operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addCustomer)
+		summary: "Add a customer", access: operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
+		drafted(s, (*server).addCustomer))
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}", id: "get-customer", tag: "Customers",
 		summary: "Show a customer", access: seer, errors: []int{http.StatusNotFound}}, s.getCustomer)
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}", id: "edit-customer", tag: "Customers",
-		summary: "Rename a customer", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editCustomer)
+		summary: "Rename a customer", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		drafted(s, (*server).editCustomer))
 	register(s, endpoint{method: http.MethodDelete, path: "/customers/{customer}", id: "remove-customer", tag: "Customers",
 		summary: "Remove a customer", doc: "It must have no accounts, numbers, people, tokens and webhooks. What it had stays readable, and it can be restored.",
 		access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeCustomer)

@@ -14,6 +14,8 @@
 //  4. If the store changes a new type for it, add that to picture (differences.go), for the audit trail.
 //  5. In the handler, take the [store.Scope] of the caller from the context, and pass it to every
 //     call of the store. So what belongs to another customer is not found.
+//  6. If the handler uses only what [store.Draft] has, register it as drafted (drafting.go): it then takes fewer round
+//     trips to the database. Imports run the same handlers for all their lines on one draft.
 //
 // The tests read the OpenAPI document, and try each operation as every role and as another
 // customer: also a new one.
@@ -32,6 +34,7 @@
 //
 // Commands to conferences go through the Focus of the node that hosts them. While the database does not
 // answer, all nodes are asked which conferences they host, and who is in (running.go; peers.Everywhere).
+// They are also asked for what has not reached the database yet (unrecorded.go).
 //
 // # Errors
 //

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow"
@@ -108,10 +108,12 @@ func (m someMedia) Qualities(context.Context, []store.Participant) map[store.Par
 	return m
 }
 
-func newFixture(t testing.TB, open bool) *fixture {
+func newFixture(t testing.TB, open bool) *fixture { return fixtureOn(t, sqltest.SQLite(t), open) }
+
+func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f := &fixture{TB: t, clock: clockwork.NewFakeClockAt(time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)), focus: &recordingFocus{}, media: someMedia{},
 		log: &strings.Builder{}, tokens: map[string]string{}}
-	f.store = sqltest.SQLite(t)
+	f.store = s
 	tariff := store.Tariff{ID: store.NewTariffID(), Name: "conferencing", Currency: "USD"}
 	f.must(f.store.CreateTariff(t.Context(), tariff))
 	f.must(f.store.PutRate(t.Context(), store.Rate{TariffID: tariff.ID, Service: store.ServiceConferencing, Price: store.Price{PerMinute: money.MustParse("0.03"), First: time.Minute, Next: time.Minute}}))

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -19,11 +19,13 @@ func (s *server) numbers() {
 	register(s, endpoint{method: http.MethodGet, path: "/numbers", id: "list-numbers", tag: "Access numbers",
 		summary: "List access numbers", doc: "A customer sees its own and those that all customers share.", access: seer}, s.listNumbers)
 	register(s, endpoint{method: http.MethodPost, path: "/numbers", id: "add-number", tag: "Access numbers",
-		summary: "Add an access number", access: operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addNumber)
+		summary: "Add an access number", access: operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
+		drafted(s, (*server).addNumber))
 	register(s, endpoint{method: http.MethodGet, path: "/numbers/{number}", id: "get-number", tag: "Access numbers",
 		summary: "Show an access number", access: seer, errors: []int{http.StatusNotFound}}, s.getNumber)
 	register(s, endpoint{method: http.MethodPatch, path: "/numbers/{number}", id: "edit-number", tag: "Access numbers",
-		summary: "Change an access number", doc: "Calls that go on are not touched.", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editNumber)
+		summary: "Change an access number", doc: "Calls that go on are not touched.", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		drafted(s, (*server).editNumber))
 	register(s, endpoint{method: http.MethodDelete, path: "/numbers/{number}", id: "remove-number", tag: "Access numbers",
 		summary: "Remove an access number", doc: "The last one that leads to rooms by their codes is in use. Calls that go on are not touched.",
 		access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeNumber)

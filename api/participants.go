@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -74,13 +74,14 @@ func (s *server) listParticipants(ctx context.Context, in *struct {
 	Left bool `query:"left" doc:"Those who have left too"`
 }) (*reply[v1.Page[v1.Participant]], error) {
 	var roomless atomic.Bool // then the store has the calls, and only the nodes know that they are in this conference
+	var ended atomic.Bool
 	rows, err := ask(ctx, s.Database, func(ctx context.Context) ([]store.Participant, error) {
 		scope := callerOf(ctx).scope
 		c, err := s.Store.Conference(ctx, scope, in.id())
 		if err != nil {
 			return nil, err
 		}
-		if c.EndedAt.IsZero() && !in.Left {
+		if ended.Store(!c.EndedAt.IsZero()); c.EndedAt.IsZero() && !in.Left {
 			_, err := s.Store.Room(ctx, scope, c.RoomID)
 			roomless.Store(errors.Is(err, store.ErrNotFound))
 		}
@@ -98,6 +99,10 @@ func (s *server) listParticipants(ctx context.Context, in *struct {
 	} else if err == nil && roomless.Load() {
 		if present, unknown := s.runningParticipants(ctx, conference.Question{Conference: in.id()}); unknown == nil {
 			rows = in.cut(present)
+		}
+	} else if err == nil && !ended.Load() || errors.Is(err, store.ErrNotFound) {
+		if c, found := s.atNodes(ctx, conference.Question{Conference: in.id()}); found {
+			rows, err = s.withUnrecordedCallers(ctx, rows, c, in.page())
 		}
 	}
 	if err != nil {
@@ -121,6 +126,8 @@ func (s *server) getParticipant(ctx context.Context, in *InParticipant) (*reply[
 	if errors.Is(err, errAway) {
 		source = s.fromNodes(nil)
 		list, err = s.runningParticipants(ctx, conference.Question{Participant: in.id()})
+	} else if c, found := s.unrecorded(ctx, err, conference.Question{Participant: in.id()}); found {
+		list, err = s.membersOf(ctx, c, func(id store.ParticipantID) bool { return id == in.id() })
 	}
 	if err != nil {
 		return nil, err

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference"
@@ -23,7 +23,7 @@ type Store interface {
 	store.People
 	store.Prompts
 	store.Rooms
-	Together(ctx context.Context, do func(ctx context.Context, tx store.Store) error) error
+	Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error
 	Conferences
 	Accounts
 	Calls

@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"reflect"
 	"strconv"
@@ -22,12 +21,14 @@ func (s *server) rooms() {
 		summary: "List rooms", access: seer}, s.listRooms)
 	register(s, endpoint{method: http.MethodPost, path: "/rooms", id: "add-room", tag: "Rooms",
 		summary: "Add a room", doc: "Codes that are left out are random ones that nobody has. " + guessing,
-		access: manager, status: http.StatusCreated, errors: []int{http.StatusConflict, http.StatusTooManyRequests}}, s.addRoom)
+		access: manager, status: http.StatusCreated, errors: []int{http.StatusConflict, http.StatusTooManyRequests}},
+		drafted(s, (*server).addRoom))
 	register(s, endpoint{method: http.MethodGet, path: "/rooms/{room}", id: "get-room", tag: "Rooms",
 		summary: "Show a room", access: seer, errors: []int{http.StatusNotFound}}, s.getRoom)
 	register(s, endpoint{method: http.MethodPatch, path: "/rooms/{room}", id: "edit-room", tag: "Rooms",
 		summary: "Change a room", doc: "A conference that goes on keeps the settings that it began with; codes, and when it ends, count at once. " + guessing,
-		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusTooManyRequests}}, s.editRoom)
+		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusTooManyRequests}},
+		drafted(s, (*server).editRoom))
 	register(s, endpoint{method: http.MethodDelete, path: "/rooms/{room}", id: "remove-room", tag: "Rooms",
 		summary: "Remove a room", doc: "Its codes are free at once; its past conferences and usage records stay. End its conference first.",
 		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeRoom)
@@ -196,7 +197,8 @@ func (s *server) addRoom(ctx context.Context, in *struct{ Body v1.NewRoom }) (*r
 	if err != nil {
 		return nil, err
 	}
-	if err := s.mayLeadTo(ctx, &in.Body.CodeSpace, a.CustomerID); err != nil {
+	space := in.Body.CodeSpace
+	if err := s.mayLeadTo(ctx, &space, a.CustomerID); err != nil {
 		return nil, err
 	}
 	name, err := store.CleanName(in.Body.Name)
@@ -204,7 +206,7 @@ func (s *server) addRoom(ctx context.Context, in *struct{ Body v1.NewRoom }) (*r
 		return nil, err
 	}
 	now := s.now()
-	r := store.Room{ID: store.NewRoomID(), CustomerID: a.CustomerID, AccountID: a.ID, Name: name, CodeSpace: in.Body.CodeSpace,
+	r := store.Room{ID: store.NewRoomID(), CustomerID: a.CustomerID, AccountID: a.ID, Name: name, CodeSpace: space,
 		HomeSite: s.Place.Site, GuestRole: store.RoleSpeaker, EntrySound: store.SoundTone, ExitSound: store.SoundTone,
 		AnnounceCount: true, Music: true, Recording: store.RecordingSettings{Mode: store.RecordOnDemand}, CreatedAt: now, UpdatedAt: now}
 	if err := s.change(&r, in.Body.RoomSettings); err != nil {
@@ -242,37 +244,29 @@ func (s *server) editRoom(ctx context.Context, in *struct {
 		}
 	}
 	scope := callerOf(ctx).scope
-	for {
-		r, err := s.Store.Room(ctx, scope, in.id())
-		if err != nil {
-			return nil, err
-		}
-		before := r.Schedule
-		if expected != 0 {
-			r.Version = expected
-		}
-		set(&r.Name, in.Body.Name)
-		if err := s.change(&r, in.Body.RoomSettings); err != nil {
-			return nil, err
-		}
-		r.UpdatedAt = s.now()
-		if in.Body.HostCode != nil || in.Body.GuestCode != nil {
-			if err := s.Store.ChooseCodes(ctx, scope, r, r.UpdatedAt); err != nil {
-				return nil, err
-			}
-		}
-		r, err = s.Store.UpdateRoom(ctx, scope, r)
-		if expected == 0 && errors.Is(err, store.ErrVersion) {
-			continue // someone else was faster; this edit comes on top of theirs
-		}
-		if err != nil {
-			return nil, err
-		}
-		if !reflect.DeepEqual(before, r.Schedule) {
-			s.reschedule(ctx, r)
-		}
-		return &reply[v1.Room]{s.roomView(callerOf(ctx))(r)}, nil
+	r, err := s.Store.Room(ctx, scope, in.id())
+	if err != nil {
+		return nil, err
 	}
+	before := r.Schedule
+	r.Version = cmp.Or(expected, r.Version)
+	set(&r.Name, in.Body.Name)
+	if err := s.change(&r, in.Body.RoomSettings); err != nil {
+		return nil, err
+	}
+	r.UpdatedAt = s.now()
+	if in.Body.HostCode != nil || in.Body.GuestCode != nil {
+		if err := s.Store.ChooseCodes(ctx, scope, r, r.UpdatedAt); err != nil {
+			return nil, err
+		}
+	}
+	if r, err = s.Store.UpdateRoom(ctx, scope, r); err != nil {
+		return nil, err
+	}
+	if !reflect.DeepEqual(before, r.Schedule) {
+		s.rescheduled = append(s.rescheduled, r)
+	}
+	return &reply[v1.Room]{s.roomView(callerOf(ctx))(r)}, nil
 }
 
 // expectedVersion is the version that an edit is made on; 0: whatever there is.

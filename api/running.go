@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -28,6 +28,13 @@ func (s *server) fromNodes(silent []peers.Silence) v1.Source {
 
 // listRunning lists conferences in progress, those of rooms with a name if it is not empty.
 func (s *server) listRunning(ctx context.Context, q conference.Question, room string) *reply[v1.Page[v1.Conference]] {
+	list, silent := s.runningPage(ctx, q, room)
+	out := pageOf(q.Page, list, func(c conference.Running) string { return string(c.Row.ID) }, func(c conference.Running) v1.Conference { return conferenceView(c.Row) })
+	out.Body.Source = s.fromNodes(silent)
+	return out
+}
+
+func (s *server) runningPage(ctx context.Context, q conference.Question, room string) ([]conference.Running, []peers.Silence) {
 	page := q.Page
 	if room != "" || page.Newest {
 		q.Page = store.Page{} // nodes know neither
@@ -44,9 +51,7 @@ func (s *server) listRunning(ctx context.Context, q conference.Question, room st
 		})
 		list = list[:min(len(list), page.Limit)]
 	}
-	out := pageOf(page, list, func(c conference.Running) string { return string(c.Row.ID) }, func(c conference.Running) v1.Conference { return conferenceView(c.Row) })
-	out.Body.Source = s.fromNodes(silent)
-	return out
+	return list, silent
 }
 
 // findRunning finds the one conference that is asked about. That there is none cannot be said without the database:
@@ -76,9 +81,14 @@ func (s *server) runningState(ctx context.Context, id store.ConferenceID) (v1.Co
 	if err != nil {
 		return v1.ConferenceState{}, err
 	}
+	state, err := s.stateOf(c)
+	state.Source = s.fromNodes(nil)
+	return state, err
+}
+
+func (s *server) stateOf(c conference.Running) (v1.ConferenceState, error) {
 	state, err := stateAt(c.Row, c.Events, s.now())
 	tellSpeakers(&state, c.Speakers)
-	state.Source = s.fromNodes(nil)
 	return state, err
 }
 
@@ -88,6 +98,11 @@ func (s *server) runningParticipants(ctx context.Context, q conference.Question)
 	if err != nil {
 		return nil, err
 	}
+	return s.membersOf(ctx, c, func(id store.ParticipantID) bool { return q.Participant == "" || q.Participant == id })
+}
+
+// membersOf returns the wanted participants of a conference in progress, by id.
+func (s *server) membersOf(ctx context.Context, c conference.Running, wanted func(store.ParticipantID) bool) ([]store.Participant, error) {
 	events, err := conference.History(c.Events)
 	if err != nil {
 		return nil, fmt.Errorf("read what the node tells of conference %s: %w", c.Row.ID, err)
@@ -95,11 +110,14 @@ func (s *server) runningParticipants(ctx context.Context, q conference.Question)
 	var list []store.Participant
 	var ids []store.ParticipantID
 	for _, m := range roster.Replay(events).Members() {
-		if q.Participant == "" || q.Participant == m.ID {
+		if wanted(m.ID) {
 			list = append(list, store.Participant{ID: m.ID, ConferenceID: c.Row.ID, RoomID: c.Row.RoomID, CustomerID: c.Row.CustomerID,
 				AccountID: c.Row.AccountID, Role: m.Role, Owner: m.Owner, Caller: m.Caller, Focus: c.Row.Focus, JoinedAt: m.JoinedAt})
 			ids = append(ids, m.ID)
 		}
+	}
+	if len(list) == 0 {
+		return nil, nil
 	}
 	known := s.Nodes.Origins(ctx, ids)
 	for i := range list {

@@ -3,10 +3,11 @@ package api
 import (
 	"context"
 	"errors"
+	"math"
 	"net/http"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"
@@ -80,16 +81,37 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 // rescheduleTime bounds how long an edit waits for the conference that goes on.
 const rescheduleTime = 2 * time.Second
 
-// reschedule has the room's conference end as the new schedule says. If its node cannot be told, it ends as
-// the old one did.
-func (s *server) reschedule(ctx context.Context, r store.Room) {
-	ctx, cancel := context.WithTimeout(ctx, rescheduleTime)
-	defer cancel()
-	open, err := s.Store.ListConferences(ctx, store.Scope{}, r.ID, false, store.Page{})
-	for _, c := range open {
-		err = errors.Join(err, s.command(ctx, c.Focus, conference.Command{Verb: conference.Reschedule, Conference: c.ID, Schedule: r.Schedule}))
+// reschedule has the conferences of rooms end as their new schedules say. One whose node cannot be told ends as the
+// old schedule did.
+func (s *server) reschedule(ctx context.Context, rooms []store.Room) {
+	schedules := map[store.RoomID]schedule.Schedule{}
+	for _, r := range rooms {
+		schedules[r.ID] = r.Schedule
+	}
+	q := conference.Question{Page: store.Page{Limit: math.MaxInt32}}
+	if len(rooms) == 1 {
+		q.Room = rooms[0].ID
+	}
+	var open []store.Conference
+	err := s.Store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
+		open = nil
+		for id := range schedules {
+			list, err := d.ListConferences(ctx, store.Scope{}, id, false, store.Page{})
+			if err != nil {
+				return err
+			}
+			open = append(open, list...)
+		}
+		return nil
+	})
+	for _, c := range s.withUnrecorded(ctx, open, q, "") {
+		if changed, found := schedules[c.RoomID]; found {
+			ctx, cancel := context.WithTimeout(ctx, rescheduleTime)
+			err = errors.Join(err, s.command(ctx, c.Focus, conference.Command{Verb: conference.Reschedule, Conference: c.ID, Schedule: changed}))
+			cancel()
+		}
 	}
 	if err != nil {
-		s.logger.Warn("the conference that goes on keeps its end: it could not be told of the room's new schedule", "room", r.ID, "error", err)
+		s.logger.Warn("a running conference keeps its end: it could not be told of its room's new schedule", "room", q.Room, "error", err)
 	}
 }

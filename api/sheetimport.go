@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 )
 
 const (
@@ -20,8 +18,6 @@ const (
 	maxLines = 20_000
 	// maxTitle is how many rows may stand above the names of the columns.
 	maxTitle = 20
-	// together is how many lines are carried out at once. Where one is refused, each is carried out by itself.
-	together = 100
 )
 
 // importRequest is a spreadsheet.
@@ -32,7 +28,7 @@ type importRequest struct {
 	RawBody  []byte `contentType:"application/octet-stream"`
 }
 
-// errNotDone ends a transaction that is not to be kept.
+// errNotDone ends a draft that is not to be saved.
 var errNotDone = errors.New("not to be kept")
 
 func (s *server) importSheet(k sheet) func(context.Context, *importRequest) (*reply[v1.Import], error) {
@@ -47,120 +43,56 @@ func (s *server) importSheet(k sheet) func(context.Context, *importRequest) (*re
 		if err := p.compare(ctx, s); err != nil {
 			return nil, err
 		}
-		if err := p.try(ctx, s); err != nil {
+		if err := p.carryOut(ctx, s, in.DryRun); err != nil {
 			return nil, err
 		}
-		if !in.DryRun {
-			if p.refusals() == 0 {
-				err = p.keep(ctx, s)
-			}
-			if n := p.refusals(); err == nil && n > 0 {
-				err = p.refusal(n)
-			}
-			if err != nil {
-				return nil, err
-			}
+		if n := p.refusals(); n > 0 && !in.DryRun {
+			return nil, p.refusal(n)
 		}
 		return &reply[v1.Import]{p.report(in.DryRun)}, nil
 	}
 }
 
-// try carries the lines out, some at a time, in transactions that come to nothing: SQLite has nobody else write
-// meanwhile.
-func (p *plan) try(ctx context.Context, s *server) error {
-	var after aftermath
-	for part := range slices.Chunk(p.steps, together) {
-		err := s.Store.Together(ctx, func(ctx context.Context, tx store.Store) error {
-			if err := p.carryOut(ctx, part, tx, s.within(tx, &after)); err != nil {
+// carryOut does what the lines say on a draft, and notes which are refused. It saves the draft if none is.
+func (p *plan) carryOut(ctx context.Context, s *server, dry bool) error {
+	requests := make([][]request, len(p.steps))
+	for i, step := range p.steps {
+		if step.why == nil && (len(step.body) > 0 || step.is == nil) {
+			requests[i], step.why = p.sheet.requests(step)
+		}
+	}
+	err := s.draft(ctx, func(ctx context.Context, s *server) (fails error) {
+		for i, step := range p.steps {
+			err := ctx.Err()
+			if err != nil {
 				return err
 			}
-			return errNotDone
-		})
-		if !errors.Is(err, errNotDone) {
-			return err
-		}
-	}
-	return s.countGuesses(ctx, after)
-}
-
-// countGuesses counts codes of others that a customer has learned of.
-func (s *server) countGuesses(ctx context.Context, after aftermath) error {
-	for _, r := range after.refused {
-		if err := s.Store.ChooseCodes(ctx, callerOf(ctx).scope, r, s.now()); errors.Is(err, store.ErrRandomOnly) {
-			return err
-		}
-	}
-	return nil
-}
-
-// keep carries all lines out in one transaction, unless one is refused after all.
-func (p *plan) keep(ctx context.Context, s *server) error {
-	var after aftermath
-	err := s.Store.Together(ctx, func(ctx context.Context, tx store.Store) error {
-		after = aftermath{}
-		if err := p.carryOut(ctx, p.steps, tx, s.within(tx, &after)); err != nil {
-			return err
-		}
-		if p.refusals() > 0 {
-			return errNotDone
-		}
-		return nil
-	})
-	if errors.Is(err, errNotDone) {
-		return s.countGuesses(ctx, after)
-	}
-	if err != nil {
-		return err
-	}
-	for _, order := range after.orders {
-		if err := order(ctx); err != nil {
-			s.logger.Warn("a conference that goes on was not told what an import has changed", "error", err)
-		}
-	}
-	return nil
-}
-
-// carryOut does what some lines say, in a transaction, and notes which are refused.
-func (p *plan) carryOut(ctx context.Context, steps []*step, tx store.Store, s *server) error {
-	var todo []*step
-	for _, step := range steps {
-		if step.failed = nil; step.why == nil && (len(step.body) > 0 || step.is == nil) {
-			todo = append(todo, step)
-		}
-	}
-	for part := range slices.Chunk(todo, together) {
-		err := tx.Together(ctx, func(ctx context.Context, _ store.Store) error {
-			for _, step := range part {
-				if err := p.do(ctx, s, step); err != nil {
-					return err
+			for _, do := range requests[i] {
+				if err = do(ctx, s); err != nil {
+					break
 				}
 			}
-			return nil
-		})
-		if err == nil {
-			continue
+			step.failed, err = refusalOf(err)
+			fails = cmp.Or(fails, err)
 		}
-		if _, fails := refusalOf(err); fails != nil {
-			return fails
+		if fails == nil && (dry || p.refusals() > 0) {
+			return errNotDone
 		}
-		for _, step := range part {
-			err := tx.Together(ctx, func(ctx context.Context, _ store.Store) error { return p.do(ctx, s, step) })
-			if step.failed, err = refusalOf(err); err != nil {
-				return err
-			}
-		}
+		return fails
+	})
+	if errors.Is(err, errNotDone) {
+		return nil
 	}
-	return nil
+	return err
 }
 
-// do carries one line out. What making a thing does not take, changes it then.
-func (p *plan) do(ctx context.Context, s *server, step *step) error {
-	k := p.sheet
+// requests are those that carry a line out. What making a thing does not take, changes it then.
+func (k sheet) requests(step *step) ([]request, error) {
 	if step.is != nil {
-		return k.edit.carryOut(ctx, s, step.of, step.realm, step.body)
+		return []request{k.edit.request(step.of, step.realm, step.body)}, nil
 	}
 	if missing := k.missing(step); missing != "" {
-		return problem(http.StatusUnprocessableEntity, "it has no %s, which a new %s needs", missing, k.one)
+		return nil, problem(http.StatusUnprocessableEntity, "it has no %s, which a new %s needs", missing, k.one)
 	}
 	first, rest := tree{}, tree{}
 	for name, v := range step.body {
@@ -170,10 +102,11 @@ func (p *plan) do(ctx context.Context, s *server, step *step) error {
 			rest[name] = v
 		}
 	}
-	if err := k.add.carryOut(ctx, s, step.name(), "", first); err != nil || len(rest) == 0 {
-		return err
+	list := []request{k.add.request(step.name(), "", first)}
+	if len(rest) > 0 {
+		list = append(list, k.edit.request(step.name(), step.cells["realm"], rest))
 	}
-	return k.edit.carryOut(ctx, s, step.name(), step.cells["realm"], rest)
+	return list, nil
 }
 
 // missing is the column that a line lacks for something new; empty: none.

@@ -5,11 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
@@ -72,7 +73,7 @@ func (k sheet) headings() string {
 
 // headed finds the columns that a row names, and says how many there are; 0: the row is not their head.
 func (k sheet) headed(row spreadsheet.Row) (*plan, int) {
-	p, n := &plan{sheet: k, columns: make([]int, len(k.columns)), names: map[string]string{}}, 0
+	p, n := &plan{sheet: k, columns: make([]int, len(k.columns))}, 0
 	for i := range p.columns {
 		p.columns[i] = -1
 	}
@@ -154,24 +155,55 @@ func (p *plan) add(rows []spreadsheet.Row) {
 
 // compare finds what there is, and what each line changes of it.
 func (p *plan) compare(ctx context.Context, s *server) error {
-	for _, step := range p.steps {
-		if step.why != nil {
+	steps := slices.DeleteFunc(slices.Clone(p.steps), func(s *step) bool { return s.why != nil })
+	err := s.draft(ctx, func(ctx context.Context, s *server) (fails error) {
+		for _, step := range steps {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			is, err := p.sheet.find(ctx, s, step.line)
+			if err == nil && is == nil {
+				err = step.missing(p.sheet.one)
+			}
+			step.is = is
+			step.why, err = refusalOf(err)
+			fails = cmp.Or(fails, err)
+		}
+		return fails
+	})
+	if err != nil {
+		return err
+	}
+	steps = slices.DeleteFunc(steps, func(s *step) bool { return s.why != nil })
+	views := make([]tree, len(steps))
+	for i, step := range steps {
+		if step.is != nil {
+			views[i] = treeOf(step.is)
+		}
+	}
+	if p.names, err = s.Store.Names(ctx, p.references(views)); err != nil {
+		return err
+	}
+	for i, step := range steps {
+		p.prepare(s, step, views[i])
+	}
+	return nil
+}
+
+// references are the ids that the views have in the file's columns.
+func (p *plan) references(views []tree) []string {
+	ids := map[string]bool{}
+	for i, c := range p.sheet.columns {
+		if c.form != referenceCell || p.columns[i] < 0 {
 			continue
 		}
-		is, err := p.sheet.find(ctx, s, step.line)
-		if err == nil && is == nil {
-			err = step.missing(p.sheet.one)
-		}
-		if step.why, err = refusalOf(err); err != nil {
-			return err
-		}
-		if step.is = is; step.why == nil {
-			if err := p.prepare(ctx, s, step); err != nil {
-				return err
+		for _, view := range views {
+			if id, _ := view.at(c.view).(string); id != "" {
+				ids[id] = true
 			}
 		}
 	}
-	return nil
+	return slices.Collect(maps.Keys(ids))
 }
 
 // refusalOf tells why a line is refused from why the whole import fails.
@@ -186,11 +218,9 @@ func refusalOf(err error) (why, fails error) {
 }
 
 // prepare makes the request of a line. It says what is other than there is.
-func (p *plan) prepare(ctx context.Context, s *server, step *step) error {
+func (p *plan) prepare(s *server, step *step, is tree) {
 	step.body = tree{}
-	is := tree{}
 	if step.is != nil {
-		is = treeOf(step.is)
 		step.of, _ = cmp.Or(is.at("id"), is.at("username")).(string)
 		step.realm, _ = is.at("realm").(string)
 	}
@@ -203,15 +233,12 @@ func (p *plan) prepare(ctx context.Context, s *server, step *step) error {
 		v, err := c.form.read(cell, p.commas)
 		if err != nil {
 			step.why = fmt.Errorf("%s %q: %w", c.heading, cell, err)
-			return nil
+			return
 		}
 		old := ""
 		if step.is != nil && c.view != "" {
 			var same bool
-			if old, same, err = p.same(ctx, s, c, v, is.at(c.view)); err != nil {
-				return err
-			}
-			if same {
+			if old, same = p.same(s, c, v, is.at(c.view)); same {
 				continue
 			}
 		}
@@ -226,7 +253,6 @@ func (p *plan) prepare(ctx context.Context, s *server, step *step) error {
 	if step.is != nil {
 		p.complete(step, is, whole)
 	}
-	return nil
 }
 
 // complete adds what has to be given whole to a request that changes some of it.
@@ -246,15 +272,14 @@ func (p *plan) complete(step *step, is tree, changed map[string]bool) {
 }
 
 // same says whether a value is what there is already, and shows that.
-func (p *plan) same(ctx context.Context, s *server, c column, v, is any) (old string, same bool, err error) {
+func (p *plan) same(s *server, c column, v, is any) (old string, same bool) {
 	old, now := c.form.written(is), c.form.written(v)
 	switch c.form {
 	case referenceCell:
 		if old == "" || old == now {
-			return old, old == now, nil
+			return old, old == now
 		}
-		name, err := p.name(ctx, s, old)
-		return name, store.SameName(name, now), err
+		return p.names[old], store.SameName(p.names[old], now)
 	case phoneCell:
 		if typed, err := s.Country.Typed(now); err == nil {
 			now = typed
@@ -266,10 +291,10 @@ func (p *plan) same(ctx context.Context, s *server, c column, v, is any) (old st
 	case listCell:
 		a, b := separated(old), separated(now)
 		if len(a) == len(b) && !slices.ContainsFunc(b, func(text string) bool { return !slices.Contains(a, text) && !slices.Contains(a, s.typed(text)) }) {
-			return old, true, nil
+			return old, true
 		}
 	}
-	return old, old == now, nil
+	return old, old == now
 }
 
 // typed is a telephone number as it is kept; any other text as it is.
@@ -278,14 +303,4 @@ func (s *server) typed(text string) string {
 		return prefix
 	}
 	return text
-}
-
-// name is that of what has an id.
-func (p *plan) name(ctx context.Context, s *server, id string) (string, error) {
-	if name, known := p.names[id]; known {
-		return name, nil
-	}
-	names, err := s.Store.Names(ctx, []string{id})
-	p.names[id] = names[id]
-	return names[id], err
 }

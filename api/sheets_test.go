@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -134,5 +134,18 @@ func TestImportCountsGuesses(t *testing.T) {
 	}
 	if status, text := f.upload("other", "rooms?dryRun=true", file); status != http.StatusTooManyRequests {
 		t.Errorf("%d %s", status, text)
+	}
+}
+
+// A name has a spelling for each of its blanks. An import does not hold those of all its lines, however many they are.
+func TestImportBoundsItsLookups(t *testing.T) {
+	f := newFixture(t, false)
+	var file strings.Builder
+	file.WriteString("name,account\n")
+	for i := range 5000 {
+		fmt.Fprintf(&file, "%d%s,account one\n", i, strings.Repeat(" x", 125))
+	}
+	if status, text := f.upload("customer", "rooms?dryRun=true", file.String()); status != http.StatusUnprocessableEntity || !strings.Contains(text, "divide it") {
+		t.Errorf("%d %.200s", status, text)
 	}
 }

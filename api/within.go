@@ -6,13 +6,10 @@ import (
 	"errors"
 	"net/http"
 	"reflect"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/store"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 )
 
 // operationFor carries out an operation of the API for something that is not a request of its own: a line of a
@@ -52,8 +49,19 @@ func (o *operationFor) prepare(r huma.Registry) {
 // takes says whether a request may have the field that a path begins with.
 func (o operationFor) takes(name string) bool { return o.schema.Properties[name] != nil }
 
-// carryOut checks the body, and has it done.
-func (o operationFor) carryOut(ctx context.Context, s *server, of, realm string, body tree) error {
+// request checks a body, and returns the function that carries the operation out, or that returns what is wrong.
+func (o operationFor) request(of, realm string, body tree) request {
+	text, err := o.check(body)
+	if err != nil {
+		return func(context.Context, *server) error { return err }
+	}
+	return func(ctx context.Context, s *server) error { return o.run(ctx, s, of, realm, text) }
+}
+
+// request is an operation with its parameters. It may be carried out more than once.
+type request func(context.Context, *server) error
+
+func (o operationFor) check(body tree) ([]byte, error) {
 	for name, p := range o.schema.Properties {
 		if _, given := body[name]; !given && p.Default != nil {
 			body[name] = p.Default
@@ -61,22 +69,22 @@ func (o operationFor) carryOut(ctx context.Context, s *server, of, realm string,
 	}
 	text, err := json.Marshal(body)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var plain any
 	if err := json.Unmarshal(text, &plain); err != nil {
-		return err
+		return nil, err
 	}
 	var wrong huma.ValidateResult
 	huma.Validate(o.registry, o.schema, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, plain, &wrong)
 	if len(wrong.Errors) > 0 {
 		var detail *huma.ErrorDetail
 		if errors.As(wrong.Errors[0], &detail) && detail.Location != "" {
-			return problem(http.StatusUnprocessableEntity, "%s: %s", detail.Location, detail.Message)
+			return nil, problem(http.StatusUnprocessableEntity, "%s: %s", detail.Location, detail.Message)
 		}
-		return problem(http.StatusUnprocessableEntity, "%s", wrong.Errors[0])
+		return nil, problem(http.StatusUnprocessableEntity, "%s", wrong.Errors[0])
 	}
-	return o.run(ctx, s, of, realm, text)
+	return text, nil
 }
 
 // pager gives the page of a list behind a cursor.
@@ -99,46 +107,4 @@ func pagesOf[I, V any](handle func(*server, context.Context, *I) (*reply[v1.Page
 		}
 		return views, out.Body.Next, nil
 	}
-}
-
-// aftermath is what is to be done when a transaction has ended.
-type aftermath struct {
-	// refused are rooms whose codes were refused. That a customer has learned of them counts, though the
-	// transaction comes to nothing.
-	refused []store.Room
-	// orders are those to conferences, if what they follow from was kept.
-	orders []func(context.Context) error
-}
-
-// within is the server whose operations are all carried out in one transaction.
-func (s *server) within(tx store.Store, after *aftermath) *server {
-	inner := &server{Config: s.Config, huma: s.huma, logger: s.logger}
-	inner.Store = inTransaction{tx, after}
-	inner.Focus = func(at store.Place) Focus { return ordersLater{of: s.Focus(at), after: after} }
-	return inner
-}
-
-type inTransaction struct {
-	store.Store
-	after *aftermath
-}
-
-func (t inTransaction) ChooseCodes(ctx context.Context, sc store.Scope, r store.Room, at time.Time) error {
-	err := t.Store.ChooseCodes(ctx, sc, r, at)
-	if err != nil {
-		t.after.refused = append(t.after.refused, r)
-	}
-	return err
-}
-
-// ordersLater takes the orders that changes of the database bring with them; there are no others.
-type ordersLater struct {
-	Focus
-	of    Focus
-	after *aftermath
-}
-
-func (f ordersLater) Do(_ context.Context, k conference.Command) error {
-	f.after.orders = append(f.after.orders, func(ctx context.Context) error { return f.of.Do(ctx, k) })
-	return nil
 }

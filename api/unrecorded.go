@@ -1,0 +1,88 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A node that is far from the database writes conferences, participants and calls through its journal, so their rows
+// arrive after the callers are in. Until then the nodes complete what the database says.
+
+// unrecordedTimeout is how long an answer of the database waits for the nodes. Without them it stands as it is.
+const unrecordedTimeout = time.Second
+
+// unrecorded finds the conference that the nodes are asked about, if the database has answered with ErrNotFound.
+func (s *server) unrecorded(ctx context.Context, answer error, q conference.Question) (conference.Running, bool) {
+	if !errors.Is(answer, store.ErrNotFound) {
+		return conference.Running{}, false
+	}
+	return s.atNodes(ctx, q)
+}
+
+func (s *server) atNodes(ctx context.Context, q conference.Question) (conference.Running, bool) {
+	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
+	defer cancel()
+	c, err := s.findRunning(ctx, q)
+	return c, err == nil
+}
+
+// withUnrecorded adds the conferences that only nodes know to a page of the database's.
+func (s *server) withUnrecorded(ctx context.Context, rows []store.Conference, q conference.Question, room string) []store.Conference {
+	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
+	defer cancel()
+	running, _ := s.runningPage(ctx, q, room)
+	exact := slices.ContainsFunc(rows, func(c store.Conference) bool { return c.RoomName == room })
+	for _, c := range running {
+		if room == "" || !exact || c.Row.RoomName == room {
+			rows = append(rows, c.Row)
+		}
+	}
+	return merged(rows, q.Page, func(c store.Conference) store.ConferenceID { return c.ID })
+}
+
+// withUnrecordedCallers adds the callers that only nodes know to a page of a conference's participants.
+func (s *server) withUnrecordedCallers(ctx context.Context, rows []store.Participant, c conference.Running,
+	page store.Page) ([]store.Participant, error) {
+	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
+	defer cancel()
+	listed := map[store.ParticipantID]bool{}
+	for _, p := range rows {
+		listed[p.ID] = true
+	}
+	full := len(rows) == page.Limit
+	more, err := s.membersOf(ctx, c, func(id store.ParticipantID) bool {
+		return !listed[id] && string(id) > page.After && (!full || id < rows[len(rows)-1].ID)
+	})
+	more = slices.DeleteFunc(more, func(p store.Participant) bool { return p.CallID == "" }) // a program, which never has a row
+	return merged(append(rows, more...), page, func(p store.Participant) store.ParticipantID { return p.ID }), err
+}
+
+// merged makes one page of the rows of several. Of those with the same id it keeps the first.
+func merged[T any, ID ~string](rows []T, page store.Page, id func(T) ID) []T {
+	slices.SortStableFunc(rows, func(a, b T) int {
+		if page.Newest {
+			a, b = b, a
+		}
+		return cmp.Compare(id(a), id(b))
+	})
+	rows = slices.CompactFunc(rows, func(a, b T) bool { return id(a) == id(b) })
+	return rows[:min(len(rows), page.Limit)]
+}
+
+// unrecordedCall is the trace, without steps, of a call that only its node knows.
+func (s *server) unrecordedCall(ctx context.Context, id store.CallID) (v1.CallTrace, bool) {
+	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
+	defer cancel()
+	c, err := s.Switchboard.Board().Find(ctx, control.Filter{Scope: callerOf(ctx).scope, Call: id})
+	call := store.Call{ID: c.ID, SIPCallID: c.SIPCallID, CustomerID: c.Customer, Direction: c.Direction, From: c.From, To: c.To,
+		Node: c.Node, StartedAt: c.StartedAt, AnsweredAt: c.AnsweredAt}
+	return v1.CallTrace{Call: callView(call), Steps: []v1.CallStep{}}, err == nil
+}
