@@ -53,7 +53,7 @@ type Callbacks interface {
 type Traces interface {
 	PutCall(ctx context.Context, c store.Call) error
 	AppendCallSteps(ctx context.Context, steps []store.CallStep) error
-	MoveParticipant(ctx context.Context, id store.ParticipantID, to store.ConferenceID, focus store.Place, epoch uint64) error
+	MoveStay(ctx context.Context, m store.Move) error
 }
 
 // Locator says where a room's conference runs.

@@ -213,7 +213,7 @@ func (c *call) arrive(leg *focusLeg, where sites.Assignment, conf store.Conferen
 
 // settleIn notes where the stay goes on. Who has not heard the others meanwhile is told that they are back.
 func (c *call) settleIn(in membership, where sites.Assignment, conf store.Conference, heard bool) {
-	c.traceMove(where, conf.ID)
+	c.traceMove(where, conf)
 	c.moved(where, conf)
 	if !heard && !c.onHold() {
 		in.Hold(false) // it may have resumed on its way back into a conference that still has it on hold
@@ -240,10 +240,12 @@ func (c *call) reserveAndDial(ctx context.Context, where sites.Assignment, a con
 }
 
 // traceMove has all nodes know where the caller is found.
-func (c *call) traceMove(where sites.Assignment, conf store.ConferenceID) {
-	p := c.stay.Participant.ID
-	c.engine.traces.Put(outbox.Write{What: "move of participant " + string(p), Do: func(ctx context.Context) error {
-		return c.engine.config.Traces.MoveParticipant(ctx, p, conf, where.Focus, where.Epoch)
+func (c *call) traceMove(where sites.Assignment, conf store.Conference) {
+	p := c.stay.Participant
+	p.In(conf)
+	m := store.Move{ID: p.ID, To: conf.ID, Focus: where.Focus, Epoch: where.Epoch, Opened: p.Opened}
+	c.engine.traces.Put(outbox.Write{What: "move of participant " + string(p.ID), Do: func(ctx context.Context) error {
+		return c.engine.config.Traces.MoveStay(ctx, m)
 	}})
 }
 

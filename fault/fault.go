@@ -25,6 +25,14 @@ const (
 	ChargedTwice Fault = "charged-twice"
 	// ReservationKept: money that was reserved for a stay is not given back at its end.
 	ReservationKept Fault = "reservation-kept"
+	// LeaseUncounted: the store gives to others what a node has leased.
+	LeaseUncounted Fault = "lease-uncounted"
+	// LeaseUnfenced: a request for a lease that arrives late replaces a newer one.
+	LeaseUnfenced Fault = "lease-unfenced"
+	// LeaseForgetful: a node gives up the part of a lease that it has promised before the store knows of the promise.
+	LeaseForgetful Fault = "lease-forgetful"
+	// LeaseKept: a node that has given a lease back goes on promising from it.
+	LeaseKept Fault = "lease-kept"
 	// MuteLate: who may not speak is heard for some two seconds after a move.
 	MuteLate Fault = "mute-late"
 	// EchoHeard: who speaks hears itself.

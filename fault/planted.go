@@ -12,7 +12,8 @@ import (
 )
 
 var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, NeverTrusted, FocusUnwatched, JournalUnsynced,
-	ChargedTwice, ReservationKept, MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes}
+	ChargedTwice, ReservationKept, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
+	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes}
 
 // planted is the one that the environment names. A wrong name ends the program: who looks
 // for a mistake that is not there learns nothing.

@@ -16,7 +16,7 @@ type Discrepancy struct {
 	Account AccountID
 	Record  ParticipantID // empty: none is concerned
 	// What is wrong: the "balance" of an account, against its entries; what it has "reserved",
-	// against its open stays; the "charge" or the "correction" of a record, against its entries; or
+	// against its open stays and leases; the "charge" or the "correction" of a record, against its entries; or
 	// an entry whose "record" is missing, or is of another "account", or that is in the wrong
 	// "book"; or the "currency" of a record, which is not its account's.
 	What string

@@ -3,36 +3,84 @@ package store
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Batch is what a node has to tell after the store was away: many records at once, each as
-// the method that is named beside it takes it.
+// Batch is many records of a node's journal at once, each as the method that is named beside it takes it.
 type Batch struct {
-	Calls  []Call            // PutCall
-	Steps  []CallStep        // AppendCallSteps
-	Stays  []PromisedStay    // RecordStay
-	Events []ConferenceEvent // AppendConferenceEvents
-	Ends   []XDR             // SettleStay
-	Beats  []NodeRun         // Heartbeat: the run, and HeartbeatAt
-	Trail  []TrailEntry      // PutTrailEntry
+	// Opened are as for OpenConference, but one that has lost to another is recorded as superseded, and not refused.
+	Opened  []Conference
+	Calls   []Call            // PutCall
+	Steps   []CallStep        // AppendCallSteps
+	Stays   []PromisedStay    // RecordStay, TakeStay
+	Refused []Participant     // RefuseStay
+	Moves   []Move            // MoveStay
+	Roles   []RoleChange      // SetParticipantRole
+	Events  []ConferenceEvent // AppendConferenceEvents
+	Ends    []XDR             // SettleStay
+	Closed  []ConferenceEnd   // CloseConference
+	Beats   []NodeRun         // Heartbeat: the run, and HeartbeatAt
+	Trail   []TrailEntry      // PutTrailEntry
+
+	// Receipt, if it is not nil, is filled in when the batch has been delivered.
+	Receipt *Receipt
+}
+
+// Receipt has the outcomes of a batch that its sender may have to act on.
+type Receipt struct {
+	Superseded []ConferenceID  // of Opened: they have lost to another conference of their room
+	Settled    []ParticipantID // of Ends: these records were the first, or the correction
+	Unmoved    []ParticipantID // of Moves: the stays are not known, or have ended
+	Unknown    []ParticipantID // of Roles: the stays are not known yet
 }
 
 // PromisedStay is a stay that began, or was extended, on a node's word.
 type PromisedStay struct {
 	Participant Participant
 	Total       money.Amount // all that is reserved for it
+	Taken       bool         // as for TakeStay
+}
+
+// Move says that a stay goes on in another conference.
+type Move struct {
+	ID     ParticipantID
+	To     ConferenceID
+	Focus  Place
+	Epoch  uint64
+	Opened *Conference `json:",omitempty"` // as Participant.Opened
+}
+
+// RoleChange is a role or ownership that has changed in a conference.
+type RoleChange struct {
+	ID    ParticipantID
+	Role  Role
+	Owner bool
+}
+
+// ConferenceEnd is when and why a conference has ended.
+type ConferenceEnd struct {
+	ID     ConferenceID
+	At     time.Time
+	Reason string
 }
 
 // Empty says whether it holds no record.
 func (b Batch) Empty() bool {
-	return len(b.Calls)+len(b.Steps)+len(b.Stays)+len(b.Events)+len(b.Ends)+len(b.Beats)+len(b.Trail) == 0
+	return len(b.Opened)+len(b.Calls)+len(b.Steps)+len(b.Stays)+len(b.Refused)+len(b.Moves)+len(b.Roles)+
+		len(b.Events)+len(b.Ends)+len(b.Closed)+len(b.Beats)+len(b.Trail) == 0
 }
 
 // Validate says what is wrong with the records, as their own methods would.
 func (b Batch) Validate() error {
 	var errs []error
+	for _, c := range b.Opened {
+		errs = append(errs, about("conference", c.ID, c.Validate()))
+	}
+	for _, p := range b.Refused {
+		errs = append(errs, about("stay", p.ID, p.Validate()))
+	}
 	for _, c := range b.Calls {
 		errs = append(errs, about("call", c.ID, c.Validate()))
 	}

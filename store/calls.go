@@ -81,7 +81,7 @@ type Participant struct {
 	CalledOut bool     `json:",omitzero"`
 	Carriage  Carriage `json:",omitzero"` // of that call
 	// Opened is the conference as its focus has opened it, for a store that has not been told:
-	// the focus may have lost its disk before it could. Nil: it is not known, or was read from
+	// it may still be in the focus's journal, or lost with its disk. Nil: it is not known, or was read from
 	// the store.
 	Opened *Conference `json:",omitempty"`
 	// Places is how many the account may have in conferences when the stay begins; 0: no limit. It is not kept.

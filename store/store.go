@@ -23,14 +23,16 @@ type Store interface {
 	Calls
 	Accounts
 	Usage
+	Leases
 	Webhooks
 	Trail
 	Nodes
 
 	// Deliver records all of a batch in one transaction, or nothing of it. In effect it is
 	// as if each record's own method were called, kind by kind in the order of Batch's
-	// fields, and as often repeated without harm. It takes a few round trips to the
-	// database, however many records there are. Where one is refused it is the error of
+	// fields, and as often repeated without harm. It takes two round trips to the
+	// database however many records there are (three if a balance falls below its warning), and holds
+	// no row between them. Where one is refused it is the error of
 	// that one; to find out which, tell them one by one.
 	Deliver(ctx context.Context, b Batch) error
 
@@ -197,7 +199,7 @@ type Conferences interface {
 	// RoomEpoch is the highest epoch that the room's main conferences have had; 0: none.
 	RoomEpoch(ctx context.Context, room RoomID) (uint64, error)
 	// CloseConference ends it. Closing twice keeps the first end; but EndDrain and EndMoved
-	// take the place of EndSuperseded, for they are why.
+	// take the place of EndSuperseded, for they are why, and so does any end that was not after it.
 	CloseConference(ctx context.Context, id ConferenceID, at time.Time, reason string) error
 	Conference(ctx context.Context, s Scope, id ConferenceID) (Conference, error)
 	// ListConferences lists open ones, or with ended true all of them.
@@ -206,8 +208,9 @@ type Conferences interface {
 	ConferencesNamed(ctx context.Context, s Scope, room string, p Page) ([]Conference, error)
 
 	Participant(ctx context.Context, s Scope, id ParticipantID) (Participant, error)
-	// MoveParticipant says that a stay goes on in another conference. It is
-	// ErrNotFound if it has ended.
+	// MoveStay says that a stay goes on in another conference. It is ErrNotFound if it has ended.
+	MoveStay(ctx context.Context, m Move) error
+	// MoveParticipant is MoveStay for a conference that the store knows.
 	MoveParticipant(ctx context.Context, id ParticipantID, to ConferenceID, focus Place, epoch uint64) error
 	// ListParticipants lists who is in, or with left true also who was.
 	ListParticipants(ctx context.Context, s Scope, conference ConferenceID, left bool, p Page) ([]Participant, error)
@@ -311,7 +314,8 @@ type Accounts interface {
 	Audit(ctx context.Context) (Audit, error)
 }
 
-// Usage is the life of a stay: begun with money reserved, kept up, settled once.
+// Usage is the life of a stay: begun with money reserved, kept up, settled once. A stay's conference is recorded with
+// it if the store does not know it yet (Participant.Opened). Refusals by funds and limits are a [Shortage].
 type Usage interface {
 	// BeginStay records that a participant joined and reserves amount of its
 	// account, in one transaction. ErrInsufficientFunds where

@@ -18,7 +18,7 @@ const (
 	atOnce = 4
 	// window is how many records are in memory. While so many wait, the others stay
 	// on disk.
-	window      = 4096
+	window      = 2 * batchMost
 	attemptTime = 10 * time.Second // for one attempt
 	batchTime   = 30 * time.Second // for one of many records: other nodes deliver too, and wait for each other
 	lastTime    = 5 * time.Second  // for what is left when the node stops
@@ -64,8 +64,9 @@ type delivery struct {
 
 // result is what came of an attempt.
 type result struct {
-	work []record
-	err  error
+	work    []record
+	receipt store.Receipt // of a batch
+	err     error
 }
 
 // loop runs until done or deadline; with a deadline also ends when nothing is left.
@@ -142,32 +143,19 @@ func (d *delivery) attempt(work []record) {
 		if err != nil && ctx.Err() != nil {
 			err = fmt.Errorf("%w: %w", errLate, err)
 		}
-		d.results <- result{work, err}
+		d.results <- result{work: work, err: err}
 		return
 	}
 	ctx, cancel := context.WithTimeout(d.ctx, batchTime)
 	defer cancel()
-	d.results <- result{work, d.try(func() error { return deliverTogether(ctx, d.journal.store, work) })}
+	r := result{work: work}
+	r.err = d.try(func() (err error) { r.receipt, err = deliverTogether(ctx, d.journal.store, work); return err })
+	d.results <- r
 }
 
 // try has a record that panics be refused, and become a dead letter: the node would not get
 // past it in any of its runs.
 func (d *delivery) try(deliver func() error) error { return store.Try(d.journal.logger, deliver) }
-
-// deliverTogether takes two transactions: that of the stays holds their accounts, which other
-// nodes wait for, and is to be short.
-func deliverTogether(ctx context.Context, s Store, work []record) error {
-	var all store.Batch
-	for _, r := range work {
-		r.body.(joiner).join(&all)
-	}
-	stays := store.Batch{Stays: all.Stays, Ends: all.Ends}
-	if err := s.Deliver(ctx, stays); err != nil {
-		return err
-	}
-	all.Stays, all.Ends = nil, nil
-	return s.Deliver(ctx, all)
-}
 
 // finish decides what becomes of records after an attempt.
 func (d *delivery) finish(a result) {
@@ -180,10 +168,12 @@ func (d *delivery) finish(a result) {
 	case a.err == nil:
 		d.schedule.fits(len(a.work), d.journal.clock.Now())
 		for _, r := range a.work {
-			d.finishOne(r, nil)
+			if d.schedule.isTaken(r.Key) { // else one before it waits, and it is delivered again
+				d.finishOne(r, outcome(r.body, a.receipt))
+			}
 		}
 	case store.Answered(a.err):
-		d.journal.logger.Debug("a batch was refused; its records are delivered one by one", "records", len(a.work), "error", a.err)
+		d.journal.logger.Debug("a batch was refused; it is split", "records", len(a.work), "error", a.err)
 		d.schedule.refused(a.work)
 	default:
 		d.journal.failed.Add(1)
@@ -201,6 +191,8 @@ func (d *delivery) finishOne(r record, err error) {
 	case err == nil || errors.Is(err, errSuperseded):
 		j.delivered.Add(1)
 		_ = d.try(func() error { j.tell(r, err); return nil }) // the store has it
+	case errors.Is(err, errNoStay) && d.schedule.postpone(r.Key, j.clock.Now()):
+		return
 	case early(r.body, err) && d.schedule.early(r.Key, j.clock.Now()):
 		j.failed.Add(1)
 		j.logger.Debug("a stay waits for its conference", "key", r.Key, "error", err)
@@ -251,17 +243,17 @@ func (d *delivery) bury(r record, reason error) bool {
 func (j *Journal) tell(r record, err error) {
 	switch b := r.body.(type) {
 	case *conferenceOpened:
-		if errors.Is(err, errSuperseded) {
-			j.logger.Error("a conference was opened while the store was away, although a newer one of the same room existed", "conference", b.Conference.ID, "room", b.Conference.RoomID, "epoch", b.Conference.Epoch)
-			if j.config.Superseded != nil {
-				j.config.Superseded(b.Conference)
-			}
+		if errors.Is(err, errSuperseded) && j.config.Superseded != nil {
+			j.config.Superseded(b.Conference)
 		}
 	case *conferenceClosed:
 		j.forget(string(b.ID))
 	case *stayRecorded:
 		if j.config.Recorded != nil {
 			j.config.Recorded(b.Participant.ID)
+		}
+		if j.config.Reserved != nil {
+			j.config.Reserved(b.Participant.ID, b.Total)
 		}
 	case *staySettled:
 		j.forget(string(b.XDR.ID))

@@ -21,10 +21,9 @@ import (
 type Store interface {
 	OpenConference(ctx context.Context, c store.Conference) error
 	CloseConference(ctx context.Context, id store.ConferenceID, at time.Time, reason string) error
-	CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error
 	AppendConferenceEvents(ctx context.Context, events []store.ConferenceEvent) error
 	SetParticipantRole(ctx context.Context, id store.ParticipantID, r store.Role, owner bool) error
-	MoveParticipant(ctx context.Context, id store.ParticipantID, to store.ConferenceID, focus store.Place, epoch uint64) error
+	MoveStay(ctx context.Context, m store.Move) error
 	PutCall(ctx context.Context, c store.Call) error
 	AppendCallSteps(ctx context.Context, steps []store.CallStep) error
 	BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error
@@ -62,6 +61,10 @@ type Config struct {
 	// They are called by Run, and must not wait. nil: nobody is told.
 	Recorded, Settled func(store.ParticipantID)
 	Superseded        func(store.Conference)
+	// Reserved is told, like Recorded, that the store has reserved total for a stay.
+	Reserved func(id store.ParticipantID, total money.Amount)
+	// Deferred reports whether conferences are opened without asking the store; nil: never.
+	Deferred func() bool
 	// Gather is how long records wait for others while many come, so that the store has fewer transactions; 0: not at all.
 	Gather time.Duration
 }
@@ -266,16 +269,16 @@ func (j *Journal) gone(key string, b body) {
 	}
 }
 
-// flushed waits until nothing of the key is among what waits, or ctx is done.
+// flushed waits until the records of a key that wait now are gone, or ctx is done.
 func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 	j.mu.Lock()
-	w := waits[key]
+	passed := waits.barrier(key)
 	j.mu.Unlock()
-	if w == nil {
+	if passed == nil {
 		return nil
 	}
 	select {
-	case <-w.none:
+	case <-passed:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -286,14 +289,14 @@ func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 // or until ctx is done.
 func (j *Journal) Drained(ctx context.Context) error {
 	j.mu.Lock()
-	var all []*waiting
-	for _, w := range j.pending {
-		all = append(all, w)
+	var all []<-chan struct{}
+	for key := range j.pending {
+		all = append(all, j.pending.barrier(key))
 	}
 	j.mu.Unlock()
-	for _, w := range all {
+	for _, passed := range all {
 		select {
-		case <-w.none:
+		case <-passed:
 		case <-ctx.Done():
 			return fmt.Errorf("wait for the journal: %w", ctx.Err())
 		}

@@ -268,9 +268,10 @@ func TestRecordsAreReadBack(t *testing.T) {
 	quality := x
 	quality.Quality = json.RawMessage(`{"loss":0.5}`)
 	bodies := []body{
-		&conferenceOpened{c}, &conferenceClosed{c.ID, t0, "empty"},
+		&conferenceOpened{c}, &conferenceClosed{ID: c.ID, At: t0, Reason: "empty"},
 		&conferenceEvents{[]store.ConferenceEvent{{ConferenceID: c.ID, Seq: 1, At: t0, Kind: "x", Detail: json.RawMessage(`{"a":1}`)}, {ConferenceID: c.ID, Seq: 2, At: t0, Kind: "y"}}},
-		&roleChanged{p.ID, store.RoleModerator, true}, &participantMoved{p.ID, "c2", store.Place{Site: "b", Node: "n"}, 7},
+		&roleChanged{ID: p.ID, Role: store.RoleModerator, Owner: true},
+		&participantMoved{ID: p.ID, To: c.ID, Focus: store.Place{Site: "b", Node: "n"}, Epoch: 7, Opened: &c},
 		&callPut{store.Call{ID: "c", StartedAt: t0, SIPStatus: 200}},
 		&callSteps{[]store.CallStep{{CallID: "c", Seq: 1, At: t0, Step: "s", Outcome: "ok", Detail: "\u2028<&>"}}},
 		&stayRecorded{p, money.Unit, 1}, &stayTaken{p, money.Unit}, &staySettled{x}, &staySettled{quality}, &stayRefused{p}, &stayDiscarded{x},

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -20,28 +21,18 @@ type body interface {
 // errSuperseded: delivered, but the conference had lost to one of a higher epoch.
 var errSuperseded = errors.New("superseded")
 
+// errNoStay: a role is of a stay that the store does not know. The stay may be in the journal of its ingress.
+var errNoStay = fmt.Errorf("the stay of the participant: %w", store.ErrNotFound)
+
 type (
 	conferenceOpened struct{ Conference store.Conference }
-	conferenceClosed struct {
-		ID     store.ConferenceID
-		At     time.Time
-		Reason string
-	}
+	conferenceClosed store.ConferenceEnd
 	conferenceEvents struct{ Events []store.ConferenceEvent }
-	roleChanged      struct {
-		ID    store.ParticipantID
-		Role  store.Role
-		Owner bool
-	}
-	participantMoved struct {
-		ID    store.ParticipantID
-		To    store.ConferenceID
-		Focus store.Place
-		Epoch uint64
-	}
-	callPut      struct{ Call store.Call }
-	callSteps    struct{ Steps []store.CallStep }
-	stayRecorded struct {
+	roleChanged      store.RoleChange
+	participantMoved store.Move
+	callPut          struct{ Call store.Call }
+	callSteps        struct{ Steps []store.CallStep }
+	stayRecorded     struct {
 		Participant store.Participant
 		Total       money.Amount
 		Known       money.Amount // what the store has reserved of it
@@ -71,18 +62,11 @@ type (
 	}
 )
 
+// deliver records a conference that has lost to another, too: it has taken place, and stays refer to it.
 func (b *conferenceOpened) deliver(ctx context.Context, s Store) error {
-	err := s.OpenConference(ctx, b.Conference)
-	if !errors.Is(err, store.ErrStaleEpoch) && !errors.Is(err, store.ErrConflict) {
-		return err
-	}
-	// It has taken place all the same, and stays refer to it.
-	past := b.Conference
-	past.EndedAt, past.EndReason = past.StartedAt, store.EndSuperseded
-	if err := s.OpenConference(ctx, past); err != nil {
-		return err
-	}
-	return errSuperseded
+	var receipt store.Receipt
+	err := s.Deliver(ctx, store.Batch{Opened: []store.Conference{b.Conference}, Receipt: &receipt})
+	return cmp.Or(err, outcome(b, receipt))
 }
 
 func (b *conferenceClosed) deliver(ctx context.Context, s Store) error {
@@ -94,12 +78,16 @@ func (b *conferenceEvents) deliver(ctx context.Context, s Store) error {
 }
 
 func (b *roleChanged) deliver(ctx context.Context, s Store) error {
-	return s.SetParticipantRole(ctx, b.ID, b.Role, b.Owner)
+	err := s.SetParticipantRole(ctx, b.ID, b.Role, b.Owner)
+	if errors.Is(err, store.ErrNotFound) {
+		return errNoStay
+	}
+	return err
 }
 
 // deliver: who has left meanwhile need not be moved.
 func (b *participantMoved) deliver(ctx context.Context, s Store) error {
-	err := s.MoveParticipant(ctx, b.ID, b.To, b.Focus, b.Epoch)
+	err := s.MoveStay(ctx, store.Move(*b))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
@@ -113,28 +101,11 @@ func (b *callSteps) deliver(ctx context.Context, s Store) error {
 }
 
 func (b *stayRecorded) deliver(ctx context.Context, s Store) error {
-	return withConference(ctx, s, b.Participant, func() error { return s.RecordStay(ctx, b.Participant, b.Total) })
+	return s.RecordStay(ctx, b.Participant, b.Total)
 }
 
 func (b *stayTaken) deliver(ctx context.Context, s Store) error {
-	return withConference(ctx, s, b.Participant, func() error { return s.TakeStay(ctx, b.Participant, b.Total) })
-}
-
-// withConference tells of a stay; of its conference first, if the store does not know that. The
-// node that opened it, and has yet to tell, may have lost its disk, and then nobody else ends it.
-func withConference(ctx context.Context, s Store, p store.Participant, tell func() error) error {
-	err := tell()
-	if !errors.Is(err, store.ErrNotFound) || p.Opened == nil {
-		return err
-	}
-	opened := conferenceOpened{*p.Opened}
-	if err := opened.deliver(ctx, s); err != nil && !errors.Is(err, errSuperseded) {
-		return err
-	}
-	if err := s.CloseConferenceOfDeadRun(ctx, p.ConferenceID); err != nil {
-		return err
-	}
-	return tell()
+	return s.TakeStay(ctx, b.Participant, b.Total)
 }
 
 func (b *staySettled) deliver(ctx context.Context, s Store) error {
@@ -181,28 +152,6 @@ func (b *segmentPut) deliver(ctx context.Context, s Store) error { return s.PutS
 
 func (b *trailEntered) deliver(ctx context.Context, s Store) error {
 	return s.PutTrailEntry(ctx, b.Entry)
-}
-
-// joiner is a body that many of may be delivered at once: in effect these do not depend on
-// the order of those of other kinds.
-type joiner interface{ join(b *store.Batch) }
-
-func (b *callPut) join(all *store.Batch)   { all.Calls = append(all.Calls, b.Call) }
-func (b *callSteps) join(all *store.Batch) { all.Steps = append(all.Steps, b.Steps...) }
-func (b *stayRecorded) join(all *store.Batch) {
-	all.Stays = append(all.Stays, store.PromisedStay{Participant: b.Participant, Total: b.Total})
-}
-func (b *conferenceEvents) join(all *store.Batch) { all.Events = append(all.Events, b.Events...) }
-func (b *staySettled) join(all *store.Batch)      { all.Ends = append(all.Ends, b.XDR) }
-func (b *trailEntered) join(all *store.Batch)     { all.Trail = append(all.Trail, b.Entry) }
-func (b *runBeat) join(all *store.Batch) {
-	all.Beats = append(all.Beats, b.run())
-}
-
-// joins says whether a record may be delivered together with others.
-func (r record) joins() bool {
-	_, ok := r.body.(joiner)
-	return ok
 }
 
 // precedes says whether the store has to know of it before it is asked about the same room:

@@ -92,14 +92,18 @@ func (j *Journal) forget(id string) {
 	delete(j.rooms, id)
 }
 
-// OpenConference asks the store, as it says there; if it does not answer the conference is
-// opened on this node's word, and Config.Superseded is told if it should not have been. So it is,
-// too, when ctx is done before the answer: the store may have opened it, and somebody has to end it.
+// OpenConference asks the store, as it says there, unless Config.Deferred says not to. Then, or if the store does not
+// answer, the conference is opened on this node's word, and Config.Superseded is told if it should not have been. So it
+// is, too, when ctx is done before the answer: the store may have opened it, and somebody has to end it.
 func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error {
 	if err := c.Validate(); err != nil {
 		return fmt.Errorf("open conference: %w", err)
 	}
 	key := roomKey(c.RoomID)
+	if j.config.Deferred != nil && j.config.Deferred() && j.append(true, record{Key: key, body: &conferenceOpened{c}}) == nil {
+		j.keep(string(c.ID), key)
+		return nil
+	}
 	asked := false
 	err := j.direct(ctx, key, func(ctx context.Context) error { asked = true; return j.store.OpenConference(ctx, c) })
 	if !store.Answered(err) && (asked || ctx.Err() == nil) {
@@ -113,7 +117,7 @@ func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error 
 
 // CloseConference returns when the end is on the disk.
 func (j *Journal) CloseConference(ctx context.Context, id store.ConferenceID, at time.Time, reason string) error {
-	return j.report(ctx, true, j.keyOf(string(id), conferenceKey(id)), &conferenceClosed{id, at, reason})
+	return j.report(ctx, true, j.keyOf(string(id), conferenceKey(id)), &conferenceClosed{ID: id, At: at, Reason: reason})
 }
 
 // AppendConferenceEvents returns when the events, of any conferences, are on the disk.
@@ -139,12 +143,17 @@ func (j *Journal) AppendConferenceEvents(ctx context.Context, events []store.Con
 
 // SetParticipantRole returns when the change is on the disk.
 func (j *Journal) SetParticipantRole(ctx context.Context, id store.ParticipantID, r store.Role, owner bool) error {
-	return j.report(ctx, false, j.keyOf(string(id), "participant/"+string(id)), &roleChanged{id, r, owner})
+	return j.report(ctx, false, j.keyOf(string(id), "participant/"+string(id)), &roleChanged{ID: id, Role: r, Owner: owner})
 }
 
-// MoveParticipant returns when the move is on the disk.
+// MoveStay returns when the move is on the disk.
+func (j *Journal) MoveStay(ctx context.Context, m store.Move) error {
+	return j.report(ctx, false, j.keyOf(string(m.ID), "participant/"+string(m.ID)), (*participantMoved)(&m))
+}
+
+// MoveParticipant is MoveStay for a conference that the store knows.
 func (j *Journal) MoveParticipant(ctx context.Context, id store.ParticipantID, to store.ConferenceID, focus store.Place, epoch uint64) error {
-	return j.report(ctx, false, j.keyOf(string(id), "participant/"+string(id)), &participantMoved{id, to, focus, epoch})
+	return j.MoveStay(ctx, store.Move{ID: id, To: to, Focus: focus, Epoch: epoch})
 }
 
 // PutCall returns when the call is on the disk.
@@ -169,18 +178,10 @@ func (j *Journal) AppendCallSteps(ctx context.Context, steps []store.CallStep) e
 }
 
 // BeginStay asks the store. An error that is no answer (store.Answered) says that it could
-// not be asked: then the stay may or may not have begun. So it is where the store does
-// not know the conference of another node yet.
+// not be asked: then the stay may or may not have begun. So it is where neither the store
+// nor p.Opened knows the conference of another node.
 func (j *Journal) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
-	key := roomKey(p.RoomID)
-	asked := false
-	err := j.direct(ctx, key, func(ctx context.Context) error { asked = true; return j.store.BeginStay(ctx, p, amount) })
-	if err == nil {
-		j.keep(string(p.ID), key)
-	}
-	if !asked && !store.Answered(err) {
-		return fmt.Errorf("%w: %w", store.ErrNotAsked, err)
-	}
+	err := j.begin(ctx, p, p.Opened == nil, func(ctx context.Context) error { return j.store.BeginStay(ctx, p, amount) })
 	if errors.Is(err, store.ErrNotFound) && j.keyOf(string(p.ConferenceID), "") == "" {
 		return fmt.Errorf("%w: %v", errAhead, err) // not with %w: it is no answer
 	}
@@ -189,9 +190,18 @@ func (j *Journal) BeginStay(ctx context.Context, p store.Participant, amount mon
 
 // BeginCall asks the store, as BeginStay does.
 func (j *Journal) BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error {
-	key := roomKey(p.RoomID)
-	asked := false
-	err := j.direct(ctx, key, func(ctx context.Context) error { asked = true; return j.store.BeginCall(ctx, p, amount, limits) })
+	return j.begin(ctx, p, false, func(ctx context.Context) error { return j.store.BeginCall(ctx, p, amount, limits) })
+}
+
+// begin asks the store to begin a stay; in order, after the records of its room that it may depend on.
+func (j *Journal) begin(ctx context.Context, p store.Participant, inOrder bool, ask func(context.Context) error) (err error) {
+	key, asked := roomKey(p.RoomID), false
+	asking := func(ctx context.Context) error { asked = true; return ask(ctx) }
+	if inOrder {
+		err = j.direct(ctx, key, asking)
+	} else {
+		err = j.guard.Do(ctx, asking)
+	}
 	if err == nil {
 		j.keep(string(p.ID), key)
 	}
@@ -206,11 +216,13 @@ func (j *Journal) TellCallLimit(ctx context.Context, customer store.CustomerID, 
 	return j.guard.Do(ctx, func(ctx context.Context) error { return j.store.TellCallLimit(ctx, customer, l, at) })
 }
 
-// ExtendReservation asks the store, as BeginStay does.
+// ExtendReservation asks the store, as BeginStay does, and again if the stay was still in the journal.
 func (j *Journal) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
-	return j.direct(ctx, j.keyOf(string(id), "participant/"+string(id)), func(ctx context.Context) error {
-		return j.store.ExtendReservation(ctx, id, total)
-	})
+	ask := func(ctx context.Context) error { return j.store.ExtendReservation(ctx, id, total) }
+	if err := j.guard.Do(ctx, ask); !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	return j.direct(ctx, j.keyOf(string(id), "participant/"+string(id)), ask)
 }
 
 // RecordStay records that a stay was promised total, of which the store has reserved known.

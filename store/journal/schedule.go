@@ -13,9 +13,11 @@ const (
 	mostStrikes = 100
 	// earlyMost makes that some 45 minutes for a record that another node's has to precede.
 	earlyMost = 30 * time.Second
-	// batchMost are in a batch: some hundred stays with all that is told of them, which takes
-	// no more round trips than a few stays one by one.
-	batchMost = 1024
+	// batchMost are in a batch: some 400 calls with all that is told of them. A batch takes two round trips whatever
+	// its size, so this bounds how many records a second reach a distant database.
+	batchMost = 4096
+	// splitMost is the size of a failed batch up to which its records are tried one by one. A larger one is halved.
+	splitMost = 8
 	// A transaction costs as much as a dozen records. So after a batch of smallLeast to smallMost, records gather for a while.
 	// With fewer the node is quiet, and with more it is behind.
 	smallLeast, smallMost = 4, 256
@@ -49,6 +51,7 @@ type lane struct {
 	taken    int    // so many of the first are under way
 	alone    int    // so many of the first are delivered one by one: the store refused their batch
 	strikes  int    // how often the first record failed while others succeeded
+	waits    int    // how often the first record was postponed
 	slow     int    // how often of these there was no answer in time
 	seen     uint64 // successes of all when it was last tried
 }
@@ -195,7 +198,7 @@ func (s *schedule) over(key string, answered bool) {
 	l.records = l.records[1:]
 	l.taken--
 	l.alone = max(l.alone-1, 0)
-	l.strikes, l.slow = 0, 0
+	l.strikes, l.slow, l.waits = 0, 0, 0
 	switch {
 	case l.taken > 0: // the others of a batch follow
 	case len(l.records) == 0:
@@ -205,17 +208,18 @@ func (s *schedule) over(key string, answered bool) {
 	}
 }
 
+// isTaken reports whether the first record of a key is under way.
+func (s *schedule) isTaken(key string) bool { return s.lanes[key].taken > 0 }
+
 // refused: the store answered that a record of a batch cannot be taken.
 func (s *schedule) refused(batch []record) {
 	s.split(batch)
 	s.failures, s.notUntil = 0, time.Time{}
 }
 
-// unanswered: a batch was not taken. The next are smaller: it may have been too much for
-// the time.
+// unanswered: a batch was not taken. It may have been too much for the time.
 func (s *schedule) unanswered(batch []record, now time.Time) {
 	s.split(batch)
-	s.room = max(s.room/2, 2)
 	s.fail(now)
 }
 
@@ -227,15 +231,20 @@ func (s *schedule) fits(records int, now time.Time) {
 	s.room = min(2*s.room, batchMost)
 }
 
-// split has each record of a batch delivered by itself, and so it is found out whether one
-// of them is why it was not taken.
+// split has the records of a batch that failed tried first, in batches of half the size, and at last one by one. That
+// finds the record that is the cause, if there is one, in few round trips.
 func (s *schedule) split(batch []record) {
+	var again []*lane
 	for _, r := range batch {
 		if l := s.lanes[r.Key]; l.taken > 0 {
-			l.alone, l.taken = l.taken, 0
-			s.ready = append(s.ready, l)
+			if len(batch) <= splitMost {
+				l.alone = l.taken
+			}
+			l.taken, again = 0, append(again, l)
 		}
 	}
+	s.ready = append(again, s.ready...)
+	s.room = max(len(batch)/2, splitMost)
 }
 
 // fail leaves the store alone for a while.
@@ -278,12 +287,24 @@ func (s *schedule) failed(key string, now time.Time) {
 // false: that has been so too often.
 func (s *schedule) early(key string, now time.Time) bool {
 	l := s.lanes[key]
-	if l.strikes++; l.strikes >= mostStrikes {
+	l.strikes++
+	return s.pause(l, l.strikes, now)
+}
+
+// postpone is early for a record that does not spoil a batch, and so stays in them.
+func (s *schedule) postpone(key string, now time.Time) bool {
+	l := s.lanes[key]
+	l.waits++
+	return s.pause(l, l.waits, now)
+}
+
+func (s *schedule) pause(l *lane, attempts int, now time.Time) bool {
+	if attempts >= mostStrikes {
 		return false
 	}
 	l.taken = 0
 	s.failures, s.notUntil = 0, time.Time{}
-	l.notUntil = now.Add(doubled(pauseFirst, l.strikes, earlyMost))
+	l.notUntil = now.Add(doubled(pauseFirst, attempts, earlyMost))
 	s.paused = append(s.paused, l)
 	return true
 }

@@ -92,7 +92,7 @@ func TestSchedule(t *testing.T) {
 				added[key]++
 				r := record{Key: key, seq: added[key], At: now, body: &conferenceEvents{}}
 				if rapid.IntRange(0, 3).Draw(t, "kind") == 0 {
-					r.body = &conferenceClosed{}
+					r.body = &segmentPut{}
 				}
 				s.add(r)
 			} else {

@@ -1,21 +1,25 @@
 package journal
 
-// tally counts what waits, by key.
+// tally counts the records that wait, by key.
 type tally map[string]*waiting
 
-// waiting is how many records of a key wait.
+// waiting counts the records of a key since it last had none.
 type waiting struct {
+	added, gone int
+	barriers    []barrier // by their counts; at most one for each record
+}
+
+// barrier is passed when so many records are gone.
+type barrier struct {
 	records int
-	none    chan struct{} // closed when there are none
+	passed  chan struct{}
 }
 
 func (t tally) add(key string) {
-	w := t[key]
-	if w == nil {
-		w = &waiting{none: make(chan struct{})}
-		t[key] = w
+	if t[key] == nil {
+		t[key] = &waiting{}
 	}
-	w.records++
+	t[key].added++
 }
 
 // drop counts one less. A key may be unknown: that of a record that has become unreadable.
@@ -24,8 +28,24 @@ func (t tally) drop(key string) {
 	if w == nil {
 		return
 	}
-	if w.records--; w.records == 0 {
-		close(w.none)
+	if w.gone++; len(w.barriers) > 0 && w.barriers[0].records == w.gone {
+		close(w.barriers[0].passed)
+		w.barriers = w.barriers[1:]
+	}
+	if w.gone == w.added {
 		delete(t, key)
 	}
+}
+
+// barrier returns a channel that is closed when the records that wait now are gone, whatever comes after them: a busy
+// room far from the database always has some. It is nil if none waits.
+func (t tally) barrier(key string) <-chan struct{} {
+	w := t[key]
+	if w == nil {
+		return nil
+	}
+	if n := len(w.barriers); n == 0 || w.barriers[n-1].records < w.added {
+		w.barriers = append(w.barriers, barrier{w.added, make(chan struct{})})
+	}
+	return w.barriers[len(w.barriers)-1].passed
 }

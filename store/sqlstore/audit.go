@@ -17,9 +17,11 @@ var checks = []struct{ what, statement string }{
 	{"balance", `SELECT account.id, '', balance, CAST(COALESCE(total, 0) AS BIGINT) FROM account
 		LEFT JOIN (SELECT account_id, SUM(amount) AS total FROM ledger_entry GROUP BY account_id) AS entries ON account_id = account.id
 		WHERE balance <> COALESCE(total, 0) ORDER BY account.id LIMIT $1`},
-	{"reserved", `SELECT account.id, '', account.reserved, CAST(COALESCE(total, 0) AS BIGINT) FROM account
-		LEFT JOIN (SELECT account_id, SUM(reserved) AS total FROM participant WHERE left_at = 0 GROUP BY account_id) AS stays ON account_id = account.id
-		WHERE account.reserved <> COALESCE(total, 0) ORDER BY account.id LIMIT $1`},
+	{"reserved", `SELECT account.id, '', account.reserved, CAST(COALESCE(total, 0) + COALESCE(held, 0) AS BIGINT) FROM account
+		LEFT JOIN (SELECT account_id, SUM(reserved) AS total FROM participant WHERE left_at = 0 GROUP BY account_id) AS stays
+			ON stays.account_id = account.id
+		LEFT JOIN (SELECT account_id, SUM(amount) AS held FROM lease GROUP BY account_id) AS leases ON leases.account_id = account.id
+		WHERE account.reserved <> COALESCE(total, 0) + COALESCE(held, 0) OR leased <> COALESCE(held, 0) ORDER BY account.id LIMIT $1`},
 	{"charge", `SELECT account_id, id, amount, CAST(COALESCE(total, 0) AS BIGINT) FROM xdr
 		LEFT JOIN (SELECT xdr_id, -SUM(amount) AS total FROM ledger_entry WHERE kind = 'usage' AND xdr_id <> '' GROUP BY xdr_id) AS entries ON xdr_id = id
 		WHERE total IS NULL OR amount <> total ORDER BY id LIMIT $1`},

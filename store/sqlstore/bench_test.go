@@ -62,25 +62,20 @@ func benchmarkStay(b *testing.B, s *Store, accounts, callers int) {
 }
 
 // BenchmarkCrowd begins the stays of 100 callers of one account who come at once, with a database
-// that is 20 ms away, by one statement each or by a transaction.
+// that is 20 ms away.
 func BenchmarkCrowd(b *testing.B) {
 	cutter, dsn := newCutter(b, onPostgreSQL.Copy(b))
 	w := newWorld(b, openMigrated(b, dsn))
 	cutter.delay = 10 * time.Millisecond
-	for _, way := range []string{"statement", "transaction"} {
-		b.Run(way, func(b *testing.B) {
-			w.s.dialect.writesWithin = way == "statement"
-			for b.Loop() {
-				var all errgroup.Group
-				for range 100 {
-					p := w.newStay()
-					all.Go(func() error { return w.s.BeginStay(b.Context(), p, 1) })
-				}
-				if err := all.Wait(); err != nil {
-					b.Fatal(err)
-				}
-			}
-		})
+	for b.Loop() {
+		var all errgroup.Group
+		for range 100 {
+			p := w.newStay()
+			all.Go(func() error { return w.s.BeginStay(b.Context(), p, 1) })
+		}
+		if err := all.Wait(); err != nil {
+			b.Fatal(err)
+		}
 	}
 }
 

@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -18,22 +17,34 @@ func scanCall(r scanner) (c store.Call, err error) {
 }
 
 func (s *Store) PutCall(ctx context.Context, c store.Call) error {
-	if err := c.Validate(); err != nil {
-		return fmt.Errorf("record call: %w", err)
-	}
-	return s.transact(ctx, "record call "+string(c.ID), func(q tx) error {
-		return putCalls(ctx, q, []store.Call{c})
-	})
+	return s.deliver(ctx, "record call "+string(c.ID), store.Batch{Calls: []store.Call{c}})
 }
 
-// putCalls inserts or replaces calls, of which no two have the same id.
-func putCalls(ctx context.Context, q tx, calls []store.Call) error {
-	var all [][]any
+// latest is what remains of each call: a statement changes a row once.
+func latest(calls []store.Call) []store.Call {
+	var kept []store.Call
+	place := map[store.CallID]int{}
 	for _, c := range calls {
+		i, known := place[c.ID]
+		switch {
+		case !known:
+			place[c.ID] = len(kept)
+			kept = append(kept, c)
+		case kept[i].EndedAt.IsZero() || !c.EndedAt.IsZero():
+			kept[i] = c
+		}
+	}
+	return kept
+}
+
+// putCalls inserts or replaces calls.
+func putCalls(p *pipeline, calls []store.Call) {
+	var all [][]any
+	for _, c := range latest(calls) {
 		all = append(all, []any{c.ID, c.SIPCallID, c.CustomerID, c.Direction, c.From, c.To, c.Source, c.Transport, c.Node.Site, c.Node.Node,
 			micros(c.StartedAt), micros(c.AnsweredAt), micros(c.EndedAt), c.SIPStatus, c.Cause})
 	}
-	return insertAll(ctx, q, "call", callColumns, `ON CONFLICT (id) DO UPDATE SET sip_call_id = excluded.sip_call_id,
+	p.insert("call", callColumns, `ON CONFLICT (id) DO UPDATE SET sip_call_id = excluded.sip_call_id,
 		customer_id = excluded.customer_id, direction = excluded.direction, from_user = excluded.from_user, to_user = excluded.to_user,
 		source = excluded.source, transport = excluded.transport, site = excluded.site, node = excluded.node,
 		started_at = excluded.started_at, answered_at = excluded.answered_at, ended_at = excluded.ended_at,
@@ -49,20 +60,15 @@ func scanStep(r scanner) (t store.CallStep, err error) {
 }
 
 func (s *Store) AppendCallSteps(ctx context.Context, steps []store.CallStep) error {
-	for _, c := range steps {
-		if err := c.Validate(); err != nil {
-			return fmt.Errorf("record call steps: %w", err)
-		}
-	}
-	return s.transact(ctx, "record call steps", func(q tx) error { return insertSteps(ctx, q, steps) })
+	return s.deliver(ctx, "record call steps", store.Batch{Steps: steps})
 }
 
-func insertSteps(ctx context.Context, q tx, steps []store.CallStep) error {
+func insertSteps(p *pipeline, steps []store.CallStep) {
 	var all [][]any
 	for _, c := range steps {
 		all = append(all, []any{c.CallID, c.Seq, micros(c.At), c.Step, c.Outcome, c.Detail})
 	}
-	return insertAll(ctx, q, "call_step", stepColumns, "ON CONFLICT (call_id, seq) DO NOTHING", all)
+	p.insert("call_step", stepColumns, "ON CONFLICT (call_id, seq) DO NOTHING", all)
 }
 
 func (s *Store) Call(ctx context.Context, sc store.Scope, id store.CallID) (store.Call, []store.CallStep, error) {

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -22,49 +21,35 @@ func scanConference(r scanner) (c store.Conference, err error) {
 	return c, err
 }
 
+func conferenceRow(c store.Conference) []any {
+	return []any{c.ID, c.RoomID, c.CustomerID, c.AccountID, c.RoomName, c.Kind, c.Focus.Site, c.Focus.Node, c.Incarnation, int64(c.Epoch),
+		micros(c.StartedAt), micros(c.EndedAt), c.EndReason}
+}
+
 func (s *Store) OpenConference(ctx context.Context, c store.Conference) error {
 	if err := c.Validate(); err != nil {
 		return fmt.Errorf("open conference: %w", err)
 	}
-	return s.transact(ctx, "open conference "+string(c.ID), func(q tx) error {
-		if c.Kind == store.KindMain && c.EndedAt.IsZero() {
-			if err := fence(ctx, q, c); err != nil {
-				return err
+	return s.pipelined(ctx, "open conference "+string(c.ID), func(r runner) error {
+		p := s.newPipeline()
+		if fenced(c) {
+			raiseEpochs(p, []store.Conference{c}, nil)
+			if !fault.Planted(fault.EpochUnchecked) {
+				p.require("(SELECT epoch FROM room_epoch WHERE room_id = $1) <= $2", c.RoomID, int64(c.Epoch))
 			}
-		}
-		known, err := count(ctx, q, "SELECT COUNT(*) FROM conference WHERE id = $1", c.ID)
-		if err != nil || known > 0 {
-			return err // opened before: the call is a repetition
+			supersede(p, []store.Conference{c})
 		}
 		// Two nodes may tell of it at once: its own, and one that has a stay in it.
-		_, err = insert(ctx, q, "conference", conferenceColumns, "ON CONFLICT (id) DO NOTHING", c.ID, c.RoomID, c.CustomerID, c.AccountID, c.RoomName,
-			c.Kind, c.Focus.Site, c.Focus.Node, c.Incarnation, int64(c.Epoch), micros(c.StartedAt), micros(c.EndedAt), c.EndReason)
-		if s.dialect.classify(err) == uniqueViolation {
+		p.insert("conference", conferenceColumns, "ON CONFLICT (id) DO NOTHING", [][]any{conferenceRow(c)})
+		err := r.run(ctx, p)
+		switch {
+		case errors.Is(err, errGuard):
+			return fmt.Errorf("%w: epoch %d; the room has had a higher one", store.ErrStaleEpoch, c.Epoch)
+		case s.dialect.classify(err) == uniqueViolation:
 			return fmt.Errorf("%w: the room has an open conference of epoch %d; end it, or come with a higher epoch", store.ErrConflict, c.Epoch)
 		}
 		return err
 	})
-}
-
-// fence refuses an epoch that is behind, and closes the conference of an earlier
-// one.
-func fence(ctx context.Context, q querier, c store.Conference) error {
-	// Only forward: the row is not touched by an older epoch.
-	n, err := insert(ctx, q, "room_epoch", "room_id, epoch",
-		"ON CONFLICT (room_id) DO UPDATE SET epoch = excluded.epoch WHERE room_epoch.epoch <= excluded.epoch", c.RoomID, int64(c.Epoch))
-	if err != nil {
-		return err
-	}
-	behind := int64(c.Epoch)
-	if fault.Planted(fault.EpochUnchecked) {
-		n, behind = 1, math.MaxInt64
-	}
-	if n == 0 {
-		return fmt.Errorf("%w: epoch %d; the room has had a higher one", store.ErrStaleEpoch, c.Epoch)
-	}
-	_, err = q.ExecContext(ctx, `UPDATE conference SET ended_at = $1, end_reason = $2
-		WHERE room_id = $3 AND kind = 'main' AND ended_at = 0 AND epoch < $4`, micros(c.StartedAt), store.EndSuperseded, c.RoomID, behind)
-	return err
 }
 
 func (s *Store) RoomEpoch(ctx context.Context, room store.RoomID) (uint64, error) {
@@ -80,23 +65,7 @@ func (s *Store) RoomEpoch(ctx context.Context, room store.RoomID) (uint64, error
 }
 
 func (s *Store) CloseConference(ctx context.Context, id store.ConferenceID, at time.Time, reason string) error {
-	return s.transact(ctx, "close conference "+string(id), func(q tx) error {
-		n, err := affected(q.ExecContext(ctx, "UPDATE conference SET ended_at = $1, end_reason = $2 WHERE id = $3 AND ended_at = 0", micros(at), reason, id))
-		if err != nil || n > 0 {
-			return err
-		}
-		if reason == store.EndDrain || reason == store.EndMoved { // its successor was faster, and knows less
-			n, err = affected(q.ExecContext(ctx, "UPDATE conference SET end_reason = $1 WHERE id = $2 AND end_reason = $3", reason, id, store.EndSuperseded))
-			if err != nil || n > 0 {
-				return err
-			}
-		}
-		known, err := count(ctx, q, "SELECT COUNT(*) FROM conference WHERE id = $1", id)
-		if err == nil && known == 0 {
-			return store.ErrNotFound
-		}
-		return err
-	})
+	return s.deliver(ctx, "close conference "+string(id), store.Batch{Closed: []store.ConferenceEnd{{ID: id, At: at, Reason: reason}}})
 }
 
 func (s *Store) Conference(ctx context.Context, sc store.Scope, id store.ConferenceID) (store.Conference, error) {
@@ -135,20 +104,15 @@ func scanEvent(r scanner) (e store.ConferenceEvent, err error) {
 }
 
 func (s *Store) AppendConferenceEvents(ctx context.Context, events []store.ConferenceEvent) error {
-	for _, e := range events {
-		if err := e.Validate(); err != nil {
-			return fmt.Errorf("record conference events: %w", err)
-		}
-	}
-	return s.transact(ctx, "record conference events", func(q tx) error { return insertEvents(ctx, q, events) })
+	return s.deliver(ctx, "record conference events", store.Batch{Events: events})
 }
 
-func insertEvents(ctx context.Context, q tx, events []store.ConferenceEvent) error {
+func insertEvents(p *pipeline, events []store.ConferenceEvent) {
 	var all [][]any
 	for _, e := range events {
 		all = append(all, []any{e.ConferenceID, e.Seq, micros(e.At), e.Kind, e.ParticipantID, e.By, string(e.Detail)})
 	}
-	return insertAll(ctx, q, "conference_event", eventColumns, "ON CONFLICT (conference_id, seq) DO NOTHING", all)
+	p.insert("conference_event", eventColumns, "ON CONFLICT (conference_id, seq) DO NOTHING", all)
 }
 
 func (s *Store) ConferenceEvents(ctx context.Context, sc store.Scope, id store.ConferenceID, until time.Time) ([]store.ConferenceEvent, error) {

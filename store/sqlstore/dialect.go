@@ -17,12 +17,7 @@ type dialect struct {
 	unprepared any
 	// pipelines: a [pipeline] can be sent as one message.
 	pipelines bool
-	// together, as the first argument, has several statements carried out as one transaction, each of
-	// which sees what was committed before it; nil: there is no such thing.
-	together any
-	// writesWithin: statements that write may be parts of others (WITH).
-	writesWithin bool
-	manyRows     manyRows
+	manyRows  manyRows
 	// classify says what an error means; none for nil.
 	classify func(error) class
 

@@ -45,3 +45,12 @@ func (s *Store) Edits() Edits {
 	defer s.edits.mu.Unlock()
 	return s.edits.counts
 }
+
+// noteEdit counts a change that a pipeline has made.
+func (s *Store) noteEdit(kind entity) {
+	if s.tx != nil {
+		s.tx.edits.note(kind)
+		return
+	}
+	s.edits.add(edits{kind})
+}

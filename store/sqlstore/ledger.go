@@ -2,11 +2,10 @@ package sqlstore
 
 import (
 	"context"
-	"database/sql"
+	"encoding/json"
 	"errors"
 	"fmt"
 
-	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -35,74 +34,94 @@ func keptKind(k store.EntryKind) store.EntryKind {
 	return k
 }
 
+// PostEntry holds the account's row for no round trip, for nodes write to it all the time.
 func (s *Store) PostEntry(ctx context.Context, e store.LedgerEntry) (posted store.LedgerEntry, err error) {
 	if err := e.Validate(); err != nil {
 		return e, fmt.Errorf("post ledger entry: %w", err)
 	}
-	err = s.transact(ctx, "post ledger entry "+string(e.ID), func(q tx) error {
-		first, err := scanEntry(q.QueryRowContext(ctx, "SELECT "+entryColumns+" FROM ledger_entry WHERE id = $1", e.ID))
-		switch {
-		case errors.Is(err, sql.ErrNoRows):
-			if err := there(ctx, q, accounts, e.AccountID); err != nil {
-				return err
-			}
-			if posted, err = post(ctx, q, e, 0); err == nil {
-				err = enter(ctx, q, nil, posted)
-			}
-		case err == nil && first.AccountID != e.AccountID:
-			return fmt.Errorf("%w: the entry's id is taken; make a new one", store.ErrConflict)
-		case err == nil:
-			posted = first // posted before: the call is a repetition
-			err = enter(ctx, q, first, first)
-		}
+	e.At = kept(e.At)
+	var audit *store.TrailEntry
+	err = s.pipelined(ctx, "post ledger entry "+string(e.ID), func(r runner) (err error) {
+		posted, audit, err = s.postOnce(ctx, r, e)
 		return err
 	})
-	return posted, err
+	if err != nil {
+		return store.LedgerEntry{}, err
+	}
+	s.noteEdit(accounts)
+	if audit != nil {
+		s.amendTrail(ctx, *audit, posted)
+	}
+	return posted, nil
 }
 
-// post changes the balance, gives back what was reserved for the entry, and writes
-// the entry with what the balance is then.
-func post(ctx context.Context, q querier, e store.LedgerEntry, reserved money.Amount) (store.LedgerEntry, error) {
-	e.At = kept(e.At)
-	p, err := pay(ctx, q, e.AccountID, e.Amount, -reserved)
+// postOnce posts an entry unless it is there. It returns the entry of the audit trail if that has another balance than
+// the account turned out to have.
+func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry) (posted store.LedgerEntry, stale *store.TrailEntry, err error) {
+	readEntry := func(p *pipeline) {
+		p.query(func(r scanner) (err error) { posted, err = scanEntry(r); return err }, "SELECT "+entryColumns+" FROM ledger_entry WHERE id = $1", e.ID)
+	}
+	read, write := s.newPipeline(), s.newPipeline()
+	readEntry(read)
+	money := readAccounts(read, []store.AccountID{e.AccountID})
+	if err := r.run(ctx, read); err != nil {
+		return e, nil, err
+	}
+	a := money.accounts[e.AccountID]
+	switch {
+	case posted.ID != "" && posted.AccountID != e.AccountID:
+		return e, nil, fmt.Errorf("%w: the entry's id is taken; make a new one", store.ErrConflict)
+	case posted.ID != "": // posted before: the call is a repetition
+		return posted, nil, enter(ctx, write.asTx(), posted, posted)
+	case a == nil || !a.RemovedAt.IsZero():
+		return e, nil, fmt.Errorf("account %q: %w", e.AccountID, store.ErrNotFound)
+	}
+	e.Balance = a.Balance + e.Amount
+	money.post(e)
+	if err := money.warn(ctx, s, r, write); err != nil {
+		return e, nil, err
+	}
+	if clerk := store.ClerkOf(ctx); clerk != nil {
+		if audit, changed := clerk(nil, e); changed {
+			stale, err = &audit, insertTrail(ctx, write.asTx(), audit)
+		}
+	}
+	if err := errors.Join(err, changed(ctx, write.asTx(), accounts, e.AccountID)); err != nil {
+		return e, nil, err
+	}
+	money.write(write)
+	write.require("(SELECT removed_at FROM account WHERE id = $1) = 0", e.AccountID)
+	readEntry(write)
+	if err = r.run(ctx, write); posted.Balance == e.Balance {
+		stale = nil
+	}
+	return posted, stale, err
+}
+
+// amendTrail gives the audit trail's entry the true balance, which a stay has changed while the entry was on its way.
+func (s *Store) amendTrail(ctx context.Context, audit store.TrailEntry, posted store.LedgerEntry) {
+	truth, _ := store.ClerkOf(ctx)(nil, posted)
+	fields, err := json.Marshal(truth.Fields)
+	if err == nil {
+		err = s.pipelined(ctx, "amend the audit trail", func(r runner) error {
+			p := s.newPipeline()
+			p.exec("UPDATE trail_entry SET fields = $1 WHERE id = $2", string(fields), audit.ID)
+			return r.run(ctx, p)
+		})
+	}
 	if err != nil {
+		s.logger.Warn("the audit trail shows an earlier balance than the ledger", "entry", posted.ID, "error", err)
+	}
+}
+
+// post writes the opening balance of an account that the same transaction has created.
+func post(ctx context.Context, q querier, e store.LedgerEntry, _ money.Amount) (store.LedgerEntry, error) {
+	e.At, e.Balance = kept(e.At), e.Amount
+	if _, err := q.ExecContext(ctx, "UPDATE account SET balance = $1 WHERE id = $2", e.Amount, e.AccountID); err != nil {
 		return e, err
 	}
-	low := p.enter(&e)
-	if _, err = insert(ctx, q, "ledger_entry", entryColumns, "", entryRow(e)...); err == nil && low {
-		err = warn(ctx, q, e.AccountID, e.At)
-	}
+	_, err := insert(ctx, q, "ledger_entry", entryColumns, "", entryRow(e)...)
 	return e, err
-}
-
-// purse is an account's balance before entries that are being written, and what its owner is
-// warned at.
-type purse struct {
-	balance money.Amount
-	low     *money.Amount
-}
-
-// pay changes what an account has, by the sum of some entries, and what it has reserved.
-func pay(ctx context.Context, q querier, id store.AccountID, amount, reserved money.Amount) (p purse, err error) {
-	if amount < 0 && fault.Planted(fault.ChargedTwice) {
-		amount *= 2
-	}
-	if reserved < 0 && fault.Planted(fault.ReservationKept) {
-		reserved = 0
-	}
-	err = q.QueryRowContext(ctx, "UPDATE account SET balance = balance + $1, reserved = reserved + $2 WHERE id = $3 RETURNING balance, low_balance",
-		amount, reserved, id).Scan(&p.balance, &p.low)
-	p.balance -= amount
-	return p, err
-}
-
-// enter gives an entry its balance, and says whether that is the one that its owner is to be
-// warned of: the first below.
-func (p *purse) enter(e *store.LedgerEntry) (low bool) {
-	before := p.balance
-	p.balance += e.Amount
-	e.Balance = p.balance
-	return p.low != nil && before >= *p.low && p.balance < *p.low
 }
 
 func entryRow(e store.LedgerEntry) []any {

@@ -25,6 +25,50 @@ func (s *Store) Heartbeat(ctx context.Context, node string, incarnation int64, a
 	return s.Deliver(ctx, store.Batch{Beats: []store.NodeRun{{Place: store.Place{Node: node}, Incarnation: incarnation, HeartbeatAt: at}}})
 }
 
+// heartbeats are the latest of a batch for each run.
+type heartbeats struct {
+	latest  map[runID]store.NodeRun
+	started map[runID]bool
+}
+
+type runID struct {
+	node        string
+	incarnation int64
+}
+
+func readRuns(p *pipeline, beats []store.NodeRun) heartbeats {
+	h := heartbeats{map[runID]store.NodeRun{}, map[runID]bool{}}
+	for _, b := range beats {
+		run := runID{b.Node, b.Incarnation}
+		if known, ok := h.latest[run]; ok {
+			b.Steady = max(b.Steady, known.Steady)
+			if known.HeartbeatAt.After(b.HeartbeatAt) {
+				b.HeartbeatAt = known.HeartbeatAt
+			}
+		}
+		h.latest[run] = b
+	}
+	for run := range h.latest { // of one node, as a rule
+		p.query(func(scanner) error { h.started[run] = true; return nil },
+			"SELECT 1 FROM node_run WHERE node = $1 AND incarnation = $2", run.node, run.incarnation)
+	}
+	return h
+}
+
+// write moves the heartbeats forward. The time of day may stand still while the steady time does not, for the clock
+// may have been set back.
+func (h heartbeats) write(p *pipeline) error {
+	for run, b := range h.latest {
+		if !h.started[run] {
+			return fmt.Errorf("run %d of node %s: %w", run.incarnation, run.node, store.ErrNotFound)
+		}
+		p.exec(`UPDATE node_run SET heartbeat_at = CASE WHEN heartbeat_at < $3 THEN $3 ELSE heartbeat_at END,
+			heartbeat_steady = CASE WHEN heartbeat_steady < $4 THEN $4 ELSE heartbeat_steady END
+			WHERE node = $1 AND incarnation = $2`, run.node, run.incarnation, micros(b.HeartbeatAt), b.Steady.Microseconds())
+	}
+	return nil
+}
+
 func (s *Store) LastRun(ctx context.Context, node string) (store.NodeRun, error) {
 	return find(ctx, s, "last run of node "+node, func(r scanner) (run store.NodeRun, err error) {
 		err = r.Scan(&run.Node, &run.Incarnation, &run.Site, instant{&run.StartedAt}, instant{&run.HeartbeatAt}, instant{&run.StoppedAt}, span{&run.Steady, time.Microsecond})
@@ -76,10 +120,13 @@ func (s *Store) CloseConferencesOfDeadRuns(ctx context.Context, node string, inc
 	return s.closeOfDeadRuns(ctx, "conferences", endWithItsRun+"WHERE node = $1 AND incarnation <> $2 AND ended_at = 0", node, incarnation)
 }
 
+// runIsOver holds for a conference that is open although a later run of its node has begun.
+const runIsOver = `ended_at = 0
+	AND EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = conference.node AND later.incarnation > conference.incarnation)`
+
 func (s *Store) CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error {
 	return s.transact(ctx, "close conference "+string(id)+" if its run is over", func(q tx) error {
-		_, err := q.ExecContext(ctx, endWithItsRun+`WHERE id = $1 AND ended_at = 0
-			AND EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = conference.node AND later.incarnation > conference.incarnation)`, id)
+		_, err := q.ExecContext(ctx, endWithItsRun+"WHERE id = $1 AND "+runIsOver, id)
 		return err
 	})
 }

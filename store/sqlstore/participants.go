@@ -42,14 +42,25 @@ func (s *Store) ListParticipants(ctx context.Context, sc store.Scope, conference
 }
 
 func (s *Store) MoveParticipant(ctx context.Context, id store.ParticipantID, to store.ConferenceID, focus store.Place, epoch uint64) error {
-	return s.transact(ctx, "move participant "+string(id), func(q tx) error {
-		return one(q.ExecContext(ctx, "UPDATE participant SET conference_id = $1, focus_site = $2, focus_node = $3, epoch = $4 WHERE id = $5 AND left_at = 0",
-			to, focus.Site, focus.Node, int64(epoch), id))
-	})
+	return s.MoveStay(ctx, store.Move{ID: id, To: to, Focus: focus, Epoch: epoch})
+}
+
+func (s *Store) MoveStay(ctx context.Context, m store.Move) error {
+	what := "move participant " + string(m.ID)
+	var receipt store.Receipt
+	err := s.deliver(ctx, what, store.Batch{Moves: []store.Move{m}, Receipt: &receipt})
+	if len(receipt.Unmoved) > 0 {
+		return s.wrap(what, store.ErrNotFound)
+	}
+	return err
 }
 
 func (s *Store) SetParticipantRole(ctx context.Context, id store.ParticipantID, r store.Role, owner bool) error {
-	return s.transact(ctx, "role of participant "+string(id), func(q tx) error {
-		return one(q.ExecContext(ctx, "UPDATE participant SET role = $1, owner = $2 WHERE id = $3", r, flag(owner), id))
-	})
+	what := "role of participant " + string(id)
+	var receipt store.Receipt
+	err := s.deliver(ctx, what, store.Batch{Roles: []store.RoleChange{{ID: id, Role: r, Owner: owner}}, Receipt: &receipt})
+	if len(receipt.Unknown) > 0 {
+		return s.wrap(what, store.ErrNotFound)
+	}
+	return err
 }

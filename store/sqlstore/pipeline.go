@@ -2,6 +2,8 @@ package sqlstore
 
 import (
 	"context"
+	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
 	"slices"
@@ -64,11 +66,17 @@ func (p *pipeline) add(s statement) {
 // lockRows locks rows of a table in the order of their keys, so that two pipelines do not deadlock. Rows that refer to
 // them can still be inserted.
 func lockRows[ID ~string](p *pipeline, table, key string, ids []ID) {
-	if !p.remote || len(ids) == 0 {
-		return
+	if len(ids) > 0 {
+		condition, args := among(key, ids)
+		p.lock("SELECT 1 FROM "+table+" WHERE "+condition+" ORDER BY "+key, args...)
 	}
-	condition, args := among(key, ids)
-	p.exec("SELECT 1 FROM "+table+" WHERE "+condition+" ORDER BY "+key+" FOR NO KEY UPDATE", args...)
+}
+
+// lock locks the rows that a query selects.
+func (p *pipeline) lock(query string, args ...any) {
+	if p.remote {
+		p.exec(query+" FOR NO KEY UPDATE", args...)
+	}
 }
 
 // queryAmong adds a SELECT whose text ends with a column, for the rows that have one of the ids there.
@@ -90,6 +98,13 @@ func (p *pipeline) insert(table, columns, suffix string, rows [][]any) {
 func (p *pipeline) each(columns string, rows [][]any, text string) {
 	for part := range p.chunks(rows) {
 		p.add(statement{with: p.relation(columns, part), text: text, args: slices.Concat(part...)})
+	}
+}
+
+// queryEach is each for a SELECT.
+func (p *pipeline) queryEach(each func(scanner) error, columns string, rows [][]any, text string) {
+	for part := range p.chunks(rows) {
+		p.add(statement{with: p.relation(columns, part), text: text, args: slices.Concat(part...), each: each})
 	}
 }
 
@@ -121,6 +136,20 @@ func (p *pipeline) relation(columns string, rows [][]any) string {
 		names[i] = fmt.Sprintf("CAST(column%d AS %s) AS %s", i+1, kind, strings.TrimSpace(name))
 	}
 	return "v AS (SELECT " + strings.Join(names, ", ") + " FROM (VALUES " + p.tuples(len(rows), len(names)) + ") AS given)"
+}
+
+// asTx lets functions that only insert add their statements to the pipeline.
+func (p *pipeline) asTx() tx { return tx{querier: queued{pipeline: p}, manyRows: p.manyRows} }
+
+// queued is a querier that cannot read.
+type queued struct {
+	querier
+	pipeline *pipeline
+}
+
+func (q queued) ExecContext(_ context.Context, text string, args ...any) (sql.Result, error) {
+	q.pipeline.exec(text, args...)
+	return driver.RowsAffected(1), nil
 }
 
 // runner runs pipelines.
@@ -168,7 +197,7 @@ func (s statement) runOn(ctx context.Context, q querier) error {
 		}
 		return err
 	case s.each != nil:
-		_, err := rows(ctx, q, func(r scanner) (struct{}, error) { return struct{}{}, s.each(r) }, s.text, s.args...)
+		_, err := rows(ctx, q, func(r scanner) (struct{}, error) { return struct{}{}, s.each(r) }, s.plain(), s.args...)
 		return err
 	}
 	n, err := affected(q.ExecContext(ctx, s.plain(), s.args...))
@@ -212,8 +241,8 @@ func (s *Store) send(ctx context.Context, p *pipeline) error {
 		if i == 0 && p.writes {
 			text = transactionMark + text
 		}
-		if queued := batch.Queue(text, clean(st.args)...); st.each != nil {
-			queued.Query(st.read)
+		if q := batch.Queue(text, clean(st.args)...); st.each != nil {
+			q.Query(st.read)
 		}
 	}
 	conn, err := s.write.Conn(ctx)

@@ -22,6 +22,7 @@ type cutter struct {
 	at       atomic.Pointer[string]
 	delay    time.Duration // of each message, each way
 	commits  atomic.Int32
+	begins   atomic.Int32
 }
 
 type cutting = int32
@@ -92,6 +93,9 @@ func (l *link) up() {
 		commit, at := bytes.Contains(buf[:n], []byte("commit\x00")) || bytes.Contains(buf[:n], []byte(transactionMark)), l.at.Load()
 		if commit {
 			l.commits.Add(1)
+		}
+		if bytes.Contains(bytes.ToLower(buf[:n]), []byte("begin isolation")) {
+			l.begins.Add(1)
 		}
 		if commit && at == nil || at != nil && bytes.Contains(buf[:n], []byte(*at)) {
 			switch l.cut.Swap(never) {

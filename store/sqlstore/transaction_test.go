@@ -152,8 +152,12 @@ func TestLostCommit(t *testing.T) {
 				if err := write(); err != nil {
 					t.Error(err)
 				}
-				if n := cutter.commits.Load() - commits; n != 2 {
-					t.Errorf("%d commits, want one that is lost and one that is not", n)
+				want := int32(2) // one that is lost and one that is not
+				if cut == after && (name == "PostEntry" || strings.HasPrefix(name, "SettleStay")) {
+					want = 1 // they read first, and find that nothing is left to write
+				}
+				if n := cutter.commits.Load() - commits; n != want {
+					t.Errorf("%d commits, want %d", n, want)
 				}
 			})
 		}
@@ -172,7 +176,7 @@ func TestLostStatement(t *testing.T) {
 			p := w.newStay()
 			begin := func() error { return w.s.BeginStay(ctx, p, money.Unit) }
 			extend := func() error { return w.s.ExtendReservation(ctx, p.ID, 3*money.Unit) }
-			commits := cutter.commits.Load()
+			begins := cutter.begins.Load()
 			for _, write := range []func() error{begin, extend} {
 				cutter.at.Store((*string)(&p.ID))
 				cutter.cut.Store(cut)
@@ -180,8 +184,8 @@ func TestLostStatement(t *testing.T) {
 					t.Errorf("%v", err)
 				}
 			}
-			if n := cutter.commits.Load() - commits; where == "before" && n != 0 {
-				t.Errorf("%d transactions", n)
+			if n := cutter.begins.Load() - begins; n != 0 {
+				t.Errorf("%d transactions of several round trips", n)
 			}
 			w.consistent(t)
 		})

@@ -125,38 +125,45 @@ func tell(ctx context.Context, q querier, w store.Webhook, t store.EventType, at
 	return e, err
 }
 
-// warn tells the owner of an account that its balance is low. It is asked for seldom, and so
-// reads for itself what it tells.
-func warn(ctx context.Context, q querier, id store.AccountID, at time.Time) error {
-	a, err := scanAccount(q.QueryRowContext(ctx, "SELECT "+accountColumns+" FROM account WHERE id = $1", id))
-	if err != nil {
-		return err
-	}
-	return tellCustomer(ctx, q, a.CustomerID, store.EventLowBalance, at,
-		store.LowBalance{AccountID: a.ID, AccountName: a.Name, Balance: a.Balance, Threshold: *a.LowBalance, Currency: a.Currency, Funds: a.Funds()})
-}
-
 func (s *Store) TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
-	return s.transact(ctx, "tell of a limit of account "+string(l.AccountID), func(q tx) error {
-		return tellCustomer(ctx, q, customer, store.EventCallLimit, at, l)
+	return s.pipelined(ctx, "tell of a limit of account "+string(l.AccountID), func(r runner) error {
+		read, write := s.newPipeline(), s.newPipeline()
+		webhooks := readWebhooks(read, []store.CustomerID{customer})
+		if err := r.run(ctx, read); err != nil {
+			return err
+		}
+		if err := tellCustomer(ctx, write, webhooks[customer], store.EventCallLimit, at, l); err != nil {
+			return err
+		}
+		return r.run(ctx, write)
 	})
 }
 
-// tellCustomer makes an event for each webhook of a customer that wants it.
-func tellCustomer(ctx context.Context, q querier, customer store.CustomerID, t store.EventType, at time.Time, about any) error {
+// readWebhooks returns the webhooks of customers, which are there when the pipeline has run.
+func readWebhooks(p *pipeline, customers []store.CustomerID) map[store.CustomerID][]store.Webhook {
+	found := map[store.CustomerID][]store.Webhook{}
+	queryAmong(p, func(r scanner) error {
+		w, err := scanWebhook(r)
+		found[w.CustomerID] = append(found[w.CustomerID], w)
+		return err
+	}, "SELECT "+webhookColumns+" FROM webhook WHERE customer_id", customers)
+	return found
+}
+
+// tellCustomer makes an event for each of a customer's webhooks that wants it.
+func tellCustomer(ctx context.Context, p *pipeline, webhooks []store.Webhook, t store.EventType, at time.Time, about any) error {
 	data, err := json.Marshal(about)
 	if err != nil {
 		return err
 	}
-	webhooks, err := rows(ctx, q, scanWebhook, "SELECT "+webhookColumns+" FROM webhook WHERE customer_id = $1 ORDER BY id", customer)
-	if err != nil {
-		return err
-	}
 	for _, w := range webhooks {
-		if w.Wants(t) {
-			if _, err := tell(ctx, q, w, t, at, string(data)); err != nil {
-				return err
-			}
+		if !w.Wants(t) {
+			continue
+		}
+		p.lock("SELECT 1 FROM webhook WHERE id = $1", w.ID)
+		p.require("EXISTS (SELECT 1 FROM webhook WHERE id = $1)", w.ID)
+		if _, err := tell(ctx, p.asTx(), w, t, at, string(data)); err != nil {
+			return err
 		}
 	}
 	return nil

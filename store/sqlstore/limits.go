@@ -1,0 +1,54 @@
+package sqlstore
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/conclave-voice/conclave/fault"
+)
+
+// These SQL expressions count what the row "account" has in use of its limits: by open stays, and by the leases that
+// meet a condition. They hold still while that row is locked.
+
+// fundsLeft is what the account has neither reserved nor leased.
+const fundsLeft = "(account.balance + account.credit_limit - account.reserved)"
+
+// silentFor is how long a node must be silent until the seats of its callers are free: they may be calling again.
+const silentFor = 30 * time.Second
+
+// seatsTaken counts those who are in the account's conferences, or are being called into one.
+func seatsTaken(leases string) string {
+	heard := func(node, incarnation string) string {
+		return fmt.Sprintf(` AND NOT EXISTS (SELECT 1 FROM node_run AS run WHERE run.node = %s AND run.incarnation = %s
+			AND (run.stopped_at <> 0 OR run.heartbeat_at < %d))`, node, incarnation, micros(fault.Clock().Now().Add(-silentFor)))
+	}
+	return `((SELECT COUNT(*) FROM participant WHERE account_id = account.id AND left_at = 0
+		AND (service = 'conferencing' OR called_out = 1 AND EXISTS (SELECT 1 FROM room WHERE room.id = participant.room_id))` +
+		heard("participant.ingress_node", "participant.incarnation") + ") + " +
+		leased("seats", leases+heard("lease.node", "lease.incarnation")) + ")"
+}
+
+const openCalls = "participant WHERE account_id = account.id AND left_at = 0 AND called_out = 1"
+
+// callsTaken counts the account's calls to the outside.
+func callsTaken(leases string) string {
+	return "((SELECT COUNT(*) FROM " + openCalls + ") + " + leased("calls", leases) + ")"
+}
+
+// spendTaken is what these calls have reserved, and what the ended ones have cost today.
+func spendTaken(leases string) string {
+	today := fmt.Sprintf("call_spending WHERE account_id = account.id AND day = %d", dayOf(fault.Clock().Now()))
+	return "(" + sumOf("reserved", openCalls) + " + " + sumOf("spent", today) + " + " + leased("spend", leases) + ")"
+}
+
+func leased(column, leases string) string {
+	if fault.Planted(fault.LeaseUncounted) {
+		leases = "FALSE"
+	}
+	return sumOf(column, "lease WHERE account_id = account.id AND "+leases)
+}
+
+// sumOf is cast, for PostgreSQL adds integers up to a NUMERIC.
+func sumOf(column, from string) string {
+	return "(SELECT CAST(COALESCE(SUM(" + column + "), 0) AS BIGINT) FROM " + from + ")"
+}

@@ -1,0 +1,222 @@
+package sqlstore
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// stayBook has the stays of a batch in memory while its records are applied to them.
+type stayBook struct {
+	stays   map[store.ParticipantID]*stayRow
+	roles   map[store.ParticipantID]store.RoleChange
+	records *recordBook
+	money   *postings
+	posted  map[store.EntryID]bool // by an attempt whose answer was lost
+}
+
+// stayRow is a row of the table participant.
+type stayRow struct {
+	store.Participant
+	reserved money.Amount
+	guard    []any // ingress_term, reserved and left_at as they were read; nil: the row is new
+	changed  bool
+}
+
+func (r *stayRow) open() bool { return r.LeftAt.IsZero() }
+
+// readStays reads what the batch's records about stays depend on. unsure also looks for its charges.
+func readStays(p *pipeline, b store.Batch, charges [][]store.LedgerEntry, unsure bool) *stayBook {
+	stays, accounts := map[store.ParticipantID]bool{}, map[store.AccountID]bool{}
+	for _, s := range b.Stays {
+		stays[s.Participant.ID] = true
+	}
+	for _, s := range b.Refused {
+		stays[s.ID] = true
+	}
+	for _, m := range b.Moves {
+		stays[m.ID] = true
+	}
+	for _, r := range b.Roles {
+		stays[r.ID] = true
+	}
+	for _, x := range b.Ends {
+		stays[x.ID], accounts[x.AccountID] = true, true
+	}
+	book := &stayBook{stays: map[store.ParticipantID]*stayRow{}, roles: map[store.ParticipantID]store.RoleChange{}, posted: map[store.EntryID]bool{}}
+	queryAmong(p, func(r scanner) (err error) {
+		var row stayRow
+		row.Participant, err = scanParticipant(r, &row.reserved)
+		row.guard = []any{int64(row.IngressTerm), row.reserved, micros(row.LeftAt)}
+		book.stays[row.ID] = &row
+		return err
+	}, "SELECT "+participantColumns+", reserved FROM participant WHERE id", slices.Collect(maps.Keys(stays)))
+	book.money = readAccounts(p, slices.Collect(maps.Keys(accounts)))
+	book.records = readRecords(p, b.Ends, book.money)
+	if unsure {
+		var ids []store.EntryID
+		for _, entries := range charges {
+			ids = append(ids, entries[0].ID)
+		}
+		queryAmong(p, func(r scanner) error {
+			id, err := scanID(r)
+			book.posted[store.EntryID(id)] = true
+			return err
+		}, "SELECT id FROM ledger_entry WHERE id", ids)
+	}
+	return book
+}
+
+// apply carries the records out in memory.
+func (b *stayBook) apply(batch store.Batch, charges [][]store.LedgerEntry, receipt *store.Receipt) error {
+	for _, s := range batch.Stays {
+		b.promise(s)
+	}
+	for _, p := range batch.Refused {
+		if row := b.begin(p); row.open() {
+			b.close(row, p.JoinedAt, store.CauseError)
+		}
+	}
+	for _, m := range batch.Moves {
+		if row := b.stays[m.ID]; row != nil && row.open() {
+			row.ConferenceID, row.Focus, row.Epoch, row.changed = m.To, m.Focus, m.Epoch, true
+		} else {
+			receipt.Unmoved = append(receipt.Unmoved, m.ID)
+		}
+	}
+	for _, r := range batch.Roles {
+		if b.stays[r.ID] != nil {
+			b.roles[r.ID] = r
+		} else {
+			receipt.Unknown = append(receipt.Unknown, r.ID)
+		}
+	}
+	for i, x := range batch.Ends {
+		settled, err := b.settle(x, charges[i])
+		if err != nil {
+			return fmt.Errorf("stay %s: %w", x.ID, err)
+		}
+		if settled || b.posted[charges[i][0].ID] {
+			receipt.Settled = append(receipt.Settled, x.ID)
+		}
+	}
+	return nil
+}
+
+// begin adds an open stay with nothing reserved, unless it is there.
+func (b *stayBook) begin(p store.Participant) *stayRow {
+	if b.stays[p.ID] == nil {
+		p.LeftAt, p.Cause = time.Time{}, ""
+		b.stays[p.ID] = &stayRow{Participant: p, changed: true}
+	}
+	return b.stays[p.ID]
+}
+
+// promise is RecordStay, or TakeStay.
+func (b *stayBook) promise(s store.PromisedStay) {
+	p, row := s.Participant, b.begin(s.Participant)
+	if !row.open() {
+		return
+	}
+	if p.Waited > 0 && row.Waited < 0 { // it waited at no cost, and pays now
+		row.Waited, row.changed = p.Waited, true
+	}
+	if s.Total > row.reserved {
+		b.money.reserve(row.AccountID, s.Total-row.reserved)
+		row.reserved, row.changed = s.Total, true
+	}
+	if !s.Taken {
+		return
+	}
+	if row.IngressTerm < p.IngressTerm {
+		row.Ingress, row.Incarnation, row.IngressTerm, row.Steady, row.changed = p.Ingress, p.Incarnation, p.IngressTerm, p.Steady, true
+	}
+	if p.CalledOut && row.IngressTerm == p.IngressTerm { // a call has been answered, or has become the way into a conference
+		row.ConferenceID, row.Focus, row.Epoch, row.JoinedAt = p.ConferenceID, p.Focus, p.Epoch, p.JoinedAt
+		row.Rate, row.Leg, row.Carriage, row.Waited, row.changed = p.Rate, p.Leg, p.Carriage, p.Waited, true
+		if row.Role != p.Role {
+			b.roles[p.ID] = store.RoleChange{ID: p.ID, Role: p.Role, Owner: row.Owner}
+		}
+	}
+}
+
+// close ends a stay, and gives its reservation back.
+func (b *stayBook) close(row *stayRow, at time.Time, cause store.ReleaseCause) {
+	b.money.reserve(row.AccountID, -row.reserved)
+	row.LeftAt, row.Cause, row.reserved, row.changed = at, cause, 0, true
+}
+
+// settle is SettleStay.
+func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled bool, err error) {
+	row := b.stays[x.ID]
+	if row == nil {
+		return false, store.ErrNotFound
+	}
+	// An xDR of another stay would charge somebody else, or show one customer's call to another. Its conference is
+	// not compared: the move to another may not have been told yet.
+	fits := x.RoomID == row.RoomID && x.CustomerID == row.CustomerID && x.AccountID == row.AccountID && x.Currency == row.Currency
+	switch {
+	case row.open() && !fits:
+		return false, fmt.Errorf("%w xDR: its room, customer, account or currency is not the stay's; copy them from the participant", store.ErrInvalid)
+	case x.IngressTerm < row.IngressTerm: // the stay goes on at the node that has taken its call over
+		return false, nil
+	case row.open():
+		for i, r := range x.Records() {
+			b.records.add(r, charges[i])
+		}
+	case !fits || x.Provisional || !b.records.correct(x, charges):
+		return false, nil
+	}
+	b.close(row, x.EndedAt, x.Cause)
+	return true, nil
+}
+
+// rewritten are the columns of a stay that its ingress may change. Role and ownership are the focus's.
+const rewritten = `conference_id, ingress_site, ingress_node, focus_site, focus_node, incarnation, epoch, joined_at, left_at, cause,
+	ingress_term, rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, leg, joined_steady,
+	service, carriage, waited_s, reserved`
+
+// write adds the changes to a pipeline. If a stay is not as it was read, the pipeline has no effect.
+func (b *stayBook) write(p *pipeline) {
+	const columns = participantColumns + ", reserved"
+	var added, changed, roles [][]any
+	var locked []store.ParticipantID
+	for _, id := range slices.Sorted(maps.Keys(b.stays)) {
+		row := b.stays[id]
+		role, newRole := b.roles[id]
+		if newRole {
+			row.Role, row.Owner = role.Role, role.Owner
+		}
+		if row.guard == nil {
+			added = append(added, participantRow(row.Participant, row.reserved))
+			continue
+		}
+		if row.changed {
+			changed = append(changed, append(participantRow(row.Participant, row.reserved), row.guard...))
+		}
+		if newRole {
+			roles = append(roles, []any{id, role.Role, flag(role.Owner)})
+		}
+		if row.changed || newRole {
+			locked = append(locked, id)
+		}
+	}
+	var set []string
+	for column := range strings.SplitSeq(rewritten, ",") {
+		set = append(set, fmt.Sprintf("%s = v.%[1]s", strings.TrimSpace(column)))
+	}
+	// The ids are named a second time, for else SQLite reads the whole table.
+	const same = " FROM v WHERE participant.id = v.id AND participant.id IN (SELECT id FROM v)"
+	lockRows(p, "participant", "id", locked)
+	p.expect(columns, added, "INSERT INTO participant ("+columns+") SELECT * FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING")
+	p.expect(columns+", old_term, old_reserved, old_left_at", changed, "UPDATE participant SET "+strings.Join(set, ", ")+same+
+		" AND participant.ingress_term = v.old_term AND participant.reserved = v.old_reserved AND participant.left_at = v.old_left_at")
+	p.each("id, role, owner", roles, "UPDATE participant SET role = v.role, owner = v.owner"+same)
+	b.records.write(p)
+	b.money.write(p)
+}
