@@ -146,21 +146,18 @@ func dearest(p store.Price) money.Amount {
 	return most
 }
 
-// beginCall reserves a share, or as much less of it as there is money for. The store has to be asked: only
-// it knows how many such calls the account has at all nodes.
+// beginCall reserves a share, or as much less of it as there is money for. There is no offline credit for it: only
+// the store, and a lease, know how many such calls the account may still have.
 func (s *Service) beginCall(ctx context.Context, p store.Participant, account store.Account, share time.Duration) (reserved money.Amount, err error) {
 	shares, err := tabOf(p).shares(0, share)
 	if err != nil {
 		return 0, err
 	}
-	for _, amount := range shares {
-		err = s.store.BeginCall(ctx, p, amount, account.Calls)
-		if err == nil {
-			return amount, nil
-		}
-		if !errors.Is(err, store.ErrInsufficientFunds) && !errors.Is(err, store.ErrCallsADay) {
-			break
-		}
+	shares, err = s.reserveFirst(ctx, p, account, shares, func(ctx context.Context, p store.Participant, amount money.Amount) error {
+		return s.store.BeginCall(ctx, p, amount, account.Calls)
+	})
+	if err == nil {
+		return shares[0], nil
 	}
 	if !store.Answered(err) && !errors.Is(err, store.ErrNotAsked) {
 		s.refuse(p)
@@ -224,6 +221,9 @@ func (s *Stay) secure(ctx context.Context, p store.Participant, lasted time.Dura
 	for _, total := range shares {
 		if total <= s.meter.Reserved() {
 			return nil
+		}
+		if beyond(err, total) {
+			continue
 		}
 		err = s.extend(ctx, Action{Total: total})
 		if err != nil && !store.Answered(err) && s.service.journal != nil && s.extendOffline(ctx, total) {

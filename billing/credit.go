@@ -106,7 +106,7 @@ func (c *Credit) grant(account store.Account, id store.ParticipantID, total, kno
 		credit = *account.OfflineCredit
 	}
 	amount := max(total-known, 0)
-	if amount > had && c.owed[account.ID].sum-had+amount > min(c.part(credit), account.Funds()) {
+	if amount > had && c.owed[account.ID].sum-had+amount > min(c.part(credit), account.Funds()-account.Leased) {
 		return false
 	}
 	c.set(id, promise{account: account.ID, amount: amount, known: known})

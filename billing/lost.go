@@ -53,7 +53,7 @@ func (l *Losses) Silent(ctx context.Context, node string) (store.NodeRun, error)
 
 // Settle ends the open stays of a lost node at its last heartbeat, for no more than they had
 // reserved, and gives the rest of that back to their accounts. It returns how many. Its
-// conferences and calls end, too, and its part of the site's offline credit goes to the other nodes.
+// conferences, calls and leases end, too, and its part of the site's offline credit goes to the other nodes.
 // The records are provisional: should the node, or its disk, come back after all, what it knows
 // corrects them. Its errors are those of Silent, too. Who calls it has to know that the node has
 // not only lost the database: its calls would go on.
@@ -82,7 +82,7 @@ func (l *Losses) Settle(ctx context.Context, node string) (settled int, err erro
 	_, calls := l.store.CloseCallsOfDeadRuns(ctx, node, now.UnixMicro()) // those that began before now
 	closing = errors.Join(closing, calls)
 	if len(failed) == 0 {
-		closing = errors.Join(closing, l.store.DropCreditPart(ctx, node))
+		closing = errors.Join(closing, l.store.DropCreditPart(ctx, node), l.store.DropLeasesOfDeadRuns(ctx, node, 0))
 	}
 	l.logger.Warn("settled the stays of a lost node", "lost", node, "last_heartbeat", run.HeartbeatAt, "stays", settled, "failed", len(failed))
 	return settled, errors.Join(append(failed, closing)...)

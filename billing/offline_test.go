@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"pgregory.net/rapid"
 
+	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/journal/wal"
@@ -60,6 +62,7 @@ type island struct {
 	credit  *Credit
 	copy    store.Account
 	copied  time.Time
+	leases  atomic.Pointer[lease.Keeper] // nil: there are none
 }
 
 // localCopy answers for the account while the store is away.
@@ -102,7 +105,12 @@ func (i *island) refresh() {
 func (i *island) live() {
 	i.t.Helper()
 	i.credit = NewCredit(i.limit, func() time.Time { return i.copied }, i.clock)
-	j, err := journal.Open(journal.Config{Config: wal.Config{Dir: i.dir}, Recorded: i.credit.Told, Settled: i.credit.Told},
+	reserved := func(id store.ParticipantID, total money.Amount) {
+		if k := i.leases.Load(); k != nil {
+			k.Reserved(id, total)
+		}
+	}
+	j, err := journal.Open(journal.Config{Config: wal.Config{Dir: i.dir}, Recorded: i.credit.Told, Settled: i.credit.Told, Reserved: reserved},
 		i.flaky, i.flaky, i.clock, hclog.NewNullLogger())
 	i.must(err)
 	for _, p := range j.Promises() {

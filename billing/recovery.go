@@ -18,6 +18,7 @@ type RunStore interface {
 	OpenStaysOfDeadRuns(ctx context.Context, node string, incarnation int64) ([]store.DeadStay, error)
 	CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error)
 	CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error)
+	DropLeasesOfDeadRuns(ctx context.Context, node string, incarnation int64) error
 	SettleStay(ctx context.Context, x store.XDR) (settled bool, err error)
 	Conference(ctx context.Context, s store.Scope, id store.ConferenceID) (store.Conference, error)
 }
@@ -135,6 +136,9 @@ func Recover(ctx context.Context, s RunStore, node string, incarnation int64, no
 	conferences, err := s.CloseConferencesOfDeadRuns(ctx, node, incarnation)
 	if err != nil {
 		failed = append(failed, fmt.Errorf("recover: close conferences: %w", err))
+	}
+	if err := s.DropLeasesOfDeadRuns(ctx, node, incarnation); err != nil {
+		failed = append(failed, fmt.Errorf("recover: %w", err))
 	}
 	closed := 0
 	if left == 0 { // else the store does not know yet at which node they go on

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -49,8 +50,9 @@ type Service struct {
 	clock   clockwork.Clock
 	logger  hclog.Logger
 	offline atomic.Uint64
-	journal Journal // nil: there is none
-	credit  *Credit // where there is a journal
+	journal Journal       // nil: there is none
+	credit  *Credit       // where there is a journal
+	leases  *lease.Keeper // nil: the store decides each reservation
 	alarms  alarms
 	country string // the code of that whose numbers may be called; empty: none may, unless an account says so
 
@@ -191,16 +193,10 @@ func (s *Service) begin(ctx context.Context, p store.Participant, account store.
 	if err != nil {
 		return 0, false, err
 	}
-	for i, amount := range shares {
-		err = by(ctx, p, amount)
-		if err == nil {
-			return amount, false, nil
-		}
-		if !errors.Is(err, store.ErrInsufficientFunds) {
-			return s.notBegun(ctx, p, account, shares[i:], err)
-		}
+	if shares, err = s.reserveFirst(ctx, p, account, shares, by); err != nil {
+		return s.notBegun(ctx, p, account, shares, err)
 	}
-	return 0, false, err
+	return shares[0], false, nil
 }
 
 // notBegun decides what becomes of a stay that the store did not begin, as far as is

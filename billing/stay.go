@@ -57,13 +57,16 @@ func (s *Stay) Deadline() time.Time {
 // waits for it 2 s at most for each question.
 func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	s.update(now)
+	var err error
 	for {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
 			s.countOffline(now)
 			return a
 		}
-		err := s.extend(ctx, a)
+		if !beyond(err, a.Total) {
+			err = s.extend(ctx, a)
+		}
 		if errors.Is(err, store.ErrClosed) {
 			err = s.goOnClosed(ctx, a)
 		}
@@ -141,9 +144,24 @@ func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
 }
 
 func (s *Stay) extend(ctx context.Context, a Action) error {
-	ctx, cancel := context.WithTimeout(ctx, extendTime)
-	defer cancel()
-	return s.service.store.ExtendReservation(ctx, s.Participant.ID, a.Total)
+	if s.fromLease(ctx, a.Total) {
+		return nil
+	}
+	return s.service.atStore(ctx, s.Account.ID, func() error {
+		ctx, cancel := context.WithTimeout(ctx, extendTime)
+		defer cancel()
+		return s.service.store.ExtendReservation(ctx, s.Participant.ID, a.Total)
+	})
+}
+
+// fromLease extends the stay from a lease, and reports whether it could. The store would not say whether it has closed
+// the stay; but a lease is used only while the account could pay for all of the stay once more.
+func (s *Stay) fromLease(ctx context.Context, total money.Amount) bool {
+	if s.service.leases == nil || s.closed || s.unpaid || !s.service.leases.Wanted() {
+		return false
+	}
+	account, err := s.service.store.Account(ctx, store.Scope{}, s.Account.ID)
+	return err == nil && s.service.fromLease(ctx, reservation{stay: s.Participant, account: account, total: total, known: s.known})
 }
 
 // countOffline counts a stay once that lives by the offline allowance.

@@ -150,7 +150,7 @@ func (w *world) money() Verdict {
 		case a.Balance != a.Ledger:
 			wrong("Account %s has a balance of %s, but its ledger adds up to %s.", a.Name, sum(a.Balance), sum(a.Ledger))
 		case a.Reserved != a.Promised:
-			wrong("Account %s has %s reserved, but its open stays have %s.", a.Name, sum(a.Reserved), sum(a.Promised))
+			wrong("Account %s has %s reserved, but its open stays and leases have %s.", a.Name, sum(a.Reserved), sum(a.Promised))
 		case a.Balance < -a.Credit-w.budgets.Credit:
 			wrong("Account %s is at %s, further below 0 than the %s that it may.", a.Name, sum(a.Balance), sum(a.Credit+w.budgets.Credit))
 		}

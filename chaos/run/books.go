@@ -165,7 +165,8 @@ func (b *books) records(stays []history.Stay, index map[string]int) {
 
 func (b *books) accounts() (all []history.Account) {
 	b.rows(`SELECT a.name, a.balance, (SELECT coalesce(sum(e.amount), 0) FROM ledger_entry e WHERE e.account_id = a.id),
-			a.credit_limit, a.reserved, (SELECT coalesce(sum(p.reserved), 0) FROM participant p WHERE p.account_id = a.id AND p.left_at = 0)
+			a.credit_limit, a.reserved, (SELECT coalesce(sum(p.reserved), 0) FROM participant p WHERE p.account_id = a.id AND p.left_at = 0) +
+			(SELECT coalesce(sum(l.amount), 0) FROM lease l WHERE l.account_id = a.id)
 		FROM account a WHERE a.name = $1`,
 		func(scan func(...any) error) error {
 			var a history.Account

@@ -39,7 +39,8 @@ type Addresses struct {
 //	2  callers of a local conference who come home, participants who talk aside
 //	3  encrypted calls, registered telephones, browsers
 //	4  calls that programs steer, events
-const Level = 4
+//	5  leases, conferences that are opened through the journal
+const Level = 5
 
 // Load says how busy a node is.
 type Load struct {

@@ -25,6 +25,10 @@ type Reads interface {
 	TokenByHash(ctx context.Context, hash string) (store.APIToken, error)
 	PromptsOf(ctx context.Context, c store.CustomerID) ([]store.Prompt, error)
 	PromptSound(ctx context.Context, id store.PromptID) ([]byte, error)
+	ListRoutes(ctx context.Context) ([]store.Route, error)
+	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
+	TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error)
+	ListAccessNumbers(ctx context.Context, s store.Scope, p store.Page) ([]store.AccessNumber, error)
 }
 
 // Guard asks the store within a short time, or says at once that it does not answer.
@@ -38,17 +42,41 @@ type Reader struct {
 	store   Reads
 	replica *Replica
 	guard   Guard
+	distant func() bool // nil: never
 	copied  atomic.Uint64
 }
 
 // NewReader reads from a store, and a replica of it.
 func NewReader(s Reads, r *Replica, g Guard) *Reader { return &Reader{store: s, replica: r, guard: g} }
 
-// Copied is how many answers came from the copy.
+// Preferring has the copy read first while distant reports true. It returns r, and is for before r is used.
+func (r *Reader) Preferring(distant func() bool) *Reader {
+	r.distant = distant
+	return r
+}
+
+// Copied is how many answers came from the copy because the store did not answer.
 func (r *Reader) Copied() uint64 { return r.copied.Load() }
 
+// source is where a lookup finds its answer.
+type source struct {
+	tables []string // as sqlstore.Edits names them
+	// expected: the row is there as a rule, so one that the copy lacks may be new and is worth a round trip. Other
+	// lookups find nothing in ordinary calls.
+	expected bool
+}
+
+func search(tables ...string) source { return source{tables: tables} }
+func expect(tables ...string) source { return source{tables: tables, expected: true} }
+
 // read asks the store, or the copy. If neither can be asked the error tells of both.
-func read[T any](ctx context.Context, r *Reader, ask func(context.Context, Reads) (T, error)) (found T, err error) {
+func read[T any](ctx context.Context, r *Reader, from source, ask func(context.Context, Reads) (T, error)) (found T, err error) {
+	if r.distant != nil && r.distant() && r.replica.current(from.tables) {
+		found, err = ask(ctx, r.replica.copy)
+		if err == nil || !from.expected && errors.Is(err, store.ErrNotFound) {
+			return found, err
+		}
+	}
 	away := r.guard.Do(ctx, func(ctx context.Context) (err error) {
 		found, err = ask(ctx, r.store)
 		return err
@@ -68,55 +96,91 @@ func read[T any](ctx context.Context, r *Reader, ask func(context.Context, Reads
 }
 
 func (r *Reader) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) ([]store.CallRule, error) { return s.ListCallRules(ctx) })
+	return read(ctx, r, search("call_rule"), func(ctx context.Context, s Reads) ([]store.CallRule, error) { return s.ListCallRules(ctx) })
 }
 
 func (r *Reader) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.SIPUser, error) { return s.SIPUser(ctx, realm, username) })
+	return read(ctx, r, search("sip_user"), func(ctx context.Context, s Reads) (store.SIPUser, error) {
+		return s.SIPUser(ctx, realm, username)
+	})
 }
 
 func (r *Reader) AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.AccessNumber, error) {
+	return read(ctx, r, search("access_number"), func(ctx context.Context, s Reads) (store.AccessNumber, error) {
 		return s.AccessNumberByNumber(ctx, number)
 	})
 }
 
 func (r *Reader) Application(ctx context.Context, sc store.Scope, idOrName string) (store.Program, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.Program, error) { return s.Application(ctx, sc, idOrName) })
+	return read(ctx, r, expect("application"), func(ctx context.Context, s Reads) (store.Program, error) {
+		return s.Application(ctx, sc, idOrName)
+	})
 }
 
 func (r *Reader) PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.Program, error) { return s.PhonesApplication(ctx, account) })
+	return read(ctx, r, search("application"), func(ctx context.Context, s Reads) (store.Program, error) {
+		return s.PhonesApplication(ctx, account)
+	})
 }
 
 func (r *Reader) AccountByName(ctx context.Context, sc store.Scope, name string) (store.Account, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.Account, error) { return s.AccountByName(ctx, sc, name) })
+	return read(ctx, r, expect("account"), func(ctx context.Context, s Reads) (store.Account, error) {
+		return s.AccountByName(ctx, sc, name)
+	})
 }
 
 func (r *Reader) RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.CodeMatch, error) { return s.RoomByCode(ctx, codeSpace, code) })
+	return read(ctx, r, expect("room"), func(ctx context.Context, s Reads) (store.CodeMatch, error) {
+		return s.RoomByCode(ctx, codeSpace, code)
+	})
 }
 
 func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (store.Room, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.Room, error) { return s.Room(ctx, sc, id) })
+	return read(ctx, r, expect("room"), func(ctx context.Context, s Reads) (store.Room, error) { return s.Room(ctx, sc, id) })
 }
 
 func (r *Reader) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
+	return read(ctx, r, expect("account"), func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
 }
 
 func (r *Reader) RateFor(ctx context.Context, a store.Account, sv store.Service, number string, at time.Time) (store.Rate, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.Rate, error) { return s.RateFor(ctx, a, sv, number, at) })
+	return read(ctx, r, search("tariff", "rate", "product"), func(ctx context.Context, s Reads) (store.Rate, error) {
+		return s.RateFor(ctx, a, sv, number, at)
+	})
 }
 
 func (r *Reader) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) (store.APIToken, error) { return s.TokenByHash(ctx, hash) })
+	return read(ctx, r, expect("api_token"), func(ctx context.Context, s Reads) (store.APIToken, error) {
+		return s.TokenByHash(ctx, hash)
+	})
 }
 
 func (r *Reader) PromptsOf(ctx context.Context, c store.CustomerID) ([]store.Prompt, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) ([]store.Prompt, error) { return s.PromptsOf(ctx, c) })
+	return read(ctx, r, search("customer_prompt"), func(ctx context.Context, s Reads) ([]store.Prompt, error) {
+		return s.PromptsOf(ctx, c)
+	})
 }
 
 func (r *Reader) PromptSound(ctx context.Context, id store.PromptID) ([]byte, error) {
-	return read(ctx, r, func(ctx context.Context, s Reads) ([]byte, error) { return s.PromptSound(ctx, id) })
+	return read(ctx, r, expect(), func(ctx context.Context, s Reads) ([]byte, error) { return s.PromptSound(ctx, id) })
+}
+
+func (r *Reader) ListRoutes(ctx context.Context) ([]store.Route, error) {
+	return read(ctx, r, search("carrier"), func(ctx context.Context, s Reads) ([]store.Route, error) { return s.ListRoutes(ctx) })
+}
+
+func (r *Reader) ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error) {
+	return read(ctx, r, search("carrier"), func(ctx context.Context, s Reads) ([]store.Carrier, error) { return s.ListCarriers(ctx, p) })
+}
+
+func (r *Reader) TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error) {
+	return read(ctx, r, expect("tariff"), func(ctx context.Context, s Reads) (store.Tariff, error) {
+		return s.TariffNamed(ctx, idOrName)
+	})
+}
+
+func (r *Reader) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.Page) ([]store.AccessNumber, error) {
+	return read(ctx, r, search("access_number"), func(ctx context.Context, s Reads) ([]store.AccessNumber, error) {
+		return s.ListAccessNumbers(ctx, sc, p)
+	})
 }

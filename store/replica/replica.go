@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -74,6 +75,7 @@ type Replica struct {
 
 	mu    sync.Mutex
 	stats Stats
+	edits sqlstore.Edits // of this node that the copy has
 }
 
 // Stats tell how the copy is.
@@ -164,6 +166,19 @@ func (r *Replica) Usable() error {
 	return nil
 }
 
+// currentAge is up to which age a copy is used although the store could be asked. It is far above the usual age, so
+// that a refresh of everything does not send calls to a distant store.
+const currentAge = time.Minute
+
+// current reports whether the copy follows the store, and has what this node has written to the tables.
+func (r *Replica) current(tables []string) bool {
+	written := r.source.Edits()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	behind := func(table string) bool { return written[table] != r.edits[table] }
+	return r.stats.Refreshed > 0 && r.clock.Since(r.stats.Changes) < currentAge && !slices.ContainsFunc(tables, behind)
+}
+
 // Run refreshes the copy until ctx is done.
 func (r *Replica) Run(ctx context.Context) error {
 	for {
@@ -219,6 +234,7 @@ func (r *Replica) refresh(ctx context.Context) error {
 	defer r.mu.Unlock()
 	r.stats.Changes, r.stats.Balances = now, balances
 	r.stats.Followed += uint64(n)
+	r.edits = r.copier.Edits()
 	return nil
 }
 
@@ -244,6 +260,7 @@ func (r *Replica) all(ctx context.Context, now time.Time) error {
 	r.whole = true
 	r.mu.Lock()
 	r.stats.CopyTimes = sqlstore.CopyTimes{Changes: now, All: now, Balances: now}
+	r.edits = r.copier.Edits()
 	r.mu.Unlock()
 	if err := r.forget(ctx, now.Add(-r.config.Keep)); err != nil && ctx.Err() == nil {
 		r.logger.Warn("old change notes in the store could not be removed; the next full refresh will", "error", err)

@@ -33,6 +33,7 @@ var onPostgreSQL = postgres.Template{Prepare: sqltest.Migrate}
 // world is a store with one of everything.
 type world struct {
 	*testing.T
+	dsn    string
 	source *sqlstore.Store
 	number store.AccessNumber
 	room   store.Room
@@ -45,8 +46,9 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	source := sqltest.Open(t, onPostgreSQL.Copy(t))
-	w := &world{T: t, source: source, clock: clockwork.NewFakeClockAt(began), config: DefaultConfig(filepath.Join(t.TempDir(), "copy", "copy.db"))}
+	dsn := onPostgreSQL.Copy(t)
+	source := sqltest.Open(t, dsn)
+	w := &world{T: t, dsn: dsn, source: source, clock: clockwork.NewFakeClockAt(began), config: DefaultConfig(filepath.Join(t.TempDir(), "copy", "copy.db"))}
 	ctx := t.Context()
 	customer := store.Customer{ID: store.NewCustomerID(), Name: "acme", CreatedAt: began}
 	w.must(source.CreateCustomer(ctx, customer))

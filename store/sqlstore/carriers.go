@@ -11,6 +11,9 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
+// carriers is the entity of a carrier with its routes.
+const carriers entity = "carrier"
+
 const carrierColumns = "id, name, address, transport, username, password, before_number, codecs, tariff_id, off, registers, at_once, per_second"
 
 func scanCarrier(r scanner) (c store.Carrier, err error) {
@@ -37,7 +40,10 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 			codecs = excluded.codecs, tariff_id = excluded.tariff_id, off = excluded.off,
 			registers = excluded.registers, at_once = excluded.at_once, per_second = excluded.per_second`,
 			c.ID, c.Name, c.Address, c.Transport, c.Username, c.Password, c.Before, strings.Join(c.Codecs, ","), optional(c.TariffID), flag(c.Off), flag(c.Registers), c.AtOnce, c.PerSecond)
-		return s.taken(err, "the name")
+		if err != nil {
+			return s.taken(err, "the name")
+		}
+		return changed(ctx, q, carriers, c.ID)
 	})
 }
 
@@ -57,6 +63,9 @@ func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 		old, err := scanCarrier(q.QueryRowContext(ctx, "DELETE FROM carrier WHERE id = $1 RETURNING "+carrierColumns, id))
 		if err != nil {
 			return q.gone(err)
+		}
+		if err := changed(ctx, q, carriers, id); err != nil {
+			return err
 		}
 		return enter(ctx, q, old, nil)
 	})
@@ -85,6 +94,9 @@ func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 		if err != nil || n == 0 {
 			return err
 		}
+		if err := changed(ctx, q, carriers, r.CarrierID); err != nil {
+			return err
+		}
 		return enter(ctx, q, nil, r)
 	})
 }
@@ -98,6 +110,9 @@ func (s *Store) DeleteRoute(ctx context.Context, id store.RouteID) error {
 		old, err := scanRoute(q.QueryRowContext(ctx, "DELETE FROM route WHERE id = $1 RETURNING "+routeColumns, id))
 		if err != nil {
 			return q.gone(err)
+		}
+		if err := changed(ctx, q, carriers, old.CarrierID); err != nil {
+			return err
 		}
 		return enter(ctx, q, old, nil)
 	})

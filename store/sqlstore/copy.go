@@ -10,7 +10,7 @@ import (
 )
 
 // Copier keeps in one store a copy of what calls are decided by in another: customers,
-// tariffs, accounts, users, rooms with their codes, applications, numbers, rules and tokens. Whatever
+// tariffs, accounts, users, rooms with their codes, applications, numbers, rules, tokens and carriers. Whatever
 // is copied at once is of one instant of the source, and is seen in the copy at once, so
 // that no code ever leads to a room that the copy lacks. Use it from one goroutine.
 //
@@ -19,9 +19,9 @@ import (
 // Who changes something notes it in the table change, in the same transaction, with the
 // time of its own clock. Notes are read back for the last few minutes each time (overlap), so
 // that one whose transaction committed late, or whose clock is behind, is found if it is
-// not later than that. What is later, and what is changed by hand or by an older program
-// that does not note it, is found by All, which is therefore to be repeated. Balances
-// are not noted, for they change with every stay; Balances finds them by stays and ledgers.
+// not later than that. What is later is found by counting the notes from time to time. What is changed
+// by hand, or by an older program that does not note it, is found by All, which is therefore to be
+// repeated. Balances are not noted, for they change with every stay; Balances finds them by stays and ledgers.
 type Copier struct {
 	from, to *Store
 	overlap  time.Duration
@@ -30,7 +30,12 @@ type Copier struct {
 	tellEvery time.Duration
 	applied   map[string]int64 // notes that the copy has, with their times
 	paying    []string         // accounts that had open stays when their balances were copied
+	census    census
+	edits     Edits // of the source that the copy has
 }
+
+// Edits are those of the source that the copy has.
+func (c *Copier) Edits() Edits { return c.edits }
 
 // NewCopier copies to a SQLite store that has been migrated, and that nobody else writes
 // to. It gives a reading up when nothing has come from the source for silence.
@@ -38,7 +43,7 @@ func NewCopier(from, to *Store, overlap, silence time.Duration) *Copier {
 	return &Copier{from: from, to: to, overlap: overlap, silence: silence, tellEvery: tellEvery, applied: map[string]int64{}}
 }
 
-// ErrTooMany: so much has changed that All is the better way.
+// ErrTooMany: so much has changed that All is the better way, or changes were missed.
 var ErrTooMany = errors.New("too many changes to follow one by one")
 
 // mostChanges are followed one by one.
@@ -70,6 +75,8 @@ var parts = []part{
 	{accessNumbers, "access_number", numberColumns, []string{"id"}},
 	{callRules, "call_rule", ruleColumns, []string{"id"}},
 	{apiTokens, "api_token", tokenColumns, []string{"id"}},
+	{carriers, "carrier", carrierColumns, []string{"id"}},
+	{carriers, "route", routeColumns, []string{"carrier_id"}},
 	{prompts, "customer_prompt", promptColumns, []string{"id"}},
 }
 
@@ -105,10 +112,14 @@ func (c *Copier) Times(ctx context.Context) (t CopyTimes, err error) {
 func (c *Copier) All(ctx context.Context, now time.Time) error {
 	noted := map[string]int64{}
 	var paying []string
+	edits, counted := c.from.Edits(), newCensus(now)
 	err := c.transfer(ctx, "copy everything", func(ctx context.Context, from, to querier) error {
 		// What is noted by now is in what is read below.
 		list, err := notes(ctx, from, now.Add(-c.overlap), -1)
 		if err != nil {
+			return err
+		}
+		if counted.notes, err = counted.count(ctx, from); err != nil {
 			return err
 		}
 		clear(noted)
@@ -139,7 +150,7 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 		return stamp(ctx, to, now, stateChanges, stateAll, stateBalances)
 	})
 	if err == nil {
-		c.applied, c.paying = noted, paying
+		c.applied, c.paying, c.edits, c.census = noted, paying, edits, counted
 	}
 	return err
 }

@@ -34,6 +34,16 @@ func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 		for _, id := range slices.Concat(c.paying, paying, posted) {
 			changes = append(changes, note{entity: accounts, name: id})
 		}
+		// Nodes of the version before note no changes of carriers, of which there are few.
+		for _, side := range []querier{from, to} {
+			ids, err := rows(ctx, side, scanID, "SELECT id FROM carrier")
+			if err != nil {
+				return err
+			}
+			for _, id := range ids {
+				changes = append(changes, note{entity: carriers, name: id})
+			}
+		}
 		if err := follow(ctx, from, to, changes); err != nil {
 			return err
 		}

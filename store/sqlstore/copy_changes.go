@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +12,8 @@ import (
 // returns how many things did. ErrTooMany asks for All.
 func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int, err error) {
 	from := since.Add(-c.overlap)
-	if c.from.nearby.Load() {
+	edits, counted := c.from.Edits(), c.census
+	if c.from.nearby.Load() && maps.Equal(edits, c.edits) && !counted.due(now) {
 		if quiet, err := c.quiet(ctx, from); err == nil && quiet {
 			return 0, c.to.withoutReferences(ctx, func(to querier) error { return stamp(ctx, to, now.Add(-followerLag), stateChanges) })
 		}
@@ -31,6 +33,9 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 		if len(found) > mostChanges {
 			return ErrTooMany
 		}
+		if counted, err = c.census.with(ctx, source, found, now); err != nil {
+			return err
+		}
 		if err := follow(ctx, source, to, found); err != nil {
 			return err
 		}
@@ -44,6 +49,7 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 	if err != nil {
 		return 0, err
 	}
+	c.edits, c.census = edits, counted
 	for _, n := range found {
 		c.applied[n.id] = n.at
 	}

@@ -23,6 +23,7 @@ type cutter struct {
 	delay    time.Duration // of each message, each way
 	commits  atomic.Int32
 	begins   atomic.Int32
+	trips    atomic.Int32 // how often the store has sent something after an answer
 }
 
 type cutting = int32
@@ -74,6 +75,7 @@ func (c *cutter) accept() {
 type link struct {
 	*cutter
 	client, server net.Conn
+	answered       atomic.Bool
 	deaf           atomic.Bool // the next answer is swallowed, and the link cut
 }
 
@@ -91,6 +93,9 @@ func (l *link) up() {
 			return
 		}
 		commit, at := bytes.Contains(buf[:n], []byte("commit\x00")) || bytes.Contains(buf[:n], []byte(transactionMark)), l.at.Load()
+		if l.answered.Swap(false) {
+			l.trips.Add(1)
+		}
 		if commit {
 			l.commits.Add(1)
 		}
@@ -120,6 +125,7 @@ func (l *link) down() {
 		if err != nil || l.deaf.Load() {
 			return
 		}
+		l.answered.Store(true)
 		time.Sleep(l.delay)
 		if _, err := io.Copy(l.client, bytes.NewReader(buf[:n])); err != nil {
 			return

@@ -44,3 +44,13 @@ func (s *Store) Server(ctx context.Context) (about Server, err error) {
 	about.Version, _, _ = strings.Cut(about.Version, " (") // the rest tells of the compiler
 	return about, err
 }
+
+// Probe reads from the accounts, which are where money is decided, in one round trip. It reports whether readers wait for
+// uncommitted writes there, as they do on CockroachDB. SQLite is in the program, and is not asked.
+func (s *Store) Probe(ctx context.Context) (blocks bool, err error) {
+	if s.dialect.name != postgreSQL {
+		return false, nil
+	}
+	version, err := find(ctx, s, "probe the database", scanID, versionQuery+" WHERE (SELECT COUNT(*) FROM (SELECT 1 FROM account LIMIT 1) AS one) >= 0")
+	return strings.HasPrefix(version, "CockroachDB"), err
+}

@@ -16,13 +16,16 @@ func open(t *testing.T) *sql.DB {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { db.Close() })
-	do(t, db, `CREATE TABLE account (id text, name text, balance bigint, reserved bigint);
+	do(t, db, `CREATE TABLE account (id text, name text, balance bigint, reserved bigint, leased bigint);
+		CREATE TABLE lease (account_id text, node text, incarnation bigint, amount bigint, seats bigint, calls bigint, spend bigint);
+		CREATE TABLE node_run (node text, incarnation bigint);
+		INSERT INTO lease VALUES ('a', 'm1', 1, 0, 1, 0, 0);
 		CREATE TABLE ledger_entry (id text, account_id text, kind text, amount bigint, xdr_id text);
 		CREATE TABLE participant (id text, call_id text, account_id text, ingress_node text, joined_at bigint, left_at bigint, reserved bigint);
 		CREATE TABLE xdr (id text, amount bigint);
 		CREATE TABLE conference (id text, room_id text, kind text, site text, node text, epoch bigint, ended_at bigint);
 		CREATE TABLE call (id text, node text, from_user text, ended_at bigint);
-		INSERT INTO account VALUES ('a', 'acme', 90, 0);
+		INSERT INTO account VALUES ('a', 'acme', 90, 0, 0);
 		INSERT INTO ledger_entry VALUES ('1', 'a', 'top-up', 100, ''), ('2', 'a', 'usage', -10, 'p');
 		INSERT INTO participant VALUES ('p', 'c', 'a', 'm1', 1, 2, 0), ('refused', 'r', 'a', 'm1', 2, 2, 0);
 		INSERT INTO xdr VALUES ('p', 10);
@@ -55,6 +58,8 @@ func TestRulesFindWhatIsWrong(t *testing.T) {
 	for _, wrong := range []struct{ does, undoes, want string }{
 		{"UPDATE account SET balance = 91", "UPDATE account SET balance = 90", "ledger is its balance: acme (balance 91, ledger 90)"},
 		{"UPDATE account SET reserved = 5", "UPDATE account SET reserved = 0", "reserved what its open stays have: acme (reserved 5, its stays 0)"},
+		{"UPDATE lease SET amount = 5", "UPDATE lease SET amount = 0", "leased what its leases have: acme (leased 0, its leases 5)"},
+		{"INSERT INTO node_run VALUES ('m1', 2)", "DELETE FROM node_run", "no run that is over has a lease: m1"},
 		{"DELETE FROM xdr", "INSERT INTO xdr VALUES ('p', 10)", "record exactly when it has ended: p (left at 2, record none)"},
 		{"UPDATE participant SET left_at = 0", "UPDATE participant SET left_at = 2", "no stay is open: p (at m1"},
 		{"UPDATE participant SET left_at = 0", "UPDATE participant SET left_at = 2", "record exactly when it has ended: p (left at 0, record p)"},

@@ -27,9 +27,13 @@ func Always() []Rule {
 			FROM account a LEFT JOIN ledger_entry e ON e.account_id = a.id
 			GROUP BY a.id, a.name, a.balance HAVING a.balance <> coalesce(sum(e.amount), 0)`},
 		{"an account has reserved what its open stays have", `
-			SELECT a.name, 'reserved ' || a.reserved || ', its stays ' || coalesce(sum(p.reserved), 0)
+			SELECT a.name, 'reserved ' || (a.reserved - a.leased) || ', its stays ' || coalesce(sum(p.reserved), 0)
 			FROM account a LEFT JOIN participant p ON p.account_id = a.id AND p.left_at = 0
-			GROUP BY a.id, a.name, a.reserved HAVING a.reserved <> coalesce(sum(p.reserved), 0)`},
+			GROUP BY a.id, a.name, a.reserved, a.leased HAVING a.reserved - a.leased <> coalesce(sum(p.reserved), 0)`},
+		{"an account has leased what its leases have", `
+			SELECT a.name, 'leased ' || a.leased || ', its leases ' || coalesce(sum(l.amount), 0)
+			FROM account a LEFT JOIN lease l ON l.account_id = a.id
+			GROUP BY a.id, a.name, a.leased HAVING a.leased <> coalesce(sum(l.amount), 0)`},
 		{"a stay has a record exactly when it has ended", `
 			SELECT p.id, 'left at ' || p.left_at || ', record ' || coalesce(x.id, 'none')
 			FROM participant p LEFT JOIN xdr x ON x.id = p.id WHERE (p.left_at = 0) <> (x.id IS NULL)
@@ -58,7 +62,10 @@ func Always() []Rule {
 func AtRest() []Rule {
 	return []Rule{
 		{"no stay is open", `SELECT id, 'at ' || ingress_node || ', joined at ' || joined_at FROM participant WHERE left_at = 0`},
-		{"no money is reserved", `SELECT name, 'reserved ' || reserved FROM account WHERE reserved <> 0`},
+		{"no money is reserved", `SELECT name, 'reserved ' || (reserved - leased) FROM account WHERE reserved <> leased`},
+		{"no run that is over has a lease", `
+			SELECT l.node, 'of account ' || l.account_id FROM lease l WHERE l.amount + l.seats + l.calls + l.spend > 0
+			AND EXISTS (SELECT 1 FROM node_run r WHERE r.node = l.node AND r.incarnation > l.incarnation)`},
 		{"no conference is open", `SELECT id, kind || ' of room ' || room_id || ' at ' || node FROM conference WHERE ended_at = 0`},
 		{"no call is open", `SELECT id, 'at ' || node || ' from ' || from_user FROM call WHERE ended_at = 0`},
 	}

@@ -42,6 +42,7 @@ const (
 	methodMade      = "calls.made"
 	methodControl   = "calls.control"
 	methodEvents    = "events.fetch"
+	methodRecall    = "lease.recall"
 	methodWish      = "events.wish"
 )
 

@@ -14,8 +14,10 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
+	"github.com/conclave-voice/conclave/store/distance"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/journal/wal"
+	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
@@ -63,7 +65,8 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	if n.replica, err = replica.Open(ctx, c, n.store, n.clock, logger); err != nil {
 		return err
 	}
-	n.reader = replica.NewReader(n.store, n.replica, n.breaker)
+	n.distance = distance.NewGauge(n.store.Probe, n.clock, logger)
+	n.reader = replica.NewReader(n.store, n.replica, n.breaker).Preferring(n.distance.Distant)
 	contact, cancel := context.WithTimeout(ctx, contactTime)
 	defer cancel()
 	away := n.store.Ping(contact)
@@ -101,7 +104,8 @@ func (n *Node) openJournal(_ context.Context, s settings) (err error) {
 	n.journal, err = journal.Open(journal.Config{
 		Gather:   50 * time.Millisecond,
 		Config:   wal.Config{Dir: filepath.Join(n.config.DataDir, journalDir), MaxBytes: int64(n.config.JournalSize) << 20},
-		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded,
+		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded, Deferred: n.deferring,
+		Reserved: func(id store.ParticipantID, total money.Amount) { n.leases.Reserved(id, total) },
 	}, n.store, n.breaker, n.clock, n.logger.Named("journal"))
 	if err != nil {
 		return fmt.Errorf("--data %q: %w", n.config.DataDir, err)
@@ -159,14 +163,17 @@ func (n *Node) books() billing.Store {
 	}{n.reader, n.journal}
 }
 
-// superseded ends a conference that was opened while the store was away, and has lost to
-// one of a higher epoch.
+// superseded is told of a conference that was opened without asking the store, and has lost to one of a higher epoch.
+// In a cluster its callers look for the room's conference anew, which gives it an epoch that the store takes.
 func (n *Node) superseded(c store.Conference) {
 	running, err := n.host.Conference(c.ID)
-	if err == nil {
-		err = running.Do(conference.Command{Verb: conference.End, By: conference.By{API: "superseded"}})
+	if err != nil || running.Leaving() {
+		return
 	}
-	if err != nil {
+	n.logger.Warn("conference superseded: the database knows a higher epoch of its room", "conference", c.ID, "room", c.RoomID, "epoch", c.Epoch)
+	if n.cluster != nil {
+		n.host.Supersede(c.RoomID, c.Kind, c.Epoch+1)
+	} else if err := running.Do(conference.Command{Verb: conference.End, By: conference.By{API: "superseded"}}); err != nil {
 		n.logger.Debug("the conference has ended already", "conference", c.ID, "error", err)
 	}
 }

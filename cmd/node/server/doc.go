@@ -4,6 +4,7 @@
 //	config.go                 the settings of a node, checked
 //	parts.go                  starts parts in order, and stops them in reverse
 //	data.go, money.go         database, local copy, journal; billing
+//	distance.go               a database that is far away: leases, spare connections
 //	readiness.go              whether callers can call; the steps of a stop
 //	draining.go, relief.go    gives conferences away: by order, or for want of processor time
 //	strain.go                 when new callers are refused, because audio would suffer

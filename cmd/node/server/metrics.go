@@ -128,6 +128,7 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("sip_connections", "Connections by TCP, TLS and WebSocket.", func() float64 { return float64(n.sip.Stats().Connections) })
 	r.MustRegister(sipRequests{n.sip.Stats}, stayGrades{n.calls.Grades}, contain.Panics())
 	n.dataMetrics(gauge, counter)
+	n.distanceMetrics(gauge, counter)
 	n.recordingMetrics(gauge, counter)
 	n.voiceMetrics(gauge, counter)
 	gauge("event_readers", "WebSockets that read events at this node.", func() float64 { return float64(n.events.Stats().Readers) })

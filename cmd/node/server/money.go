@@ -80,7 +80,9 @@ func list(text string) (parts []string) {
 
 // makeBilling makes the node's billing, with an external one if there is to be.
 func (n *Node) makeBilling(s settings) (err error) {
-	options := []billing.Option{billing.WithJournal(n.journal, n.credit), billing.WithCountry(s.country.Code()), billing.WithWitness(n.events.Charged)}
+	n.makeLeases()
+	options := []billing.Option{billing.WithJournal(n.journal, n.credit), billing.WithLeases(n.leases),
+		billing.WithCountry(s.country.Code()), billing.WithWitness(n.events.Charged)}
 	if s.external {
 		if n.radius, err = radius.Open(s.radius, n.clock, n.logger.Named("radius")); err != nil {
 			return err

@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/capture"
@@ -45,6 +46,7 @@ import (
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
+	"github.com/conclave-voice/conclave/store/distance"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -65,6 +67,8 @@ type Node struct {
 	database   *api.Database // what operators know of the store
 	replica    *replica.Replica
 	reader     *replica.Reader
+	distance   *distance.Gauge
+	leases     *lease.Keeper
 	credit     *billing.Credit
 	parts      *billing.Parts
 	journal    *journal.Journal
@@ -210,7 +214,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		Prompts: prompts, Dialogue: dialogue.DefaultConfig(), Country: s.country, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses,
 		MediaTimeout: n.config.MediaTimeout, StorePatience: n.config.StorePatience, Tracer: n.tracer, Clock: n.clock, Logger: n.logger.Named("call"),
 	}
-	n.trunks = trunk.NewBook(apiStore{n.store, n.reader}, n.clock)
+	n.trunks = trunk.NewBook(n.reader, n.clock)
 	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
 	calls.Dial, calls.Trunks, calls.Carriers = n.dial, n.trunks, n.desk
 	calls.Applications, calls.Programs, calls.VoiceMail, calls.Events = n.reader, n.programs(s), n.sendVoiceMail, n.events
@@ -248,6 +252,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.SharePhones(n.calls)
 		n.cluster.ShareCalls(n.calls)
 		n.cluster.ShareEvents(n.events)
+		n.cluster.Leasing().Serve(n.leases.Yield)
 	}
 	return nil
 }
@@ -359,6 +364,9 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 		{name: "database of the API", run: n.database.Run},
 		{name: "schema", run: n.migrate},
 		{name: "local copy", run: n.replica.Run},
+		{name: "distance", run: n.distance.Run},
+		{name: "spare connections", run: n.keepConnected},
+		{name: "leases", run: n.leases.Run},
 		{name: "journal", run: n.journal.Run},
 		{name: "offline credit", run: n.parts.Run},
 	}

@@ -1,0 +1,139 @@
+package lease
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
+)
+
+// warm gives a node a lease for stays of one unit.
+func (w *world) warm(n *node) {
+	p, need := w.stay(money.Unit, false)
+	w.fromLease(n, p, need)
+	w.renew(n)
+}
+
+// takeAll begins stays of one unit until the lease is used up, and returns how many.
+func (w *world) takeAll(n *node) (stays int) {
+	for {
+		if p, need := w.stay(money.Unit, false); !w.fromLease(n, p, need) {
+			return stays
+		}
+		stays++
+	}
+}
+
+// counted counts the round trips.
+type counted struct {
+	Store
+	trips atomic.Int64
+}
+
+func (c *counted) RenewLeases(ctx context.Context, r []store.LeaseRequest) ([]store.Lease, error) {
+	c.trips.Add(1)
+	return c.Store.RenewLeases(ctx, r)
+}
+
+// A crowd at an account without a lease shares a few renewals. What is left goes back when the node stops.
+func TestACrowdSharesRenewals(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 100_000*money.Unit, 0, store.CallLimits{})
+	n, db := w.nodes[0], &counted{Store: w.db}
+	n.config.Store = db
+	ctx, stop := context.WithCancel(t.Context())
+	var running, callers sync.WaitGroup
+	running.Go(func() { _ = n.Run(ctx) })
+	for range 300 {
+		callers.Go(func() {
+			if p, need := w.stay(money.Unit, false); !n.Take(ctx, w.account, p.ID, money.Unit, need) {
+				t.Error("a caller got nothing")
+			}
+		})
+	}
+	callers.Wait()
+	stop()
+	running.Wait()
+	if trips, leased := db.trips.Load(), w.read().Leased; trips > 12 || leased != 300*money.Unit {
+		t.Errorf("%d round trips; %s are leased for 300 promises of 1", trips, leased)
+	}
+}
+
+func TestAnIdleLeaseGoesBack(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
+	n := w.nodes[0]
+	w.warm(n)
+	p, need := w.stay(money.Unit, false)
+	if !w.fromLease(n, p, need) {
+		t.Fatal("there is no lease")
+	}
+	w.clock.Advance(idleTime)
+	if w.renew(n); w.read().Leased != money.Unit {
+		t.Errorf("%s are leased for one promise of 1", w.read().Leased)
+	}
+	w.deliver(n, 1)
+	w.renew(n)
+	if n.look(); w.read().Leased != 0 || len(n.accounts)+len(n.stays) != 0 {
+		t.Errorf("%s are leased; %d accounts and %d stays are remembered", w.read().Leased, len(n.accounts), len(n.stays))
+	}
+}
+
+func TestALeaseShrinksWithTheFunds(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
+	n := w.nodes[0]
+	w.warm(n)
+	_, err := w.db.PostEntry(w.ctx, store.LedgerEntry{ID: store.NewEntryID(), AccountID: w.account.ID, At: w.clock.Now(),
+		Kind: store.EntryRefund, Amount: -960 * money.Unit, Author: "test"})
+	w.must(err)
+	w.clock.Advance(renewEvery)
+	if w.renew(n); w.takeAll(n) != 10 {
+		t.Errorf("the lease is not a quarter of 40: %+v", w.read())
+	}
+}
+
+// A node that was frozen for long may have been given up for lost, and its leases dropped.
+func TestAnOldLeaseIsNotUsed(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
+	n := w.nodes[0]
+	w.warm(n)
+	for range 3 { // it is in use, and cannot be renewed
+		if p, need := w.stay(money.Unit, false); !w.fromLease(n, p, need) {
+			t.Fatal("the lease is not used during a short outage")
+		}
+		w.clock.Advance(validTime / 3)
+	}
+	if stays := w.takeAll(n); stays != 0 {
+		t.Errorf("%d stays", stays)
+	}
+}
+
+func TestNewLimitsEndALease(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 100, store.CallLimits{})
+	n := w.nodes[0]
+	w.warm(n)
+	w.account.MaxParticipants = 8
+	w.must(w.db.SetAccountLimits(w.ctx, store.Scope{}, w.account.ID, 0, 8, false))
+	if stays := w.takeAll(n); stays != 0 {
+		t.Errorf("%d seats of the old limit", stays)
+	}
+	if w.renew(n); w.takeAll(n) != 2 {
+		t.Error("the lease is not a quarter of 8 seats")
+	}
+}
+
+func TestALateRequestUndoesNothing(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 100*money.Unit, 0, store.CallLimits{})
+	n := w.nodes[0]
+	late, err := n.Yield(n.config.Self, w.account.ID)
+	w.must(err)
+	w.clock.Advance(recallPause)
+	w.warm(n)
+	_, err = w.db.RenewLeases(w.ctx, []store.LeaseRequest{late})
+	w.must(err)
+	if stays, leased := w.takeAll(n), w.read().Leased; stays == 0 || leased < money.Amount(stays)*money.Unit {
+		t.Errorf("%d stays of 1 from a lease of %s", stays, leased)
+	}
+}

@@ -1,0 +1,80 @@
+package lease
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// mostRecalls bounds how often leases are recalled for one stay. A second recall gets the promises that were on
+// their way to the store during the first.
+const mostRecalls = 3
+
+// Insist runs a reservation at the store. While that is refused and the account has leases, it gets them back and runs
+// it again.
+func (k *Keeper) Insist(ctx context.Context, account store.AccountID, reserve func() error) error {
+	for recalls := 0; ; recalls++ {
+		err := reserve()
+		short, refused := errors.AsType[*store.Shortage](err)
+		if !refused || recalls == mostRecalls || !k.recall(ctx, account, short.Holders) {
+			return err
+		}
+	}
+}
+
+// recall asks the holders to yield, and tells the store for them: a holder may be in reach when the store is not in
+// its reach. It reports whether the store has been told of any.
+func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []store.LeaseHolder) bool {
+	answers := make([]store.LeaseRequest, len(holders))
+	var asking sync.WaitGroup
+	for i, holder := range holders {
+		asking.Go(func() {
+			var err error
+			if answers[i], err = k.ask(ctx, holder, account); err != nil {
+				k.config.Logger.Debug("lease recall failed", "account", account, "holder", holder.Node, "error", err)
+			}
+		})
+	}
+	asking.Wait()
+	var requests []store.LeaseRequest
+	for i, r := range answers {
+		if r.Account == account && r.Holder == holders[i] {
+			requests = append(requests, r)
+		}
+	}
+	if len(requests) == 0 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, k.config.Timeout)
+	defer cancel()
+	_, err := k.config.Store.RenewLeases(ctx, requests)
+	if err != nil {
+		k.config.Logger.Warn("recalled leases could not be returned to the database", "account", account, "error", err)
+	}
+	return err == nil
+}
+
+func (k *Keeper) ask(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
+	if holder.Node == k.config.Self.Node || k.config.Ask == nil {
+		return k.Yield(holder, account)
+	}
+	ctx, cancel := context.WithTimeout(ctx, k.config.Timeout)
+	defer cancel()
+	return k.config.Ask(ctx, holder, account)
+}
+
+// Yield gives up what is not promised of a lease, and takes no new one for a while. It returns the request that tells
+// the store so, which any node may send. It fails if holder is not this run.
+func (k *Keeper) Yield(holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
+	if holder != k.config.Self {
+		return store.LeaseRequest{}, fmt.Errorf("yield a lease of run %d of node %s: %w", holder.Incarnation, holder.Node, store.ErrNotFound)
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.revision++
+	k.stats.Recalls++
+	return k.signed(account, k.entry(account).yield(k.config.Clock.Now(), k.revision)), nil
+}

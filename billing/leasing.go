@@ -1,0 +1,86 @@
+package billing
+
+import (
+	"context"
+	"errors"
+
+	"github.com/conclave-voice/conclave/billing/lease"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// WithLeases has stays begin and go on from leases where the keeper has some. It needs WithJournal, whose deliveries
+// the keeper must be told of (lease.Keeper.Reserved).
+func WithLeases(k *lease.Keeper) Option { return func(s *Service) { s.leases = k } }
+
+// reservation is money that a stay is to have.
+type reservation struct {
+	stay    store.Participant
+	account store.Account
+	total   money.Amount
+	known   money.Amount // of total, what is reserved already
+	begins  bool         // the stay takes a seat, or a call, too
+}
+
+// need is what the reservation takes of the account.
+func (r reservation) need() store.Allowance {
+	need := store.Allowance{Money: r.total - r.known}
+	if r.begins && r.stay.Places > 0 {
+		need.Seats = 1
+	}
+	if r.stay.CalledOut {
+		need.Spend = need.Money
+	}
+	if r.stay.CalledOut && r.begins {
+		need.Calls = 1
+	}
+	return need
+}
+
+// fromLease makes a reservation without the store, and reports whether it could.
+func (s *Service) fromLease(ctx context.Context, r reservation) bool {
+	if s.leases == nil || !s.leases.Take(ctx, r.account, r.stay.ID, r.total, r.need()) {
+		return false
+	}
+	// All of it is known: the lease covers it, also after a crash.
+	err := s.journal.RecordStay(ctx, r.stay, r.total, r.total)
+	if err != nil {
+		s.leases.Withdraw(r.stay.ID, r.total)
+		s.logger.Warn("lease not used: the journal cannot record the stay", "participant", r.stay.ID, "error", err)
+	}
+	return err == nil
+}
+
+// atStore makes a reservation at the store, for which leases are recalled if need be.
+func (s *Service) atStore(ctx context.Context, account store.AccountID, reserve func() error) error {
+	if s.leases == nil {
+		return reserve()
+	}
+	return s.leases.Insist(ctx, account, reserve)
+}
+
+// reserveFirst begins a stay with the first of the shares that can be had. After an error, shares are those that the
+// store has not refused.
+func (s *Service) reserveFirst(ctx context.Context, p store.Participant, account store.Account, shares []money.Amount,
+	begin func(context.Context, store.Participant, money.Amount) error,
+) (left []money.Amount, err error) {
+	if s.fromLease(ctx, reservation{stay: p, account: account, total: shares[0], begins: true}) {
+		return shares, nil
+	}
+	for len(shares) > 0 {
+		err = s.atStore(ctx, account.ID, func() error { return begin(ctx, p, shares[0]) })
+		if !errors.Is(err, store.ErrInsufficientFunds) && !errors.Is(err, store.ErrCallsADay) {
+			break
+		}
+		for shares = shares[1:]; len(shares) > 0 && beyond(err, shares[0]); {
+			shares = shares[1:]
+		}
+	}
+	return shares, err
+}
+
+// beyond reports whether a refusal shows that total cannot be had either, which saves asking.
+func beyond(refusal error, total money.Amount) bool {
+	short, known := errors.AsType[*store.Shortage](refusal)
+	return known && total > max(short.Available, 0)
+}

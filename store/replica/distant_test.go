@@ -1,0 +1,66 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"testing"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
+)
+
+// trips counts how often the store is asked.
+type trips int
+
+func (n *trips) Do(ctx context.Context, ask func(context.Context) error) error {
+	*n++
+	return ask(ctx)
+}
+
+func TestADistantStoreIsNotAsked(t *testing.T) {
+	w := newWorld(t)
+	ctx, r := t.Context(), w.open()
+	var asked trips
+	reader := NewReader(w.source, r, &asked).Preferring(func() bool { return true })
+	expect := func(want trips, what string) {
+		t.Helper()
+		if asked != want {
+			t.Errorf("%s: %d round trips, want %d", what, asked, want)
+		}
+		asked = 0
+	}
+	want := everything(t, w, reader)
+	expect(8, "without a copy")
+	w.must(r.Refresh(ctx))
+	if got := everything(t, w, reader); !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v\nwant\n%+v", got, want)
+	}
+	if _, err := reader.AccessNumberByNumber(ctx, "ann"); !errors.Is(err, store.ErrNotFound) {
+		t.Error(err)
+	}
+	expect(0, "with one")
+
+	w.must(w.source.SetAccountLimits(ctx, store.Scope{}, w.room.AccountID, 0, 0, true))
+	if a, err := reader.Account(ctx, store.Scope{}, w.room.AccountID); err != nil || !a.Blocked {
+		t.Errorf("the node does not read its own write: %+v, %v", a, err)
+	}
+	everything(t, w, reader)
+	expect(2, "after a write of this node")
+	w.must(r.Refresh(ctx))
+	everything(t, w, reader)
+	expect(0, "after the next refresh")
+
+	room := w.room
+	room.ID, room.HostCode, room.GuestCode = store.NewRoomID(), "", ""
+	room, err := sqltest.Open(t, w.dsn).CreateRoom(ctx, room, 6)
+	w.must(err)
+	if m, err := reader.RoomByCode(ctx, room.CodeSpace, room.GuestCode); err != nil || m.Room.ID != room.ID {
+		t.Errorf("a room that another node has just made: %+v, %v", m, err)
+	}
+	expect(1, "for a code that the copy lacks")
+
+	w.clock.Advance(currentAge)
+	everything(t, w, reader)
+	expect(8, "when the copy is not refreshed")
+}

@@ -1,0 +1,50 @@
+package sqlstore
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A change whose note is older than the overlap, as from a node whose clock is behind, is missed until the next census.
+func TestMissedChangesAreCounted(t *testing.T) {
+	c := newCopying(t, onSQLite.Copy(t))
+	ctx, now := t.Context(), time.Now()
+	c.must(c.copier.All(ctx, now))
+	c.must(c.s.PutRate(ctx, c.rate("1", 1)))
+	if n, err := c.copier.Changes(ctx, now, now.Add(censusEvery)); n != 1 || err != nil {
+		t.Fatalf("%d changes, %v", n, err)
+	}
+	_, err := c.s.write.ExecContext(ctx, "INSERT INTO change (at, id, entity, name) VALUES ($1, 'late', 'room', 'r')", micros(now.Add(-time.Hour)))
+	c.must(err)
+	if _, err := c.copier.Changes(ctx, now, now.Add(2*censusEvery)); !errors.Is(err, ErrTooMany) {
+		t.Errorf("a note was missed: %v", err)
+	}
+	c.must(c.copier.All(ctx, now))
+	if n, err := c.copier.Changes(ctx, now, now.Add(censusEvery)); n != 0 || err != nil {
+		t.Errorf("after copying everything: %d changes, %v", n, err)
+	}
+}
+
+func TestCarriersAreCopied(t *testing.T) {
+	c := newCopying(t, onSQLite.Copy(t))
+	ctx := t.Context()
+	c.must(c.copier.All(ctx, time.Now()))
+	routes := func(want int, when string) {
+		t.Helper()
+		if got, err := c.copy.ListRoutes(ctx); len(got) != want || err != nil {
+			t.Errorf("%s: %d routes, %v", when, len(got), err)
+		}
+	}
+	carrier := store.Carrier{ID: store.NewCarrierID(), Name: "c", Address: "192.0.2.1:5060", Transport: "udp"}
+	c.must(c.s.PutCarrier(ctx, carrier))
+	c.must(c.s.CreateRoute(ctx, store.Route{ID: store.NewRouteID(), CarrierID: carrier.ID, Prefix: "49", Weight: 1}))
+	c.follow()
+	routes(1, "after a new one")
+	_, err := c.s.write.ExecContext(ctx, "DELETE FROM route") // as a node of the release before does
+	c.must(err)
+	c.balances()
+	routes(0, "after a removal without a note")
+}
