@@ -46,6 +46,13 @@ func (g *Gauge) Distant() bool { return g.distant.Load() }
 // RoundTrip is how long the last probe took that was answered.
 func (g *Gauge) RoundTrip() time.Duration { return time.Duration(g.roundTrip.Load()) }
 
+// Calibrate probes until it is clear how far the database is, or a probe fails. It is for before Run.
+func (g *Gauge) Calibrate(ctx context.Context) {
+	for g.measure(ctx) == suspectEvery {
+		g.clock.Sleep(suspectEvery)
+	}
+}
+
 // Run probes until ctx is done.
 func (g *Gauge) Run(ctx context.Context) error {
 	for {

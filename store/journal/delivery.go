@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/hashicorp/go-hclog"
 )
 
 const (
@@ -23,6 +24,7 @@ const (
 	batchTime   = 30 * time.Second // for one of many records: other nodes deliver too, and wait for each other
 	lastTime    = 5 * time.Second  // for what is left when the node stops
 	lookEvery   = time.Second
+	warnEvery   = time.Minute
 	readAtOnce  = 256 // records, from the log
 )
 
@@ -60,6 +62,7 @@ type delivery struct {
 	results  chan result
 	read     uint64    // the last record that was taken from the log
 	looked   time.Time // for the oldest
+	warned   time.Time // of a failure
 }
 
 // result is what came of an attempt.
@@ -176,10 +179,19 @@ func (d *delivery) finish(a result) {
 		d.journal.logger.Debug("a batch was refused; it is split", "records", len(a.work), "error", a.err)
 		d.schedule.refused(a.work)
 	default:
-		d.journal.failed.Add(1)
-		d.journal.logger.Debug("batch not delivered yet", "records", len(a.work), "error", a.err)
+		d.failed(a.err, "records", len(a.work))
 		d.schedule.unanswered(a.work, d.journal.clock.Now())
 	}
+}
+
+// failed counts an attempt that will be repeated, and logs it: as a warning once in a while.
+func (d *delivery) failed(err error, about ...any) {
+	level := hclog.Debug
+	if now := d.journal.clock.Now(); now.Sub(d.warned) >= warnEvery {
+		level, d.warned = hclog.Warn, now
+	}
+	d.journal.failed.Add(1)
+	d.journal.logger.Log(level, "journal delivery failed; retrying", append(about, "error", err)...)
 }
 
 // finishOne decides what becomes of a record.
@@ -202,8 +214,7 @@ func (d *delivery) finishOne(r record, err error) {
 			return
 		}
 	default:
-		j.failed.Add(1)
-		j.logger.Debug("record not delivered yet", "kind", r.Kind, "key", r.Key, "error", err)
+		d.failed(err, "kind", r.Kind, "key", r.Key)
 		if !d.schedule.stubborn(r.Key, !errors.Is(err, errLate) && !errors.Is(err, store.ErrUnreached)) {
 			d.schedule.failed(r.Key, j.clock.Now())
 			return

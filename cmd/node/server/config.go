@@ -103,6 +103,7 @@ type Config struct {
 	OfflineCredit string        // decimal; what an account may use at the site meanwhile beyond what the store knows of
 	CopyMaxAge    time.Duration // of the copy that calls are decided by meanwhile; 0: any age
 	JournalSize   int           // MiB; bounds what waits for the store
+	journalGather time.Duration // how long its records wait for others at a busy node
 
 	FundsWarnings string // times before an account's money ends at which its participants are told
 
@@ -136,7 +137,7 @@ func DevConfig() Config {
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
-		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
+		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024, journalGather: 50 * time.Millisecond,
 		RecordingMinFree: 512, FundsWarnings: "1m,10s", RadiusIdentifier: "conclave", RadiusUnanswered: 10 * time.Minute,
 		TracesPercent: 100, AuditRetention: 400,
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
+	"github.com/jonboulle/clockwork"
 )
 
 // Files and folders in the data directory. If the store is SQLite, it is there, too.
@@ -65,7 +66,7 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	if n.replica, err = replica.Open(ctx, c, n.store, n.clock, logger); err != nil {
 		return err
 	}
-	n.distance = distance.NewGauge(n.store.Probe, n.clock, logger)
+	n.distance = distance.NewGauge(n.store.Probe, clockwork.NewRealClock(), logger) // the network is real
 	n.reader = replica.NewReader(n.store, n.replica, n.breaker).Preferring(n.distance.Distant)
 	contact, cancel := context.WithTimeout(ctx, contactTime)
 	defer cancel()
@@ -75,6 +76,7 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 			return err
 		}
 		n.firstCopy(ctx)
+		n.distance.Calibrate(ctx)
 		return nil
 	}
 	if err := n.replica.Usable(); err != nil {
@@ -102,7 +104,7 @@ func (n *Node) firstCopy(ctx context.Context) {
 func (n *Node) openJournal(_ context.Context, s settings) (err error) {
 	n.credit = billing.NewCredit(s.offlineCredit, n.replica.CopiedAt, n.clock)
 	n.journal, err = journal.Open(journal.Config{
-		Gather:   50 * time.Millisecond,
+		Gather:   n.config.journalGather,
 		Config:   wal.Config{Dir: filepath.Join(n.config.DataDir, journalDir), MaxBytes: int64(n.config.JournalSize) << 20},
 		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded, Deferred: n.deferring,
 		Reserved: func(id store.ParticipantID, total money.Amount) { n.leases.Reserved(id, total) },

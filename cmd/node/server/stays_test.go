@@ -44,7 +44,8 @@ func labConfig(t *testing.T) Config {
 	c.DataDir = t.TempDir()
 	c.SIP, c.HTTP = loopback.Address(port), loopback.Address(port+2)
 	c.RTP = fmt.Sprintf("%d-%d", port+4, port+203)
-	c.MediaTimeout = 0 // the callers of these tests do not talk all the time
+	c.MediaTimeout = 0  // the callers of these tests do not talk all the time
+	c.journalGather = 0 // records would wait for a clock that stands still
 	return c
 }
 
@@ -131,8 +132,9 @@ func (l *lab) account() store.Account {
 // the journal, the local copy, the watch, the watch of the rooms' assignments, of trust, of the
 // recorder, of old recordings, of webhooks, of audio, of the parts of the offline credit, of
 // health, of whether the database answers operators, of old entries of the audit trail, of mail,
-// of the certificate, of how much there was to do, of speakers, of events for webhooks, and of database symptoms.
-const parts = 23
+// of the certificate, of how much there was to do, of speakers, of events for webhooks, of database symptoms, of leases,
+// and of spare connections.
+const parts = 25
 
 // With one more part than is counted, tests would move the clock before a call has looked at it, and fail now and then.
 func TestPartsAreCounted(t *testing.T) {

@@ -1,0 +1,62 @@
+package sites
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/chaos/check"
+	"github.com/conclave-voice/conclave/chaos/run"
+	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/chaos/system"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tools"
+)
+
+// farDatabase is the short form of the scenario database-far. It does not wait for rest, because idle leases take long to return.
+const farDatabase = `shows: The database is 80 ms away, and two sites each take 10 short calls a second on one account.
+sites: {a: 1, b: 1}
+wan: delay 40ms
+rooms:
+  red:
+    home: a
+    callers: 1 speaker at a, 1 speaker at b
+load: {rate: 10, rooms: 100, stay: 3s}
+lasts: 10s
+expect:
+  stored: 1m
+  rest: 1s
+`
+
+// The test counts refusals, offline stays and records. Its timeouts are long enough for a busy machine: a node whose calls
+// queue for the account's row, one round trip after another, still exceeds them.
+func TestShortCallsAtAFarDatabase(t *testing.T) {
+	tools.NeedNamespaces(t)
+	s, err := scenario.Parse("far-database.yaml", []byte(farDatabase))
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab := system.LabOptions{Scenario: s, Dir: t.ArtifactDir(), Program: node.Several(t), Log: hclog.NewNullLogger(),
+		Flags: []string{"--store-patience", "5s", "--site-timeout", "11s"}}
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	seen, err := run.Run(ctx, s, run.Options{Say: t.Logf, Log: lab.Log,
+		Start: func(ctx context.Context) (system.System, error) { return system.StartLab(ctx, lab) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(seen.Load.Calls) != 200 {
+		t.Errorf("%d calls, want 200", len(seen.Load.Calls))
+	}
+	for _, v := range check.All(seen, run.Budgets(s)) {
+		if !slices.Contains([]string{check.Load, check.Money, check.Crashes}, v.Name) {
+			continue // the others judge audio and timing
+		}
+		for _, b := range v.Broken {
+			t.Errorf("%s: %s", v.Name, b.What)
+		}
+	}
+}
