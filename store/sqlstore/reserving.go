@@ -80,7 +80,7 @@ func (v *verdict) decide(p *pipeline) (explain func(error) error) {
 }
 
 func (s *Store) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
-	return s.begin(ctx, "begin the stay of participant "+string(p.ID), p, amount, func(w *pipeline, v *verdict) {
+	return s.admit(ctx, "begin the stay of participant "+string(p.ID), p, amount, func(w *pipeline, v *verdict) {
 		if p.Opened != nil {
 			opened := []store.Conference{*p.Opened}
 			raiseEpochs(w, opened, nil)
@@ -101,7 +101,7 @@ func (s *Store) BeginStay(ctx context.Context, p store.Participant, amount money
 }
 
 func (s *Store) BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error {
-	return s.begin(ctx, "begin the call of participant "+string(p.ID), p, amount, func(_ *pipeline, v *verdict) {
+	return s.admit(ctx, "begin the call of participant "+string(p.ID), p, amount, func(_ *pipeline, v *verdict) {
 		v.lack(fundsLeft+" < "+v.arg(amount), store.ErrInsufficientFunds, fundsLeft)
 		if p.CalledOut {
 			v.lack(callsTaken("TRUE")+" >= "+v.arg(limits.AtOnce), store.ErrCallsAtOnce, "0")
@@ -111,8 +111,8 @@ func (s *Store) BeginCall(ctx context.Context, p store.Participant, amount money
 	})
 }
 
-// begin adds a stay and reserves its money. prepare adds the checks of its kind, and what they need before.
-func (s *Store) begin(ctx context.Context, what string, p store.Participant, amount money.Amount, prepare func(*pipeline, *verdict)) error {
+// admit adds a stay and reserves its money. prepare adds the checks of its kind, and what they need before.
+func (s *Store) admit(ctx context.Context, what string, p store.Participant, amount money.Amount, prepare func(*pipeline, *verdict)) error {
 	if err := errors.Join(p.Validate(), store.ValidateReservation(amount)); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
