@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/authenticator"
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 

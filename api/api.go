@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/api/password"
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"strings"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/script"

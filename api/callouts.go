@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/store"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/store"
 )

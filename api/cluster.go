@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 )
 
 func (s *server) cluster() {

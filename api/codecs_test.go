@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/media/codec"
 )
 

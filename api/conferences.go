@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )

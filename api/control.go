@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"

@@ -3,7 +3,7 @@ package api
 import (
 	"strconv"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 )
 
 func corrected(x v1.XDR) v1.CorrectedXDR {

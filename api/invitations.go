@@ -8,7 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/invitation"
 	"github.com/conclave-voice/conclave/api/mail"
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 

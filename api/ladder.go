@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/mail"
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 )
 
 // Names are kept clean, whoever sends them.

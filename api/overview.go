@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference"

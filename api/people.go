@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/api/password"
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 

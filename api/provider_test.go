@@ -16,7 +16,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/openid"
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/browser"
 )

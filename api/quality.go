@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/store"
 )

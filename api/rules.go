@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )

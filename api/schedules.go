@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 )
 
 const (

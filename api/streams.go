@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/control"
 )
 

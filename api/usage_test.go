@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/spreadsheet"

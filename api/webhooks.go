@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/store"
 )

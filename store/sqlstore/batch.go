@@ -44,7 +44,7 @@ func (s *Store) deliver(ctx context.Context, what string, b store.Batch) error {
 		// Rows that other nodes write too come last, so that they are locked briefly.
 		putCalls(write, b.Calls)
 		insertSteps(write, b.Steps)
-		if err := insertTrail(ctx, write.asTx(), b.Trail...); err != nil {
+		if err := queueTrail(write, b.Trail...); err != nil {
 			return err
 		}
 		if err := beats.write(write); err != nil {

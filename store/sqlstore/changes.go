@@ -31,12 +31,16 @@ const (
 
 const noteColumns = "at, id, entity, name, detail"
 
+func noteRow[ID ~string](e entity, name ID, details ...string) []any {
+	return []any{micros(fault.Clock().Now()), uuid.NewString(), e, name, strings.Join(details, " ")}
+}
+
 // changed notes that something was made, changed or removed, in the transaction that
-// does it. Balances and reservations are not noted: they change with every stay, and
+// does it. What stays reserve and cost is not noted: that changes all the time, and
 // copies look for them from time to time. With details, only some rows of that name have
 // changed ([part]); nodes of the version before take it for all.
 func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, details ...string) error {
-	row := []any{micros(fault.Clock().Now()), uuid.NewString(), e, name, strings.Join(details, " ")}
+	row := noteRow(e, name, details...)
 	if t, ok := q.(tx); ok {
 		t.edits.note(e)
 		t.later.insert("change", noteColumns, "", [][]any{row})

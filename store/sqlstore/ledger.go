@@ -1,13 +1,12 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/money"
 )
 
 const entryColumns = "id, account_id, at, kind, amount, balance, xdr_id, reason, author, book"
@@ -72,7 +71,8 @@ func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry) (po
 	case posted.ID != "" && posted.AccountID != e.AccountID:
 		return e, nil, fmt.Errorf("%w: the entry's id is taken; make a new one", store.ErrConflict)
 	case posted.ID != "": // posted before: the call is a repetition
-		return posted, nil, enter(ctx, write.asTx(), posted, posted)
+		_, err := queueAudit(ctx, write, posted, posted)
+		return posted, nil, cmp.Or(err, r.run(ctx, write))
 	case a == nil || !a.RemovedAt.IsZero():
 		return e, nil, fmt.Errorf("account %q: %w", e.AccountID, store.ErrNotFound)
 	}
@@ -81,14 +81,10 @@ func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry) (po
 	if err := money.warn(ctx, s, r, write); err != nil {
 		return e, nil, err
 	}
-	if clerk := store.ClerkOf(ctx); clerk != nil {
-		if audit, changed := clerk(nil, e); changed {
-			stale, err = &audit, insertTrail(ctx, write.asTx(), audit)
-		}
-	}
-	if err := errors.Join(err, changed(ctx, write.asTx(), accounts, e.AccountID)); err != nil {
+	if stale, err = queueAudit(ctx, write, nil, e); err != nil {
 		return e, nil, err
 	}
+	write.insert("change", noteColumns, "", [][]any{noteRow(accounts, e.AccountID)})
 	money.write(write)
 	write.require("(SELECT removed_at FROM account WHERE id = $1) = 0", e.AccountID)
 	readEntry(write)
@@ -112,16 +108,6 @@ func (s *Store) amendTrail(ctx context.Context, audit store.TrailEntry, posted s
 	if err != nil {
 		s.logger.Warn("the audit trail shows an earlier balance than the ledger", "entry", posted.ID, "error", err)
 	}
-}
-
-// post writes the opening balance of an account that the same transaction has created.
-func post(ctx context.Context, q querier, e store.LedgerEntry, _ money.Amount) (store.LedgerEntry, error) {
-	e.At, e.Balance = kept(e.At), e.Amount
-	if _, err := q.ExecContext(ctx, "UPDATE account SET balance = $1 WHERE id = $2", e.Amount, e.AccountID); err != nil {
-		return e, err
-	}
-	_, err := insert(ctx, q, "ledger_entry", entryColumns, "", entryRow(e)...)
-	return e, err
 }
 
 func entryRow(e store.LedgerEntry) []any {

@@ -2,8 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"database/sql"
-	"database/sql/driver"
 	"errors"
 	"fmt"
 	"slices"
@@ -136,20 +134,6 @@ func (p *pipeline) relation(columns string, rows [][]any) string {
 		names[i] = fmt.Sprintf("CAST(column%d AS %s) AS %s", i+1, kind, strings.TrimSpace(name))
 	}
 	return "v AS (SELECT " + strings.Join(names, ", ") + " FROM (VALUES " + p.tuples(len(rows), len(names)) + ") AS given)"
-}
-
-// asTx lets functions that only insert add their statements to the pipeline.
-func (p *pipeline) asTx() tx { return tx{querier: queued{pipeline: p}, manyRows: p.manyRows} }
-
-// queued is a querier that cannot read.
-type queued struct {
-	querier
-	pipeline *pipeline
-}
-
-func (q queued) ExecContext(_ context.Context, text string, args ...any) (sql.Result, error) {
-	q.pipeline.exec(text, args...)
-	return driver.RowsAffected(1), nil
 }
 
 // runner runs pipelines.

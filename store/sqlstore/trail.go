@@ -62,15 +62,21 @@ func findable(name string) string {
 // enter enters a change in the audit trail, if it is made under a clerk, in the transaction that makes
 // it. What was, or is, not there is nil.
 func enter(ctx context.Context, q tx, before, after any) error {
+	_, err := queueAudit(ctx, q.later, before, after)
+	return err
+}
+
+// queueAudit is enter for a pipeline. It returns the entry, or nil if there is none.
+func queueAudit(ctx context.Context, p *pipeline, before, after any) (*store.TrailEntry, error) {
 	clerk := store.ClerkOf(ctx)
 	if clerk == nil {
-		return nil
+		return nil, nil
 	}
 	e, changed := clerk(before, after)
 	if !changed {
-		return nil
+		return nil, nil
 	}
-	return insertTrail(ctx, q, e)
+	return &e, queueTrail(p, e)
 }
 
 // was reads a row before it changes, for enter; nil if there is none, or no clerk asks.

@@ -115,14 +115,14 @@ func scanWebhookEventAnd(r scanner, e *store.Event, more ...any) error {
 }
 
 // tell makes an event for a webhook, which is due at once.
-func tell(ctx context.Context, q querier, w store.Webhook, t store.EventType, at time.Time, data string) (store.Event, error) {
+func tell(p *pipeline, w store.Webhook, t store.EventType, at time.Time, data string) store.Event {
 	if at.IsZero() {
 		at = time.UnixMicro(1) // no time would mean that it is not due
 	}
 	e := store.Event{ID: store.NewEventID(), WebhookID: w.ID, Type: t, At: kept(at), Data: object(data), DueAt: kept(at)}
-	_, err := insert(ctx, q, "webhook_event", webhookEventColumns+", destination", "",
-		e.ID, e.WebhookID, e.Type, micros(e.At), data, 0, micros(e.DueAt), 0, "", w.Destination())
-	return e, err
+	p.insert("webhook_event", webhookEventColumns+", destination", "",
+		[][]any{{e.ID, e.WebhookID, e.Type, micros(e.At), data, 0, micros(e.DueAt), 0, "", w.Destination()}})
+	return e
 }
 
 func (s *Store) TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
@@ -132,7 +132,7 @@ func (s *Store) TellCallLimit(ctx context.Context, customer store.CustomerID, l 
 		if err := r.run(ctx, read); err != nil {
 			return err
 		}
-		if err := tellCustomer(ctx, write, webhooks[customer], store.EventCallLimit, at, l); err != nil {
+		if err := tellCustomer(write, webhooks[customer], store.EventCallLimit, at, l); err != nil {
 			return err
 		}
 		return r.run(ctx, write)
@@ -151,7 +151,7 @@ func readWebhooks(p *pipeline, customers []store.CustomerID) map[store.CustomerI
 }
 
 // tellCustomer makes an event for each of a customer's webhooks that wants it.
-func tellCustomer(ctx context.Context, p *pipeline, webhooks []store.Webhook, t store.EventType, at time.Time, about any) error {
+func tellCustomer(p *pipeline, webhooks []store.Webhook, t store.EventType, at time.Time, about any) error {
 	data, err := json.Marshal(about)
 	if err != nil {
 		return err
@@ -162,9 +162,7 @@ func tellCustomer(ctx context.Context, p *pipeline, webhooks []store.Webhook, t 
 		}
 		p.lock("SELECT 1 FROM webhook WHERE id = $1", w.ID)
 		p.require("EXISTS (SELECT 1 FROM webhook WHERE id = $1)", w.ID)
-		if _, err := tell(ctx, p.asTx(), w, t, at, string(data)); err != nil {
-			return err
-		}
+		tell(p, w, t, at, string(data))
 	}
 	return nil
 }
@@ -185,8 +183,8 @@ func (s *Store) TestWebhook(ctx context.Context, sc store.Scope, id store.Webhoo
 		if waiting >= mostWaiting {
 			return fmt.Errorf("%w: %d events wait for it already; see what became of them", store.ErrInUse, waiting)
 		}
-		e, err = tell(ctx, q, w, store.EventTest, at, "{}")
-		return err
+		e = tell(q.later, w, store.EventTest, at, "{}")
+		return nil
 	})
 	return e, err
 }
