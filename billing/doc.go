@@ -6,6 +6,7 @@
 //	tab.go, policy.go         what it pays for, and how much is reserved at a time
 //	waiting.go                guests who wait for their moderator
 //	settler.go, xdr.go        the record of a stay that has ended
+//	leasing.go                reservations from a lease, or else at the store
 //	offline.go, credit.go     stays while the database does not answer
 //	parts.go                  how the nodes of a site share the offline credit
 //	recovery.go, lost.go      stays that a dead node has left open
@@ -29,6 +30,8 @@
 // conditional write. So all stays of an account together, at all sites, never reserve more than
 // balance and credit limit. If there is not enough for a share, the stay gets less, down to the
 // least possible charge. If there is not even that, the caller is refused.
+//
+// A node far from the database takes shares from its lease of the account (package lease).
 //
 // The [Meter] asks for the next share before the last is used up. When there is no more money, it
 // warns the participant, and releases it when the reservation is used up. The participant does
@@ -61,5 +64,5 @@
 // # Audit
 //
 // store.Accounts.Audit compares each balance with its ledger, each sum of reservations with the
-// open stays, and each record with what was charged for it.
+// open stays and leases, and each record with what was charged for it.
 package billing

@@ -6,9 +6,9 @@
 // [Journal] has the methods of the store. Most of them report what has happened: they return when
 // the record is on the disk ([wal]), and it is delivered right after that.
 //
-// Two kinds of questions need an answer: whether a conference may be opened under its epoch, and
+// Two kinds of writes need an answer: whether a conference may be opened under its epoch, and
 // whether there is money (BeginStay, ExtendReservation). They go to the database directly, after
-// the records of the same room that it needs for the answer. If the database does not answer:
+// the records of the same room that it needs for the answer. If it is distant, or does not answer:
 //
 //   - OpenConference writes the conference to the journal. If another has a higher epoch, the
 //     node is told later (Config.Superseded).
@@ -20,9 +20,9 @@
 // wait for one another. After a crash, a record may be delivered again. It counts once, because
 // every write names an id.
 //
-// After an outage, records go in batches: many keys in one transaction. One by one, they would
-// take minutes if the database is far away. If a batch is refused, its records are delivered one
-// by one. A busy node lets records gather for a moment, unless a caller may wait for one of them.
+// Records go in batches: many keys in one transaction of two round trips. If a batch fails, its
+// halves are tried, and at last single records. A busy node lets records gather for a moment,
+// unless a caller may wait for one of them.
 //
 // # What goes wrong
 //
@@ -35,9 +35,9 @@
 //     does not if there was no answer in time, for its account may be locked, or if the part of the
 //     database that it belongs in cannot be reached (ErrUnreached).
 //   - A stay arrives before its conference, because another node has that in its journal, or has
-//     lost its disk. Then this journal reports the conference as the other node has opened it. If
+//     lost its disk. Then the stay brings the conference along, as the other node has opened it. If
 //     a node of an older version has not told enough for that, the stay waits up to some 45
-//     minutes.
+//     minutes. So does a role that arrives before its stay.
 //   - The log or the disk fills up: from three quarters on, [Journal.Accepts] returns an error,
 //     and the node refuses new calls. The last eighth is for stays that have begun.
 //   - The log takes no more records: they go to the database directly, behind those that wait

@@ -57,7 +57,7 @@ type Config struct {
 	MinFree int64
 	// Recorded is told of each stay that the store has recorded by RecordStay, and
 	// Settled of each that it has settled; Superseded, of each conference that was
-	// opened without asking and had lost to a higher epoch: whoever runs it must stop.
+	// opened without asking and has lost to a higher epoch: whoever still runs it must stop.
 	// They are called by Run, and must not wait. nil: nobody is told.
 	Recorded, Settled func(store.ParticipantID)
 	Superseded        func(store.Conference)

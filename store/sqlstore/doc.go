@@ -7,11 +7,10 @@
 // # One SQL for all
 //
 // Times are BIGINT microseconds, money is BIGINT, ids are text, and Go makes them all. There are
-// no locking clauses, arrays, now(), generated keys or divisions. Conditional UPDATEs decide
-// where transactions could race. [dialect] has the few differences. There are two exceptions.
-// Money for stays is promised by special statements for PostgreSQL and CockroachDB
-// (reserving.go). And only CockroachDB is asked about regions (regions.go) and its licence
-// (licence.go).
+// no arrays, now(), generated keys or divisions. [dialect] has the few differences. There are two
+// exceptions. A [pipeline] locks rows and fails its guards by SQL that only PostgreSQL and
+// CockroachDB know; SQLite has one writer, and needs neither. And only CockroachDB is asked about
+// regions (regions.go) and its licence (licence.go).
 //
 // # Changing the schema
 //
@@ -26,7 +25,11 @@
 //
 // # Transactions
 //
-// The database may be far, so round trips count. Customers, accounts, rooms, numbers and SIP users are changed through
+// The database may be far, so round trips count. What calls depend on is written by one [pipeline]: reservations
+// (reserving.go), leases (leases.go), and the journal's batches (batch.go, with openings.go, stays.go, corrections.go and
+// postings.go). Pipelines lock in this order: room_epoch, conference, participant, account.
+//
+// Customers, accounts, rooms, numbers and SIP users are changed through
 // a [draft]: it reads in bulk outside any transaction, and writes with one guarded pipeline at READ COMMITTED. Other
 // transactions send BEGIN with their first statement, and audit entries and change notes with COMMIT (session.go).
 //

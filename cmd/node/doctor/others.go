@@ -53,10 +53,11 @@ func database(ctx context.Context, p *patient) {
 		return
 	}
 	level := OK
-	if about.RoundTrip > p.config.StorePatience/10 {
+	if about.RoundTrip > p.config.StorePatience/3 {
 		level = Warning
 	}
-	p.add("database", level, "name a server nearer to this machine, or a longer --store-patience: a call asks it several questions", "%s answers within %v", about.Version, about.RoundTrip.Round(10*time.Microsecond))
+	p.add("database", level, "name a server nearer to this machine, or set --store-patience above three round trips",
+		"%s answers within %v", about.Version, about.RoundTrip.Round(10*time.Microsecond))
 	off := about.Ahead.Round(time.Millisecond)
 	p.add("clock", offLevel(off), clockFix, "that of the database is %v from this one's", off.Abs())
 	if err := s.CheckSchema(ctx); err != nil {
