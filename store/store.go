@@ -198,6 +198,8 @@ type Conferences interface {
 	OpenConference(ctx context.Context, c Conference) error
 	// RoomEpoch is the highest epoch that the room's main conferences have had; 0: none.
 	RoomEpoch(ctx context.Context, room RoomID) (uint64, error)
+	// HighestEpoch is the highest RoomEpoch of any room. It reads them all.
+	HighestEpoch(ctx context.Context) (uint64, error)
 	// CloseConference ends it. Closing twice keeps the first end; but EndDrain and EndMoved
 	// take the place of EndSuperseded, for they are why, and so does any end that was not after it.
 	CloseConference(ctx context.Context, id ConferenceID, at time.Time, reason string) error

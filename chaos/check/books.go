@@ -75,7 +75,7 @@ func (w *world) recordOf(c *call) (kind, what string) {
 func (w *world) lostAtOnce(c *call) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
 		return slices.Contains(silencing, f.Kind) && slices.Contains(f.nodes, c.Node) &&
-			f.from.After(c.joined.from) && f.from.Before(c.joined.from.Add(w.budgets.Heartbeat)) && c.hearsNobodyAfter(f.from)
+			f.from.After(c.Answered) && f.from.Before(c.joined.from.Add(w.budgets.Heartbeat)) && c.hearsNobodyAfter(f.from)
 	})
 }
 

@@ -11,7 +11,7 @@ import (
 // more, and not one for each record.
 func TestWholeCallsGoInBatches(t *testing.T) {
 	w := newWorld(t)
-	w.journal.config.Deferred = func() bool { return true }
+	w.journal.config.Deferred = func(store.Conference) bool { return true }
 	ctx := t.Context()
 	const calls = 200
 	for i := range calls {

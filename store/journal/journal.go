@@ -63,8 +63,8 @@ type Config struct {
 	Superseded        func(store.Conference)
 	// Reserved is told, like Recorded, that the store has reserved total for a stay.
 	Reserved func(id store.ParticipantID, total money.Amount)
-	// Deferred reports whether conferences are opened without asking the store; nil: never.
-	Deferred func() bool
+	// Deferred reports whether a conference is opened without asking the store; nil: none is.
+	Deferred func(store.Conference) bool
 	// Gather is how long records wait for others while many come, so that the store has fewer transactions; 0: not at all.
 	Gather time.Duration
 }

@@ -100,7 +100,7 @@ func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error 
 		return fmt.Errorf("open conference: %w", err)
 	}
 	key := roomKey(c.RoomID)
-	if j.config.Deferred != nil && j.config.Deferred() && j.append(true, record{Key: key, body: &conferenceOpened{c}}) == nil {
+	if j.config.Deferred != nil && j.config.Deferred(c) && j.append(true, record{Key: key, body: &conferenceOpened{c}}) == nil {
 		j.keep(string(c.ID), key)
 		return nil
 	}

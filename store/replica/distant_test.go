@@ -51,9 +51,16 @@ func TestADistantStoreIsNotAsked(t *testing.T) {
 	everything(t, w, reader)
 	expect(0, "after the next refresh")
 
+	other := w.room
+	other.ID, other.HostCode, other.GuestCode = store.NewRoomID(), "", ""
+	_, err := w.source.CreateRoom(ctx, other, 6)
+	w.must(err)
+	everything(t, w, reader)
+	expect(0, "after a write to another room")
+
 	room := w.room
 	room.ID, room.HostCode, room.GuestCode = store.NewRoomID(), "", ""
-	room, err := sqltest.Open(t, w.dsn).CreateRoom(ctx, room, 6)
+	room, err = sqltest.Open(t, w.dsn).CreateRoom(ctx, room, 6)
 	w.must(err)
 	if m, err := reader.RoomByCode(ctx, room.CodeSpace, room.GuestCode); err != nil || m.Room.ID != room.ID {
 		t.Errorf("a room that another node has just made: %+v, %v", m, err)

@@ -13,7 +13,7 @@
 // not exist. A copy that is too old is not used, so that an outage does not open a room that was
 // closed a week ago.
 //
-// If the database is distant, the copy is read first. The database is still asked about tables
+// If the database is distant, the copy is read first. The database is still asked about rows
 // that this node has written to since the last refresh, and for a room, account, application or
 // token that the copy lacks. Other changes reach calls with the next refresh.
 //

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -58,22 +59,50 @@ func (r *Reader) Preferring(distant func() bool) *Reader {
 // Copied is how many answers came from the copy because the store did not answer.
 func (r *Reader) Copied() uint64 { return r.copied.Load() }
 
-// source is where a lookup finds its answer.
-type source struct {
-	tables []string // as sqlstore.Edits names them
+// source says when the copy's answer to a lookup holds.
+type source[T any] struct {
+	tables []string
+	// id returns that of the row found, whose edits alone matter then; nil: those of all rows do.
+	id func(T) string
 	// expected: the row is there as a rule, so one that the copy lacks may be new and is worth a round trip. Other
 	// lookups find nothing in ordinary calls.
 	expected bool
 }
 
-func search(tables ...string) source { return source{tables: tables} }
-func expect(tables ...string) source { return source{tables: tables, expected: true} }
+func anyOf[T any](tables ...string) source[T] { return source[T]{tables: tables} }
+
+var (
+	users        = source[store.SIPUser]{[]string{"sip_user"}, func(u store.SIPUser) string { return u.Username }, false}
+	numbers      = source[store.AccessNumber]{[]string{"access_number"}, func(n store.AccessNumber) string { return string(n.ID) }, false}
+	applications = source[store.Program]{[]string{"application"}, func(p store.Program) string { return string(p.ID) }, true}
+	accounts     = source[store.Account]{[]string{"account"}, func(a store.Account) string { return string(a.ID) }, true}
+	rooms        = source[store.Room]{[]string{"room"}, func(r store.Room) string { return string(r.ID) }, true}
+	codes        = source[store.CodeMatch]{[]string{"room"}, func(m store.CodeMatch) string { return string(m.Room.ID) }, true}
+	tokens       = source[store.APIToken]{[]string{"api_token"}, func(t store.APIToken) string { return string(t.ID) }, true}
+	tariffs      = source[store.Tariff]{[]string{"tariff"}, nil, true}
+	sounds       = source[[]byte]{expected: true}
+)
+
+// readCopy asks the copy, and reports whether its answer holds.
+func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(context.Context, Reads) (T, error)) (found T, ok bool, err error) {
+	edits, current := r.current()
+	if !current {
+		return found, false, nil
+	}
+	id := ""
+	switch found, err = ask(ctx, r.copy); {
+	case err == nil && from.id != nil:
+		id = from.id(found)
+	case err != nil && (from.expected || !errors.Is(err, store.ErrNotFound)):
+		return found, false, err
+	}
+	return found, !slices.ContainsFunc(from.tables, func(table string) bool { return r.source.EditedSince(edits, table, id) }), err
+}
 
 // read asks the store, or the copy. If neither can be asked the error tells of both.
-func read[T any](ctx context.Context, r *Reader, from source, ask func(context.Context, Reads) (T, error)) (found T, err error) {
-	if r.distant != nil && r.distant() && r.replica.current(from.tables) {
-		found, err = ask(ctx, r.replica.copy)
-		if err == nil || !from.expected && errors.Is(err, store.ErrNotFound) {
+func read[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (found T, err error) {
+	if r.distant != nil && r.distant() {
+		if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {
 			return found, err
 		}
 	}
@@ -96,91 +125,97 @@ func read[T any](ctx context.Context, r *Reader, from source, ask func(context.C
 }
 
 func (r *Reader) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
-	return read(ctx, r, search("call_rule"), func(ctx context.Context, s Reads) ([]store.CallRule, error) { return s.ListCallRules(ctx) })
+	return read(ctx, r, anyOf[[]store.CallRule]("call_rule"), func(ctx context.Context, s Reads) ([]store.CallRule, error) {
+		return s.ListCallRules(ctx)
+	})
 }
 
 func (r *Reader) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
-	return read(ctx, r, search("sip_user"), func(ctx context.Context, s Reads) (store.SIPUser, error) {
+	return read(ctx, r, users, func(ctx context.Context, s Reads) (store.SIPUser, error) {
 		return s.SIPUser(ctx, realm, username)
 	})
 }
 
 func (r *Reader) AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error) {
-	return read(ctx, r, search("access_number"), func(ctx context.Context, s Reads) (store.AccessNumber, error) {
+	return read(ctx, r, numbers, func(ctx context.Context, s Reads) (store.AccessNumber, error) {
 		return s.AccessNumberByNumber(ctx, number)
 	})
 }
 
 func (r *Reader) Application(ctx context.Context, sc store.Scope, idOrName string) (store.Program, error) {
-	return read(ctx, r, expect("application"), func(ctx context.Context, s Reads) (store.Program, error) {
+	return read(ctx, r, applications, func(ctx context.Context, s Reads) (store.Program, error) {
 		return s.Application(ctx, sc, idOrName)
 	})
 }
 
 func (r *Reader) PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
-	return read(ctx, r, search("application"), func(ctx context.Context, s Reads) (store.Program, error) {
+	return read(ctx, r, anyOf[store.Program]("application"), func(ctx context.Context, s Reads) (store.Program, error) {
 		return s.PhonesApplication(ctx, account)
 	})
 }
 
 func (r *Reader) AccountByName(ctx context.Context, sc store.Scope, name string) (store.Account, error) {
-	return read(ctx, r, expect("account"), func(ctx context.Context, s Reads) (store.Account, error) {
+	return read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) {
 		return s.AccountByName(ctx, sc, name)
 	})
 }
 
 func (r *Reader) RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error) {
-	return read(ctx, r, expect("room"), func(ctx context.Context, s Reads) (store.CodeMatch, error) {
+	return read(ctx, r, codes, func(ctx context.Context, s Reads) (store.CodeMatch, error) {
 		return s.RoomByCode(ctx, codeSpace, code)
 	})
 }
 
 func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (store.Room, error) {
-	return read(ctx, r, expect("room"), func(ctx context.Context, s Reads) (store.Room, error) { return s.Room(ctx, sc, id) })
+	return read(ctx, r, rooms, func(ctx context.Context, s Reads) (store.Room, error) { return s.Room(ctx, sc, id) })
 }
 
 func (r *Reader) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
-	return read(ctx, r, expect("account"), func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
+	return read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
 }
 
 func (r *Reader) RateFor(ctx context.Context, a store.Account, sv store.Service, number string, at time.Time) (store.Rate, error) {
-	return read(ctx, r, search("tariff", "rate", "product"), func(ctx context.Context, s Reads) (store.Rate, error) {
+	return read(ctx, r, anyOf[store.Rate]("tariff", "rate", "product"), func(ctx context.Context, s Reads) (store.Rate, error) {
 		return s.RateFor(ctx, a, sv, number, at)
 	})
 }
 
 func (r *Reader) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
-	return read(ctx, r, expect("api_token"), func(ctx context.Context, s Reads) (store.APIToken, error) {
+	return read(ctx, r, tokens, func(ctx context.Context, s Reads) (store.APIToken, error) {
 		return s.TokenByHash(ctx, hash)
 	})
 }
 
 func (r *Reader) PromptsOf(ctx context.Context, c store.CustomerID) ([]store.Prompt, error) {
-	return read(ctx, r, search("customer_prompt"), func(ctx context.Context, s Reads) ([]store.Prompt, error) {
+	return read(ctx, r, anyOf[[]store.Prompt]("customer_prompt"), func(ctx context.Context, s Reads) ([]store.Prompt, error) {
 		return s.PromptsOf(ctx, c)
 	})
 }
 
 func (r *Reader) PromptSound(ctx context.Context, id store.PromptID) ([]byte, error) {
-	return read(ctx, r, expect(), func(ctx context.Context, s Reads) ([]byte, error) { return s.PromptSound(ctx, id) })
+	return read(ctx, r, sounds, func(ctx context.Context, s Reads) ([]byte, error) { return s.PromptSound(ctx, id) })
 }
 
 func (r *Reader) ListRoutes(ctx context.Context) ([]store.Route, error) {
-	return read(ctx, r, search("carrier"), func(ctx context.Context, s Reads) ([]store.Route, error) { return s.ListRoutes(ctx) })
+	return read(ctx, r, anyOf[[]store.Route]("carrier"), func(ctx context.Context, s Reads) ([]store.Route, error) {
+		return s.ListRoutes(ctx)
+	})
 }
 
 func (r *Reader) ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error) {
-	return read(ctx, r, search("carrier"), func(ctx context.Context, s Reads) ([]store.Carrier, error) { return s.ListCarriers(ctx, p) })
+	return read(ctx, r, anyOf[[]store.Carrier]("carrier"), func(ctx context.Context, s Reads) ([]store.Carrier, error) {
+		return s.ListCarriers(ctx, p)
+	})
 }
 
 func (r *Reader) TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error) {
-	return read(ctx, r, expect("tariff"), func(ctx context.Context, s Reads) (store.Tariff, error) {
+	return read(ctx, r, tariffs, func(ctx context.Context, s Reads) (store.Tariff, error) {
 		return s.TariffNamed(ctx, idOrName)
 	})
 }
 
 func (r *Reader) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.Page) ([]store.AccessNumber, error) {
-	return read(ctx, r, search("access_number"), func(ctx context.Context, s Reads) ([]store.AccessNumber, error) {
+	return read(ctx, r, anyOf[[]store.AccessNumber]("access_number"), func(ctx context.Context, s Reads) ([]store.AccessNumber, error) {
 		return s.ListAccessNumbers(ctx, sc, p)
 	})
 }

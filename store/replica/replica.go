@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -75,7 +74,7 @@ type Replica struct {
 
 	mu    sync.Mutex
 	stats Stats
-	edits sqlstore.Edits // of this node that the copy has
+	edits uint64 // of this node that the copy has
 }
 
 // Stats tell how the copy is.
@@ -170,13 +169,11 @@ func (r *Replica) Usable() error {
 // that a refresh of everything does not send calls to a distant store.
 const currentAge = time.Minute
 
-// current reports whether the copy follows the store, and has what this node has written to the tables.
-func (r *Replica) current(tables []string) bool {
-	written := r.source.Edits()
+// current reports whether the copy follows the store, and how many of this node's edits it has.
+func (r *Replica) current() (edits uint64, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	behind := func(table string) bool { return written[table] != r.edits[table] }
-	return r.stats.Refreshed > 0 && r.clock.Since(r.stats.Changes) < currentAge && !slices.ContainsFunc(tables, behind)
+	return r.edits, r.stats.Refreshed > 0 && r.clock.Since(r.stats.Changes) < currentAge
 }
 
 // Run refreshes the copy until ctx is done.

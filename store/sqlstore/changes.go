@@ -42,7 +42,7 @@ func noteRow[ID ~string](e entity, name ID, details ...string) []any {
 func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, details ...string) error {
 	row := noteRow(e, name, details...)
 	if t, ok := q.(tx); ok {
-		t.edits.note(e)
+		t.edits.note(e, string(name))
 		t.later.insert("change", noteColumns, "", [][]any{row})
 		return nil
 	}

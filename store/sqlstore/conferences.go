@@ -64,6 +64,11 @@ func (s *Store) RoomEpoch(ctx context.Context, room store.RoomID) (uint64, error
 	return epoch, err
 }
 
+func (s *Store) HighestEpoch(ctx context.Context) (uint64, error) {
+	epoch, err := find(ctx, s, "highest epoch of all rooms", scanCount, "SELECT COALESCE(MAX(epoch), 0) FROM room_epoch")
+	return uint64(epoch), err
+}
+
 func (s *Store) CloseConference(ctx context.Context, id store.ConferenceID, at time.Time, reason string) error {
 	return s.deliver(ctx, "close conference "+string(id), store.Batch{Closed: []store.ConferenceEnd{{ID: id, At: at, Reason: reason}}})
 }

@@ -31,11 +31,11 @@ type Copier struct {
 	applied   map[string]int64 // notes that the copy has, with their times
 	paying    []string         // accounts that had open stays when their balances were copied
 	census    census
-	edits     Edits // of the source that the copy has
+	edits     uint64
 }
 
-// Edits are those of the source that the copy has.
-func (c *Copier) Edits() Edits { return c.edits }
+// Edits is how many of the source's ([Store.Edits]) the copy has.
+func (c *Copier) Edits() uint64 { return c.edits }
 
 // NewCopier copies to a SQLite store that has been migrated, and that nobody else writes
 // to. It gives a reading up when nothing has come from the source for silence.

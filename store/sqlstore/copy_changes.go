@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +12,7 @@ import (
 func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int, err error) {
 	from := since.Add(-c.overlap)
 	edits, counted := c.from.Edits(), c.census
-	if c.from.nearby.Load() && maps.Equal(edits, c.edits) && !counted.due(now) {
+	if c.from.nearby.Load() && edits == c.edits && !counted.due(now) {
 		if quiet, err := c.quiet(ctx, from); err == nil && quiet {
 			return 0, c.to.withoutReferences(ctx, func(to querier) error { return stamp(ctx, to, now.Add(-followerLag), stateChanges) })
 		}

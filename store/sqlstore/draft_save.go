@@ -21,19 +21,16 @@ func (d *draft) save(ctx context.Context) error {
 	var edited edits
 	for i := range d.notes {
 		d.notes[i].at, d.notes[i].id = at, uuid.NewString()
-		edited.note(d.notes[i].entity)
+		edited.note(d.notes[i].entity, d.notes[i].name)
 	}
 	p, err := d.plan()
 	if err != nil {
 		return err
 	}
+	defer s.noteEdits(edited) // also after an error: the commit may have succeeded
 	if s.tx != nil {
-		for _, e := range edited {
-			s.tx.edits.note(e)
-		}
 		return s.tx.run(ctx, p)
 	}
-	defer s.edits.add(edited) // also after an error: the commit may have succeeded
 	unsure := false
 	err = s.retry(ctx, "write", func() (class, error) {
 		committing, err := s.attempt(ctx, readCommitted, false, func(q tx) error {

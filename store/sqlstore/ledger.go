@@ -47,7 +47,7 @@ func (s *Store) PostEntry(ctx context.Context, e store.LedgerEntry) (posted stor
 	if err != nil {
 		return store.LedgerEntry{}, err
 	}
-	s.noteEdit(accounts)
+	s.noteEdits(edits{{accounts, string(e.AccountID)}})
 	if audit != nil {
 		s.amendTrail(ctx, *audit, posted)
 	}

@@ -69,6 +69,8 @@ func testEpochs(f *fixture) {
 	f.equal(epoch, err, uint64(6))
 	epoch, err = f.s.RoomEpoch(ctx, f.createRoom(f.room("c", "", "")).ID)
 	f.equal(epoch, err, uint64(0))
+	epoch, err = f.s.HighestEpoch(ctx)
+	f.equal(epoch, err, uint64(6))
 }
 
 // Of many nodes that open the same epoch of a room, one succeeds; of many epochs, the

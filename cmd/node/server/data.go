@@ -106,7 +106,7 @@ func (n *Node) openJournal(_ context.Context, s settings) (err error) {
 	n.journal, err = journal.Open(journal.Config{
 		Gather:   n.config.journalGather,
 		Config:   wal.Config{Dir: filepath.Join(n.config.DataDir, journalDir), MaxBytes: int64(n.config.JournalSize) << 20},
-		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded, Deferred: n.deferring,
+		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded, Deferred: n.opensAhead,
 		Reserved: func(id store.ParticipantID, total money.Amount) { n.leases.Reserved(id, total) },
 	}, n.store, n.breaker, n.clock, n.logger.Named("journal"))
 	if err != nil {

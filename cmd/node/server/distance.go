@@ -2,14 +2,23 @@ package server
 
 import (
 	"context"
+	"time"
 
 	"github.com/conclave-voice/conclave/billing/lease"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // deferring reports whether calls go ahead of the database, by the journal and by leases.
 func (n *Node) deferring() bool {
 	return n.distance.Distant() && (n.cluster == nil || n.cluster.Leasing().Ready() == nil)
+}
+
+// opensAhead reports whether a conference is opened through the journal. A site that has lost all its disks gives
+// epochs again that the database has seen, and only the database can refuse those.
+func (n *Node) opensAhead(c store.Conference) bool {
+	floor := n.epochFloor.Load()
+	return n.deferring() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
 }
 
 // makeLeases makes the keeper of this run's leases.
@@ -27,17 +36,44 @@ func (n *Node) makeLeases() {
 	n.leases = lease.NewKeeper(c)
 }
 
-// keepConnected has connections to a distant database ready until ctx is done.
-func (n *Node) keepConnected(ctx context.Context) error {
-	for n.sleep(ctx, watchEvery) == nil {
-		if !n.distance.Distant() {
-			continue
+// tendDistant prepares what calls need of a distant database, until ctx is done.
+func (n *Node) tendDistant(ctx context.Context) error {
+	for raised := false; ; {
+		if n.distance.Distant() {
+			if !raised {
+				err := n.raiseEpochs(ctx)
+				if raised = err == nil; !raised {
+					n.logger.Debug("conferences are still opened at the database", "error", err)
+				}
+			}
+			if err := n.store.PrepareConnections(ctx); err != nil {
+				n.logger.Debug("no spare database connection", "error", err)
+			}
 		}
-		if err := n.store.PrepareConnections(ctx); err != nil {
-			n.logger.Debug("no spare database connection", "error", err)
+		if n.sleep(ctx, watchEvery) != nil {
+			return nil
 		}
 	}
-	return nil
+}
+
+// floorTime bounds an attempt to raise the epochs.
+const floorTime = 30 * time.Second
+
+// raiseEpochs has the site's epochs go on above all that the database knows, so that opensAhead holds for them.
+func (n *Node) raiseEpochs(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, floorTime)
+	defer cancel()
+	if n.epochFloor.Load() == nil {
+		floor, err := n.store.HighestEpoch(ctx)
+		if err != nil {
+			return err
+		}
+		n.epochFloor.Store(&floor)
+	}
+	if n.cluster == nil || fault.Planted(fault.EpochUnchecked) { // a single node's epochs follow its clock
+		return nil
+	}
+	return n.cluster.Locator().RaiseEpochs(ctx, *n.epochFloor.Load())
 }
 
 // distanceMetrics are about a distant database.

@@ -108,8 +108,9 @@ type Node struct {
 	https      *certificate // nil: the API is served by plain HTTP
 	tls        sipTLS
 	links      joinlink.Keys
-	monitoring net.Listener // nil: health and metrics are at web
-	profiles   net.Listener // nil: none
+	monitoring net.Listener           // nil: health and metrics are at web
+	profiles   net.Listener           // nil: none
+	epochFloor atomic.Pointer[uint64] // the database's highest epoch after this node had started; nil: not read yet
 	ready      atomic.Bool
 	joined     atomic.Bool // to the cluster, if there is one
 	draining   atomic.Pointer[clustering.Drain]
@@ -365,7 +366,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 		{name: "schema", run: n.migrate},
 		{name: "local copy", run: n.replica.Run},
 		{name: "distance", run: n.distance.Run},
-		{name: "spare connections", run: n.keepConnected},
+		{name: "distant database", run: n.tendDistant},
 		{name: "leases", run: n.leases.Run},
 		{name: "journal", run: n.journal.Run},
 		{name: "offline credit", run: n.parts.Run},
