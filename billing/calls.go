@@ -55,14 +55,14 @@ func (s *Service) AuthorizeCall(ctx context.Context, p store.Participant, roomNa
 	if s.external.Decide {
 		return nil, fmt.Errorf("%w: a RADIUS server decides about money here, and is not asked about such calls", ErrNotCallable)
 	}
-	account, err := s.store.Account(ctx, store.Scope{}, p.AccountID)
-	if err != nil {
-		return nil, fmt.Errorf("authorize a call: account %s: %w", p.AccountID, err)
+	account, err := s.confirmed(ctx, p.AccountID, func(ctx context.Context, account store.Account) (err error) {
+		p.Rate, err = s.priceCall(ctx, account, p.Caller)
+		return err
+	})
+	var stay *Stay
+	if err == nil {
+		stay, err = s.authorizeCall(ctx, p, account, half)
 	}
-	if account.Blocked {
-		return nil, ErrBlocked
-	}
-	stay, err := s.authorizeCall(ctx, p, account, half)
 	if err != nil {
 		s.alarm(ctx, account, p.Caller, err)
 		return nil, err
@@ -73,10 +73,6 @@ func (s *Service) AuthorizeCall(ctx context.Context, p store.Participant, roomNa
 
 func (s *Service) authorizeCall(ctx context.Context, p store.Participant, account store.Account, half bool) (*Stay, error) {
 	connects := half // two telephones, which are in none of the account's conferences
-	var err error
-	if p.Rate, err = s.priceCall(ctx, account, p.Caller); err != nil {
-		return nil, err
-	}
 	p.CalledOut, p.Currency, p.Steady = true, account.Currency, store.Steady(p.JoinedAt)
 	share := s.policy.Share
 	if first, err := tabOf(p).cost(share); half && err == nil && account.Funds() < little*first {

@@ -109,23 +109,20 @@ func (s *Service) AuthorizeNumber(ctx context.Context, called telephone.Number) 
 // moderator; then it pays for conferencing when Opens says so, unless the tariff charges for waiting. The errors are the refusals, or the store's. A stay that
 // it returns has to be ended by Settle or Void.
 func (s *Service) AuthorizeStay(ctx context.Context, p store.Participant, n store.AccessNumber, roomName string) (*Stay, error) {
-	account, err := s.store.Account(ctx, store.Scope{}, p.AccountID)
-	if err != nil {
-		return nil, fmt.Errorf("authorize a stay: account %s: %w", p.AccountID, err)
-	}
-	switch {
-	case account.Blocked:
-		return nil, ErrBlocked
-	case n.CustomerID != "" && n.CustomerID != account.CustomerID:
-		return nil, ErrNotAllowed
-	}
+	account, err := s.confirmed(ctx, p.AccountID, func(ctx context.Context, account store.Account) error {
+		if n.CustomerID != "" && n.CustomerID != account.CustomerID {
+			return ErrNotAllowed
+		}
+		if s.external.Decide {
+			return nil
+		}
+		return s.price(ctx, &p, account, n)
+	})
 	var g granted
-	if s.external.Decide {
+	if err == nil && s.external.Decide {
 		p.Rate = store.Rate{TariffID: account.TariffID, Service: store.ServiceConferencing, Price: free()}
 		p.Leg, p.Waited = store.Leg{}, 0
 		g, err = s.ask(ctx, p, account)
-	} else {
-		err = s.price(ctx, &p, account, n)
 	}
 	if err != nil {
 		return nil, err
@@ -144,6 +141,21 @@ func (s *Service) AuthorizeStay(ctx context.Context, p store.Participant, n stor
 	s.tell(Elsewhere.Start, blank(p, roomName, p.JoinedAt, ""), g.Class)
 	s.logger.Debug("stay authorized", "participant", p.ID, "account", account.ID, "reserved", reserved, "offline", offline)
 	return stay, nil
+}
+
+// confirmed reads an account that is not blocked and passes a check. A replica's word does not do for a refusal.
+func (s *Service) confirmed(ctx context.Context, id store.AccountID, check func(context.Context, store.Account) error) (a store.Account, err error) {
+	store.Confirm(ctx, func(ctx context.Context) bool {
+		if a, err = s.store.Account(ctx, store.Scope{}, id); err != nil {
+			err = fmt.Errorf("authorize a stay: account %s: %w", id, err)
+			return false
+		}
+		if err = ErrBlocked; !a.Blocked {
+			err = check(ctx, a)
+		}
+		return err != nil
+	})
+	return a, err
 }
 
 // price fills in what the account pays by. One that has no rate for calls that come in pays

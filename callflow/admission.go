@@ -42,13 +42,13 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 			return store.AccessNumber{}, false
 		}
 	}
-	rules, err := c.engine.config.Catalogue.ListCallRules(ctx)
+	called := c.engine.called(in)
+	caller := c.engine.screened(in.Origin, called)
+	rules, err := c.engine.rulesFor(ctx, caller)
 	if err != nil {
 		c.broken(in, "rule", err)
 		return store.AccessNumber{}, false
 	}
-	called := c.engine.called(in)
-	caller := c.engine.screened(in.Origin, called)
 	action, rule := screening.Decide(rules, caller)
 	detail := "no rule matches"
 	if rule != nil {
@@ -75,21 +75,28 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 		c.identifyAsserted(in)
 	}
 	c.guesser, c.phone = c.countedAs(in.Source().Addr(), user, trusted), c.engine.phoneBy(cmp.Or(user, in.From().User), in.Flow())
-	number, err := c.engine.config.Billing.AuthorizeNumber(ctx, called)
-	if errors.Is(err, billing.ErrUnknownNumber) {
+	var number store.AccessNumber
+	known := true
+	store.Confirm(ctx, func(ctx context.Context) bool {
+		if number, err = c.engine.config.Billing.AuthorizeNumber(ctx, called); !errors.Is(err, billing.ErrUnknownNumber) {
+			return false
+		}
 		name, _ := url.PathUnescape(in.RequestURI().User)
 		callee, customer := c.engine.userNamed(ctx, name)
 		_, programmed := c.engine.phonesNumber(ctx, cmp.Or(user, in.From().User), name)
-		if known := false; (customer != "" || programmed) && user == "" { // an address does not tell whose colleague the caller is
+		if (customer != "" || programmed) && user == "" { // an address does not tell whose colleague the caller is
 			if user, known = c.authenticate(ctx, in, trusted); !known {
-				return number, false
+				return false
 			}
 		}
 		if inside, is := c.inside(ctx, name, user, callee, customer); is {
 			number, err = inside, nil
 		}
-	}
+		return err != nil
+	})
 	switch {
+	case !known:
+		return number, false
 	case errors.Is(err, billing.ErrUnknownNumber):
 		c.refuse(in, refusal{status: 404, cause: store.CauseRefused, step: "number", detail: "not an access number"})
 		return number, false
@@ -99,6 +106,16 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 	}
 	c.step("number", ok, string(number.Application))
 	return number, true
+}
+
+// rulesFor reads the call rules that decide about a request.
+func (e *Engine) rulesFor(ctx context.Context, caller screening.Caller) (rules []store.CallRule, err error) {
+	store.Confirm(ctx, func(ctx context.Context) bool {
+		rules, err = e.config.Catalogue.ListCallRules(ctx)
+		action, _ := screening.Decide(rules, caller)
+		return err == nil && action != store.RuleTrust && action != store.RuleDigest
+	})
+	return rules, err
 }
 
 // screened is a request as call rules see it.
@@ -137,6 +154,7 @@ func (c *call) numberOf(room store.Room) store.AccessNumber {
 // password is what the digest credentials of a request are worth (RFC 3261 section 22).
 type password struct {
 	user      string
+	record    store.SIPUser // if they are right
 	right     bool
 	malformed bool
 	detail    string
@@ -146,7 +164,12 @@ type password struct {
 
 // passwordOf checks credentials. Who has guessed too often is told that they are wrong, whatever they are.
 func (e *Engine) passwordOf(ctx context.Context, r screening.Request, trusted bool) (password, error) {
-	verdict, err := e.config.Challenger.Verify(ctx, r, e.config.Catalogue)
+	var verdict screening.Verdict
+	var err error
+	store.Confirm(ctx, func(ctx context.Context) bool {
+		verdict, err = e.config.Challenger.Verify(ctx, r, e.config.Catalogue)
+		return err == nil && verdict.Outcome == screening.Wrong
+	})
 	if err != nil {
 		return password{}, err
 	}
@@ -158,7 +181,7 @@ func (e *Engine) passwordOf(ctx context.Context, r screening.Request, trusted bo
 		stale = verdict.Username == "" || !e.config.Guard.Locked(login)
 	case screening.Accepted, screening.Wrong:
 		if p.ruling = e.config.Guard.Judge(login, verdict.Outcome == screening.Accepted); p.ruling.Accepted {
-			p.right = true
+			p.right, p.record = true, verdict.User
 			return p, nil
 		}
 		if p.ruling.Ignored {

@@ -21,48 +21,45 @@ var _ signaling.Registrar = (*Engine)(nil)
 var storeAway = &signaling.Rejection{Status: 503, RetryAfter: 10 * time.Second}
 
 // logIn says which SIP user has sent a request that is no call. Any rule that lets calls in lets it ask, but always for a password.
-func (e *Engine) logIn(ctx context.Context, from signaling.Origin, method, called string) (user string, refused *signaling.Rejection) {
-	rules, err := e.config.Catalogue.ListCallRules(ctx)
-	if err != nil {
-		return "", storeAway
-	}
+func (e *Engine) logIn(ctx context.Context, from signaling.Origin, method, called string) (user store.SIPUser, refused *signaling.Rejection) {
 	caller := e.screened(from, e.config.Country.Read(called))
+	rules, err := e.rulesFor(ctx, caller)
+	if err != nil {
+		return user, storeAway
+	}
 	if action, _ := screening.Decide(rules, caller); action != store.RuleTrust && action != store.RuleDigest {
-		return "", &signaling.Rejection{Status: 403}
+		return user, &signaling.Rejection{Status: 403}
 	}
 	source := from.Source().Addr()
 	p, err := e.passwordOf(ctx, screening.Request{Authorization: from.Authorization(), Method: method, URI: from.URI(), Source: source}, screening.FromTrusted(rules, caller))
 	switch {
 	case err != nil:
-		return "", storeAway
+		return user, storeAway
 	case p.malformed:
-		return "", &signaling.Rejection{Status: 400}
+		return user, &signaling.Rejection{Status: 400}
 	case !p.right:
 		if p.ruling.Locked > 0 {
 			e.config.Logger.Warn("too many wrong passwords: the user is locked out", "user", readable(p.user), "source", source, "for", p.ruling.Locked)
 		}
-		return "", &signaling.Rejection{Status: 401, Headers: p.challenge}
+		return user, &signaling.Rejection{Status: 401, Headers: p.challenge}
 	}
-	return p.user, nil
+	return p.record, nil
 }
 
 // ServeRegister notes where a user's telephone is.
 func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
 	ctx, cancel := e.forStore(ctx)
 	defer cancel()
-	name, refused := e.logIn(ctx, r.Origin, "REGISTER", r.User)
+	user, refused := e.logIn(ctx, r.Origin, "REGISTER", r.User)
 	if refused != nil {
 		return nil, refused
 	}
+	name := user.Username
 	if name != r.User {
 		return nil, &signaling.Rejection{Status: 403, Warning: "a telephone registers for the user whose password it has: give it the address sip:" + name + "@HOST"}
 	}
 	if err := e.modern(); err != nil {
 		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute, Warning: "telephones can register when all nodes are upgraded"}
-	}
-	user, err := e.config.Catalogue.SIPUser(ctx, e.config.Realm, name)
-	if err != nil {
-		return nil, storeAway
 	}
 	now := e.config.Clock.Now().UTC()
 	r.Agent = readable(r.Agent)

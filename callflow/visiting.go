@@ -61,7 +61,7 @@ func (e *Engine) ServeSubscribe(ctx context.Context, v signaling.Visitor) (signa
 	if refused != nil {
 		return nil, refused
 	}
-	room, rightful := e.roomBy(ctx, v.User(), user)
+	room, rightful := e.roomBy(ctx, v.User(), user.Username)
 	if !rightful {
 		return nil, &signaling.Rejection{Status: 404}
 	}

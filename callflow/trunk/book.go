@@ -102,11 +102,14 @@ func pages[T any](ctx context.Context, list func(context.Context, store.Page) ([
 
 // Ways are the carriers for a number, in the order in which to try them. Before it says that there are none, it
 // reads everything anew: somebody may have added a route at another node just now.
-func (b *Book) Ways(ctx context.Context, number string) ([]routing.Way, error) {
-	ways, err := b.ways(ctx, number)
-	if err == nil && len(ways) == 0 {
-		return b.Fresh().ways(ctx, number)
+func (b *Book) Ways(ctx context.Context, number string) (ways []routing.Way, err error) {
+	if ways, err = b.ways(ctx, number); err != nil || len(ways) > 0 {
+		return ways, err
 	}
+	store.Confirm(ctx, func(ctx context.Context) bool {
+		ways, err = b.Fresh().ways(ctx, number)
+		return err == nil && len(ways) == 0
+	})
 	return ways, err
 }
 

@@ -67,6 +67,14 @@ func TestADistantStoreIsNotAsked(t *testing.T) {
 	}
 	expect(1, "for a code that the copy lacks")
 
+	number := store.AccessNumber{ID: store.NewAccessNumberID(), Number: "1877", Application: store.ApplicationConference, CodeSpace: "space"}
+	w.must(sqltest.Open(t, w.dsn).CreateAccessNumber(ctx, number))
+	for _, dialled := range []string{"1866", "1877"} {
+		store.Confirm(ctx, func(ctx context.Context) bool { _, err = reader.AccessNumberByNumber(ctx, dialled); return err != nil })
+		w.must(err)
+	}
+	expect(1, "to confirm the one refusal")
+
 	w.clock.Advance(currentAge)
 	everything(t, w, reader)
 	expect(8, "when the copy is not refreshed")

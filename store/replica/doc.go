@@ -15,7 +15,8 @@
 //
 // If the database is distant, the copy is read first. The database is still asked about rows
 // that this node has written to since the last refresh, and for a room, account, application or
-// token that the copy lacks. Other changes reach calls with the next refresh.
+// token that the copy lacks, and to confirm a refusal (store.Confirm).
+// Other changes reach calls with the next refresh.
 //
 // Like the store, the copy has password hashes, access codes and the passwords of carriers.
 // Only the node's user may read the file.

@@ -101,7 +101,7 @@ func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(c
 
 // read asks the store, or the copy. If neither can be asked the error tells of both.
 func read[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (found T, err error) {
-	if r.distant != nil && r.distant() {
+	if r.distant != nil && r.distant() && store.ReadsReplica(ctx) {
 		if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {
 			return found, err
 		}

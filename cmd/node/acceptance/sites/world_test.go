@@ -68,6 +68,12 @@ func newWorld(t *testing.T, nodes ...int) *world {
 // newWorldOf is newWorld with another program, and with what the spec says besides.
 func newWorldOf(t *testing.T, program string, spec lab.Spec, nodes ...int) *world {
 	t.Helper()
+	return newWorldWith(t, program, spec, nil, nodes...)
+}
+
+// newWorldWith is newWorldOf with flags for the nodes.
+func newWorldWith(t *testing.T, program string, spec lab.Spec, flags []string, nodes ...int) *world {
+	t.Helper()
 	tools.NeedNamespaces(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute+long(0, time.Hour))
 	t.Cleanup(cancel)
@@ -75,7 +81,7 @@ func newWorldOf(t *testing.T, program string, spec lab.Spec, nodes ...int) *worl
 	for i, n := range nodes {
 		spec.Sites = append(spec.Sites, lab.SiteSpec{Name: names[i], Nodes: n})
 	}
-	spec, operator := lab.Cluster(spec, program)
+	spec, operator := lab.Cluster(spec, program, flags...)
 	l, err := lab.Start(ctx, spec)
 	if err != nil {
 		t.Fatal(err)
