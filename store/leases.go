@@ -13,8 +13,9 @@ import (
 // of the lease up after that. In between they count twice, which can refuse a stay and never admits one.
 type Leases interface {
 	// RenewLeases replaces leases, in one round trip. Each becomes Keep, and grows by up to More while it stays within
-	// a quarter of what the account has left beside it. A request whose Revision is not above the lease's changes
-	// nothing. It returns the leases as they are then. No two requests may be about the same lease.
+	// a quarter of what the account has left beside it. A request changes nothing if its Revision is not above the
+	// lease's, or if a later run of its node has begun. It returns the leases as they are then. No two requests may
+	// be about the same lease.
 	RenewLeases(ctx context.Context, requests []LeaseRequest) ([]Lease, error)
 	// DropLeasesOfDeadRuns ends the leases of a node's runs other than incarnation.
 	DropLeasesOfDeadRuns(ctx context.Context, node string, incarnation int64) error

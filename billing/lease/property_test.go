@@ -134,6 +134,7 @@ func (m *model) restart(n *node) {
 	self.Incarnation++
 	n.Keeper, n.silent = m.keeper(self), false
 	m.deliver(n, math.MaxInt)
+	m.must(m.db.StartRun(m.ctx, store.NodeRun{Place: self.Place, Incarnation: self.Incarnation, StartedAt: m.clock.Now()}))
 	m.must(m.db.DropLeasesOfDeadRuns(m.ctx, self.Node, self.Incarnation))
 }
 
@@ -143,7 +144,8 @@ func (m *model) check(t *rapid.T) {
 		used = used.Plus(s.need)
 	}
 	a := m.account
-	if has := (store.Allowance{Money: a.Balance, Seats: int64(a.MaxParticipants), Calls: int64(a.Calls.AtOnce), Spend: a.Calls.ADay}); !has.Covers(used) {
+	has := store.Allowance{Money: a.Balance, Seats: int64(a.MaxParticipants), Calls: int64(a.Calls.AtOnce), Spend: a.Calls.ADay}
+	if !has.Covers(used) {
 		t.Fatalf("%+v is promised or spent of %+v", used, has)
 	}
 }
@@ -189,8 +191,6 @@ func TestNothingIsPromisedTwice(t *testing.T) {
 		for _, n := range m.nodes {
 			n.silent = false
 			m.deliver(n, math.MaxInt)
-			// The request of a dead run may have arrived after the next run had dropped its leases.
-			m.must(db.DropLeasesOfDeadRuns(m.ctx, n.config.Self.Node, n.config.Self.Incarnation))
 		}
 		left := balance - m.spent.Money
 		if a := m.read(); a.Balance != left || a.Reserved != 0 {

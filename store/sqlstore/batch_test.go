@@ -77,7 +77,8 @@ func TestWritersOfOneAccountDoNotCompete(t *testing.T) {
 		all.Go(func() error {
 			holder := store.LeaseHolder{Place: store.Place{Node: fmt.Sprint(node)}}
 			for round := range int64(rounds) {
-				_, renewal := w.s.RenewLeases(ctx, []store.LeaseRequest{{Account: w.account.ID, Holder: holder, Revision: round, More: store.Allowance{Money: 9}}})
+				more := store.LeaseRequest{Account: w.account.ID, Holder: holder, Revision: round, More: store.Allowance{Money: 9}}
+				_, renewal := w.s.RenewLeases(ctx, []store.LeaseRequest{more})
 				_, topUp := w.s.PostEntry(ctx, store.LedgerEntry{ID: store.NewEntryID(), AccountID: w.account.ID, At: t0, Kind: store.EntryTopUp, Amount: 1})
 				if err := errors.Join(renewal, topUp, w.s.BeginStay(ctx, w.newStay(), 1), w.s.Deliver(ctx, w.backlog(10))); err != nil {
 					return err

@@ -52,7 +52,9 @@ func (s *Store) RenewLeases(ctx context.Context, requests []store.LeaseRequest) 
 		lockRows(p, "account", "id", accounts)
 		p.each(requestColumns, rows, `INSERT INTO lease (account_id, node, incarnation, site, revision, amount, seats, calls, spend)
 			SELECT account_id, node, incarnation, site, revision, `+granted("amount")+", "+granted("seats")+", "+granted("calls")+", "+granted("spend")+`
-			FROM `+leaseLimits()+` WHERE TRUE ON CONFLICT (account_id, node, incarnation) DO UPDATE SET revision = excluded.revision,
+			FROM `+leaseLimits()+`
+			WHERE NOT EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = asked.node AND later.incarnation > asked.incarnation)
+			ON CONFLICT (account_id, node, incarnation) DO UPDATE SET revision = excluded.revision,
 			amount = excluded.amount, seats = excluded.seats, calls = excluded.calls, spend = excluded.spend`+unlessLate)
 		reserveLeases(p, accounts)
 		p.queryEach(func(r scanner) error {

@@ -109,7 +109,8 @@ func (m *postings) warn(ctx context.Context, s *Store, r runner, write *pipeline
 		return err
 	}
 	for _, w := range warnings {
-		about := store.LowBalance{AccountID: w.ID, AccountName: w.Name, Balance: w.Balance, Threshold: *w.LowBalance, Currency: w.Currency, Funds: w.Funds()}
+		about := store.LowBalance{AccountID: w.ID, AccountName: w.Name, Balance: w.Balance,
+			Threshold: *w.LowBalance, Currency: w.Currency, Funds: w.Funds()}
 		if err := tellCustomer(write, webhooks[w.CustomerID], store.EventLowBalance, w.at, about); err != nil {
 			return err
 		}
@@ -147,7 +148,8 @@ func (m *postings) write(p *pipeline) {
 	p.expect(entryColumns, entries, "INSERT INTO ledger_entry ("+entryColumns+`)
 		SELECT id, account_id, at, kind, amount, balance + (SELECT account.balance FROM account WHERE account.id = v.account_id),
 		xdr_id, reason, author, book FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING`)
-	p.insert("call_spending", "account_id, day, spent", "ON CONFLICT (account_id, day) DO UPDATE SET spent = call_spending.spent + excluded.spent", spent)
+	p.insert("call_spending", "account_id, day, spent",
+		"ON CONFLICT (account_id, day) DO UPDATE SET spent = call_spending.spent + excluded.spent", spent)
 	p.each("account_id, day, spent", spent, `DELETE FROM call_spending WHERE account_id IN (SELECT account_id FROM v)
 		AND day < (SELECT MAX(v.day) - 1 FROM v WHERE v.account_id = call_spending.account_id)`)
 }

@@ -129,7 +129,8 @@ func (s *Store) admit(ctx context.Context, what string, p store.Participant, amo
 		lockRows(w, "account", "id", []store.AccountID{p.AccountID})
 		explain := v.decide(w)
 		const columns = participantColumns + ", reserved"
-		w.expect(columns, [][]any{participantRow(p, amount)}, "INSERT INTO participant ("+columns+") SELECT * FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING")
+		w.expect(columns, [][]any{participantRow(p, amount)},
+			"INSERT INTO participant ("+columns+") SELECT * FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING")
 		w.exec("UPDATE account SET reserved = reserved + $1 WHERE id = $2", amount, p.AccountID)
 		return explain(r.run(ctx, w))
 	})

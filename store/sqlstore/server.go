@@ -51,6 +51,7 @@ func (s *Store) Probe(ctx context.Context) (blocks bool, err error) {
 	if s.dialect.name != postgreSQL {
 		return false, nil
 	}
-	version, err := find(ctx, s, "probe the database", scanID, versionQuery+" WHERE (SELECT COUNT(*) FROM (SELECT 1 FROM account LIMIT 1) AS one) >= 0")
+	version, err := find(ctx, s, "probe the database", scanID,
+		versionQuery+" WHERE (SELECT COUNT(*) FROM (SELECT 1 FROM account LIMIT 1) AS one) >= 0")
 	return strings.HasPrefix(version, "CockroachDB"), err
 }

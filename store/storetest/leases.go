@@ -48,6 +48,9 @@ func testLeaseSize(f *fixture) {
 
 	f.must(f.s.DropLeasesOfDeadRuns(f.Context(), "n1", 1))
 	f.must(f.s.DropLeasesOfDeadRuns(f.Context(), "n2", 2))
+	f.must(f.s.StartRun(f.Context(), store.NodeRun{Place: two.Place, Incarnation: 2, StartedAt: t0}))
+	late, err := f.s.RenewLeases(f.Context(), []store.LeaseRequest{{Account: f.account.ID, Holder: two, Revision: 2, Keep: units(20)}})
+	f.equal(len(late), err, 0)
 	f.equal(f.read(f.account.ID).Leased, nil, 12*money.Unit)
 	f.consistent(f.account.ID)
 }
@@ -55,7 +58,8 @@ func testLeaseSize(f *fixture) {
 func testLeasesCount(f *fixture) {
 	ctx, c := f.Context(), f.open("a")
 	seats, limits := 4, store.CallLimits{AtOnce: 4, ADay: 40 * money.Unit}
-	_, err := f.s.EditAccount(ctx, everything, f.account.ID, store.AccountEdit{MaxParticipants: &seats, CallsAtOnce: &limits.AtOnce, CallsADay: &limits.ADay})
+	edit := store.AccountEdit{MaxParticipants: &seats, CallsAtOnce: &limits.AtOnce, CallsADay: &limits.ADay}
+	_, err := f.s.EditAccount(ctx, everything, f.account.ID, edit)
 	f.must(err)
 	h, all := holder("n1", 1), store.Allowance{Money: 99 * money.Unit, Seats: 9, Calls: 9, Spend: 99 * money.Unit}
 	f.equal(f.renew(h, 1, store.Allowance{}, all).Held, nil, store.Allowance{Money: 25 * money.Unit, Seats: 1, Calls: 1, Spend: 10 * money.Unit})
