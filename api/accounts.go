@@ -47,7 +47,7 @@ type Named struct {
 
 func accountView(a store.Account) v1.Account {
 	return v1.Account{ID: string(a.ID), CustomerID: string(a.CustomerID), Name: a.Name, Currency: a.Currency, TariffID: string(a.TariffID), ProductID: string(a.ProductID),
-		Balance: a.Balance, CreditLimit: a.CreditLimit, Reserved: a.Reserved, Funds: a.Funds(), Blocked: a.Blocked,
+		Balance: a.Balance, CreditLimit: a.CreditLimit, Reserved: a.Reserved, Leased: a.Leased, Funds: a.Funds(), Blocked: a.Blocked,
 		LowBalance: a.LowBalance, OfflineCredit: a.OfflineCredit, MaxParticipants: a.MaxParticipants, CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt,
 		Calls: v1.AccountCalls{To: append([]string{}, a.Calls.To...), PerMinute: a.Calls.Price, AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
 }
@@ -160,6 +160,7 @@ func (s *server) removeAccount(ctx context.Context, in *Named) (*empty, error) {
 	if !a.RemovedAt.IsZero() {
 		return nil, problem(http.StatusNotFound, "account %q: it has been removed already", a.Name)
 	}
+	s.recallLeases(ctx, a.ID)
 	return &empty{}, s.Store.DeleteAccount(ctx, a.ID, s.now())
 }
 
@@ -188,6 +189,9 @@ func (s *server) limitAccount(ctx context.Context, in *struct {
 	edit, err := s.accountEdit(ctx, in.Body)
 	if err != nil {
 		return nil, err
+	}
+	if edit.CreditLimit != nil && *edit.CreditLimit < a.CreditLimit {
+		s.limited = append(s.limited, a.ID)
 	}
 	if a, err = s.Store.EditAccount(ctx, callerOf(ctx).scope, a.ID, edit); err != nil {
 		return nil, err
@@ -308,9 +312,19 @@ func (s *server) post(make func(ctx context.Context, id store.EntryID, account s
 		if err != nil {
 			return nil, err
 		}
+		if e.Amount < 0 {
+			s.recallLeases(ctx, a.ID)
+		}
 		s.Events.Emit(store.EventBalanceChanged, events.About{Customer: a.CustomerID, Account: a.ID},
 			events.Balance{CustomerID: a.CustomerID, AccountID: a.ID, Amount: e.Amount, Currency: a.Currency, EntryID: e.ID, Balance: &e.Balance})
 		return &reply[v1.LedgerEntry]{entryView(a.Currency)(e)}, nil
+	}
+}
+
+// recallLeases keeps nodes from promising funds that are taken away.
+func (s *server) recallLeases(ctx context.Context, accounts ...store.AccountID) {
+	if s.Leases != nil && len(accounts) > 0 {
+		s.Leases.Recall(ctx, accounts...)
 	}
 }
 

@@ -29,6 +29,7 @@ type Config struct {
 	// Database knows whether the store answers.
 	Database *Database
 	Ledger   Ledger
+	Leases   Leases // nil: there are none
 	Losses   Losses
 	// Focus is how the conferences that a node hosts are commanded.
 	Focus func(node store.Place) Focus
@@ -91,6 +92,8 @@ type server struct {
 	workbooks chan struct{} // that are being made
 	// rescheduled are the rooms whose schedules a draft has changed.
 	rescheduled []store.Room
+	// limited are the accounts whose credit limits a draft has lowered.
+	limited []store.AccountID
 }
 
 // New makes the handler of everything under /api/.

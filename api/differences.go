@@ -129,7 +129,7 @@ func secret(field string) bool {
 
 // untold are fields that say nothing of what somebody has changed.
 func untold(field string) bool {
-	return slices.Contains([]string{"id", "version", "createdAt", "updatedAt", "funds", "reserved"}, field)
+	return slices.Contains([]string{"id", "version", "createdAt", "updatedAt", "funds", "reserved", "leased"}, field)
 }
 
 // What an entry has at most.

@@ -18,7 +18,7 @@ func drafted[I, O any](s *server, handle func(*server, context.Context, *I) (*O,
 	}
 }
 
-// draft is [store.Store.Draft] for a function that calls handlers. Conferences learn of new schedules after the save.
+// draft is [store.Store.Draft] for a function that calls handlers. Conferences and leases learn of the changes after the save.
 func (s *server) draft(ctx context.Context, do func(context.Context, *server) error) error {
 	var inner *server
 	err := s.Store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
@@ -28,6 +28,9 @@ func (s *server) draft(ctx context.Context, do func(context.Context, *server) er
 	})
 	if err == nil && len(inner.rescheduled) > 0 {
 		s.reschedule(ctx, inner.rescheduled)
+	}
+	if err == nil {
+		s.recallLeases(ctx, inner.limited...)
 	}
 	return err
 }

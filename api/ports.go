@@ -106,6 +106,11 @@ type Ledger interface {
 	Adjust(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry, error)
 }
 
+// Leases gets back what nodes have leased of accounts whose funds were cut: lease.Keeper.
+type Leases interface {
+	Recall(ctx context.Context, accounts ...store.AccountID)
+}
+
 // Losses settles the stays of a node that will not come back, and says how many:
 // billing.Losses. billing.ErrAlive: it lives.
 type Losses interface {

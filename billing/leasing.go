@@ -3,6 +3,7 @@ package billing
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/store"
@@ -59,16 +60,46 @@ func (s *Service) atStore(ctx context.Context, account store.AccountID, reserve 
 	return s.leases.Insist(ctx, account, reserve)
 }
 
+// beginning is the store's method that begins a stay.
+type beginning func(context.Context, store.Participant, money.Amount) error
+
 // reserveFirst begins a stay with the first of the shares that can be had. After an error, shares are those that the
 // store has not refused.
 func (s *Service) reserveFirst(ctx context.Context, p store.Participant, account store.Account, shares []money.Amount,
-	begin func(context.Context, store.Participant, money.Amount) error,
+	begin beginning,
 ) (left []money.Amount, err error) {
 	if s.fromLease(ctx, reservation{stay: p, account: account, total: shares[0], begins: true}) {
 		return shares, nil
 	}
+	var ended <-chan struct{} // taken before the store is asked: they may arrive just after its refusal
+	if s.journal != nil {
+		ended = s.journal.Charges(account.ID)
+	}
+	left, err = s.firstAtStore(ctx, p, shares, begin)
+	if _, refused := errors.AsType[*store.Shortage](err); refused && ended != nil && delivered(ctx, ended) {
+		return s.firstAtStore(ctx, p, shares, begin)
+	}
+	return left, err
+}
+
+// chargesTime is how long a refused caller waits for the stays that have just ended at this node to free their money
+// and seats. It may be one of them, who dials again.
+const chargesTime = 2 * time.Second
+
+func delivered(ctx context.Context, charges <-chan struct{}) bool {
+	ctx, cancel := context.WithTimeout(ctx, chargesTime)
+	defer cancel()
+	select {
+	case <-charges:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (s *Service) firstAtStore(ctx context.Context, p store.Participant, shares []money.Amount, begin beginning) (left []money.Amount, err error) {
 	for len(shares) > 0 {
-		err = s.atStore(ctx, account.ID, func() error { return begin(ctx, p, shares[0]) })
+		err = s.atStore(ctx, p.AccountID, func() error { return begin(ctx, p, shares[0]) })
 		if !errors.Is(err, store.ErrInsufficientFunds) && !errors.Is(err, store.ErrCallsADay) {
 			break
 		}

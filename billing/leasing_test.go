@@ -76,12 +76,40 @@ func TestRecoveryDropsLeases(t *testing.T) {
 	i := newIsland(t, openSQLite(t), t.TempDir(), 100*money.Unit, 0)
 	defer i.stop()
 	ctx := t.Context()
-	dead := store.LeaseHolder{Place: i.run.Place, Incarnation: i.run.Incarnation - 1}
+	dead := store.LeaseHolder{Place: i.run.Place, Incarnation: i.run.Incarnation}
 	_, err := i.db.RenewLeases(ctx, []store.LeaseRequest{{Account: i.account.ID, Holder: dead, Revision: 1, More: store.Allowance{Money: money.Unit}}})
 	i.must(err)
 	before := i.state(i.account.ID).Leased
-	i.recover(Recover(ctx, i.db, i.run.Node, i.run.Incarnation, i.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	i.recover(Recover(ctx, i.db, i.run.Node, i.run.Incarnation+1, i.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
 	if after := i.state(i.account.ID).Leased; before != money.Unit || after != 0 {
 		t.Errorf("%s were leased, and %s are", before, after)
+	}
+}
+
+// refusing calls after when the store has refused a stay.
+type refusing struct {
+	Store
+	after func()
+}
+
+func (r refusing) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
+	err := r.Store.BeginStay(ctx, p, amount)
+	if errors.Is(err, store.ErrInsufficientFunds) {
+		r.after()
+	}
+	return err
+}
+
+// A caller hangs up and dials again while the end of its stay is still in the journal.
+func TestRedialAtTheLimit(t *testing.T) {
+	i := newIsland(t, openSQLite(t), t.TempDir(), 150_000, 0) // one share
+	defer i.stop()
+	first, err := i.join()
+	i.must(err)
+	i.flaky.away.Store(true)
+	first.Settle(i.clock.Now(), store.CauseHangup, nil)
+	i.service.store = refusing{i.db, func() { i.flaky.away.Store(false); i.delivered() }}
+	if second, err := i.join(); err != nil || second.Reserved() == 0 {
+		t.Errorf("the second call: %v", err)
 	}
 }

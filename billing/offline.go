@@ -18,6 +18,8 @@ type Journal interface {
 	RecordStay(ctx context.Context, p store.Participant, total, known money.Amount) error
 	SettleStay(ctx context.Context, x store.XDR) (settled bool, err error)
 	RefuseStay(ctx context.Context, p store.Participant) error
+	// Charges is closed when the account's usage records that wait now have been delivered; nil: none waits.
+	Charges(account store.AccountID) <-chan struct{}
 }
 
 // Option changes how a service works.

@@ -17,6 +17,8 @@ type Leases interface {
 	// lease's, or if a later run of its node has begun. It returns the leases as they are then. No two requests may
 	// be about the same lease.
 	RenewLeases(ctx context.Context, requests []LeaseRequest) ([]Lease, error)
+	// LeaseHolders are those who have leases of the accounts.
+	LeaseHolders(ctx context.Context, accounts []AccountID) (map[AccountID][]LeaseHolder, error)
 	// DropLeasesOfDeadRuns ends the leases of a node's runs other than incarnation.
 	DropLeasesOfDeadRuns(ctx context.Context, node string, incarnation int64) error
 }

@@ -6,7 +6,7 @@
 //
 //	holding.go   one lease: what is free, what is promised, what to ask for next (pure)
 //	keeper.go    hands promises out, and renews the leases of all accounts together
-//	recall.go    gets leases back from their holders for a stay that was refused
+//	recall.go    gets leases back from their holders for a stay that was refused, or after a refund
 //
 // # Why it is safe
 //

@@ -15,13 +15,14 @@ import (
 // Store keeps the leases.
 type Store interface {
 	RenewLeases(ctx context.Context, requests []store.LeaseRequest) ([]store.Lease, error)
+	LeaseHolders(ctx context.Context, accounts []store.AccountID) (map[store.AccountID][]store.LeaseHolder, error)
 }
 
 // Config is what a Keeper needs.
 type Config struct {
 	Self  store.LeaseHolder
 	Store Store
-	// Wanted reports whether stays are to come from leases now. While they are not, leases become idle.
+	// Wanted reports whether stays are to come from leases now. When they are not, leases go back.
 	Wanted func() bool
 	// Reachable reports whether the store is worth asking.
 	Reachable func() bool
@@ -216,10 +217,14 @@ func (k *Keeper) Run(ctx context.Context) error {
 
 // look finds the leases that are due, and forgets those that are over.
 func (k *Keeper) look() {
+	wanted := k.Wanted()
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	now := k.config.Clock.Now()
 	for id, e := range k.accounts {
+		if !wanted {
+			e.used = time.Time{}
+		}
 		switch {
 		case e.renewing:
 		case e.over(now):

@@ -137,3 +137,25 @@ func TestALateRequestUndoesNothing(t *testing.T) {
 		t.Errorf("%d stays of 1 from a lease of %s", stays, leased)
 	}
 }
+
+// After a refund at one node, no other promises what is gone.
+func TestRecallAfterARefund(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
+	w.warm(w.nodes[0])
+	w.warm(w.nodes[1])
+	w.nodes[2].Recall(w.ctx, w.account.ID)
+	if stays := w.takeAll(w.nodes[0]) + w.takeAll(w.nodes[1]); stays != 0 || w.read().Leased != 0 {
+		t.Errorf("%d stays, and %s are leased", stays, w.read().Leased)
+	}
+}
+
+// Leases go back at once when a node of the release before appears.
+func TestUnwantedLeasesGoBack(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
+	n := w.nodes[0]
+	w.warm(n)
+	n.config.Wanted = func() bool { return false }
+	if w.renew(n); w.read().Leased != 0 {
+		t.Errorf("%s are leased", w.read().Leased)
+	}
+}

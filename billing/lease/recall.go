@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/store"
+	"golang.org/x/sync/errgroup"
 )
 
 // mostRecalls bounds how often leases are recalled for one stay. A second recall gets the promises that were on
@@ -23,6 +24,25 @@ func (k *Keeper) Insist(ctx context.Context, account store.AccountID, reserve fu
 			return err
 		}
 	}
+}
+
+// recallsAtOnce bounds the accounts whose leases Recall gets back at a time.
+const recallsAtOnce = 16
+
+// Recall gets the leases of accounts back whose funds have been cut, so that no node goes on promising what is gone.
+// A holder that is out of reach finds out with its next renewal.
+func (k *Keeper) Recall(ctx context.Context, accounts ...store.AccountID) {
+	holders, err := k.config.Store.LeaseHolders(ctx, accounts)
+	if err != nil {
+		k.config.Logger.Warn("lease recall failed", "accounts", len(accounts), "error", err)
+		return
+	}
+	var recalling errgroup.Group
+	recalling.SetLimit(recallsAtOnce)
+	for account, list := range holders {
+		recalling.Go(func() error { k.recall(ctx, account, list); return nil })
+	}
+	_ = recalling.Wait()
 }
 
 // recall asks the holders to yield, and tells the store for them: a holder may be in reach when the store is not in

@@ -84,6 +84,7 @@ type Journal struct {
 	mu      sync.Mutex
 	pending tally // all records, by key
 	ahead   tally // those that the store has to know before it is asked about their key
+	charges tally // usage records, by account
 	// rooms says under which key conferences and stays are kept, while they go on.
 	rooms    map[string]string
 	promises map[store.ParticipantID]Promise // found when it was opened
@@ -125,7 +126,7 @@ func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger
 	}
 	j := &Journal{config: c, store: s, guard: g, log: log, dead: deadLetters{filepath.Join(c.Dir, "dead-letters.jsonl")},
 		clock: clock, logger: logger, wake: make(chan struct{}, 1),
-		pending: tally{}, ahead: tally{}, rooms: map[string]string{}, promises: map[store.ParticipantID]Promise{}}
+		pending: tally{}, ahead: tally{}, charges: tally{}, rooms: map[string]string{}, promises: map[store.ParticipantID]Promise{}}
 	for _, d := range damages {
 		if d.Torn {
 			logger.Warn("the journal's last record was cut short by a crash and is dropped; nobody had been told that it was kept", "segment", d.Segment, "from", d.From, "to", d.To)
@@ -257,6 +258,9 @@ func (j *Journal) expect(key string, b body) {
 	if precedes(b) {
 		j.ahead.add(key)
 	}
+	if s, ok := b.(*staySettled); ok {
+		j.charges.add(string(s.XDR.AccountID))
+	}
 }
 
 // gone counts one less.
@@ -266,6 +270,9 @@ func (j *Journal) gone(key string, b body) {
 	j.pending.drop(key)
 	if precedes(b) {
 		j.ahead.drop(key)
+	}
+	if s, ok := b.(*staySettled); ok {
+		j.charges.drop(string(s.XDR.AccountID))
 	}
 }
 
@@ -283,6 +290,13 @@ func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// Charges returns a channel that is closed when the usage records of an account that wait now are gone; nil if none waits.
+func (j *Journal) Charges(account store.AccountID) <-chan struct{} {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.charges.barrier(string(account))
 }
 
 // Drained waits until everything that waits now has been delivered or is a dead letter,

@@ -81,6 +81,23 @@ func reserveLeases(p *pipeline, accounts []store.AccountID) {
 	}
 }
 
+// leaseHeld is the condition that a lease has not been returned.
+const leaseHeld = "amount + seats + calls + spend > 0"
+
+func (s *Store) LeaseHolders(ctx context.Context, accounts []store.AccountID) (holders map[store.AccountID][]store.LeaseHolder, err error) {
+	err = s.readAll(ctx, "holders of leases", func(p *pipeline) {
+		holders = map[store.AccountID][]store.LeaseHolder{}
+		queryAmong(p, func(r scanner) error {
+			var account store.AccountID
+			var h store.LeaseHolder
+			err := r.Scan(&account, &h.Site, &h.Node, &h.Incarnation)
+			holders[account] = append(holders[account], h)
+			return err
+		}, "SELECT account_id, site, node, incarnation FROM lease WHERE "+leaseHeld+" AND account_id", accounts)
+	})
+	return holders, err
+}
+
 func (s *Store) DropLeasesOfDeadRuns(ctx context.Context, node string, incarnation int64) error {
 	return s.pipelined(ctx, "drop the leases of earlier runs of node "+node, func(r runner) error {
 		read, write := s.newPipeline(), s.newPipeline()

@@ -214,7 +214,8 @@ func (s *Store) DeleteAccount(ctx context.Context, id store.AccountID, at time.T
 		case open > 0 || a.Reserved != 0:
 			return fmt.Errorf("%s is %w: it pays for %d calls that go on; end them first", a.Name, store.ErrInUse, open)
 		case a.Leased != 0:
-			return fmt.Errorf("%s is %w: nodes still lease some of its funds for new calls; try again a minute after its last call", a.Name, store.ErrInUse)
+			return fmt.Errorf("%s is %w: nodes lease %s %s of it for new calls; try again in a minute. "+
+				"A node that is down keeps its lease: start it, or run conclave nodes remove", a.Name, store.ErrInUse, a.Leased, a.Currency)
 		case a.Balance != 0:
 			return fmt.Errorf("%s is %w: its balance is %s %s; refund or adjust that first", a.Name, store.ErrInUse, a.Balance, a.Currency)
 		}

@@ -60,8 +60,7 @@ func (v *verdict) decide(p *pipeline) (explain func(error) error) {
 		err := r.Scan(&h.Site, &h.Node, &h.Incarnation)
 		short.Holders = append(short.Holders, h)
 		return err
-	}, `SELECT site, node, incarnation FROM lease JOIN account ON account.id = lease.account_id
-		WHERE amount + seats + calls + spend > 0 AND `+v.account, v.args[0])
+	}, "SELECT site, node, incarnation FROM lease JOIN account ON account.id = lease.account_id WHERE "+leaseHeld+" AND "+v.account, v.args[0])
 	p.require("(SELECT "+first+" FROM account WHERE "+v.account+") = 0", v.args...)
 	return func(err error) error {
 		switch {

@@ -13,10 +13,10 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// leased is the money that a node's leases hold, in millionths.
-func (w *world) leased(node string) int {
+// leased is the money that a node's lease of an account holds, in millionths.
+func (w *world) leased(node, account string) int {
 	w.Helper()
-	return w.count("SELECT coalesce(sum(amount), 0) FROM lease WHERE node = $1", node)
+	return w.count("SELECT coalesce(sum(amount), 0) FROM lease JOIN account ON id = account_id WHERE node = $1 AND name = $2", node, account)
 }
 
 // awaitStays waits until the database has so many open stays.
@@ -26,7 +26,7 @@ func (w *world) awaitStays(n int) {
 }
 
 // Three sites contend for an account that can pay for eight callers. All eight get in and no ninth, although one node
-// holds a lease and has lost the database. A killed node keeps its lease until it is back.
+// holds a lease and has lost the database. A refund recalls leases. A killed node keeps its lease until it is back.
 func TestASmallBalanceAtThreeSites(t *testing.T) {
 	t.Parallel()
 	w := newWorldWith(t, node.Several(t), lab.Spec{}, []string{"--store-patience", "5s"}, 1, 1, 1) // a busy machine must not refuse a caller
@@ -40,7 +40,7 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	})
 	callers := []one{w.callRoom("beta-1", small), w.callRoom("gamma-1", small)}
 	w.awaitStays(2)
-	w.until("beta has a lease", func() bool { return w.leased("beta-1") > 0 })
+	w.until("beta has a lease", func() bool { return w.leased("beta-1", "small") > 0 })
 	w.cut("beta", "db")
 	for range 6 {
 		callers = append(callers, w.callRoom("alpha-1", small))
@@ -50,23 +50,31 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	w.must(err)
 	w.until("the ninth caller is refused", func() bool { return w.count("SELECT count(*) FROM call WHERE cause = 'no-funds'") == 1 })
 	if got := w.count("SELECT sum(reserved) FROM participant"); got != 8*share || w.metrics("beta-1")["conclave_lease_recalls_total"] == 0 {
-		t.Errorf("%d of %d are reserved; beta's lease has %d", got, 8*share, w.leased("beta-1"))
+		t.Errorf("%d of %d are reserved; beta's lease has %d", got, 8*share, w.leased("beta-1", "small"))
 	}
 	w.heal("beta", "db")
 	w.abandon(ninth)
 	w.hangUp(callers...)
 	w.awaitStays(0)
 
-	last := w.call("gamma-1")
-	w.awaitStays(1)
-	w.hangUp(last)
-	w.awaitStays(0)
+	lease := func(node string) {
+		c := w.call(node)
+		w.awaitStays(1)
+		w.hangUp(c)
+		w.awaitStays(0)
+	}
+	lease("beta-1")
+	w.do("alpha-1", "accounts", "refund", "lab", "9000.00", "--reason", "test")
+	if got := w.leased("beta-1", "lab"); got != 0 {
+		t.Errorf("after a refund beta's lease has %d", got)
+	}
+	lease("gamma-1")
 	gamma := w.process("gamma-1")
-	if gamma.Kill(); w.leased("gamma-1") == 0 {
+	if gamma.Kill(); w.leased("gamma-1", "lab") == 0 {
 		t.Error("gamma had no lease")
 	}
 	w.must(gamma.Restart(w.ctx))
-	w.until("the dead run's lease is dropped", func() bool { return w.leased("gamma-1") == 0 })
+	w.until("the dead run's lease is dropped", func() bool { return w.leased("gamma-1", "lab") == 0 })
 	w.over()
 }
 
