@@ -6,7 +6,9 @@ import (
 
 	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/breaker"
 )
 
 // deferring reports whether calls go ahead of the database, by the journal and by leases.
@@ -19,6 +21,18 @@ func (n *Node) deferring() bool {
 func (n *Node) opensAhead(c store.Conference) bool {
 	floor := n.epochFloor.Load()
 	return n.deferring() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
+}
+
+// guardedEpochs reads epochs through the breaker: a caller who arrives as a conference ends must not wait for a
+// database that is down.
+type guardedEpochs struct {
+	store   sites.Epochs
+	breaker *breaker.Breaker
+}
+
+func (g guardedEpochs) RoomEpoch(ctx context.Context, room store.RoomID) (epoch uint64, err error) {
+	err = g.breaker.Do(ctx, func(ctx context.Context) (err error) { epoch, err = g.store.RoomEpoch(ctx, room); return err })
+	return epoch, err
 }
 
 // makeLeases makes the keeper of this run's leases.

@@ -285,7 +285,7 @@ func (n *Node) makeLocator(s settings) (locator, error) {
 	if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
 		return nil, fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)
 	}
-	if n.cluster, err = clustering.Open(config, n.run, n.store, n.clock, n.logger); err != nil {
+	if n.cluster, err = clustering.Open(config, n.run, guardedEpochs{n.store, n.breaker}, n.clock, n.logger); err != nil {
 		return nil, err
 	}
 	return n.cluster.Locator(), nil
