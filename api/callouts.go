@@ -25,7 +25,8 @@ func (s *server) callOuts() {
 		access: manager, asks: true, status: http.StatusAccepted, errors: []int{http.StatusNotFound}}, s.callIntoRoom)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/connections", id: "connect-numbers", tag: "Calls",
 		summary: "Connect two numbers", doc: "Calls the first and, when that has answered, the second. Both calls end when one of them does. The account pays for both.",
-		access: manager, asks: true, status: http.StatusAccepted, errors: []int{http.StatusPaymentRequired, http.StatusNotFound, http.StatusConflict}}, s.connectNumbers)
+		access: manager, asks: true, status: http.StatusAccepted,
+		errors: []int{http.StatusPaymentRequired, http.StatusNotFound, http.StatusConflict}}, s.connectNumbers)
 }
 
 func (s *server) connectNumbers(ctx context.Context, in *struct {

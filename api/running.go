@@ -29,7 +29,8 @@ func (s *server) fromNodes(silent []peers.Silence) v1.Source {
 // listRunning lists conferences in progress, those of rooms with a name if it is not empty.
 func (s *server) listRunning(ctx context.Context, q conference.Question, room string) *reply[v1.Page[v1.Conference]] {
 	list, silent := s.runningPage(ctx, q, room)
-	out := pageOf(q.Page, list, func(c conference.Running) string { return string(c.Row.ID) }, func(c conference.Running) v1.Conference { return conferenceView(c.Row) })
+	out := pageOf(q.Page, list, func(c conference.Running) string { return string(c.Row.ID) },
+		func(c conference.Running) v1.Conference { return conferenceView(c.Row) })
 	out.Body.Source = s.fromNodes(silent)
 	return out
 }

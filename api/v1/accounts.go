@@ -39,7 +39,7 @@ type Account struct {
 	CreditLimit     money.Amount  `json:"creditLimit" doc:"How far below zero the balance may go" example:"0.00"`
 	Reserved        money.Amount  `json:"reserved" doc:"Promised to running stays" example:"0.15"`
 	Funds           money.Amount  `json:"funds" doc:"What can still be promised: balance + creditLimit - reserved" example:"99.85"`
-	Leased          money.Amount  `json:"leased,omitzero" doc:"Part of the funds that nodes hold for calls to come; one that is down keeps its part" example:"8.00"`
+	Leased          money.Amount  `json:"leased,omitzero" doc:"Part of the funds that nodes hold for calls to come" example:"8.00"`
 	Blocked         bool          `json:"blocked" doc:"No new call may be charged to the account"`
 	LowBalance      *money.Amount `json:"lowBalance,omitempty" doc:"The customer's webhooks are told when the balance falls below it; left out: they are not" example:"10.00"`
 	OfflineCredit   *money.Amount `json:"offlineCredit,omitempty" doc:"What it may use at each site while the database cannot be asked; left out: what the nodes give to every account" example:"5.00"`

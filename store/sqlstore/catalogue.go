@@ -304,7 +304,8 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		if err != nil {
 			return err
 		}
-		is, err := scanToken(queryRow(ctx, q, "UPDATE api_token SET name = $1, expires_at = $2 WHERE id = $3 RETURNING "+tokenColumns, t.Name, micros(t.ExpiresAt), t.ID))
+		is, err := scanToken(queryRow(ctx, q, "UPDATE api_token SET name = $1, expires_at = $2 WHERE id = $3 RETURNING "+tokenColumns,
+			t.Name, micros(t.ExpiresAt), t.ID))
 		if err != nil {
 			return err
 		}

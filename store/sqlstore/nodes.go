@@ -55,7 +55,7 @@ func readRuns(p *pipeline, beats []store.NodeRun) heartbeats {
 	return h
 }
 
-// write moves the heartbeats forward. The time of day may stand still while the steady time does not, for the clock
+// write moves the heartbeats forward. The monotonic time may advance without the wall time, because the clock
 // may have been set back.
 func (h heartbeats) write(p *pipeline) error {
 	for run, b := range h.latest {

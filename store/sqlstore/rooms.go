@@ -34,7 +34,8 @@ func roomRow(m store.Room) []any {
 	return []any{m.ID, m.CustomerID, m.AccountID, m.Name, m.CodeSpace, m.HostCode, m.GuestCode, m.HomeSite, flag(m.Moderated),
 		m.EndGrace.Microseconds(), m.LostGrace.Microseconds(), m.MaxParticipants, m.GuestRole, m.EntrySound, m.ExitSound,
 		flag(m.AnnounceCount), flag(m.Music), keys, m.Language, m.Version, micros(m.CreatedAt), micros(m.UpdatedAt),
-		m.Recording.Mode, m.Recording.Format, flag(m.Recording.Tracks), flag(m.Recording.Silent), m.Recording.Retention, strings.Join(m.Calls, ","), flag(m.CallBack), schedule, m.AfterCut}
+		m.Recording.Mode, m.Recording.Format, flag(m.Recording.Tracks), flag(m.Recording.Silent), m.Recording.Retention,
+		strings.Join(m.Calls, ","), flag(m.CallBack), schedule, m.AfterCut}
 }
 
 func (s *Store) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (made store.Room, err error) {

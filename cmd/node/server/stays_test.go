@@ -45,7 +45,7 @@ func labConfig(t *testing.T) Config {
 	c.SIP, c.HTTP = loopback.Address(port), loopback.Address(port+2)
 	c.RTP = fmt.Sprintf("%d-%d", port+4, port+203)
 	c.MediaTimeout = 0  // the callers of these tests do not talk all the time
-	c.journalGather = 0 // records would wait for a clock that stands still
+	c.journalGather = 0 // records would wait for the fake clock
 	return c
 }
 

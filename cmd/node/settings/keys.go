@@ -88,7 +88,9 @@ func keys() []key {
 		number(sectionData, "audit-retention", "`DAYS` that entries of the audit trail are kept, the same at all nodes. 0: for ever", func(c *server.Config) *int { return &c.AuditRetention }),
 		text(sectionData, "prompts", "`DIRECTORY` with prompts of your own: en/enter-code.wav replaces that one, de/... adds a language, numbers/NUMBER/en/... and customers/ID/en/... speak for those alone. Empty: prompts in the data directory, where conclave prompts build puts them", func(c *server.Config) *string { return &c.Prompts }),
 
-		duration(sectionAway, "store-patience", "`TIME` after which a database query during call setup times out, 50ms to 5s, and above three round trips; then the call, and those behind it, are decided by the copy in the data directory", func(c *server.Config) *time.Duration { return &c.StorePatience }),
+		duration(sectionAway, "store-patience", "`TIME` after which a database query during call setup times out, 50ms to 5s, and above three round trips; "+
+			"then the call, and those behind it, are decided by the copy in the data directory",
+			func(c *server.Config) *time.Duration { return &c.StorePatience }),
 		text(sectionAway, "offline-credit", "`SUM` that each account may use at this site while the database is away, in its own currency, and no more than it had last; it may take the balance below the credit limit by as much. The same at all nodes of the site, which share it out equally; conclave accounts edit gives an account its own. 0: no stay begins, and none goes on when what it has reserved is used up", func(c *server.Config) *string { return &c.OfflineCredit }),
 		duration(sectionAway, "copy-max-age", "`TIME`: an older copy decides no calls; 0: a copy of any age does", func(c *server.Config) *time.Duration { return &c.CopyMaxAge }),
 		number(sectionAway, "journal-size", "`MEBIBYTES` of the disk for records that wait for the database, some 1 kB for each call and stay; calls are refused when three quarters are in use", func(c *server.Config) *int { return &c.JournalSize }),
