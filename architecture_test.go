@@ -15,23 +15,31 @@ const module = "github.com/conclave-voice/conclave/"
 // arrows says which other folders at the root each folder may import. What is not
 // listed is forbidden; a folder may always import itself.
 var arrows = map[string][]string{
-	"cmd":        {"api", "callflow", "conference", "billing", "sites", "cluster", "media", "store", "fault", "contain"},
-	"api":        {"callflow", "conference", "billing", "sites", "cluster", "media", "store", "fault", "contain"},
-	"callflow":   {"conference", "billing", "sites", "cluster", "media", "store", "fault", "contain"},
-	"conference": {"cluster", "media", "store", "fault", "contain"},
-	"billing":    {"cluster", "media", "store", "fault", "contain"},
-	"sites":      {"cluster", "media", "store", "fault", "contain"},
-	"cluster":    {"fault", "contain"},
-	"media":      {"fault", "contain"},
-	"store":      {"fault", "contain"},
+	"cmd":        {"api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"api":        {"callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"callflow":   {"conference", "billing", "sites", "cluster", "media", "store"},
+	"conference": {"cluster", "media", "store"},
+	"billing":    {"cluster", "media", "store"},
+	"sites":      {"cluster", "media", "store"},
+	"cluster":    {},
+	"media":      {},
+	"store":      {},
 	"fault":      {},
 	"contain":    {"fault"},
+	"quota":      {},
+	"isolate":    {"quota"},
 	// These drive the program from outside: processes, SIP, SQL, the network.
 	"testenv":  {},
 	"chaos":    {"testenv"},
 	"deploy":   {},
 	"examples": {},
 }
+
+// The folders of the product may also import these small packages.
+var (
+	product   = []string{"cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
+	utilities = []string{"fault", "contain", "quota", "isolate"}
+)
 
 // exceptions are single packages that may import more, folders or single packages of them;
 // ARCHITECTURE.md says why.
@@ -68,6 +76,9 @@ func TestImportsFollowTheArrows(t *testing.T) {
 		if !known {
 			t.Errorf("folder %s is not in the architecture; see ARCHITECTURE.md", from)
 			continue
+		}
+		if slices.Contains(product, from) {
+			allowed = slices.Concat(allowed, utilities)
 		}
 		for _, path := range pkg.Imports {
 			inside, ours := strings.CutPrefix(path, module)

@@ -1,0 +1,6 @@
+// Package quota shares a node's limited resources between customers, so that one customer cannot
+// use up what the others need.
+//
+// A [Pool] counts things that are held, such as connections or bytes, and refuses at once.
+// [Turns] is for work that can wait: it runs a few jobs at a time and serves the customers in rotation.
+package quota

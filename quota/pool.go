@@ -1,0 +1,60 @@
+package quota
+
+import (
+	"errors"
+	"sync"
+)
+
+var (
+	// ErrShare means that the owner has used up its own share.
+	ErrShare = errors.New("the customer's share is used up")
+	// ErrFull means that all owners together have used up the total.
+	ErrFull = errors.New("the node's capacity is used up")
+)
+
+// Pool counts units of a resource, in total and for each owner. It is safe for concurrent use.
+type Pool[Owner comparable] struct {
+	total, share int
+
+	mu   sync.Mutex
+	used int
+	held map[Owner]int
+}
+
+// NewPool returns a pool of total units, of which one owner may hold share.
+func NewPool[Owner comparable](total, share int) *Pool[Owner] {
+	return &Pool[Owner]{total: total, share: share, held: map[Owner]int{}}
+}
+
+// Take holds n units until release is called, or returns [ErrShare] or [ErrFull].
+// Calling release again has no effect.
+func (p *Pool[Owner]) Take(owner Owner, n int) (release func(), err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case n > p.share-p.held[owner]:
+		return nil, ErrShare
+	case n > p.total-p.used:
+		return nil, ErrFull
+	}
+	p.add(owner, n)
+	return sync.OnceFunc(func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.add(owner, -n)
+	}), nil
+}
+
+func (p *Pool[Owner]) add(owner Owner, n int) {
+	p.used += n
+	if p.held[owner] += n; p.held[owner] == 0 {
+		delete(p.held, owner)
+	}
+}
+
+// Used returns the number of units that are held.
+func (p *Pool[Owner]) Used() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.used
+}
