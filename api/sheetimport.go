@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
 const (
@@ -19,6 +20,9 @@ const (
 	// maxTitle is how many rows may stand above the names of the columns.
 	maxTitle = 20
 )
+
+// sheetLimits leave room for maxLines rooms with all their settings.
+var sheetLimits = spreadsheet.Limits{Rows: maxLines + maxTitle, Columns: 256, Cells: 1_000_000, Unpacked: 64 << 20}
 
 // importRequest is a spreadsheet.
 type importRequest struct {

@@ -39,7 +39,7 @@ type step struct {
 
 // read reads the lines of a file.
 func (k sheet) read(in *importRequest) (*plan, error) {
-	tables, err := spreadsheet.Read(in.RawBody, spreadsheet.Options{Sheet: in.Sheet, Encoding: in.Encoding})
+	tables, err := spreadsheet.Read(in.RawBody, spreadsheet.Options{Sheet: in.Sheet, Encoding: in.Encoding, Limits: sheetLimits})
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +78,8 @@ func (k sheet) headed(row spreadsheet.Row) (*plan, int) {
 		p.columns[i] = -1
 	}
 	known := false
-	for at, cell := range row.Cells {
+	for at := range row.Cells {
+		cell := row.Cell(at)
 		i := slices.IndexFunc(k.columns, func(c column) bool { return c.is(cell) })
 		switch {
 		case i >= 0 && p.columns[i] < 0:

@@ -45,7 +45,10 @@ func Amount(text string, commas bool) (a money.Amount, rounded bool, err error) 
 	if digits == "" || !amountText.MatchString(digits) {
 		return 0, false, errors.New("this is no price; write it like 0.0123")
 	}
-	exact, ok := new(big.Rat).SetString(asTyped(digits))
+	if v, err := strconv.ParseFloat(digits, 64); err == nil && len(digits) > 16 {
+		digits = asTyped(v)
+	}
+	exact, ok := new(big.Rat).SetString(digits)
 	if !ok {
 		return 0, false, errors.New("this is no price; write it like 0.0123")
 	}
@@ -61,17 +64,4 @@ func Amount(text string, commas bool) (a money.Amount, rounded bool, err error) 
 		return 0, false, money.ErrRange
 	}
 	return money.Amount(whole.Int64()), rounded, nil
-}
-
-// asTyped is a number as it was typed. Workbooks keep 0.0123 as 1.2299999999999999E-2: what a
-// spreadsheet shows has 15 digits at most.
-func asTyped(digits string) string {
-	if len(digits) <= 16 {
-		return digits
-	}
-	v, err := strconv.ParseFloat(digits, 64)
-	if err != nil {
-		return digits
-	}
-	return strconv.FormatFloat(v, 'g', 15, 64)
 }
