@@ -3,6 +3,7 @@
 // build, and for other systems.
 //
 //	tools      which Debian packages a test needs, and what happens without them
+//	bounded    bounds on a parser's time and allocation
 //	loopback   ports on 127.0.0.1 that no other test has
 //	process    child processes that never outlive their test
 //	postgres   a database server; postgres/server is the same without a test

@@ -54,6 +54,9 @@ func (i Invitation) addZone(calendar *ics.Calendar) error {
 		about.SetProperty(ics.ComponentProperty(ics.PropertyTzoffsetfrom), offset(c.From))
 		about.SetProperty(ics.ComponentProperty(ics.PropertyTzoffsetto), offset(c.To))
 		about.SetProperty(ics.ComponentProperty(ics.PropertyTzname), c.Name)
+		if c.Rule != "" {
+			about.SetProperty(ics.ComponentPropertyRrule, c.Rule)
+		}
 		if c.Summer {
 			zone.Components = append(zone.Components, &ics.Daylight{ComponentBase: about})
 		} else {

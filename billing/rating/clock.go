@@ -3,6 +3,8 @@ package rating
 import (
 	"math"
 	"time"
+
+	"github.com/conclave-voice/conclave/store/week"
 )
 
 const (
@@ -36,7 +38,7 @@ func (c *clock) set(at int64) {
 	t := time.Unix(at, 0).In(c.zone)
 	_, ahead := t.Zone()
 	c.ahead, c.from, c.to = int64(ahead), math.MinInt64, math.MaxInt64/2 // half: what is left is a difference
-	from, to := t.ZoneBounds()
+	from, to := week.Bounds(t)
 	if !from.IsZero() {
 		c.from = from.Unix()
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/week"
+	"github.com/conclave-voice/conclave/testenv"
 )
 
 var began = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -127,6 +128,19 @@ func TestAYearAgreesWithItsMinutes(t *testing.T) {
 	p.First, p.Next, p.Most = time.Second, time.Second, 0
 	if _, amount, err := Charge(p, began, MaxStay); err != nil || amount != sum {
 		t.Errorf("%s, %v; want %s", amount, err, sum)
+	}
+}
+
+// The zone data lists no transitions so late, and the standard library then ends a leap year too early.
+func TestLastDayOfALeapYear(t *testing.T) {
+	testenv.AlsoWithGoZoneData(t)
+	for _, year := range []int{2028, 2040} {
+		p, start := full(), time.Date(year, 12, 30, 22, 0, 0, 0, time.UTC)
+		p.Most = 0
+		billed, amount, err := Charge(p, start, 28*time.Hour)
+		if wantBilled, want := slow(p, start, 28*time.Hour); err != nil || amount != want || billed != wantBilled {
+			t.Errorf("%d: %v, %s, %v; want %v, %s", year, billed, amount, err, wantBilled, want)
+		}
 	}
 }
 

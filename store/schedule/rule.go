@@ -19,30 +19,11 @@ var words = map[string]string{
 // untilDay finds an end that is a date, and no time of a day.
 var untilDay = regexp.MustCompile(`UNTIL=[0-9]{8}(;|$)`)
 
-// clocks returns, one after the other, what a clock shows when the conferences begin. The library
-// counts in UTC, where no time is skipped.
-func (s Schedule) clocks(start time.Time) (func() (time.Time, bool), error) {
-	if s.Repeat == "" {
-		more := true
-		return func() (time.Time, bool) { defer func() { more = false }(); return start, more }, nil
-	}
-	o, err := rrule.StrToROption(s.Repeat)
-	if err != nil {
-		return nil, fmt.Errorf("read how it repeats: %w", err)
-	}
-	o.Dtstart = start
-	if s.Until != "" {
-		if o.Until, err = time.Parse(time.DateOnly, s.Until); err != nil {
-			return nil, fmt.Errorf("read until when it repeats: %w", err)
-		}
-		o.Until = o.Until.Add(24*time.Hour - time.Second)
-	}
-	r, err := rrule.NewRRule(*o)
-	if err != nil {
-		return nil, fmt.Errorf("read how it repeats: %w", err)
-	}
-	return r.Iterator(), nil
-}
+// Limits of a rule, far above those that calendars write.
+const (
+	maxRuleLength = 500
+	maxCount      = 10_000
+)
 
 // readRule reads how a conference repeats as people write it: a word, or a rule of iCalendar. The last day
 // is apart from the rule; zero: there is none.
@@ -50,6 +31,9 @@ func readRule(text string, start time.Time, zone *time.Location) (rule string, l
 	text = strings.Trim(strings.ToUpper(strings.Join(strings.Fields(text), "")), ";")
 	if word, known := words[text]; known || text == "" {
 		return word, last, nil
+	}
+	if len(text) > maxRuleLength {
+		return "", last, fmt.Errorf("the rule has %d characters; the limit is %d", len(text), maxRuleLength)
 	}
 	o, err := rrule.StrToROptionInLocation(text, zone)
 	switch {
@@ -59,6 +43,8 @@ func readRule(text string, start time.Time, zone *time.Location) (rule string, l
 		return "", last, fmt.Errorf("%q: a conference repeats at most once a day; write DAILY, WEEKLY, MONTHLY or YEARLY after FREQ=", text)
 	case len(o.Byhour)+len(o.Byminute)+len(o.Bysecond) > 0:
 		return "", last, errors.New("leave out BYHOUR, BYMINUTE and BYSECOND: the start says the time of day")
+	case o.Count > maxCount:
+		return "", last, fmt.Errorf("COUNT=%d: the limit is %d; leave COUNT out for a series without an end", o.Count, maxCount)
 	}
 	if !o.Until.IsZero() {
 		last = clock(o.Until, zone)

@@ -90,12 +90,12 @@ func (s Schedule) occurrences(now time.Time) (next func() (o Occurrence, more bo
 	if err != nil {
 		return nil, err
 	}
-	shown, err := s.clocks(start)
+	const offset = 24 * time.Hour // no zone is that far from UTC
+	recent := now.Add(-s.Length - offset)
+	shown, err := s.clocks(start, recent)
 	if err != nil {
 		return nil, err
 	}
-	const offset = 24 * time.Hour // no zone is that far from UTC
-	recent := now.Add(-s.Length - offset)
 	return func() (Occurrence, bool) {
 		for {
 			at, more := shown()

@@ -12,9 +12,9 @@ const (
 	maxLength  = 7 * 24 * time.Hour
 	maxEarly   = 24 * time.Hour
 	maxExcepts = 366
-	// checked is how many conferences are looked at: whether one begins before the last has ended, and where
-	// exceptions are.
-	checked = 1500
+	firstYear  = 1970
+	// checkedYears is how far after the start an exception may be.
+	checkedYears = 100
 )
 
 // Read returns a schedule whose fields are as people type them in the form that is kept, or says what is
@@ -31,6 +31,9 @@ func (s Schedule) Read() (Schedule, error) {
 	start, err := readTime(s.Start, zone)
 	if err != nil {
 		return s, fmt.Errorf("start: %w", err)
+	}
+	if start.Year() < firstYear {
+		return s, fmt.Errorf("start: the year is %d; write a date from %d on", start.Year(), firstYear)
 	}
 	s.Start = start.Format(clockLayout)
 	rule, last, err := readRule(s.Repeat, start, zone)
@@ -94,29 +97,34 @@ func (s Schedule) validateDays() error {
 	if err != nil {
 		return fmt.Errorf("start: %w", err)
 	}
-	next, err := s.clocks(start)
+	next, err := s.clocks(start, start)
 	if err != nil {
 		return err
 	}
-	missing := slices.Clone(s.Except)
+	missing := slices.Compact(slices.Sorted(slices.Values(s.Except)))
 	var before time.Time
-	for i := range checked {
+	for i := 0; ; i++ {
 		at, more := next()
 		switch {
 		case i == 0 && !more:
-			return fmt.Errorf("there is no conference from %s on that repeats so", s.Start)
+			return fmt.Errorf("there is no conference from %s on that repeats so, within the %d years that are searched", s.Start, searchYears)
 		case i == 0 && !at.Equal(start):
 			return fmt.Errorf("the start is a %s, %s, but by its rule the first conference is on %s, %s: change one of them", start.Weekday(), start.Format(time.DateOnly), at.Weekday(), at.Format(time.DateOnly))
 		case more && i > 0 && at.Sub(before) < s.Length:
 			return fmt.Errorf("length %v: the next conference begins after %v", s.Length, at.Sub(before))
 		}
-		missing = slices.DeleteFunc(missing, func(day string) bool { return day == at.Format(time.DateOnly) })
-		if before = at; !more || i > 0 && len(missing) == 0 && at.Sub(start) > 366*24*time.Hour {
-			break
+		if more && len(missing) > 0 && at.Format(time.DateOnly) == missing[0] {
+			missing = missing[1:]
+		}
+		switch before = at; {
+		case len(missing) == 0:
+			if !more || at.Sub(start) > 366*24*time.Hour {
+				return nil
+			}
+		case !more || at.Format(time.DateOnly) > missing[0]:
+			return fmt.Errorf("except %s: there is no conference on that day", missing[0])
+		case at.Year() > start.Year()+checkedYears:
+			return fmt.Errorf("except %s: the limit is %d years after the start", missing[0], checkedYears)
 		}
 	}
-	if len(missing) > 0 {
-		return fmt.Errorf("except %s: there is no conference on that day", missing[0])
-	}
-	return nil
 }

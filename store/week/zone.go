@@ -43,3 +43,13 @@ func Zone(name string) (*time.Location, error) {
 	zones.named[name] = zone
 	return zone, nil
 }
+
+// Bounds is [time.Time.ZoneBounds] with an end that is always after t, or zero. Past the last transition in the
+// zone data, the standard library ends a leap year one day early. The offset need not change at either bound.
+func Bounds(t time.Time) (start, end time.Time) {
+	start, end = t.ZoneBounds()
+	if !end.IsZero() && !end.After(t) {
+		end = t.Truncate(24 * time.Hour).Add(24 * time.Hour)
+	}
+	return start, end
+}
