@@ -50,7 +50,7 @@ func memberView(r *roster.Roster, m *roster.Member) v1.Member {
 	mode := r.Mode(m.ID)
 	view := v1.Member{ParticipantID: string(m.ID), Caller: m.Caller, Role: string(m.Role), Owner: m.Owner, Muted: m.Muted,
 		MutedByModerator: m.MutedByModerator, OnHold: m.OnHold, HandRaised: m.HandRaised, TalksTo: string(m.Aside.To), Private: m.Aside.Private, JoinedAt: m.JoinedAt,
-		Heard: mode.Speaks, Hearing: mode.Hears}
+		UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears}
 	if r.Len() > matrixMembers {
 		return view
 	}

@@ -52,7 +52,7 @@ func (s *server) control() {
 	plain(s, control.Leave, "leave", "Take a call out of its conference, which goes on")
 	plain(s, control.Open, "conference", "Make a conference of a call and whom it talks to; the call is its owner")
 	switched(s, control.Hold, "hold", "Put a call on hold with music, or take it back")
-	switched(s, control.Mute, "mute", "Mute a call, or have it heard again")
+	switched(s, control.Mute, "mute", "Mute a call, or lift that mute; a caller who has muted itself is asked")
 	switched(s, control.Record, "record", "Record what a call and others say to one another, from now or from when they do")
 	commanded(s, "redirect", "Have a call go on with other verbs", func(b v1.Script) (control.Command, error) {
 		k := control.Command{Verb: control.Redirect}

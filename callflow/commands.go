@@ -28,11 +28,14 @@ type pendingCommand struct {
 	attempts int
 }
 
-// add drops what the new command overrules. So there is at most one for each verb and participant.
+// add drops what the new command overrules. So there is at most one for each verb and participant. An application's command
+// does not overrule the caller's: that may be a mute.
 func (q *commands) add(k conference.Command) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.pending = slices.DeleteFunc(q.pending, func(p *pendingCommand) bool { return p.Verb == k.Verb && p.Participant == k.Participant })
+	q.pending = slices.DeleteFunc(q.pending, func(p *pendingCommand) bool {
+		return p.Verb == k.Verb && p.Participant == k.Participant && p.Application == k.Application
+	})
 	q.pending = append(q.pending, &pendingCommand{Command: k})
 }
 

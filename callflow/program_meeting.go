@@ -227,8 +227,12 @@ func (d *driver) order(k conference.Command, done func(roster.Standing) bool, fi
 
 var errAlone = notNow("it is in no conference, and talks to nobody")
 
+// Mute cannot unmute a caller who has muted itself. It returns once that caller has been asked.
 func (d *driver) Mute(on bool) error {
-	return d.order(conference.Command{Verb: conference.Mute, On: on}, func(st roster.Standing) bool { return st.Muted == on }, func() (bool, error) {
+	done := func(st roster.Standing) bool {
+		return st.Muted == on || !on && (st.UnmuteRequested || st.Role == store.RoleListenOnly && !st.MutedByApplication)
+	}
+	return d.order(conference.Command{Verb: conference.Mute, On: on, Application: true}, done, func() (bool, error) {
 		if d.c.phase != inConference && d.c.room.Kept() {
 			return false, errAlone
 		}

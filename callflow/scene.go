@@ -33,6 +33,17 @@ type scene struct {
 	speaking []store.ParticipantID
 }
 
+// stageView is a conference as one look has found it, for all browsers in it.
+type stageView struct {
+	roster *roster.Roster
+	scenes map[roster.Visibility]scene
+}
+
+// sceneFor is what a participant may see.
+func (v *stageView) sceneFor(viewer store.ParticipantID) scene {
+	return v.scenes[v.roster.Visibility(viewer)]
+}
+
 type person struct {
 	ID    store.ParticipantID `json:"id"`
 	Name  string              `json:"name"`
@@ -48,6 +59,7 @@ type self struct {
 	ID        store.ParticipantID `json:"id,omitempty"` // empty: it is not in
 	Muted     bool                `json:"muted,omitempty"`
 	Silenced  bool                `json:"silenced,omitempty"` // it cannot unmute itself
+	Asked     bool                `json:"asked,omitempty"`    // to unmute itself
 	Hand      bool                `json:"hand,omitempty"`
 	Waits     bool                `json:"waits,omitempty"` // for the host
 	Recording bool                `json:"recording,omitempty"`
@@ -111,7 +123,7 @@ func (c *call) show(now time.Time) {
 func (c *call) self() self {
 	s := self{Call: c.row.ID, Room: c.room.Name}
 	if has := c.latest(); c.phase == inConference && c.stay != nil {
-		s.ID, s.Muted, s.Hand = c.stay.Participant.ID, has.Muted, has.HandRaised
+		s.ID, s.Muted, s.Asked, s.Hand = c.stay.Participant.ID, has.Muted, has.UnmuteRequested, has.HandRaised
 		s.Silenced, s.Waits, s.Recording = has.MutedByModerator || has.Role == store.RoleListenOnly, waits(has) != 0, has.Recording.On()
 	}
 	return s
@@ -147,10 +159,9 @@ type scenes struct {
 
 // look is one question to a conference.
 type look struct {
-	at    time.Time
-	once  sync.Once
-	scene scene
-	seen  bool
+	at   time.Time
+	once sync.Once
+	view *stageView // nil: the conference cannot be seen
 }
 
 // sceneAt is the conference that a participant is in; false: it cannot be seen now.
@@ -161,10 +172,13 @@ func (e *Engine) sceneAt(ctx context.Context, at stage, of store.ParticipantID) 
 	l := e.scenes.recent(at, e.config.Clock.Now())
 	l.once.Do(func() {
 		if found := e.running(ctx, at.where.Focus, conference.Question{Participant: of}); len(found) == 1 {
-			l.scene, l.seen = sceneOf(found[0])
+			l.view = viewOf(found[0])
 		}
 	})
-	return l.scene, l.seen
+	if l.view == nil {
+		return scene{}, false
+	}
+	return l.view.sceneFor(of), true
 }
 
 // recent is a look that is new enough, or has yet to be taken.
@@ -185,13 +199,14 @@ func (s *scenes) recent(at stage, now time.Time) *look {
 	return s.looks[at]
 }
 
-func sceneOf(told conference.Running) (s scene, ok bool) {
+// viewOf returns nil if the history cannot be read.
+func viewOf(told conference.Running) *stageView {
 	events, err := conference.History(told.Events)
 	if err != nil {
-		return s, false
+		return nil
 	}
 	r := roster.Replay(events)
-	s.count = r.Len()
+	s := scene{count: r.Len()}
 	for i, m := range r.Members() {
 		if i < maxShown {
 			s.people = append(s.people, person{m.ID, m.Caller, m.Moderates(), m.Muted || m.MutedByModerator, m.HandRaised})
@@ -204,7 +219,11 @@ func sceneOf(told conference.Running) (s scene, ok bool) {
 		}
 	}
 	slices.Sort(s.speaking)
-	return s, true
+	masked := scene{slices.Clone(s.people), s.count, s.speaking}
+	for i, p := range masked.people {
+		masked.people[i].Name = roster.MaskNumbers(p.Name)
+	}
+	return &stageView{r, map[roster.Visibility]scene{roster.SeesNumbers: s, roster.SeesMasked: masked}}
 }
 
 // wishes are what a page may ask for.

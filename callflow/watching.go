@@ -152,7 +152,7 @@ func (e *Engine) seen(ctx context.Context, node store.Place, q conference.Questi
 		e.config.Logger.Error("what a node tells of a conference cannot be read", "node", node.Node, "error", err)
 		return nil
 	}
-	return &conferenceinfo.Conference{ID: found[0].Row.ID, Room: found[0].Row.RoomName, Roster: roster.Replay(events)}
+	return &conferenceinfo.Conference{ID: found[0].Row.ID, Room: found[0].Row.RoomName, Roster: roster.Replay(events), Viewer: q.Participant}
 }
 
 // tell tells one telephone what is new to it, or that its time is up.

@@ -103,6 +103,14 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 		if m, c := b.last().roster.Member(e.Participant), b.callers[e.Participant]; m != nil && c != nil && m.Aside.To == "" && !m.Muted {
 			c.say(prompt.AllHearYou)
 		}
+	case roster.UnmuteRequested:
+		if c := b.callers[e.Participant]; c != nil {
+			c.say(append([]prompt.ID{prompt.UnmuteRequested}, c.voice.library.Keys(c.keys.unmuteKey())...)...)
+		}
+	case roster.ModUnmuted:
+		if m, c := b.last().roster.Member(e.Participant), b.callers[e.Participant]; m != nil && c != nil && !m.Muted {
+			c.say(prompt.UnmutedByModerator)
+		}
 	default:
 		if id, ok := personal(e); ok {
 			if c := b.callers[e.Participant]; c != nil {
@@ -121,8 +129,6 @@ func personal(e roster.Event) (prompt.ID, bool) {
 		return prompt.Unmuted, true
 	case roster.ModMuted:
 		return prompt.MutedByModerator, true
-	case roster.ModUnmuted:
-		return prompt.UnmutedByModerator, true
 	case roster.HandRaised:
 		return prompt.HandRaised, true
 	case roster.HandLowered:

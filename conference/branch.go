@@ -227,7 +227,7 @@ func (b *Branch) settle() {
 		}
 	}
 	for _, c := range b.callers {
-		if m := c.view.roster.Member(c.id); m != nil && m.Muted {
+		if m := c.view.roster.Member(c.id); m != nil && m.Muted && !m.MutedByApplication {
 			c.mutes = false // the conference does
 		}
 		b.endBridging(c)

@@ -44,6 +44,8 @@ type Command struct {
 	Recording   RecordingOptions    `json:",omitzero"`
 	Schedule    schedule.Schedule   `json:",omitzero"`
 	By          By
+	// Application is set if the command comes from the application that controls the call of By.Participant.
+	Application bool `json:",omitempty"`
 }
 
 // Refuses says whether a conference has answered a command by this error, so that no other is to be asked.
@@ -91,6 +93,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	switch k.Verb {
 	case Mute:
+		if k.Application {
+			return r.SetMutedByApplication(now, k.Participant, k.On)
+		}
 		return r.SetMuted(now, k.Participant, k.On, k.By)
 	case MuteAll:
 		return r.SetAllMuted(now, k.On, k.By)

@@ -148,7 +148,9 @@ func (c *Caller) Latest(known roster.Standing) roster.Standing {
 		known = c.told
 		known.Leaving, known.Homeward, known.Next = false, false, nil
 	}
-	known.Muted = known.Muted || c.mutes
+	if c.mutes {
+		known.Muted, known.Consent = true, roster.Consent{}
+	}
 	return known
 }
 

@@ -42,6 +42,22 @@ func (k *keypad) press(now time.Time, digit byte) (action store.Action, known bo
 	return store.ActionUnassigned, !unknown
 }
 
+// acceptKey accepts an unmute request in a room that has no key for muting oneself.
+const acceptKey = "1"
+
+// unmuteKey is the key that accepts an unmute request.
+func (k *keypad) unmuteKey() string {
+	if own := keysOf(k.keys, store.ActionMuteSelf); len(own) > 0 {
+		return own[0]
+	}
+	return acceptKey
+}
+
+// accepts reports whether a digit by itself accepts an unmute request.
+func (k *keypad) accepts(now time.Time, digit byte) bool {
+	return string(digit) == k.unmuteKey() && (k.entered == "" || now.Sub(k.last) > keyPause)
+}
+
 // Press is a digit that a participant pressed, and when.
 type Press struct {
 	Digit byte

@@ -60,7 +60,10 @@ func (c *Caller) press(digit byte) *Command {
 		c.dial(now, digit)
 		return nil
 	}
-	action, known := c.keys.press(now, digit)
+	action, known := store.ActionMuteSelf, true
+	if !c.member().UnmuteRequested || !c.keys.accepts(now, digit) {
+		action, known = c.keys.press(now, digit)
+	}
 	if action != store.ActionUnassigned {
 		c.stopListing()
 	}

@@ -39,6 +39,10 @@ const (
 	EchoHeard Fault = "echo-heard"
 	// AsideHeard: what is said to one participant alone is heard by all.
 	AsideHeard Fault = "aside-heard"
+	// UnmutedUnasked: a moderator opens the microphone of a participant who has muted itself.
+	UnmutedUnasked Fault = "unmuted-unasked"
+	// NumbersShown: guests see the phone numbers of other callers, also while they wait for the host.
+	NumbersShown Fault = "numbers-shown"
 	// WrongRoom: a caller gets into any conference that the node hosts already.
 	WrongRoom Fault = "wrong-room"
 	// CallersMixedUp: at a shared port, packets from an unknown address are given to the latest call.

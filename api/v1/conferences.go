@@ -67,6 +67,7 @@ type Member struct {
 	Owner            bool      `json:"owner"`
 	Muted            bool      `json:"muted" doc:"By itself"`
 	MutedByModerator bool      `json:"mutedByModerator"`
+	UnmuteRequested  bool      `json:"unmuteRequested,omitempty" doc:"It was asked to unmute itself, and has not answered"`
 	OnHold           bool      `json:"onHold"`
 	HandRaised       bool      `json:"handRaised"`
 	TalksTo          string    `json:"talksTo,omitempty" doc:"The only participant who hears this one. Left out: all do"`
@@ -119,8 +120,8 @@ type ConferenceEdit struct {
 
 // ParticipantEdit changes what is given and leaves the rest.
 type ParticipantEdit struct {
-	Muted *bool   `json:"muted,omitempty" doc:"true: muted by a moderator. false: by nobody, itself included"`
-	Role  *string `json:"role,omitempty" enum:"moderator,speaker,listen-only"`
+	Muted *bool   `json:"muted,omitempty" doc:"true: muted by a moderator. false: lifts that mute; a participant who has muted itself is asked to unmute"`
+	Role  *string `json:"role,omitempty" enum:"moderator,speaker,listen-only" doc:"A promoted listener is muted, and asked to unmute"`
 	// TalksTo makes a coach of the participant or, with Private, has the two talk in private.
 	TalksTo *string `json:"talksTo,omitempty" doc:"The participant who alone is to hear this one; empty: all are"`
 	Private bool    `json:"private,omitempty" doc:"With talksTo: the two hear nobody else"`

@@ -19,6 +19,8 @@ type Conference struct {
 	Room   string
 	Roster *roster.Roster
 	Most   int // participants that there may be; 0: no limit
+	// Viewer is the participant who has subscribed. It is empty for a SIP user who watches from outside, and sees what guests see.
+	Viewer store.ParticipantID
 }
 
 // Teller tells one subscriber. The zero value has told nothing yet.
@@ -112,11 +114,23 @@ const full, partial, deleted = "full", "partial", "deleted"
 func describe(c Conference) *document {
 	d := &document{State: full, Description: &description{c.Room, c.Most}, Users: &users{State: full},
 		Conference: &state{Count: c.Roster.Len(), Active: c.Roster.Open(), Locked: c.Roster.Locked()}}
-	for i, m := range c.Roster.Members() {
-		if i == maxUsers {
-			break
+	sees, members := roster.SeesMasked, c.Roster.Members()
+	if c.Viewer != "" {
+		sees = c.Roster.Visibility(c.Viewer)
+	}
+	if sees == roster.SeesNobody {
+		members = slices.DeleteFunc(slices.Clone(members), func(m *roster.Member) bool { return m.ID != c.Viewer })
+		d.Conference.Count = len(members)
+	}
+	if sees != roster.SeesNumbers && c.Roster.NamedAfterCaller() {
+		d.Description.Text = roster.MaskNumbers(c.Room)
+	}
+	for _, m := range members[:min(len(members), maxUsers)] {
+		u := userOf(c.Roster, m)
+		if sees != roster.SeesNumbers && m.ID != c.Viewer {
+			u.Text = roster.MaskNumbers(u.Text)
 		}
-		d.Users.List = append(d.Users.List, userOf(c.Roster, m))
+		d.Users.List = append(d.Users.List, u)
 	}
 	return d
 }

@@ -1,6 +1,7 @@
 package conferenceinfo
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,7 @@ func TestTeller(t *testing.T) {
 	join("one", store.RoleModerator, "+4989123")
 	join("two", store.RoleSpeaker, `<anonymous> & "friends"`)
 	teller := Teller{Entity: "sip:1866@192.0.2.1;call=x"}
-	c := Conference{ID: "c", Room: "Board", Roster: r, Most: 20}
+	c := Conference{ID: "c", Room: "Board", Roster: r, Most: 20, Viewer: "one"}
 	tell := func(want ...string) {
 		t.Helper()
 		text := string(teller.Tell(c))
@@ -66,4 +67,26 @@ func TestManyUsers(t *testing.T) {
 	if !strings.Contains(text, "<user-count>1000<") || len(text) > 63000 {
 		t.Errorf("%d bytes", len(text))
 	}
+}
+
+func TestGuestsSeeNoNumbers(t *testing.T) {
+	var now time.Time
+	r, _ := roster.Start(now, roster.Settings{Moderated: true})
+	r.Join(now, "ann", store.RoleSpeaker, "+4989000111")
+	r.Join(now, "bob", store.RoleSpeaker, "+4989000222")
+	check := func(viewer store.ParticipantID, want ...string) {
+		t.Helper()
+		var got []string
+		for _, u := range describe(Conference{Roster: r, Viewer: viewer}).Users.List {
+			got = append(got, u.Text)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%q sees %q, want %q", viewer, got, want)
+		}
+	}
+	check("ann", "+4989000111")
+	r.Join(now, "host", store.RoleModerator, "+4989000333")
+	check("ann", "+4989000111", "***222", "***333")
+	check("host", "+4989000111", "+4989000222", "+4989000333")
+	check("", "***111", "***222", "***333")
 }

@@ -73,7 +73,7 @@ func (s *step) desert(gone func(*Member) bool) {
 		if m.Aside.To == "" || !gone(m) {
 			continue
 		}
-		if !m.Muted {
+		if !m.Muted || m.MutedByApplication {
 			s.emit(Event{Kind: Muted, Participant: m.ID})
 		}
 		s.emit(Event{Kind: TalksToAll, Participant: m.ID})

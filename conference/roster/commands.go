@@ -244,41 +244,6 @@ func (r *Roster) SetLocked(now time.Time, locked bool, by By) ([]Event, error) {
 	})
 }
 
-// SetAllMuted mutes or unmutes everyone but moderators.
-func (r *Roster) SetAllMuted(now time.Time, muted bool, by By) ([]Event, error) {
-	return r.moderate(now, by, func(s *step) error {
-		if r.allMuted != muted {
-			s.emit(Event{Kind: pick(muted, AllMuted, AllUnmuted)})
-		}
-		return nil
-	})
-}
-
-// SetMuted mutes or unmutes one participant: by itself, or by a moderator, whose
-// word outweighs the participant's own. Unmuting oneself while muted by a
-// moderator is ErrHardMuted.
-func (r *Roster) SetMuted(now time.Time, id store.ParticipantID, muted bool, by By) ([]Event, error) {
-	m := r.Member(id)
-	if m == nil {
-		return nil, ErrNotIn
-	}
-	if by.API == "" && by.Participant == id {
-		if !muted && m.MutedByModerator {
-			return nil, ErrHardMuted
-		}
-		return r.toggle(now, by, id, m.Muted, muted, Muted, Unmuted), nil
-	}
-	return r.moderate(now, by, func(s *step) error {
-		if m.MutedByModerator != muted {
-			s.emit(Event{Kind: pick(muted, ModMuted, ModUnmuted), Participant: id})
-		}
-		if !muted && m.Muted {
-			s.emit(Event{Kind: Unmuted, Participant: id})
-		}
-		return nil
-	})
-}
-
 // SetHold notes that a participant's phone holds or resumes the call.
 func (r *Roster) SetHold(now time.Time, id store.ParticipantID, held bool) []Event {
 	if m := r.Member(id); m != nil {
@@ -295,7 +260,8 @@ func (r *Roster) SetHand(now time.Time, id store.ParticipantID, raised bool) []E
 	return nil
 }
 
-// SetRole makes a participant a moderator, speaker or listener.
+// SetRole makes a participant a moderator, speaker or listener. A listener does not expect to be heard, so one that is
+// promoted is muted, and gets an unmute request.
 func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role, by By) ([]Event, error) {
 	m := r.Member(id)
 	if m == nil {
@@ -306,6 +272,10 @@ func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role,
 			return nil
 		}
 		was, owned := m.Moderates(), m.Owner
+		promoted := m.Role == store.RoleListenOnly && r.hasMuteControl(m)
+		if promoted && (!m.Muted || m.MutedByApplication) {
+			s.emit(Event{Kind: Muted, Participant: id})
+		}
 		s.emit(Event{Kind: RoleChanged, Participant: id, Role: role})
 		switch {
 		case m.Moderates():
@@ -321,6 +291,9 @@ func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role,
 				s.emit(Event{Kind: OwnerChanged}) // nobody, until passed on
 			}
 			s.moderatorOut(owned, false)
+		}
+		if promoted {
+			s.unmuteOrRequest(m)
 		}
 		return nil
 	})

@@ -16,9 +16,11 @@
 //     the one who has been in longest.
 //   - Moderators and speakers are heard, unless they have muted themselves, were muted by a
 //     moderator, or hold the call. Only a moderator can undo what a moderator has muted.
+//   - Only a member can undo its own mute. Others send it an unmute request. A listener who is promoted is muted and asked, too.
 //   - Moderators can talk aside with one participant: as a coach, who goes on to hear all, or in private, where both hear
 //     nobody else. A mute counts there, too. If one of the two leaves, the other is muted until it unmutes itself, for what it
 //     is saying is not for all. One who was lost has 10 s to come back.
+//   - Guests see nobody while they wait, and then see phone numbers masked (visibility.go).
 //   - Mute-all mutes everyone but moderators, and also those who come later.
 //   - In some rooms moderators start and stop recordings. Others are always recorded, from the
 //     first participant on, and only the API can stop that. A recording ends with its conference.

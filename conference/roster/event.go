@@ -18,7 +18,7 @@ const (
 	Left         Kind = "left"          // Cause
 	RoleChanged  Kind = "role"          // Role
 	OwnerChanged Kind = "owner"         // Participant is the owner now
-	Muted        Kind = "muted"         // by itself
+	Muted        Kind = "muted"         // by itself, unless MutedByApplication
 	Unmuted      Kind = "unmuted"       //
 	ModMuted     Kind = "mod-muted"     // by a moderator or the API
 	ModUnmuted   Kind = "mod-unmuted"   //
@@ -39,6 +39,9 @@ const (
 	ClosingSoon  Kind = "closing-soon"  // the room's schedule ends it at Until
 	Rescheduled  Kind = "rescheduled"   // Schedule: the room has another
 	Ended        Kind = "ended"         // Cause; nothing comes after it
+
+	UnmuteRequested Kind = "unmute-requested" // a moderator or an application asks the participant to unmute itself
+	UnmuteDeclined  Kind = "unmute-declined"  // the participant stays muted
 
 	RecordingStarted Kind = "recording-started" // Recording
 	RecordingResumed Kind = "recording-resumed" // Recording: it goes on with this segment
@@ -67,4 +70,6 @@ type Event struct {
 	Node             *store.Place       `json:"node,omitempty"`
 	Aside            *Aside             `json:"aside,omitempty"`
 	Traits
+
+	MutedByApplication bool `json:"mutedByApplication,omitempty"`
 }

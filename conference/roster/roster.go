@@ -14,18 +14,25 @@ type Traits struct {
 	Ends    bool `json:"ends,omitempty"`    // the conference ends when it leaves
 }
 
+// Consent says what it takes to lift a member's mute. It is zero for a member that is not Muted.
+type Consent struct {
+	MutedByApplication bool `json:"mutedByApplication,omitempty"` // so others may lift it without asking
+	UnmuteRequested    bool `json:"unmuteRequested,omitempty"`    // the member has not answered yet
+}
+
 // Member is one who is in.
 type Member struct {
 	ID               store.ParticipantID
 	Caller           string
 	Role             store.Role
 	Owner            bool
-	Muted            bool // by itself
+	Muted            bool // by itself, unless MutedByApplication
 	MutedByModerator bool
 	OnHold           bool
 	HandRaised       bool
 	Aside            Aside
 	Traits
+	Consent
 	JoinedAt time.Time
 	Node     store.Place // that mixes it; the zero value: the conference's own
 	awaits   time.Time   // since when the one to whom it talks aside has not been in; zero: that one is
@@ -166,7 +173,8 @@ func (r *Roster) apply(e Event) {
 	case Returned:
 		if st := e.Standing; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
-				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside, Traits: st.Traits, JoinedAt: e.At})
+				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside,
+				Traits: st.Traits, Consent: st.Consent, JoinedAt: e.At})
 			r.await(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
 				r.parted = e.At
@@ -202,7 +210,7 @@ func (r *Roster) apply(e Event) {
 		r.allMuted = e.Kind == AllMuted
 		for _, m := range r.members {
 			if !m.Moderates() {
-				m.MutedByModerator = r.allMuted
+				m.MutedByModerator, m.UnmuteRequested = r.allMuted, false
 			}
 		}
 	case Locked, Unlocked:
@@ -239,10 +247,13 @@ func (m *Member) apply(e Event) {
 	switch e.Kind {
 	case RoleChanged:
 		m.Role = e.Role
+		m.UnmuteRequested = m.UnmuteRequested && e.Role != store.RoleListenOnly
 	case Muted, Unmuted:
-		m.Muted = e.Kind == Muted
+		m.Muted, m.Consent = e.Kind == Muted, Consent{MutedByApplication: e.MutedByApplication}
+	case UnmuteRequested, UnmuteDeclined:
+		m.UnmuteRequested = e.Kind == UnmuteRequested
 	case ModMuted, ModUnmuted:
-		m.MutedByModerator = e.Kind == ModMuted
+		m.MutedByModerator, m.UnmuteRequested = e.Kind == ModMuted, false
 	case Held, Resumed:
 		m.OnHold = e.Kind == Held
 	case HandRaised, HandLowered:

@@ -18,6 +18,7 @@ type Standing struct {
 	HandRaised       bool       `json:"handRaised,omitempty"`
 	Aside            Aside      `json:"aside,omitzero"`
 	Traits
+	Consent
 	// Of the conference.
 	Locked    bool      `json:"locked,omitempty"`
 	AllMuted  bool      `json:"allMuted,omitempty"`
@@ -44,7 +45,8 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 	if m == nil {
 		return Standing{}, false
 	}
-	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside, Traits: m.Traits,
+	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
+		Traits: m.Traits, Consent: m.Consent,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.settings.Pair && len(r.members) > 1}
 	if r.rescheduled {
 		now := r.settings.Schedule
@@ -80,6 +82,9 @@ func (m *Member) Lacks(st Standing) (events []Event) {
 	}
 	// Who has begun to talk aside is muted, as when the other one is gone. So is a host who was made a listener.
 	if !m.Muted && (st.Muted || st.Aside.To != "" && st.Aside != m.Aside || st.Role == store.RoleListenOnly && m.Moderates()) {
+		events = append(events, Event{Kind: Muted, Participant: m.ID, MutedByApplication: st.MutedByApplication})
+	}
+	if m.MutedByApplication && st.Muted && !st.MutedByApplication {
 		events = append(events, Event{Kind: Muted, Participant: m.ID})
 	}
 	return events

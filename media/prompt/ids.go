@@ -56,6 +56,7 @@ const (
 	Unmuted            ID = "unmuted"              // You are no longer muted.
 	MutedByModerator   ID = "muted-by-moderator"   // The moderator has muted you.
 	UnmutedByModerator ID = "unmuted-by-moderator" // The moderator has unmuted you.
+	UnmuteRequested    ID = "unmute-requested"     // The moderator asks you to speak. To unmute yourself, press
 	AllMuted           ID = "all-muted"            // All participants are muted.
 	AllUnmuted         ID = "all-unmuted"          // Participants are no longer muted.
 	ListenOnly         ID = "listen-only"          // You can listen to this conference, but not speak.

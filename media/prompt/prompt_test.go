@@ -148,7 +148,7 @@ func TestSizeOfAllFiles(t *testing.T) {
 		total += info.Size()
 		return err
 	})
-	if err != nil || total > 4_000_000 {
+	if err != nil || total > 4_100_000 {
 		t.Errorf("%d bytes of prompts and music, %v", total, err)
 	}
 }

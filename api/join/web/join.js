@@ -24,7 +24,7 @@ const endings = {
 
 let line, microphone;
 let self = {}, people = [], count = 0, speaking = [], away = true;
-let muted = false; // by the user here, whatever the node has heard of it
+let muted = false; // only the user's own click changes this, whatever the node says
 
 /** nameInLink is only for showing: the node checks the link. */
 function nameInLink() {
@@ -65,7 +65,6 @@ async function join() {
 
 function take(news) {
   if (news.people && people.length) announce(people, news.people);
-  if (self.muted && !news.self.muted && news.self.id) setMuted(false); // by a host
   [self, people, count, speaking] = [news.self, news.people ?? people, news.count, news.speaking ?? []];
   if (muted && self.id && !self.muted) line.wish('mute');
   draw();
@@ -79,9 +78,16 @@ function announce(before, now) {
   if (said.length) $('said').textContent = said.slice(0, 3).join(' ');
 }
 
-function setMuted(on) {
-  muted = on;
-  for (const track of microphone.getTracks()) track.enabled = !on;
+/**
+ * choose closes or opens the microphone at the user's click, which also answers an unmute request.
+ * @param {boolean} mute
+ */
+function choose(mute) {
+  muted = mute;
+  for (const track of microphone.getTracks()) track.enabled = !mute;
+  line.wish(mute ? 'mute' : 'unmute');
+  if ($('request').contains(document.activeElement)) $('mute').focus(); // those buttons are about to go
+  draw();
 }
 
 function draw() {
@@ -93,9 +99,12 @@ function draw() {
   setText($('title'), self.room);
   setText($('status'), [away && self.id ? 'Connecting…' : !self.id ? 'Joining…' : self.waits ? 'Waiting for the host.' : 'You are in.',
     self.silenced && 'You can only listen.', self.recording && 'This conference is being recorded.'].filter(Boolean).join(' '));
+  $('count').hidden = $('people').hidden = !count; // nobody is shown to a guest who waits
   setText($('count'), count === 1 ? '1 person' : `${count} people`);
   $('people').replaceChildren(...people.map(row));
   toggle($('mute'), muted || self.muted || self.silenced, 'Mute', 'Unmute');
+  $('request').hidden = !self.asked;
+  setText($('asked'), self.asked ? 'The host asks you to unmute.' : '');
   $('mute').setAttribute('aria-disabled', Boolean(self.silenced));
   toggle($('hand'), self.hand, 'Raise hand', 'Lower hand');
   if (enters) $('title').focus();
@@ -141,11 +150,8 @@ if (link) {
 form.addEventListener('submit', e => { e.preventDefault(); join(); });
 $('leave').addEventListener('click', () => line.leave());
 $('hand').addEventListener('click', () => line.wish(self.hand ? 'lower-hand' : 'raise-hand'));
-$('mute').addEventListener('click', () => {
-  if (self.silenced) return;
-  setMuted(!muted && !self.muted);
-  line.wish(muted ? 'mute' : 'unmute');
-  draw();
-});
+$('mute').addEventListener('click', () => self.silenced || choose(!muted && !self.muted));
+$('accept').addEventListener('click', () => choose(false));
+$('decline').addEventListener('click', () => choose(true));
 addEventListener('pagehide', () => line?.leave());
 addEventListener('hashchange', () => line || location.reload());

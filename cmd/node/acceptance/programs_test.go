@@ -178,7 +178,10 @@ func ask(t *testing.T, ctx context.Context, n *node.Node, path, key, body string
 	t.Helper()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, n.API()+"/api/v1"+path, strings.NewReader(body))
 	must(t, err)
-	req.Header = http.Header{"Authorization": {"Bearer " + n.Token()}, "Content-Type": {"application/json"}, "Idempotency-Key": {key}}
+	req.Header = http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {key}}
+	if n.Token() != "" {
+		req.Header.Set("Authorization", "Bearer "+n.Token())
+	}
 	res, err := http.DefaultClient.Do(req)
 	must(t, err)
 	defer res.Body.Close()

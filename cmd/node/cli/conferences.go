@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -90,6 +91,8 @@ func mutedBy(m v1.Member) string {
 	switch {
 	case m.MutedByModerator:
 		return "moderator"
+	case m.UnmuteRequested:
+		return "self, asked to unmute"
 	case m.Muted:
 		return "self"
 	}
@@ -122,7 +125,7 @@ func history(c *connection) *cobra.Command {
 }
 
 func muteCommand(c *connection, mute bool) *cobra.Command {
-	verb, short := "unmute", "Let a participant be heard again, or with --all everyone"
+	verb, short := "unmute", "Lift a moderator's mute, or ask a participant who has muted itself to unmute; --all lifts the mute of all"
 	if mute {
 		verb, short = "mute", "Mute a participant, or with --all everyone but moderators"
 	}
@@ -133,13 +136,37 @@ func muteCommand(c *connection, mute bool) *cobra.Command {
 			switch {
 			case all && len(t.args) == 1:
 				return t.control(v1.ConferenceEdit{AllMuted: &mute}, verb+"d all in %s")
+			case !all && len(t.args) == 2 && mute:
+				return t.participantEdit(v1.ParticipantEdit{Muted: &mute}, "muted %s")
 			case !all && len(t.args) == 2:
-				return t.participantEdit(v1.ParticipantEdit{Muted: &mute}, verb+"d %s")
+				return t.unmute()
 			}
 			return errors.New("name one participant, or give --all")
 		})}
 	cmd.Flags().BoolVar(&all, "all", false, "everyone but moderators, those who come later too")
 	return cmd
+}
+
+// unmute lifts a moderator's mute, and tells whether the participant has yet to agree.
+func (t task) unmute() error {
+	id, err := t.participant(t.args[0], t.args[1])
+	if err != nil {
+		return err
+	}
+	if err := client.Send(t, t.node, http.MethodPatch, client.Path("participants", id), v1.ParticipantEdit{Muted: new(false)}, nil); err != nil {
+		return err
+	}
+	// The command has succeeded, so a failure to look at its effect is no error.
+	var state v1.ConferenceState
+	if conference, err := t.conference(t.args[0]); err == nil {
+		state, _ = client.Get[v1.ConferenceState](t, t.node, client.Path("conferences", conference), nil)
+	}
+	if slices.ContainsFunc(state.Participants, func(m v1.Member) bool { return m.ParticipantID == id && m.Muted }) {
+		t.done("asked %s to unmute: only the participant can lift its own mute", t.args[1])
+		return nil
+	}
+	t.done("unmuted %s", t.args[1])
+	return nil
 }
 
 func lockCommand(c *connection, lock bool) *cobra.Command {

@@ -21,7 +21,7 @@ const name = m => telephone(m.caller) || 'Number withheld';
 function standing(m, all) {
   const words = [];
   if (m.mutedByModerator) words.push('muted by a moderator');
-  else if (m.muted) words.push('muted');
+  else if (m.muted) words.push(m.unmuteRequested ? 'muted, asked to unmute' : 'muted');
   if (m.onHold) words.push('on hold');
   if (m.handRaised) words.push('hand raised');
   if (m.talksTo) words.push(`${m.private ? 'in private with' : 'heard only by'} ${name(all.find(o => o.id === m.talksTo) ?? {})}`);
@@ -51,7 +51,7 @@ export function draw(c) {
       me.role === 'operator' && ['Codec', m => m.media?.codec],
       ['Since', m => since(m.joinedAt)],
       may && ['', m => h('div', { class: 'actions' },
-        button(m.mutedByModerator || m.muted ? 'Unmute' : 'Mute', () => edit(path('participants', m.id), { muted: !(m.mutedByModerator || m.muted) })),
+        button(m.mutedByModerator || m.muted && !c.roomId ? 'Unmute' : m.muted ? 'Ask to unmute' : 'Mute', () => edit(path('participants', m.id), { muted: !(m.mutedByModerator || m.muted) })),
         m.talksTo ? button('To all', () => edit(path('participants', m.id), { talksTo: '' }), { title: 'Everybody hears this one again' })
           : c.participants.length > 1 && button('Aside', () => aside(c, m), { title: 'Only one other hears this one' }),
         button('Remove', () => drop(m)))],

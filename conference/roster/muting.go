@@ -1,0 +1,92 @@
+package roster
+
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A microphone opens only with its owner's consent. Moderators and applications lift the mutes that they have set. If a member
+// has muted itself, they can only send it an unmute request, which the member accepts by unmuting itself.
+
+// SetAllMuted sets or lifts the moderators' mute of everyone but moderators. Members' own mutes stay.
+func (r *Roster) SetAllMuted(now time.Time, muted bool, by By) ([]Event, error) {
+	return r.moderate(now, by, func(s *step) error {
+		if r.allMuted != muted {
+			s.emit(Event{Kind: pick(muted, AllMuted, AllUnmuted)})
+		}
+		return nil
+	})
+}
+
+// SetMuted mutes or unmutes one participant, by its own command or a moderator's. Unmuting oneself while muted by a moderator
+// is ErrHardMuted. Muting oneself declines an unmute request.
+func (r *Roster) SetMuted(now time.Time, id store.ParticipantID, muted bool, by By) ([]Event, error) {
+	m := r.Member(id)
+	if m == nil {
+		return nil, ErrNotIn
+	}
+	if by.API == "" && by.Participant == id {
+		return r.setOwnMute(now, m, muted)
+	}
+	return r.moderate(now, by, func(s *step) error {
+		if m.MutedByModerator != muted {
+			s.emit(Event{Kind: pick(muted, ModMuted, ModUnmuted), Participant: id})
+		}
+		if !muted {
+			s.unmuteOrRequest(m)
+		}
+		return nil
+	})
+}
+
+// SetMutedByApplication mutes or unmutes a participant for the application that controls its call. The participant can lift
+// such a mute too.
+func (r *Roster) SetMutedByApplication(now time.Time, id store.ParticipantID, muted bool) ([]Event, error) {
+	m, s := r.Member(id), r.step(now, By{Participant: id})
+	switch {
+	case m == nil:
+		return nil, ErrNotIn
+	case !muted && m.MutedByModerator:
+		return nil, ErrHardMuted
+	case r.ended:
+	case !muted:
+		s.unmuteOrRequest(m)
+	case !m.Muted:
+		s.emit(Event{Kind: Muted, Participant: id, MutedByApplication: true})
+	}
+	return s.events, nil
+}
+
+func (r *Roster) setOwnMute(now time.Time, m *Member, muted bool) ([]Event, error) {
+	s := r.step(now, By{Participant: m.ID})
+	switch {
+	case !muted && m.MutedByModerator:
+		return nil, ErrHardMuted
+	case r.ended:
+	case muted && m.UnmuteRequested:
+		s.emit(Event{Kind: UnmuteDeclined, Participant: m.ID})
+	case muted != m.Muted, m.MutedByApplication:
+		s.emit(Event{Kind: pick(muted, Muted, Unmuted), Participant: m.ID})
+	}
+	return s.events, nil
+}
+
+// unmuteOrRequest lifts a mute that the member has not chosen, and otherwise asks the member. A repeated request is
+// announced again, because a phone has no display that keeps it.
+func (s *step) unmuteOrRequest(m *Member) {
+	switch {
+	case !m.Muted:
+	case m.MutedByApplication || !s.r.hasMuteControl(m) || fault.Planted(fault.UnmutedUnasked):
+		s.emit(Event{Kind: Unmuted, Participant: m.ID})
+	case m.Role != store.RoleListenOnly && !m.MutedByModerator:
+		s.emit(Event{Kind: UnmuteRequested, Participant: m.ID})
+	}
+}
+
+// hasMuteControl reports whether a member can mute and unmute itself. Without a stored room its digits go to the application
+// or to the other party, so every mute there is somebody else's.
+func (r *Roster) hasMuteControl(m *Member) bool {
+	return !r.settings.Made && !r.settings.Pair && !m.Program
+}

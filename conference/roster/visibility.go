@@ -1,0 +1,48 @@
+package roster
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Visibility is how much of the roster a caller's browser or phone is shown.
+type Visibility int
+
+const (
+	SeesNobody  Visibility = iota // it waits for the host
+	SeesMasked                    // names, with phone numbers as MaskNumbers gives them
+	SeesNumbers                   // it is a host
+)
+
+// Visibility returns what a participant may see of the others.
+func (r *Roster) Visibility(viewer store.ParticipantID) Visibility {
+	m := r.Member(viewer)
+	switch {
+	case fault.Planted(fault.NumbersShown):
+		return SeesNumbers
+	case m == nil || !r.open:
+		return SeesNobody
+	case r.settings.Made && !r.settings.OnTheSpot: // in an application's conference, any caller who may start it is a moderator
+		return SeesMasked
+	case m.Moderates():
+		return SeesNumbers
+	}
+	return SeesMasked
+}
+
+// NamedAfterCaller reports whether the conference's name may contain the number of the caller who opened it.
+func (r *Roster) NamedAfterCaller() bool { return r.settings.OnTheSpot }
+
+// phoneNumber matches six digits or more, so that extensions stay readable.
+var phoneNumber = regexp.MustCompile(`\+?\d(?:[ ()./-]{0,2}\d){5,}`)
+
+// MaskNumbers hides all but the last three digits of each phone number in a name. That is enough to tell callers apart.
+func MaskNumbers(name string) string {
+	return phoneNumber.ReplaceAllStringFunc(name, func(number string) string {
+		digits := strings.Join(strings.FieldsFunc(number, func(c rune) bool { return c < '0' || c > '9' }), "")
+		return "***" + digits[len(digits)-3:]
+	})
+}
