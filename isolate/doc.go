@@ -1,0 +1,15 @@
+// Package isolate parses customers' files in a child process, so that a parser's bug costs one request
+// and its garbage never delays audio. Go cannot cap the memory or time of a goroutine; the kernel can cap those of a process.
+//
+// The child is this same program. It has a low priority, limits on memory and processor time, and none of the
+// node's environment. It is killed when its request ends, and is the kernel's first choice when memory runs out.
+//
+// To add a parser, declare a [Task] at package level, and call its ServeIfChild in an init function:
+//
+//	var readSheet = isolate.Task[Options, []Table]{Name: "sheet", Time: 20 * time.Second, Do: read}
+//
+//	func init() { readSheet.ServeIfChild() }
+//
+// The child thus skips most of the program's start-up, and every test binary can be one. A parser still needs limits of
+// its own: they refuse sooner, and with a better message.
+package isolate
