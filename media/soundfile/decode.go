@@ -45,20 +45,71 @@ func (s Sound) PCM() []int16 {
 	return pcm
 }
 
-// Decode reads a file. name matters for bare G.711 only. longest bounds the sound, and what a wrong file can
-// cost; 0 is no bound. The error completes "the file ...".
+// Decode reads a file at its own sampling rate. name matters for bare G.711 only. longest bounds the sound, and the cost of a
+// wrong file; 0 is no bound. The error completes "the file ...".
 func Decode(name string, content []byte, longest time.Duration) (Sound, error) {
-	content = withoutTag(content)
-	s, err := decode(name, content, longest)
+	f, err := Open(name, content, longest)
+	if err != nil {
+		return Sound{}, err
+	}
+	return f.Decode(f.rate, false)
+}
+
+// File is a sound file of which only the headers have been read.
+type File struct {
+	rate, channels int
+	frames         int // samples of each channel; of a damaged MP3 file fewer may be readable
+	wanted         time.Duration
+	compressed     bool
+	// pieces decodes the file from its beginning. It passes the samples on with their channels interleaved.
+	pieces func(take func([]float32)) error
+}
+
+// Open reads the headers of a file, and refuses one that is too long before any of it is decoded. The arguments are those of [Decode].
+func Open(name string, content []byte, longest time.Duration) (*File, error) {
+	f, err := open(name, withoutTag(content))
 	switch {
 	case err != nil:
-		return Sound{}, err
-	case len(s.Samples) == 0:
-		return Sound{}, errors.New("holds no sound")
-	case longest > 0 && s.Duration() > longest:
-		return Sound{}, &TooLongError{longest}
+		return nil, err
+	case f.frames == 0:
+		return nil, errNoSound
+	case longest > 0 && f.Duration() > longest:
+		return nil, &TooLongError{longest}
 	}
-	return s, nil
+	return f, nil
+}
+
+var errNoSound = errors.New("holds no sound")
+
+// Duration is the length of the sound.
+func (f *File) Duration() time.Duration { return lasting(f.frames, f.rate) }
+
+// Cheap says whether decoding is little work, and takes only this package's own code: the file is short and uncompressed,
+// and has a usual rate.
+func (f *File) Cheap() bool {
+	return !f.compressed && UsualRate(f.rate) && f.frames*f.channels <= 256<<10
+}
+
+// Decode returns the sound at a rate; see [Sound.At] for loop. It works in pieces, and so needs memory for its result only.
+func (f *File) Decode(rate int, loop bool) (Sound, error) {
+	sound, opposed, err := f.decode(rate, loop, false)
+	if opposed {
+		sound, _, err = f.decode(rate, loop, true)
+	}
+	if err == nil && len(sound.Samples) == 0 {
+		err = errNoSound
+	}
+	return sound, err
+}
+
+// decode mixes the channels, or takes the first alone. opposed says that the mix has lost much of the sound.
+func (f *File) decode(rate int, loop, firstAlone bool) (s Sound, opposed bool, err error) {
+	mix := downmix{channels: f.channels, firstAlone: firstAlone}
+	r := newResampler(f.rate, rate, f.frames, loop)
+	if err := f.pieces(func(piece []float32) { r.write(mix.mono(piece)) }); err != nil {
+		return Sound{}, false, err
+	}
+	return Sound{Rate: rate, Samples: r.finish(), Wanted: f.wanted}, mix.opposed(), nil
 }
 
 // TooLongError says that a file has more sound than is taken.
@@ -66,33 +117,33 @@ type TooLongError struct{ Longest time.Duration }
 
 func (e *TooLongError) Error() string { return fmt.Sprintf("is longer than %v: cut it", e.Longest) }
 
-func decode(name string, content []byte, longest time.Duration) (Sound, error) {
+func open(name string, content []byte) (*File, error) {
 	has := func(at int, mark string) bool {
 		return len(content) >= at+len(mark) && string(content[at:at+len(mark)]) == mark
 	}
 	switch {
 	case len(content) == 0:
-		return Sound{}, errors.New("is empty")
+		return nil, errors.New("is empty")
 	case (has(0, "RIFF") || has(0, "RF64")) && has(8, "WAVE"):
-		return decodeWAV(content, longest)
+		return openWAV(content)
 	case has(0, ".snd"):
-		return decodeAU(content)
+		return openAU(content)
 	}
 	switch strings.ToLower(path.Ext(name)) {
 	case ".ul", ".ulaw", ".ulw", ".mulaw", ".pcmu", ".u":
-		return bare(content, g711.MuLaw()), nil
+		return uncompressed(content, companded(g711.MuLaw()), 8000, 1), nil
 	case ".al", ".alaw", ".alw", ".pcma":
-		return bare(content, g711.ALaw()), nil
+		return uncompressed(content, companded(g711.ALaw()), 8000, 1), nil
 	}
 	if isMP3(content) {
-		return decodeMP3(content, longest)
+		return openMP3(content)
 	}
 	for _, k := range others {
 		if has(k.at, k.mark) {
-			return Sound{}, fmt.Errorf("is %s by its content, which cannot be read: save it as WAV or MP3", k.kind)
+			return nil, fmt.Errorf("is %s by its content, which cannot be read: save it as WAV or MP3", k.kind)
 		}
 	}
-	return Sound{}, errors.New("is no sound file by its content: save it as WAV or MP3")
+	return nil, errors.New("is no sound file by its content: save it as WAV or MP3")
 }
 
 // others are kinds of files that people take for ones that can be read.
@@ -105,22 +156,6 @@ var others = []struct {
 	{0, "caff", "a CAF file"}, {0, "PK\x03\x04", "a ZIP file"}, {0, "<!", "a web page"}, {0, "<html", "a web page"}, {0, "%PDF", "a PDF file"}, {0, "MThd", "a MIDI file"},
 }
 
-// bare is G.711 without a header, as telephone systems write it.
-func bare(content []byte, law *g711.Law) Sound {
-	return Sound{Rate: 8000, Samples: expand(content, law)}
-}
-
-// expand decodes every octet by a law of G.711.
-func expand(data []byte, law *g711.Law) []float32 {
-	pcm := make([]int16, len(data))
-	_, _ = law.Decode(pcm, data) // it fails only where the destination is shorter
-	samples := make([]float32, len(pcm))
-	for i, v := range pcm {
-		samples[i] = float32(v)
-	}
-	return samples
-}
-
 // withoutTag leaves out the ID3 tag that programs for music put in front of any file.
 func withoutTag(content []byte) []byte {
 	for len(content) >= 10 && bytes.HasPrefix(content, []byte("ID3")) {
@@ -131,22 +166,6 @@ func withoutTag(content []byte) []byte {
 		content = content[min(size, len(content)):]
 	}
 	return content
-}
-
-// mixed is the mean of the channels.
-func mixed(samples []float32, channels int) []float32 {
-	if channels == 1 {
-		return samples
-	}
-	mono := make([]float32, len(samples)/channels)
-	for i := range mono {
-		sum := float32(0)
-		for _, v := range samples[i*channels : (i+1)*channels] {
-			sum += v
-		}
-		mono[i] = sum / float32(channels)
-	}
-	return mono
 }
 
 // checkFormat refuses what no program writes.

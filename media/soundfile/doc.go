@@ -4,4 +4,6 @@
 // A-law, mu-law or MP3, .au, MP3, and bare G.711, which alone is known by its name. All channels
 // become one. [Sound.At] changes the sampling rate, and [Level] the loudness. An error says what a
 // file is that cannot be read.
+//
+// A node reads customers' files with [Convert], which decodes all but the cheapest in a child process.
 package soundfile

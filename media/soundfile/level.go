@@ -25,11 +25,13 @@ func Level(s Sound, level float64) Sound {
 		return s
 	}
 	gain, at := 0.0, s
+	out, allowed := make([]float32, len(s.Samples)), make([]float32, len(s.Samples)+2*limiterWindow(s))
 	for range 3 { // taking the peaks down costs some level
 		if gain += level - 20*math.Log10(loudness(at)/full); gain > mostGain {
 			gain = mostGain
 		}
-		at = limited(s, math.Pow(10, gain/20))
+		limit(out, allowed, s, math.Pow(10, gain/20))
+		at.Samples = out
 	}
 	return at
 }
@@ -62,18 +64,19 @@ func energies(s Sound) []float64 {
 	return pieces
 }
 
-// limited is the sound times gain, which falls for a few milliseconds around each peak that would be too
-// high.
-func limited(s Sound, gain float64) Sound {
-	window := max(s.Rate/500, 1) // 2 ms
-	out := make([]float32, len(s.Samples))
-	allowed := make([]float64, len(s.Samples)+2*window) // the gain at each sample, and before and after them all
+// limiterWindow is 2 ms, in samples.
+func limiterWindow(s Sound) int { return max(s.Rate/500, 1) }
+
+// limit writes the sound times gain to out. The gain falls for a few milliseconds around each peak that would be too
+// high. allowed is room for the gain at each sample, and for a window before and after them all.
+func limit(out, allowed []float32, s Sound, gain float64) {
+	window := limiterWindow(s)
 	for i := range allowed {
-		allowed[i] = gain
+		allowed[i] = float32(gain)
 	}
 	for i, v := range s.Samples {
 		if peak := math.Abs(float64(v)) * gain; peak > highestPeak {
-			most := gain * highestPeak / peak
+			most := float32(gain * highestPeak / peak)
 			for k := i; k <= i+2*window; k++ { // the lowest within the window
 				allowed[k] = min(allowed[k], most)
 			}
@@ -82,14 +85,13 @@ func limited(s Sound, gain float64) Sound {
 	// The mean over the window is smooth, and nowhere above what its middle allows.
 	sum := 0.0
 	for _, v := range allowed[:2*window] {
-		sum += v
+		sum += float64(v)
 	}
 	for i, v := range s.Samples {
-		sum += allowed[i+2*window]
+		sum += float64(allowed[i+2*window])
 		out[i] = float32(float64(v) * sum / float64(2*window+1))
-		sum -= allowed[i]
+		sum -= float64(allowed[i])
 	}
-	return Sound{Rate: s.Rate, Samples: out, Wanted: s.Wanted}
 }
 
 // Trimmed is speech without the silence at its ends, less a short run so that no word is cut.

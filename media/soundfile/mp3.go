@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/hajimehoshi/go-mp3"
 )
@@ -19,8 +18,9 @@ func (h header) isFrame() bool {
 	return h>>21 == 0x7FF && h>>19&3 != 1 && h>>17&3 != 0 && h>>12&15 != 15 && h>>10&3 != 3
 }
 
-// layer3 and mpeg25 say what kind of frame it is.
+// layer3, mpeg1 and mpeg25 say what kind of frame it is.
 func (h header) layer3() bool { return h>>17&3 == 1 }
+func (h header) mpeg1() bool  { return h>>19&3 == 3 }
 func (h header) mpeg25() bool { return h>>19&3 == 0 }
 
 // lostAtBegin is how much that is no frame may stand before the first one.
@@ -44,57 +44,86 @@ func firstFrame(content []byte) int {
 	return -1
 }
 
+// rate is the sampling rate of the frame.
+func (h header) rate() int {
+	return [3]int{44100, 48000, 32000}[h>>10&3] / [4]int{4, 1, 2, 1}[h>>19&3]
+}
+
+// samples is how many each channel has in a frame of layer III.
+func (h header) samples() int {
+	if h.mpeg1() {
+		return 1152
+	}
+	return 576
+}
+
 // size is how many octets the frame has, if it is of layer III; that of others is not needed.
 func (h header) size() int {
-	rates := [2][16]int{{0, 32, 40, 48, 56, 64, 80, 96, 112, 128, 160, 192, 224, 256, 320}, {0, 8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160}}
-	rate, factor, version := [3]int{44100, 48000, 32000}[h>>10&3], 144, 0
-	switch h >> 19 & 3 {
-	case 2:
-		rate, factor, version = rate/2, 72, 1
-	case 0:
-		rate, factor, version = rate/4, 72, 1
-	}
 	if !h.layer3() {
 		return 0
 	}
-	return factor*1000*rates[version][h>>12&15]/rate + int(h>>9&1)
+	kilobits := [16]int{0, 8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160}
+	if h.mpeg1() {
+		kilobits = [16]int{0, 32, 40, 48, 56, 64, 80, 96, 112, 128, 160, 192, 224, 256, 320}
+	}
+	return h.samples()/8*1000*kilobits[h>>12&15]/h.rate() + int(h>>9&1)
 }
 
 func isMP3(content []byte) bool { return firstFrame(content) >= 0 }
 
-// decodeMP3 reads MPEG audio, layer III. The decoder panics at some damaged files.
-func decodeMP3(content []byte, longest time.Duration) (s Sound, err error) {
+// openMP3 reads the frame headers of MPEG audio, layer III.
+func openMP3(content []byte) (*File, error) {
 	at := firstFrame(content)
 	if at < 0 {
-		return Sound{}, errors.New("has no MP3 in it: it is damaged")
+		return nil, errors.New("has no MP3 in it: it is damaged")
 	}
-	switch h := header(binary.BigEndian.Uint32(content[at:])); {
+	content = content[at:]
+	h := header(binary.BigEndian.Uint32(content))
+	switch {
 	case !h.layer3():
-		return Sound{}, errors.New("is MPEG audio of layer I or II, which cannot be read: save it as WAV or MP3")
+		return nil, errors.New("is MPEG audio of layer I or II, which cannot be read: save it as WAV or MP3")
 	case h.mpeg25():
-		return Sound{}, errors.New("is an MP3 file at 8, 11 or 12 kHz, which cannot be read: save it at 16 kHz or more, or as WAV")
+		return nil, errors.New("is an MP3 file at 8, 11 or 12 kHz, which cannot be read: save it at 16 kHz or more, or as WAV")
 	}
+	f := &File{rate: h.rate(), channels: 2, frames: countSamples(content), compressed: true} // the decoder gives two channels of any file
+	f.pieces = func(take func([]float32)) error { return decodeMP3(content, f.frames, take) }
+	return f, nil
+}
+
+// countSamples adds up the frames, and skips damaged parts as the decoder does.
+func countSamples(content []byte) (samples int) {
+	for at := 0; at+4 <= len(content); {
+		if h := header(binary.BigEndian.Uint32(content[at:])); h.isFrame() && h.size() > 0 {
+			samples, at = samples+h.samples(), at+h.size()
+		} else {
+			at++
+		}
+	}
+	return samples
+}
+
+// decodeMP3 decodes so many samples of each channel at most. The readable part of a damaged file is taken, as players do.
+func decodeMP3(content []byte, samples int, take func([]float32)) (err error) {
+	damaged := func(cause any) error { return fmt.Errorf("is a damaged MP3 file (%v): save it again", cause) }
 	defer func() {
-		if p := recover(); p != nil {
-			s, err = Sound{}, fmt.Errorf("is a damaged MP3 file (%v): save it again", p)
+		if p := recover(); p != nil { // the decoder panics at some damaged files
+			err = damaged(p)
 		}
 	}()
-	d, err := mp3.NewDecoder(struct{ io.Reader }{bytes.NewReader(content[at:])}) // one that cannot seek is not read twice
+	d, err := mp3.NewDecoder(struct{ io.Reader }{bytes.NewReader(content)}) // one that cannot seek is not read twice
 	if err != nil {
-		return Sound{}, fmt.Errorf("is a damaged MP3 file (%w): save it again", err)
+		return damaged(err)
 	}
-	if err := checkFormat(d.SampleRate(), 2); err != nil {
-		return Sound{}, err
+	const frameSize = 4
+	from, e := io.LimitReader(d, int64(samples)*frameSize), pcm16(binary.LittleEndian)
+	raw, piece := make([]byte, pieceFrames*frameSize), make([]float32, 2*pieceFrames)
+	for total := 0; ; {
+		n, err := io.ReadFull(from, raw)
+		take(e.decode(piece, raw[:n-n%frameSize]))
+		if total += n; err != nil && total == 0 {
+			return damaged(err)
+		} else if err != nil {
+			return nil
+		}
 	}
-	var from io.Reader = d
-	if longest > 0 {
-		from = io.LimitReader(d, int64((longest+time.Second).Seconds()*float64(d.SampleRate()))*4)
-	}
-	// What is there of a damaged file is taken, as players do.
-	pcm, err := io.ReadAll(from)
-	if err != nil && len(pcm) == 0 {
-		return Sound{}, fmt.Errorf("is a damaged MP3 file (%w): save it again", err)
-	}
-	samples := convert(pcm, 2, func(b []byte) float32 { return float32(int16(binary.LittleEndian.Uint16(b))) })
-	return Sound{Rate: d.SampleRate(), Samples: mixed(samples, 2)}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/testenv/bounded"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
@@ -175,5 +176,17 @@ func FuzzDecode(f *testing.F) {
 	f.Add(WAV(make([]int16, 10), 8000, false))
 	f.Add([]byte(".snd\x00\x00\x00\x18\xff\xff\xff\xff\x00\x00\x00\x01\x00\x00\x1f\x40\x00\x00\x00\x01abc"))
 	f.Add([]byte("\xff\xfb\x90\x00" + strings.Repeat("\x55", 413) + "\xff\xfb\x90\x00" + strings.Repeat("\x55", 413)))
-	f.Fuzz(func(_ *testing.T, content []byte) { _, _ = Decode("", content, time.Second) })
+	f.Add(WAV(make([]int16, 100), 383_999, true))
+	f.Add(WAV(make([]int16, 100), 4001, true))
+	f.Fuzz(func(t *testing.T, content []byte) {
+		bounded.Check(t, bounded.Work{Bytes: 16<<20 + 4*uint64(len(content)), Time: 5 * time.Second}, func() {
+			file, err := Open("", content, time.Second)
+			if err != nil {
+				return
+			}
+			if s, err := file.Decode(16000, len(content)%2 == 0); err == nil && s.Duration() > file.Duration()+time.Millisecond {
+				t.Errorf("the headers promise %v, and the sound has %v", file.Duration(), s.Duration())
+			}
+		})
+	})
 }
