@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/conclave-voice/conclave/store/week"
 )
 
 // condition holds if each name has one of its values. The name "time" has times of the week or days of the year, in the zone
@@ -34,9 +36,9 @@ func (c condition) holds(f *filler, now time.Time) (bool, error) {
 				one = f.value(name) == f.text(value) || one
 				continue
 			}
-			zone, err := time.LoadLocation(f.variables["zone"])
+			zone, err := week.Zone(f.variables["zone"])
 			if err != nil {
-				return false, fmt.Errorf("the zone %q is not known; write one such as Europe/Berlin", f.variables["zone"])
+				return false, fmt.Errorf("the zone %.64q is not known; write one such as Europe/Berlin", f.variables["zone"])
 			}
 			is, err := during(f.text(value), now.In(zone))
 			if err != nil {
@@ -65,7 +67,7 @@ func during(times string, now time.Time) (is bool, err error) {
 			within, valid = inWeek(span, now)
 		}
 		if !valid {
-			return false, fmt.Errorf("the time %q: write days and hours such as Mon-Fri 09:00-17:00, or a day such as 12-25 or 2027-03-26", span)
+			return false, fmt.Errorf("the time %.64q: write days and hours such as Mon-Fri 09:00-17:00, or a day such as 12-25 or 2027-03-26", span)
 		}
 		is = is || within
 	}

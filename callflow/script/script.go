@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"embed"
 	"encoding/json"
 	"errors"
@@ -48,11 +49,19 @@ func (s *step) UnmarshalYAML(node *yaml.Node) error {
 
 // Read reads a file, and says what is wrong with it. Variables take the place of those in the file.
 func Read(text string, variables map[string]string) (*Script, error) {
+	var document yaml.Node
+	if err := yaml.NewDecoder(strings.NewReader(text)).Decode(&document); err != nil {
+		return nil, unreadable(err)
+	}
+	var expanded size
+	if err := expanded.add(&document, 0); err != nil {
+		return nil, fmt.Errorf("the script, line %d: %w", expanded.line, err)
+	}
 	s := &Script{}
-	file := yaml.NewDecoder(strings.NewReader(text))
+	file := yaml.NewDecoder(strings.NewReader(text)) // a node cannot be decoded with known fields
 	file.KnownFields(true)
 	if err := file.Decode(s); err != nil {
-		return nil, fmt.Errorf("the script cannot be read: %s", strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml:")), " "))
+		return nil, unreadable(err)
 	}
 	if len(s.Hooks[First]) == 0 {
 		return nil, fmt.Errorf("the script has no verbs to begin with; write them below hooks, at %s", First)
@@ -63,6 +72,10 @@ func Read(text string, variables map[string]string) (*Script, error) {
 		}
 	}
 	return s, nil
+}
+
+func unreadable(err error) error {
+	return fmt.Errorf("the script cannot be read: %.1000s", strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml:")), " "))
 }
 
 // Has says whether the script has a variable.
@@ -87,11 +100,23 @@ func (s *Script) Check() error {
 	for _, name := range Facts {
 		facts[name] = "1"
 	}
+	f := s.filler(facts)
 	for _, hook := range slices.Sorted(maps.Keys(s.Hooks)) {
+		verbs, bytes := 0, 0 // that every call gets
 		for _, step := range s.Hooks[hook] {
-			if err := s.check(step, facts); err != nil {
+			size, err := s.check(step, f)
+			if err != nil {
 				return fmt.Errorf("the script, line %d: %w", step.line, err)
 			}
+			if size > 0 && (len(step.when) == 0 || s.decides(step.when)) && (len(step.not) == 0 || s.decides(step.not)) {
+				verbs, bytes = verbs+1, bytes+size
+			}
+		}
+		switch {
+		case verbs > verb.MaxVerbs:
+			return fmt.Errorf("the hook %.64q has %d verbs, and the limit is %d; split it with a redirect", hook, verbs, verb.MaxVerbs)
+		case bytes > verb.MaxBytes:
+			return errHookSize(hook)
 		}
 	}
 	return nil
@@ -101,30 +126,30 @@ func (s *Script) Check() error {
 var Facts = []string{"call_sid", "from", "to", "caller_name", "direction", "digits", "reason", "dial_call_status", "dequeue_result", "queue_result", "queue_time",
 	"queue_size", "queue_position", "queue_place", "refer_status", "duration"}
 
-func (s *Script) check(step step, facts map[string]string) error {
-	f := s.filler(facts)
+// check returns the size of a step's verb in bytes, or 0 if no call comes to it.
+func (s *Script) check(step step, f *filler) (size int, err error) {
 	when, wrong := step.when.holds(f, time.Time{})
 	not, wrongToo := step.not.holds(f, time.Time{})
 	text, err := json.Marshal(f.fill(step.properties))
 	var v verb.Verb
-	if err := errors.Join(wrong, wrongToo, err, f.unknown); err != nil {
-		return err
+	if err := cmp.Or(f.exceeded(), errors.Join(wrong, wrongToo, err, f.unknown)); err != nil {
+		return 0, err
 	}
 	if !when && s.decides(step.when) || not && s.decides(step.not) {
-		return nil
+		return 0, nil
 	}
 	if err := v.UnmarshalJSON(text); err != nil {
-		return err
+		return 0, err
 	}
 	if len(v.Ignored) > 0 {
-		return fmt.Errorf("%s has no property %s", v.Name, strings.Join(v.Ignored, ", "))
+		return 0, fmt.Errorf("%s has no property %s", v.Name, strings.Join(v.Ignored, ", "))
 	}
 	for name, value := range step.properties {
 		if path, _ := value.(string); strings.HasSuffix(name, "Hook") && strings.HasPrefix(path, "/") && !strings.Contains(path, "${") && s.Hooks[path] == nil {
-			return fmt.Errorf("%s: there is no hook %s", name, path)
+			return 0, fmt.Errorf("%s: there is no hook %s", name, path)
 		}
 	}
-	return nil
+	return len(text), nil
 }
 
 // decides says whether a condition is the same for all calls.
@@ -142,11 +167,11 @@ func (s *Script) Answer(hook string, facts map[string]string, now time.Time) ([]
 	for _, step := range steps {
 		when, wrong := step.when.holds(f, now)
 		not, wrongToo := step.not.holds(f, now)
-		if err := errors.Join(wrong, wrongToo); err != nil {
-			return nil, fmt.Errorf("the script, line %d: %w", step.line, err)
-		}
 		if when && (!not || len(step.not) == 0) {
 			verbs = append(verbs, f.fill(step.properties))
+		}
+		if err := cmp.Or(f.exceeded(), errors.Join(wrong, wrongToo)); err != nil {
+			return nil, fmt.Errorf("the script, line %d: %w", step.line, err)
 		}
 	}
 	return json.Marshal(verbs)
@@ -156,6 +181,7 @@ func (s *Script) Answer(hook string, facts map[string]string, now time.Time) ([]
 type filler struct {
 	variables, facts map[string]string
 	unknown          error // the first name that there is no value for
+	bytes            int   // of the values that were asked for
 }
 
 func (s *Script) filler(facts map[string]string) *filler {
@@ -164,7 +190,23 @@ func (s *Script) filler(facts map[string]string) *filler {
 
 var placeholder = regexp.MustCompile(`\$\{[^}]*\}`)
 
+// exceeded returns an error once the values are too large. From then on all of them are empty.
+func (f *filler) exceeded() error {
+	if f.bytes > maxExpanded {
+		return errExpanded
+	}
+	return nil
+}
+
 func (f *filler) value(name string) string {
+	value := f.lookUp(name)
+	if f.bytes += len(value); f.exceeded() != nil {
+		return ""
+	}
+	return value
+}
+
+func (f *filler) lookUp(name string) string {
 	if value, is := f.variables[name]; is {
 		return value
 	}

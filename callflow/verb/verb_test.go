@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv/bounded"
 )
 
 func TestMistakesAreNamed(t *testing.T) {
@@ -65,8 +68,13 @@ func TestWhatIsIgnoredIsTold(t *testing.T) {
 // What a node has taken, the next one takes too, and does the same.
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(`[{"verb":"dial","target":[{"type":"phone","number":"1"}],"listen":{"url":"/a"}},{"verb":"gather","say":{"text":"a"},"actionHook":"/b"}]`))
+	f.Add([]byte("[" + strings.Repeat("0,", 100_000) + "0]"))
+	f.Add([]byte(`[{"verb":"dial","target":[` + strings.Repeat("{},", 80_000) + `{}]}]`))
+	f.Add([]byte(`[{"verb":"tag","data":` + strings.Repeat("[", 9000) + strings.Repeat("]", 9000) + `}]`))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		verbs, err := Parse(text)
+		var verbs []Verb
+		var err error
+		bounded.Check(t, bounded.Work{Bytes: 1<<20 + 400*uint64(min(len(text), MaxBytes)), Time: 5 * time.Second}, func() { verbs, err = Parse(text) })
 		if err != nil {
 			return
 		}
