@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -44,6 +45,8 @@ type Config struct {
 	// Codecs are those of this node, as Codecs gives them.
 	Codecs []v1.Codec
 	Files  Files
+	// Workers parse customers' files; nil: the API has its own.
+	Workers *isolate.Workers
 	// Trunks know the carriers for a number.
 	Trunks   *trunk.Book
 	Carriers *trunk.Desk
@@ -87,9 +90,9 @@ type server struct {
 	huma      huma.API
 	logger    hclog.Logger
 	passwords *password.Desk
-	refusals  refusals      // of who has a token
-	strangers refusals      // of others, who are not to use up the room of these
-	workbooks chan struct{} // that are being made
+	refusals  refusals // of who has a token
+	strangers refusals // of others, who are not to use up the room of these
+	turns     turns
 	// rescheduled are the rooms whose schedules a draft has changed.
 	rescheduled []store.Room
 	// limited are the accounts whose credit limits a draft has lowered.
@@ -98,6 +101,9 @@ type server struct {
 
 // New makes the handler of everything under /api/.
 func New(c Config) http.Handler {
+	if c.Workers == nil {
+		c.Workers = isolate.NewWorkers(c.Logger)
+	}
 	router := chi.NewRouter()
 	router.Use(limit)
 	router.NotFound(func(w http.ResponseWriter, r *http.Request) {
@@ -107,7 +113,7 @@ func New(c Config) http.Handler {
 		writeProblem(w, problem(http.StatusMethodNotAllowed, "%s does not take %s; %s/openapi.json tells what it takes", short(r.URL.Path, maxQuoted), short(r.Method, maxQuoted), prefix))
 	})
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI())
-	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), workbooks: make(chan struct{}, mostWorkbooks)}
+	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), turns: newTurns()}
 	s.huma = humachi.New(router, document())
 	s.huma.UseMiddleware(s.audit, s.admit, s.receive)
 	for _, resource := range []func(){

@@ -10,7 +10,6 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/routing"
-	"github.com/conclave-voice/conclave/callflow/script"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -117,7 +116,7 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	if maps.Copy(p.Variables, edit.Variables); edit.NewSecret {
 		p.Secret = webhook.NewSecret()
 	}
-	if err := s.checkApplication(&p, edit); err != nil {
+	if err := s.checkApplication(ctx, &p, edit); err != nil {
 		return nil, err
 	}
 	if err := s.Store.PutApplication(ctx, p); err != nil {
@@ -131,7 +130,7 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 }
 
 // checkApplication says what is wrong with one. Variables of before go that a new script does not have.
-func (s *server) checkApplication(p *store.Program, edit v1.ApplicationEdit) error {
+func (s *server) checkApplication(ctx context.Context, p *store.Program, edit v1.ApplicationEdit) error {
 	if err := p.Validate(); err != nil {
 		return err
 	}
@@ -149,19 +148,11 @@ func (s *server) checkApplication(p *store.Program, edit v1.ApplicationEdit) err
 	if p.Script == "" {
 		return nil
 	}
-	read, err := script.Read(p.Script, nil)
-	if err == nil && p.URL == "" {
-		maps.DeleteFunc(p.Variables, func(name, _ string) bool { _, given := edit.Variables[name]; return !given && !read.Has(name) })
-		err = read.Knows(p.Variables)
+	unused, err := parse(ctx, s, tryScript, scriptTrial{Variables: p.Variables, Given: edit.Variables, Alone: p.URL == ""}, []byte(p.Script))
+	for _, name := range unused {
+		delete(p.Variables, name)
 	}
-	if err == nil {
-		read, _ = script.Read(p.Script, p.Variables) // it was read a moment ago
-		err = read.Check()
-	}
-	if err != nil {
-		return problem(http.StatusUnprocessableEntity, "%s", err)
-	}
-	return nil
+	return err
 }
 
 func (s *server) removeApplication(ctx context.Context, in *InApplication) (*empty, error) {

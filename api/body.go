@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -31,19 +30,18 @@ func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	r, w := humachi.Unwrap(ctx)
-	read, kind := readBody, "application/json"
 	if most, _ := ctx.Operation().Metadata[metaFile].(int); most > 0 {
-		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(fileTime)) // who asks is known by now
-		read, kind = fileOf(most), "application/octet-stream"
+		s.receiveFile(ctx, most, next)
+		return
 	}
-	text, p := read(r)
+	r, _ := humachi.Unwrap(ctx)
+	text, p := readBody(r)
 	if p != nil { // the limit of time still holds for what is left of the body
 		s.refuse(ctx, p)
 		return
 	}
 	r.Body = io.NopCloser(bytes.NewReader(text))
-	r.Header.Set("Content-Type", kind)
+	r.Header.Set("Content-Type", "application/json")
 	next(ctx)
 }
 

@@ -28,7 +28,7 @@
 //
 // limits.go and body.go bound what a request costs before anybody knows who asks: the length of
 // its URL, the time for its body, and its size. The body must be JSON in UTF-8 that has each name
-// once.
+// once. An upload waits for its customer's turn (turns.go) before it is read, and is parsed in a child process (file.go).
 //
 // # Conferences
 //

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -8,26 +10,94 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+
+	"github.com/conclave-voice/conclave/isolate"
 )
 
-// fileTime is how long a file may take to arrive.
+// fileTime is how long a file may take to arrive, once its turn has come.
 const fileTime = 2 * time.Minute
 
-// fileOf reads the body of a request that is a file of so many octets at most.
-func fileOf(most int) func(*http.Request) ([]byte, *huma.ErrorModel) {
-	return func(r *http.Request) ([]byte, *huma.ErrorModel) {
-		content, err := io.ReadAll(io.LimitReader(r.Body, int64(most)+1))
-		var slow net.Error
-		switch {
-		case errors.As(err, &slow) && slow.Timeout():
-			return nil, problem(http.StatusRequestTimeout, "the file did not come within %s", fileTime)
-		case err != nil:
-			return nil, problem(http.StatusBadRequest, "the file broke off: %s", err)
-		case len(content) == 0:
-			return nil, problem(http.StatusBadRequest, "the file is empty, or the request has none")
-		case len(content) > most:
-			return nil, problem(http.StatusRequestEntityTooLarge, "the file has more than %d MiB", most>>20)
+type fileKey struct{}
+
+// uploaded returns the body of a request whose endpoint takes a file. Huma's RawBody would be a second copy.
+func uploaded(ctx context.Context) []byte {
+	file, _ := ctx.Value(fileKey{}).([]byte)
+	return file
+}
+
+// fileBody describes such a body in the OpenAPI document.
+func fileBody() *huma.RequestBody {
+	file := &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}
+	return &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{"application/octet-stream": file}}
+}
+
+// receiveFile reads a body of most octets at most. It waits for the customer's turn first, so that waiting uploads take no memory.
+func (s *server) receiveFile(ctx huma.Context, most int, next func(huma.Context)) {
+	r, w := humachi.Unwrap(ctx)
+	deadline := func(t time.Time) { _ = http.NewResponseController(w).SetReadDeadline(t) } // a request without a connection has none
+	refuseUnread := func(p huma.StatusError) {
+		if r.Header.Get("Expect") == "" { // many clients read the answer only after they have sent everything
+			deadline(time.Now().Add(time.Second / 2))
+			_, _ = io.Copy(io.Discard, r.Body)
 		}
-		return content, nil
+		s.refuse(ctx, p)
 	}
+	if r.ContentLength > int64(most) {
+		refuseUnread(fileTooLarge(most))
+		return
+	}
+	deadline(time.Time{})
+	done, busy := s.turns.uploads.wait(ctx.Context())
+	if busy != nil {
+		refuseUnread(busy)
+		return
+	}
+	defer done()
+	deadline(time.Now().Add(fileTime))
+	file, p := readFile(r, most)
+	if p != nil { // the deadline still holds for the rest of the body
+		s.refuse(ctx, p)
+		return
+	}
+	deadline(time.Time{})
+	next(huma.WithValue(ctx, fileKey{}, file))
+}
+
+func readFile(r *http.Request, most int) ([]byte, huma.StatusError) {
+	content := bytes.NewBuffer(make([]byte, 0, max(r.ContentLength, 0)+bytes.MinRead))
+	_, err := content.ReadFrom(io.LimitReader(r.Body, int64(most)+1))
+	var slow net.Error
+	switch {
+	case errors.As(err, &slow) && slow.Timeout():
+		return nil, problem(http.StatusRequestTimeout, "the file did not come within %s", fileTime)
+	case err != nil:
+		return nil, problem(http.StatusBadRequest, "the file broke off: %s", err)
+	case content.Len() == 0:
+		return nil, problem(http.StatusBadRequest, "the file is empty, or the request has none")
+	case content.Len() > most:
+		return nil, fileTooLarge(most)
+	}
+	return content.Bytes(), nil
+}
+
+func fileTooLarge(most int) huma.StatusError {
+	return problem(http.StatusRequestEntityTooLarge, "the file has more than %d MiB", most>>20)
+}
+
+// parse runs a parser in a child process, as the caller's customer.
+func parse[Options, Result any](ctx context.Context, s *server, task isolate.Task[Options, Result], o Options, file []byte) (Result, error) {
+	result, err := task.Run(ctx, s.Workers, string(callerOf(ctx).scope.CustomerID), o, file)
+	return result, parserProblem(err)
+}
+
+// parserProblem gives the errors of package isolate their statuses.
+func parserProblem(err error) error {
+	if refusal := (*isolate.Refusal)(nil); errors.As(err, &refusal) {
+		return problem(http.StatusUnprocessableEntity, "%s", refusal.Reason)
+	}
+	if errors.Is(err, isolate.ErrBusy) {
+		return problem(http.StatusTooManyRequests, "%s", err)
+	}
+	return err
 }

@@ -67,7 +67,7 @@ type endpoint struct {
 	status       int   // of success; 0: 200, or 204 without a body
 	errors       []int // besides those that every operation has
 	streaming    bool  // no limit of time
-	file         int   // the body is a file of so many octets at most; 0: it is JSON
+	file         int   // the body is a file of so many octets at most, which uploaded returns; 0: it is JSON
 	entered      bool  // in the audit trail, although it changes nothing
 	// asks: the handler asks the database by ask, and knows what to do if that does not answer.
 	asks bool
@@ -97,7 +97,7 @@ func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) 
 		Metadata:                     map[string]any{metaAccess: e.access, metaStreaming: e.streaming, metaFile: e.file},
 	}
 	if e.file > 0 {
-		op.MaxBodyBytes = int64(e.file) + 1
+		op.RequestBody = fileBody()
 	}
 	if e.access == anybody {
 		op.Security = []map[string][]string{}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"path"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -117,12 +116,11 @@ func playable(law []byte, version string) *huma.StreamResponse {
 }
 
 func (s *server) tryPrompt(ctx context.Context, in *struct {
-	Name    string `query:"name" maxLength:"64" doc:"What it is to be heard for: music may be longer than words"`
-	File    string `query:"file" maxLength:"255" doc:"The name of the file; bare G.711 is known by its ending"`
-	RawBody []byte `contentType:"application/octet-stream"`
+	Name string `query:"name" maxLength:"64" doc:"What it is to be heard for: music may be longer than words"`
+	File string `query:"file" maxLength:"255" doc:"The name of the file; bare G.711 is known by its ending"`
 }) (*huma.StreamResponse, error) {
 	unentered(ctx)
-	law, _, err := converted(store.Prompt{Name: in.Name, File: in.File}, in.RawBody)
+	law, _, err := s.convertUpload(ctx, store.Prompt{Name: in.Name, File: in.File})
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +139,6 @@ func (s *server) addPrompt(ctx context.Context, in *struct {
 	Room     string `query:"room" maxLength:"255" doc:"With room-name: the room, by id or name"`
 	Customer string `query:"customer" maxLength:"255" doc:"Whose callers hear it, by id or name; left out: those of the token's customer, or the room's"`
 	File     string `query:"file" maxLength:"255" doc:"The name of the file; bare G.711 is known by its ending"`
-	RawBody  []byte `contentType:"application/octet-stream"`
 }) (*reply[v1.Prompt], error) {
 	p := store.Prompt{ID: store.NewPromptID(), Name: strings.TrimSpace(in.Name), Language: store.Language(in.Language), File: path.Base(strings.ReplaceAll(in.File, `\`, "/")), CreatedAt: s.now()}
 	if in.File == "" {
@@ -150,7 +147,7 @@ func (s *server) addPrompt(ctx context.Context, in *struct {
 	if err := s.ownerOfPrompt(ctx, &p, in.Customer, in.Room); err != nil {
 		return nil, err
 	}
-	law, note, err := converted(p, in.RawBody)
+	law, note, err := s.convertUpload(ctx, p)
 	if err != nil {
 		return nil, err
 	}
@@ -201,30 +198,20 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 	return nil
 }
 
-// converting lets one file be converted at a time: the processor is for audio.
-var converting sync.Mutex
-
-// converted is the file as callers are to hear it, in mu-law at 16 kHz.
-func converted(p store.Prompt, file []byte) (law []byte, note string, err error) {
-	longest, level := longestWords, soundfile.Speech
+// convertUpload returns the request's file as callers are to hear it, in mu-law at 16 kHz.
+func (s *server) convertUpload(ctx context.Context, p store.Prompt) (law []byte, note string, err error) {
+	c := soundfile.Conversion{Name: p.File, Longest: longestWords, Rate: prompt.Wideband, Trim: true, Level: soundfile.Speech}
 	if p.Name == store.PromptMusic {
-		longest, level = longestMusic, soundfile.Music
+		c.Longest, c.Loop, c.Trim, c.Level = longestMusic, true, false, soundfile.Music
 	}
-	converting.Lock()
-	defer converting.Unlock()
-	sound, err := soundfile.Decode(p.File, file, longest)
+	sound, err := soundfile.Convert(ctx, s.Workers, string(callerOf(ctx).scope.CustomerID), c, uploaded(ctx))
 	if err != nil {
-		return nil, "", problem(http.StatusUnprocessableEntity, "the file %s", err)
+		return nil, "", parserProblem(err)
 	}
-	if sound.Wanted > sound.Duration() {
-		note = fmt.Sprintf("The file is cut short: it says that it has %.1f s, and %.1f s are there.", sound.Wanted.Seconds(), sound.Duration().Seconds())
+	if sound.Wanted > sound.Found {
+		note = fmt.Sprintf("The file is cut short: it says that it has %.1f s, and %.1f s are there.", sound.Wanted.Seconds(), sound.Found.Seconds())
 	}
-	sound = sound.At(prompt.Wideband, p.Name == store.PromptMusic)
-	if p.Name != store.PromptMusic {
-		sound = soundfile.Trimmed(sound)
-	}
-	pcm := soundfile.Level(sound, level).PCM()
-	law = make([]byte, len(pcm))
-	_, err = g711.MuLaw().Encode(law, pcm)
+	law = make([]byte, len(sound.PCM))
+	_, err = g711.MuLaw().Encode(law, sound.PCM)
 	return law, note, err
 }

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
@@ -24,12 +26,18 @@ const (
 // sheetLimits leave room for maxLines rooms with all their settings.
 var sheetLimits = spreadsheet.Limits{Rows: maxLines + maxTitle, Columns: 256, Cells: 1_000_000, Unpacked: 64 << 20}
 
+var readTables = isolate.Task[spreadsheet.Options, []spreadsheet.Table]{Name: "spreadsheet", Time: 20 * time.Second,
+	Do: func(o spreadsheet.Options, file []byte) ([]spreadsheet.Table, error) {
+		return spreadsheet.Read(file, o)
+	}}
+
+func init() { readTables.ServeIfChild() }
+
 // importRequest is a spreadsheet.
 type importRequest struct {
 	DryRun   bool   `query:"dryRun" doc:"Only tell what each line would do"`
 	Sheet    string `query:"sheet" maxLength:"255" doc:"Name of the sheet; left out: the first that has the columns"`
 	Encoding string `query:"encoding" maxLength:"64" doc:"Of a text that is in no Unicode" example:"windows-1252"`
-	RawBody  []byte `contentType:"application/octet-stream"`
 }
 
 // errNotDone ends a draft that is not to be saved.
@@ -37,7 +45,12 @@ var errNotDone = errors.New("not to be kept")
 
 func (s *server) importSheet(k sheet) func(context.Context, *importRequest) (*reply[v1.Import], error) {
 	return func(ctx context.Context, in *importRequest) (*reply[v1.Import], error) {
-		p, err := k.read(in)
+		options := spreadsheet.Options{Sheet: in.Sheet, Encoding: in.Encoding, Limits: sheetLimits}
+		tables, err := parse(ctx, s, readTables, options, uploaded(ctx))
+		if err != nil {
+			return nil, err
+		}
+		p, err := k.read(tables)
 		if err != nil {
 			return nil, problem(http.StatusUnprocessableEntity, "%s", err)
 		}

@@ -38,11 +38,7 @@ type step struct {
 }
 
 // read reads the lines of a file.
-func (k sheet) read(in *importRequest) (*plan, error) {
-	tables, err := spreadsheet.Read(in.RawBody, spreadsheet.Options{Sheet: in.Sheet, Encoding: in.Encoding, Limits: sheetLimits})
-	if err != nil {
-		return nil, err
-	}
+func (k sheet) read(tables []spreadsheet.Table) (*plan, error) {
 	var best *plan
 	var rows []spreadsheet.Row
 	most := 0

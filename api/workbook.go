@@ -11,21 +11,16 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-const (
-	// mostRows are in a workbook. It is made before its first octet can be sent.
-	mostRows = 100_000
-	// mostWorkbooks are made at a time; others wait.
-	mostWorkbooks = 2
-)
+// mostRows are in a workbook. It is made before its first octet can be sent.
+const mostRows = 100_000
 
 // workbook is an export for spreadsheets. It begins with the rows, and next reads those that follow, until there are none.
 func (s *server) workbook(ctx context.Context, what form, rows []store.XDR, next func() ([]store.XDR, error)) (*huma.StreamResponse, error) {
-	select {
-	case s.workbooks <- struct{}{}:
-		defer func() { <-s.workbooks }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	done, busy := s.turns.workbooks.wait(ctx)
+	if busy != nil {
+		return nil, busy
 	}
+	defer done()
 	book, err := spreadsheet.NewWorkbook()
 	if err != nil {
 		return nil, fmt.Errorf("make a workbook: %w", err)

@@ -2,6 +2,7 @@ package audiostream
 
 import (
 	"cmp"
+	"context"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -58,11 +59,11 @@ type clip struct {
 	Content []byte          `json:"audioContent"`
 	Type    string          `json:"audioContentType"`
 	Rate    json.RawMessage `json:"sampleRate"`
-	ID      any             `json:"id"`
+	ID      json.RawMessage `json:"id"`
 	Name    string          `json:"name"` // of a mark
 }
 
-func (j *jambonz) take(m message) error {
+func (j *jambonz) take(ctx context.Context, m message) error {
 	back := &j.stream.back
 	if !m.text {
 		return back.addBytes(m.bytes)
@@ -74,9 +75,12 @@ func (j *jambonz) take(m message) error {
 	if err := json.Unmarshal(m.bytes, &said); err != nil {
 		return fmt.Errorf("a message of the program cannot be read: %w", err)
 	}
+	if len(said.Data.Name)+len(said.Data.ID) > maxMarkName {
+		return errMarkName
+	}
 	switch said.Type {
 	case "playAudio":
-		return j.play(said.Data)
+		return j.play(ctx, said.Data)
 	case "mark":
 		marked := func(event string) message {
 			return text(object{"type": "mark", "data": object{"name": said.Data.Name, "event": event}})
@@ -90,18 +94,22 @@ func (j *jambonz) take(m message) error {
 	return nil
 }
 
-func (j *jambonz) play(c clip) (err error) {
-	back := &j.stream.back
+func (j *jambonz) play(ctx context.Context, c clip) error {
+	back, share := &j.stream.back, j.stream.share
 	file := c.Content
 	if c.Type == "raw" || c.Type == "" {
 		rate, _ := strconv.Atoi(strings.Trim(string(c.Rate), `"`))
-		file = soundfile.WAV(samplesOf(c.Content), cmp.Or(rate, back.rate), true)
+		if rate = cmp.Or(rate, back.rate); !soundfile.UsualRate(rate) {
+			return fmt.Errorf("playAudio: sampleRate %d: send one of %v", rate, soundfile.UsualRates())
+		}
+		file = soundfile.WAV(samplesOf(c.Content), rate, true)
 	}
-	sound, err := soundfile.Decode("audio.wav", file, maxAhead)
+	conversion := soundfile.Conversion{Longest: maxAhead, Rate: back.rate}
+	sound, err := soundfile.Convert(ctx, share.intake.workers, string(share.customer), conversion, file)
 	if err != nil {
-		return fmt.Errorf("playAudio: the audio %w", err)
+		return fmt.Errorf("playAudio: %w", err)
 	}
-	if err := back.add(sound.At(back.rate, false).PCM()); err != nil {
+	if err := back.add(sound.PCM); err != nil {
 		return err
 	}
 	done := func(status string) message {

@@ -1,6 +1,7 @@
 package audiostream
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"sync"
@@ -10,23 +11,29 @@ import (
 const (
 	// maxAhead is how much audio a program may send before it is heard. Those that speak send faster than that.
 	maxAhead = 5 * time.Minute
-	maxMarks = 1000
+	// bufferStep of audio is free for each stream. More is taken from the customer's share, in such steps.
+	bufferStep            = 20 * time.Second
+	maxMarks, maxMarkName = 1000, 1000
 	// patience is for how many ticks the rest of a frame is waited for.
 	patience = 2
 )
 
+var errMarkName = fmt.Errorf("the name of a mark or the id of a sound is longer than the limit of %d bytes", maxMarkName)
+
 // playout has what the program has sent, and the caller has not heard.
 type playout struct {
-	rate int
-	deaf bool          // the program is not to be heard
-	tell func(message) // does not wait
+	rate    int
+	deaf    bool          // the program is not to be heard
+	tell    func(message) // does not wait
+	reserve func(bytes int) (release func(), err error)
 
-	mu      sync.Mutex
-	samples []int16
-	odd     []byte // half a sample
-	marks   []mark
-	played  int // samples, since the beginning
-	waited  int // ticks, for the rest of a frame
+	mu       sync.Mutex
+	samples  []int16
+	reserved []func() // releases each step
+	odd      []byte   // half a sample
+	marks    []mark
+	played   int // samples, since the beginning
+	waited   int // ticks, for the rest of a frame
 }
 
 // mark is a place in the audio that the program wants to be told of.
@@ -41,10 +48,26 @@ func (p *playout) add(pcm []int16) error {
 	if len(p.samples)+len(pcm) > int(maxAhead.Seconds())*p.rate {
 		return fmt.Errorf("the program has sent more than %v of audio ahead", maxAhead)
 	}
-	if !p.deaf {
-		p.samples, p.waited = append(p.samples, pcm...), 0
+	if p.deaf {
+		return nil
 	}
+	for step := int(bufferStep.Seconds()) * p.rate; len(p.samples)+len(pcm) > (1+len(p.reserved))*step; {
+		release, err := p.reserve(2 * step)
+		if err != nil {
+			return err
+		}
+		p.reserved = append(p.reserved, release)
+	}
+	p.samples, p.waited = append(p.samples, pcm...), 0
 	return nil
+}
+
+// free gives the buffer back. The lock is held.
+func (p *playout) free() {
+	for _, release := range p.reserved {
+		release()
+	}
+	p.samples, p.reserved = nil, nil
 }
 
 // addBytes adds samples of 16 bits, little endian. A message may end in the middle of one. Only the reader calls it.
@@ -52,7 +75,7 @@ func (p *playout) addBytes(b []byte) error {
 	if len(p.odd) > 0 {
 		b = append(p.odd, b...)
 	}
-	p.odd = b[len(b)&^1:]
+	p.odd = bytes.Clone(b[len(b)&^1:])
 	return p.add(samplesOf(b))
 }
 
@@ -83,7 +106,7 @@ func (p *playout) drop(audio bool) {
 		p.tell(m.dropped)
 	}
 	if p.marks = nil; audio {
-		p.samples = nil
+		p.free()
 	}
 }
 
@@ -95,6 +118,9 @@ func (p *playout) pull(frame []int16) bool {
 		n = copy(frame, p.samples)
 		clear(frame[n:])
 		p.samples, p.played = p.samples[n:], p.played+n
+		if len(p.samples) == 0 {
+			p.free()
+		}
 	}
 	for len(p.marks) > 0 && p.marks[0].at <= p.played {
 		p.tell(p.marks[0].heard)

@@ -37,7 +37,7 @@ type format interface {
 	key(digit byte) message
 	last() message
 	// take does what a message of the program says. errDone: it wants the end.
-	take(m message) error
+	take(ctx context.Context, m message) error
 }
 
 type message struct {
@@ -52,6 +52,7 @@ type Stream struct {
 	want   *verb.Listen
 	member bool // it is a participant, and has no caller
 	conn   *socket.Conn
+	share  Share
 	format format
 	unsent chan message
 	paused atomic.Bool
@@ -62,9 +63,9 @@ type Stream struct {
 var _ mixer.Wire = (*Stream)(nil)
 
 // Open connects to the program.
-func Open(ctx context.Context, dial socket.Dialer, address *url.URL, want *verb.Listen, about About) (*Stream, error) {
-	s := &Stream{want: want, member: about.Conference != "", unsent: make(chan message, maxUnsent)}
-	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, tell: s.send}
+func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL, want *verb.Listen, about About) (*Stream, error) {
+	s := &Stream{want: want, share: share, member: about.Conference != "", unsent: make(chan message, maxUnsent)}
+	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, tell: s.send, reserve: share.reserve}
 	if s.format = (&jambonz{s, about}); want.Format == "twilio" {
 		s.format = newTwilio(s, about)
 	}
@@ -94,11 +95,12 @@ func (s *Stream) metadata() (o object) {
 func (s *Stream) Run(ctx context.Context) error {
 	ctx, end := context.WithCancelCause(ctx)
 	var both sync.WaitGroup
-	both.Go(func() { end(contain.Do("audio stream", nil, s.read)) })
+	both.Go(func() { end(contain.Do("audio stream", nil, func() error { return s.read(ctx) })) })
 	both.Go(func() { end(s.write(ctx)) })
 	<-ctx.Done()
 	defer time.AfterFunc(time.Second, s.conn.Close).Stop() // a program that takes nothing is not waited for
 	both.Wait()
+	s.back.drop(true)
 	if err := context.Cause(ctx); errors.As(err, new(brokenOff)) {
 		return err
 	}
@@ -108,17 +110,22 @@ func (s *Stream) Run(ctx context.Context) error {
 // brokenOff is an end that nobody wanted.
 type brokenOff struct{ error }
 
-func (s *Stream) read() error {
+func (s *Stream) read(ctx context.Context) error {
+	var speed pace
 	for {
-		bytes, text, err := s.conn.Read()
-		if err == nil {
-			err = s.format.take(message{bytes, text})
-		}
+		size, err := s.receive(ctx)
 		if errors.Is(err, socket.ErrClosed) || errors.Is(err, errDone) {
 			return err
 		}
 		if err != nil {
 			return brokenOff{fmt.Errorf("the audio stream has broken off: %w", err)}
+		}
+		if wait := speed.delay(size, time.Now()); wait > 0 {
+			select {
+			case <-time.After(wait):
+			case <-ctx.Done():
+				return nil
+			}
 		}
 	}
 }

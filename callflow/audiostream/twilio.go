@@ -2,6 +2,7 @@ package audiostream
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
@@ -67,7 +68,7 @@ func (t *twilio) last() message {
 	return t.event("stop", object{"accountSid": t.about.Account, "callSid": t.call()})
 }
 
-func (t *twilio) take(m message) error {
+func (t *twilio) take(_ context.Context, m message) error {
 	var said struct {
 		Event string
 		Media struct{ Payload []byte }
@@ -82,6 +83,9 @@ func (t *twilio) take(m message) error {
 		_, _ = t.law.Decode(pcm, said.Media.Payload) // there is room
 		return back.add(pcm)
 	case "mark":
+		if len(said.Mark.Name) > maxMarkName {
+			return errMarkName
+		}
 		marked := text(object{"event": "mark", "streamSid": t.sid, "mark": object{"name": said.Mark.Name}})
 		return back.mark(marked, marked)
 	case "clear":

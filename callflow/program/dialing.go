@@ -153,7 +153,9 @@ func (s *Session) ringTarget(v *verb.Dial, room store.Room, target verb.Target, 
 }
 
 func (s *Session) dialMusic(ctx context.Context, address string) {
-	music, err := s.file(ctx, address)
+	list := s.playlist()
+	defer list.Close()
+	music, err := s.file(ctx, list, address)
 	if err == nil {
 		s.loop(ctx, music)
 	} else if ctx.Err() == nil {

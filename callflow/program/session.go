@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/socket"
 	"github.com/conclave-voice/conclave/callflow/sounds"
@@ -27,6 +28,7 @@ type Config struct {
 	Client *http.Client
 	Dial   socket.Dialer
 	Sounds *sounds.Library
+	Audio  *audiostream.Intake
 	Board  *control.Board
 	Clock  clockwork.Clock
 	Logger hclog.Logger

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -27,6 +28,11 @@ func (s *Session) say(ctx context.Context, v *verb.Say) error {
 	name, _ := v.Voice.Name.(string)
 	usual, _ := voice.Name.(string)
 	sound, err := s.config.Sounds.Say(ctx, s.line.Call().Customer, v.Text[rand.N(len(v.Text))], cmp.Or(v.Voice.Language, voice.Language, s.line.Language()), cmp.Or(name, usual))
+	list := s.playlist()
+	defer list.Close()
+	if err == nil {
+		err = list.Add(sound)
+	}
 	if err != nil {
 		return slip{fmt.Errorf("say: %w", err)}
 	}
@@ -62,12 +68,24 @@ func (s *Session) loop(ctx context.Context, sound mixer.Sound) {
 	}
 }
 
-func (s *Session) file(ctx context.Context, address string) (prompt.Recording, error) {
+func (s *Session) playlist() *sounds.Playlist {
+	return s.config.Sounds.Playlist(s.line.Call().Customer)
+}
+
+// file gets a sound, which counts against the customer's share until the list is closed.
+func (s *Session) file(ctx context.Context, list *sounds.Playlist, address string) (prompt.Recording, error) {
 	u, err := s.besideProgram(address, "http")
 	if err != nil {
 		return prompt.Recording{}, err
 	}
-	return s.config.Sounds.File(ctx, s.line.Call().Customer, u)
+	sound, err := s.config.Sounds.File(ctx, s.line.Call().Customer, u)
+	if err == nil {
+		err = list.Add(sound)
+	}
+	if err != nil {
+		return prompt.Recording{}, err
+	}
+	return sound, nil
 }
 
 func (s *Session) play(ctx context.Context, v *verb.Play) ([]verb.Verb, error) {
@@ -85,9 +103,11 @@ func (s *Session) play(ctx context.Context, v *verb.Play) ([]verb.Verb, error) {
 }
 
 func (s *Session) playFiles(ctx context.Context, v *verb.Play) error {
+	list := s.playlist()
+	defer list.Close()
 	var sounds []mixer.Sound
 	for _, address := range v.URL {
-		sound, err := s.file(ctx, address)
+		sound, err := s.file(ctx, list, address)
 		if err != nil {
 			return slip{fmt.Errorf("play: %w", err)}
 		}

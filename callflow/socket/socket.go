@@ -94,7 +94,10 @@ func (c *Conn) ping() {
 }
 
 // Read waits for the next message.
-func (c *Conn) Read() (message []byte, text bool, err error) {
+func (c *Conn) Read() (message []byte, text bool, err error) { return c.ReadGated(c.most+1, nil) }
+
+// ReadGated is like Read, but calls gate after size bytes of a message. The gate may wait, or end the reading with an error.
+func (c *Conn) ReadGated(size int, gate func() error) (message []byte, text bool, err error) {
 	for {
 		_ = c.conn.SetReadDeadline(time.Now().Add(deadAfter)) // the next read tells of a connection that is closed
 		head, err := c.frames.NextFrame()
@@ -104,13 +107,24 @@ func (c *Conn) Read() (message []byte, text bool, err error) {
 			}
 		}
 		if err == nil {
-			message, err = io.ReadAll(io.LimitReader(&c.frames, int64(c.most)+1))
+			message, err = io.ReadAll(io.LimitReader(&c.frames, int64(size)))
+		}
+		if err == nil && len(message) == size && gate != nil {
+			message, err = c.readRest(message, gate)
 		}
 		if errors.Is(err, wsutil.ErrFrameTooLarge) || len(message) > c.most {
 			err = fmt.Errorf("a message has more than %d bytes", c.most)
 		}
 		return message, head.OpCode == ws.OpText, err
 	}
+}
+
+func (c *Conn) readRest(begun []byte, gate func() error) ([]byte, error) {
+	if err := gate(); err != nil {
+		return nil, err
+	}
+	_ = c.conn.SetReadDeadline(time.Now().Add(deadAfter))
+	return io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(begun), &c.frames), int64(c.most)+1))
 }
 
 func (c *Conn) control(head ws.Header, r io.Reader) error {

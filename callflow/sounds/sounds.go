@@ -1,14 +1,13 @@
 package sounds
 
 import (
-	"container/list"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -16,64 +15,69 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/soundfile"
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 
 const (
 	maxFile = 32 << 20 // bytes
-	longest = 10 * time.Minute
-	// getTime bounds getting one sound.
-	getTime = 15 * time.Second
+	// smallFile holds a minute of speech.
+	smallFile = 3 << 20
+	longest   = 10 * time.Minute
+	// getTime bounds waiting for a turn and fetching a file, or having a text spoken. decodeTime is added for its conversion.
+	getTime, decodeTime = 15 * time.Second, 45 * time.Second
 	// fileTime is how long a file is taken to stay the same.
 	fileTime = 5 * time.Minute
-	// keepTime of sound are kept, which takes some 90 MB.
-	keepTime = 30 * time.Minute
-	// atOnce sounds are got, and a customer's take a quarter of that at most.
-	atOnce = 16
+	// maxWaiting sounds of one customer may wait for a turn.
+	maxWaiting = 1000
+)
+
+var (
+	errTooLarge = fmt.Errorf("it is larger than the limit of %d MiB", maxFile>>20)
+	errBusy     = errors.New("too many of this customer's sounds are being made or fetched at once")
 )
 
 // Config is what a Library needs.
 type Config struct {
 	// Client fetches files. Customers choose their addresses, so it must refuse those that are not theirs to ask.
-	Client *http.Client
-	Speech Speech
-	Clock  clockwork.Clock
-	Logger hclog.Logger
+	Client  *http.Client
+	Speech  Speech
+	Workers *isolate.Workers
+	Clock   clockwork.Clock
+	Logger  hclog.Logger
 }
 
 // Library has sounds. It is safe for concurrent use.
 type Library struct {
 	config  Config
 	getting singleflight.Group
-	turns   turns
-	decodes chan struct{} // of size 1: audio has to keep its processors
-
-	mu     sync.Mutex
-	byKey  map[string]*list.Element
-	recent list.List // of *kept, the last used first
-	length time.Duration
-}
-
-type kept struct {
-	key    string
-	sound  prompt.Recording
-	length time.Duration
-	until  time.Time // zero: for good
+	// A sound has one of the turns until it is decoded, so that a customer's slow server holds up no other customer.
+	// A large file needs one of largeTurns too, which bounds the memory for files.
+	turns, largeTurns *quota.Turns[store.CustomerID]
+	cache             *cache
+	playing           *playing
 }
 
 // New makes an empty one.
 func New(c Config) *Library {
-	return &Library{config: c, byKey: map[string]*list.Element{}, decodes: make(chan struct{}, 1), turns: turns{all: make(chan struct{}, atOnce), own: map[store.CustomerID]*share{}}}
+	return &Library{config: c, cache: newCache(), playing: newPlaying(),
+		turns:      quota.NewTurns[store.CustomerID](quota.Limits{Running: 32, RunningEach: 4, WaitingEach: maxWaiting}),
+		largeTurns: quota.NewTurns[store.CustomerID](quota.Limits{Running: 4, RunningEach: 1, WaitingEach: maxWaiting})}
 }
+
+// source starts to fetch or make a file. size is -1 if it is not known. Close reports a failure at the file's end.
+type source func(context.Context) (file io.ReadCloser, size int64, err error)
 
 // File is the sound at a URL, for a customer.
 func (l *Library) File(ctx context.Context, customer store.CustomerID, address *url.URL) (prompt.Recording, error) {
-	sound, err := l.get(ctx, customer, "file "+string(customer)+" "+address.String(), address.Path, fileTime, func(ctx context.Context) ([]byte, error) {
+	key := "file " + string(customer) + " " + address.String()
+	sound, err := l.get(ctx, customer, key, address.Path, fileTime, func(ctx context.Context) (io.ReadCloser, int64, error) {
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		return download(l.config.Client, req)
 	})
@@ -83,47 +87,38 @@ func (l *Library) File(ctx context.Context, customer store.CustomerID, address *
 	return sound, nil
 }
 
-func download(client *http.Client, req *http.Request) ([]byte, error) {
+func download(client *http.Client, req *http.Request) (io.ReadCloser, int64, error) {
 	res, err := client.Do(req)
 	if told := (*url.Error)(nil); errors.As(err, &told) {
-		return nil, told.Err // without the URL, which may have a secret in it
+		return nil, 0, told.Err // without the URL, which may have a secret in it
 	} else if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	defer res.Body.Close()
 	if res.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("the server answered %d %s", res.StatusCode, http.StatusText(res.StatusCode))
+		res.Body.Close()
+		return nil, 0, fmt.Errorf("the server answered %d %s", res.StatusCode, http.StatusText(res.StatusCode))
 	}
-	return readFile(res.Body)
+	return res.Body, res.ContentLength, nil
 }
 
-func readFile(from io.Reader) ([]byte, error) {
-	content, err := io.ReadAll(io.LimitReader(from, maxFile+1))
-	if len(content) > maxFile {
-		return nil, fmt.Errorf("it has more than %d MiB", maxFile>>20)
-	}
-	return content, err
-}
-
-// get gives what is kept, or has the file read: once for all who want it now.
-func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name string, lasts time.Duration, read func(context.Context) ([]byte, error)) (prompt.Recording, error) {
-	if sound, has := l.find(key); has {
+// get returns a cached sound, or loads it: once for all who want it now. It is cached for the time that it lasts; 0 is for good.
+func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name string, lasts time.Duration, open source) (prompt.Recording, error) {
+	if sound, has := l.cache.find(key, l.config.Clock.Now()); has {
 		return sound, nil
 	}
 	got := l.getting.DoChan(key, func() (any, error) {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), getTime)
-		defer cancel()
-		k := &kept{key: key}
-		err := contain.Do("sound", l.config.Logger, func() error {
-			return l.turns.take(ctx, customer, func() error { return l.load(ctx, k, name, read) })
+		e := &entry{customer: customer, key: key}
+		err := contain.Do("sound", l.config.Logger, func() (err error) {
+			e.sound, err = l.load(context.WithoutCancel(ctx), customer, name, open)
+			return err
 		})
 		if lasts > 0 {
-			k.until = l.config.Clock.Now().Add(lasts)
+			e.expires = l.config.Clock.Now().Add(lasts)
 		}
 		if err == nil {
-			l.keep(k)
+			l.cache.add(e)
 		}
-		return k.sound, err
+		return e.sound, err
 	})
 	select {
 	case r := <-got:
@@ -133,57 +128,55 @@ func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name 
 	}
 }
 
-func (l *Library) load(ctx context.Context, into *kept, name string, read func(context.Context) ([]byte, error)) error {
-	content, err := read(ctx)
+func (l *Library) load(ctx context.Context, customer store.CustomerID, name string, open source) (sound prompt.Recording, err error) {
+	ctx, cancel := context.WithTimeout(ctx, getTime+decodeTime)
+	defer cancel()
+	fetching, stop := context.WithTimeout(ctx, getTime)
+	defer stop()
+	done, err := l.turns.Wait(fetching, customer)
 	if err != nil {
-		return err
+		return sound, errBusy
 	}
-	if len(content) > smallFile {
-		l.decodes <- struct{}{}
-		defer func() { <-l.decodes }()
-	}
-	sound, err := soundfile.Decode(name, content, longest)
+	defer done()
+	file, size, err := open(fetching)
 	if err != nil {
-		return fmt.Errorf("the file %w", err)
+		return sound, err
 	}
-	into.sound, into.length = prompt.NewRecording(sound.At(prompt.Wideband, false).PCM(), prompt.Wideband), max(sound.Duration(), time.Second)
-	return nil
+	content, doneWithLarge, err := l.read(fetching, customer, file, size)
+	defer doneWithLarge()
+	if closing := file.Close(); err == nil {
+		err = closing
+	}
+	if err != nil {
+		return sound, err
+	}
+	conversion := soundfile.Conversion{Name: name, Longest: longest, Rate: prompt.Wideband}
+	converted, err := soundfile.Convert(ctx, l.config.Workers, string(customer), conversion, content)
+	if err != nil {
+		return sound, err
+	}
+	return l.playing.find(customer, prompt.NewRecording(converted.PCM, prompt.Wideband)), nil
 }
 
-// smallFile is one that is decoded in a moment, in bytes. It does not wait for large ones.
-const smallFile = 512 << 10
-
-func (l *Library) find(key string) (prompt.Recording, bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	e := l.byKey[key]
-	if e == nil {
-		return prompt.Recording{}, false
+// read reads a file. The rest of a large one waits for a turn, which lasts until done is called, also after an error.
+func (l *Library) read(ctx context.Context, customer store.CustomerID, file io.Reader, size int64) (content []byte, done func(), err error) {
+	done = func() {}
+	if size > maxFile {
+		return nil, done, errTooLarge
 	}
-	k := e.Value.(*kept)
-	if !k.until.IsZero() && l.config.Clock.Now().After(k.until) {
-		l.forget(e)
-		return prompt.Recording{}, false
+	if content, err = io.ReadAll(io.LimitReader(file, smallFile+1)); err != nil || len(content) <= smallFile {
+		return content, done, err
 	}
-	l.recent.MoveToFront(e)
-	return k.sound, true
-}
-
-func (l *Library) keep(k *kept) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if old := l.byKey[k.key]; old != nil {
-		l.forget(old)
+	turn, err := l.largeTurns.Wait(ctx, customer)
+	if err != nil {
+		return nil, done, errBusy
 	}
-	l.byKey[k.key] = l.recent.PushFront(k)
-	for l.length += k.length; l.length > keepTime; {
-		l.forget(l.recent.Back())
+	if size < 0 {
+		size = maxFile
 	}
-}
-
-// forget is called with the lock held.
-func (l *Library) forget(e *list.Element) {
-	k := l.recent.Remove(e).(*kept)
-	delete(l.byKey, k.key)
-	l.length -= k.length
+	all := bytes.NewBuffer(append(make([]byte, 0, size+1+bytes.MinRead), content...))
+	if _, err = all.ReadFrom(io.LimitReader(file, int64(maxFile+1-len(content)))); all.Len() > maxFile {
+		err = errTooLarge
+	}
+	return all.Bytes(), turn, err
 }

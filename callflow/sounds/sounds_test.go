@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -26,6 +27,11 @@ func serving(t *testing.T) (l *Library, address *url.URL, clock *clockwork.FakeC
 		switch r.URL.Path {
 		case "/gone":
 			http.NotFound(w, r)
+		case "/large":
+			w.Header().Set("Content-Length", "40000000")
+		case "/endless":
+			for _, err := w.Write(make([]byte, 1<<20)); err == nil; _, err = w.Write(make([]byte, 1<<20)) {
+			}
 		case "/page":
 			w.Write([]byte("<html>"))
 		default:
@@ -37,7 +43,7 @@ func serving(t *testing.T) (l *Library, address *url.URL, clock *clockwork.FakeC
 	if address, _ = url.Parse(server.URL); err != nil {
 		t.Fatal(err)
 	}
-	return New(Config{Client: server.Client(), Speech: speech, Clock: clock, Logger: hclog.NewNullLogger()}), address, clock, asked
+	return New(Config{Client: server.Client(), Speech: speech, Workers: isolate.NewWorkers(hclog.NewNullLogger()), Clock: clock, Logger: hclog.NewNullLogger()}), address, clock, asked
 }
 
 func TestTextIsSpokenOnce(t *testing.T) {
@@ -64,9 +70,30 @@ func TestFileIsKeptForAWhile(t *testing.T) {
 		clock.Advance(fileTime * 2 / 3)
 	}
 	address.RawQuery = "token=secret"
-	for path, want := range map[string]string{"gone": "404 Not Found", "page": "the file "} {
+	for path, want := range map[string]string{"gone": "404 Not Found", "page": "the file ", "large": "limit of 32 MiB", "endless": "limit of 32 MiB"} {
 		if _, err := l.File(t.Context(), "acme", address.JoinPath(path)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: %v", path, err)
+		}
+	}
+}
+
+func TestTextOfDigitsIsRefusedBeforeItIsSpoken(t *testing.T) {
+	l, _, _, asked := serving(t)
+	_, err := l.Say(t.Context(), "acme", strings.Repeat("7", 4000), "", "")
+	if err == nil || !strings.Contains(err.Error(), "the limit is 800") || len(asked) > 0 {
+		t.Errorf("%v, after %d requests", err, len(asked))
+	}
+}
+
+func TestSpeechCommandThatDoesNotEndIsKilled(t *testing.T) {
+	for command, want := range map[string]string{"yes": "limit of 32 MiB", "false": "has failed for the language en"} {
+		speech, err := NewSpeech(command, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		l := New(Config{Speech: speech, Clock: clockwork.NewFakeClock(), Logger: hclog.NewNullLogger()})
+		if _, err := l.Say(t.Context(), "acme", "Hello", "", ""); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", command, err)
 		}
 	}
 }

@@ -8,12 +8,15 @@ import (
 	"errors"
 	"fmt"
 	"html"
+	"io"
 	"net/http"
 	"net/url"
 	"os/exec"
 	"regexp"
 	"strings"
+	"unicode"
 
+	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -50,6 +53,16 @@ var (
 	errNoSpeech = errors.New("this node cannot speak; its operator has to name a command or server in the setting speech")
 )
 
+// maxDigits keeps a text within the longest sound: each digit is a word or two.
+const maxDigits = 800
+
+func onlyDigits(r rune) rune {
+	if unicode.IsDigit(r) {
+		return '0'
+	}
+	return -1
+}
+
 // Say is a text as it is spoken. Of SSML, the words are.
 func (l *Library) Say(ctx context.Context, customer store.CustomerID, text, language, voice string) (prompt.Recording, error) {
 	if !word.MatchString(language) || !word.MatchString(voice) {
@@ -58,8 +71,12 @@ func (l *Library) Say(ctx context.Context, customer store.CustomerID, text, lang
 	if strings.HasPrefix(strings.TrimSpace(text), "<speak") {
 		text = html.UnescapeString(markup.ReplaceAllString(text, " "))
 	}
+	if digits := len(strings.Map(onlyDigits, text)); digits > maxDigits {
+		return prompt.Recording{}, fmt.Errorf("speak: the text has %d digits, and the limit is %d; say it in parts", digits, maxDigits)
+	}
 	language = cmp.Or(language, "en")
-	sound, err := l.get(ctx, customer, strings.Join([]string{"speech", string(customer), language, voice, text}, " "), "speech.wav", 0, func(ctx context.Context) ([]byte, error) {
+	key := strings.Join([]string{"speech", string(customer), language, voice, text}, " ")
+	sound, err := l.get(ctx, customer, key, "speech.wav", 0, func(ctx context.Context) (io.ReadCloser, int64, error) {
 		return l.config.Speech.make(ctx, text, language, voice)
 	})
 	if err != nil {
@@ -68,12 +85,12 @@ func (l *Library) Say(ctx context.Context, customer store.CustomerID, text, lang
 	return sound, nil
 }
 
-func (s Speech) make(ctx context.Context, text, language, voice string) ([]byte, error) {
+func (s Speech) make(ctx context.Context, text, language, voice string) (io.ReadCloser, int64, error) {
 	switch {
 	case s.server != nil:
 		return s.ask(ctx, text, voice)
 	case s.command == nil:
-		return nil, errNoSpeech
+		return nil, 0, errNoSpeech
 	}
 	names := strings.NewReplacer("{language}", strings.ToLower(language), "{voice}", voice)
 	var args []string
@@ -81,27 +98,46 @@ func (s Speech) make(ctx context.Context, text, language, voice string) ([]byte,
 		args = append(args, names.Replace(arg))
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	command := exec.CommandContext(ctx, s.command[0], args...)
 	command.Stdin = strings.NewReader(text)
 	out, err := command.StdoutPipe()
 	if err == nil {
-		err = command.Start()
+		err = isolate.StartInBackground(command)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("start the speech command: %w", err)
-	}
-	file, unread := readFile(out)
-	if unread != nil {
 		cancel()
+		return nil, 0, fmt.Errorf("start the speech command: %w", err)
 	}
-	if err := cmp.Or(unread, command.Wait()); err != nil {
-		return nil, fmt.Errorf("the speech command has failed for the language %s: %w", language, err)
-	}
-	return file, nil
+	return &commandOutput{out: out, command: command, kill: cancel, language: language}, -1, nil
 }
 
-func (s Speech) ask(ctx context.Context, text, voice string) ([]byte, error) {
+// commandOutput is the file that a speech command writes.
+type commandOutput struct {
+	out      io.Reader
+	command  *exec.Cmd
+	kill     func()
+	language string
+	whole    bool // it was read to its end
+}
+
+func (c *commandOutput) Read(p []byte) (n int, err error) {
+	n, err = c.out.Read(p)
+	c.whole = err == io.EOF
+	return n, err
+}
+
+func (c *commandOutput) Close() error {
+	defer c.kill()
+	if !c.whole {
+		c.kill()
+	}
+	if err := c.command.Wait(); err != nil {
+		return fmt.Errorf("the speech command has failed for the language %s: %w", c.language, err)
+	}
+	return nil
+}
+
+func (s Speech) ask(ctx context.Context, text, voice string) (io.ReadCloser, int64, error) {
 	fields := map[string]string{"response_format": "wav"}
 	for name, values := range s.server.Query() {
 		fields[name] = values[0]
@@ -114,14 +150,14 @@ func (s Speech) ask(ctx context.Context, text, voice string) ([]byte, error) {
 	address.RawQuery = ""
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), bytes.NewReader(body))
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	if req.Header.Set("Content-Type", "application/json"); s.key != "" {
 		req.Header.Set("Authorization", "Bearer "+s.key)
 	}
-	file, err := download(http.DefaultClient, req)
+	file, size, err := download(http.DefaultClient, req)
 	if err != nil {
-		return nil, fmt.Errorf("ask the speech server: %w", err)
+		return nil, 0, fmt.Errorf("ask the speech server: %w", err)
 	}
-	return file, nil
+	return file, size, nil
 }

@@ -38,6 +38,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
+	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/link"
@@ -83,6 +84,7 @@ type Node struct {
 	archive    *recording.Archive
 	webhooks   *webhook.Deliverer
 	events     *events.Hub
+	parsers    *isolate.Workers
 	outward    *http.Transport // to the programs of customers
 	host       *conference.Host
 	voices     *link.Hub // nil: there are no other nodes, or they mix its callers
@@ -215,6 +217,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		Prompts: prompts, Dialogue: dialogue.DefaultConfig(), Country: s.country, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses,
 		MediaTimeout: n.config.MediaTimeout, StorePatience: n.config.StorePatience, Tracer: n.tracer, Clock: n.clock, Logger: n.logger.Named("call"),
 	}
+	n.parsers = isolate.NewWorkers(n.logger.Named("isolate"))
 	n.trunks = trunk.NewBook(n.reader, n.clock)
 	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
 	calls.Dial, calls.Trunks, calls.Carriers = n.dial, n.trunks, n.desk

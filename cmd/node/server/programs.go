@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/webhook"
+	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/sounds"
@@ -48,7 +49,9 @@ func (n *Node) programs(s settings) program.Config {
 		IdleConnTimeout: 4 * time.Second}
 	return program.Config{Check: reach.CheckURL, Dial: reach.Dial, Clock: n.clock, Logger: n.logger.Named("program"),
 		Client: &http.Client{Transport: n.outward, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
-		Sounds: sounds.New(sounds.Config{Client: &http.Client{Transport: n.outward}, Speech: s.speech, Clock: n.clock, Logger: n.logger.Named("program")})}
+		Audio:  audiostream.NewIntake(n.parsers),
+		Sounds: sounds.New(sounds.Config{Client: &http.Client{Transport: n.outward}, Speech: s.speech, Workers: n.parsers,
+			Clock: n.clock, Logger: n.logger.Named("program")})}
 }
 
 // sendVoiceMail sends a message to one of the customer's people. Other addresses would let customers send mail to anybody.

@@ -1,0 +1,55 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// turnTime is how long a request waits for its turn.
+const turnTime = 2 * time.Minute
+
+// turns bound the requests that take much memory or processor time. The operator counts as one more customer.
+type turns struct {
+	uploads   lane // from before the body is read until the answer is written
+	workbooks lane // while one is made
+}
+
+func newTurns() turns {
+	return turns{
+		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64}),
+		workbooks: newLane("workbooks", quota.Limits{Running: 2, RunningEach: 1, WaitingEach: 16}),
+	}
+}
+
+// lane is the queue for one kind of request.
+type lane struct {
+	kind   string
+	limits quota.Limits
+	turns  *quota.Turns[store.CustomerID]
+}
+
+func newLane(kind string, l quota.Limits) lane {
+	return lane{kind, l, quota.NewTurns[store.CustomerID](l)}
+}
+
+// wait blocks until it is the turn of the caller's customer, which lasts until done is called.
+func (l lane) wait(ctx context.Context) (done func(), refusal huma.StatusError) {
+	ctx, cancel := context.WithTimeout(ctx, turnTime)
+	defer cancel()
+	done, err := l.turns.Wait(ctx, callerOf(ctx).scope.CustomerID)
+	switch {
+	case errors.Is(err, quota.ErrShare):
+		return nil, problem(http.StatusTooManyRequests, "%d of your %s are waiting at this node, which is the limit; send them one after the other",
+			l.limits.WaitingEach, l.kind)
+	case err != nil:
+		return nil, problem(http.StatusServiceUnavailable, "the request has waited for %v behind other %s; try again later", turnTime, l.kind)
+	}
+	return done, nil
+}
