@@ -75,7 +75,7 @@ func (s *Service) authorizeCall(ctx context.Context, p store.Participant, accoun
 	connects := half // two telephones, which are in none of the account's conferences
 	p.CalledOut, p.Currency, p.Steady = true, account.Currency, store.Steady(p.JoinedAt)
 	share := s.policy.Share
-	if first, err := tabOf(p).cost(share); half && err == nil && account.Funds() < little*first {
+	if first, err := tabOf(p).cost(share); half && err == nil && min(account.Funds(), account.Calls.ADay) < little*first {
 		share = narrow(s.policy).Share
 	} else {
 		half = false
@@ -153,6 +153,7 @@ func (s *Service) beginCall(ctx context.Context, p store.Participant, account st
 		return s.store.BeginCall(ctx, p, amount, account.Calls)
 	})
 	if err == nil {
+		s.noteSpend(p, shares[0])
 		return shares[0], nil
 	}
 	if !store.Answered(err) && !errors.Is(err, store.ErrNotAsked) {
@@ -183,7 +184,7 @@ func (s *Stay) become(ctx context.Context, p store.Participant) {
 	if s.unpaid {
 		return
 	}
-	if err := s.service.store.TakeStay(ctx, p, reserved); err != nil {
+	if err := s.service.store.TakeStay(ctx, reserving(p, reserved), reserved); err != nil {
 		s.service.logger.Warn("the store could not be told what has become of a call", "participant", p.ID, "error", err)
 	}
 }
@@ -221,15 +222,15 @@ func (s *Stay) secure(ctx context.Context, p store.Participant, lasted time.Dura
 		if beyond(err, total) {
 			continue
 		}
-		err = s.extend(ctx, Action{Total: total})
-		if err != nil && !store.Answered(err) && s.service.journal != nil && s.extendOffline(ctx, total) {
+		err = s.extend(ctx, p, total)
+		if err != nil && !store.Answered(err) && s.service.journal != nil && s.extendOffline(ctx, p, total) == nil {
 			err = nil
 		}
 		if err == nil {
 			s.extended(total)
 			return nil
 		}
-		if !errors.Is(err, store.ErrInsufficientFunds) {
+		if !noMoney(err) {
 			return err
 		}
 	}

@@ -16,11 +16,15 @@ const person, shown = "4989123456", "498955500"
 // callWorld is one whose account may call, at 0.05 a minute.
 func callWorld(t *testing.T, balance money.Amount) *world {
 	w := newWorld(t, openSQLite(t), byMinute, balance, 0)
+	w.allowCalls()
+	return w
+}
+
+func (w *world) allowCalls() {
 	rate := byMinute
 	rate.TariffID, rate.Service, rate.PerMinute = w.account.TariffID, store.ServiceOutgoing, money.MustParse("0.05")
-	w.must(w.db.PutRate(t.Context(), rate))
+	w.must(w.db.PutRate(w.t.Context(), rate))
 	w.limit(store.AccountEdit{CallsTo: &[]string{"49"}, CallsPrice: new(money.Unit), CallsAtOnce: new(2), CallsADay: new(100 * money.Unit)})
-	return w
 }
 
 func (w *world) limit(e store.AccountEdit) {

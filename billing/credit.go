@@ -26,6 +26,7 @@ type Credit struct {
 	limit  money.Amount // at the site, of accounts that have no sum of their own
 	copied func() time.Time
 	clock  clockwork.Clock
+	spend  *recentSpend
 
 	mu       sync.Mutex
 	parts    int // the site's sums are divided into so many, of which this node has one; 0: it has none
@@ -51,7 +52,9 @@ type promise struct {
 // limit is for accounts that have no sum of their own; of 0 it gives them none. copied says of
 // when the copy's balances are.
 func NewCredit(limit money.Amount, copied func() time.Time, clock clockwork.Clock) *Credit {
-	return &Credit{limit: limit, copied: copied, clock: clock, parts: 1, promises: map[store.ParticipantID]*promise{}, owed: map[store.AccountID]owed{}}
+	return &Credit{limit: limit, copied: copied, clock: clock, parts: 1,
+		promises: map[store.ParticipantID]*promise{}, owed: map[store.AccountID]owed{},
+		spend: &recentSpend{copied: copied, accounts: map[store.AccountID][]spendEntry{}}}
 }
 
 // Divide lets the node use one of so many parts from now on; 0: none. What it has promised
@@ -152,6 +155,9 @@ func (c *Credit) sweep() {
 func (c *Credit) reserved(id store.ParticipantID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if p := c.promises[id]; p != nil {
+		c.spend.told(p.account, id, c.clock.Now())
+	}
 	c.set(id, promise{})
 }
 
@@ -162,6 +168,9 @@ func (c *Credit) ended(id store.ParticipantID, cost money.Amount) {
 	if p := c.promises[id]; p != nil {
 		end := *p
 		end.amount = min(p.amount, max(cost-p.known, 0))
+		if end.amount == 0 { // the promise is dropped, so Told will not find it
+			c.spend.told(p.account, id, c.clock.Now())
+		}
 		c.set(id, end)
 	}
 }
@@ -172,6 +181,7 @@ func (c *Credit) Told(id store.ParticipantID) {
 	defer c.mu.Unlock()
 	if p := c.promises[id]; p != nil {
 		p.told = c.clock.Now()
+		c.spend.told(p.account, id, p.told)
 	}
 }
 

@@ -13,6 +13,8 @@
 //	takeover.go               stays of calls that another node goes on with
 //	external.go               an external billing, by RADIUS
 //	calls.go                  calls to the outside, and what accounts may spend on them
+//	daily.go                  the daily limit of such calls
+//	free.go                   calls that no carrier charges for, and referred ones
 //	ledger.go                 top-ups and corrections
 //
 // Package rating calculates prices; docs/billing.md has examples. A stay keeps the prices that

@@ -20,17 +20,15 @@ type reservation struct {
 	account store.Account
 	total   money.Amount
 	known   money.Amount // of total, what is reserved already
+	spend   money.Amount // what it takes of the daily limit
 	begins  bool         // the stay takes a seat, or a call, too
 }
 
 // need is what the reservation takes of the account.
 func (r reservation) need() store.Allowance {
-	need := store.Allowance{Money: r.total - r.known}
+	need := store.Allowance{Money: r.total - r.known, Spend: r.spend}
 	if r.begins && r.stay.Places > 0 {
 		need.Seats = 1
-	}
-	if r.stay.CalledOut {
-		need.Spend = need.Money
 	}
 	if r.stay.CalledOut && r.begins {
 		need.Calls = 1
@@ -68,7 +66,7 @@ type beginning func(context.Context, store.Participant, money.Amount) error
 func (s *Service) reserveFirst(ctx context.Context, p store.Participant, account store.Account, shares []money.Amount,
 	begin beginning,
 ) (left []money.Amount, err error) {
-	if s.fromLease(ctx, reservation{stay: p, account: account, total: shares[0], begins: true}) {
+	if s.fromLease(ctx, reservation{stay: p, account: account, total: shares[0], spend: spendOf(p, shares[0]), begins: true}) {
 		return shares, nil
 	}
 	var ended <-chan struct{} // taken before the store is asked: they may arrive just after its refusal
@@ -100,7 +98,7 @@ func delivered(ctx context.Context, charges <-chan struct{}) bool {
 func (s *Service) firstAtStore(ctx context.Context, p store.Participant, shares []money.Amount, begin beginning) (left []money.Amount, err error) {
 	for len(shares) > 0 {
 		err = s.atStore(ctx, p.AccountID, func() error { return begin(ctx, p, shares[0]) })
-		if !errors.Is(err, store.ErrInsufficientFunds) && !errors.Is(err, store.ErrCallsADay) {
+		if !noMoney(err) {
 			break
 		}
 		for shares = shares[1:]; len(shares) > 0 && beyond(err, shares[0]); {

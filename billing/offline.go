@@ -52,27 +52,42 @@ func (s *Service) beginOffline(ctx context.Context, p store.Participant, account
 	return 0, ErrOfflineCredit
 }
 
-// extendOffline promises the stay more on this node's own word, and says whether it
-// could. A store that said that the money is used up and then fails gives no credit.
-func (s *Stay) extendOffline(ctx context.Context, total money.Amount) bool {
-	if s.usedUp {
-		return false
+// extendOffline promises the stay total on this node's own word, to go on as p. The error says why not. A store that
+// said that the money is used up and then fails gives no credit.
+func (s *Stay) extendOffline(ctx context.Context, p store.Participant, total money.Amount) error {
+	if s.refusal != nil {
+		return s.refusal
 	}
-	account := s.Account
+	account, credit := s.Account, s.service.credit
 	if now, err := s.service.store.Account(ctx, store.Scope{}, account.ID); err == nil {
 		account = now
 	}
-	had := s.meter.Reserved()
-	if account.Blocked || !s.service.credit.grant(account, s.Participant.ID, total, s.known) {
-		return false
+	if account.Blocked {
+		return ErrOfflineCredit
 	}
-	if err := s.service.journal.RecordStay(ctx, s.Participant, total, s.known); err != nil {
-		s.service.logger.Error("offline credit refused: the journal cannot record it", "participant", s.Participant.ID, "error", err)
-		s.service.credit.grant(account, s.Participant.ID, had, s.known)
-		return false
+	had := s.meter.Reserved()
+	spend := spendOf(p, total) - spendOf(s.Participant, had)
+	if spend > 0 {
+		left, err := s.service.dailyLeft(ctx, account)
+		if err != nil {
+			return ErrOfflineCredit
+		}
+		if !credit.spend.take(p, spend, left) {
+			return store.ErrCallsADay
+		}
+	}
+	if !credit.grant(account, p.ID, total, s.known) {
+		credit.spend.giveBack(p, spend)
+		return ErrOfflineCredit
+	}
+	if err := s.service.journal.RecordStay(ctx, s.holding(p, total), total, s.known); err != nil {
+		s.service.logger.Error("offline credit refused: the journal cannot record it", "participant", p.ID, "error", err)
+		credit.grant(account, p.ID, had, s.known)
+		credit.spend.giveBack(p, spend)
+		return ErrOfflineCredit
 	}
 	s.goneOffline()
-	return true
+	return nil
 }
 
 // goneOffline counts a stay once that lives by more than the store has reserved.

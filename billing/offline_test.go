@@ -61,6 +61,7 @@ type island struct {
 	journal *journal.Journal
 	credit  *Credit
 	copy    store.Account
+	spent   money.Amount // in the copy
 	copied  time.Time
 	leases  atomic.Pointer[lease.Keeper] // nil: there are none
 }
@@ -78,8 +79,16 @@ func (c localCopy) Account(ctx context.Context, s store.Scope, id store.AccountI
 	return c.Store.Account(ctx, s, id)
 }
 
+func (c localCopy) CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error) {
+	if c.island.flaky.away.Load() {
+		return c.island.spent, nil
+	}
+	return c.Store.CallSpending(ctx, id)
+}
+
 // catalogue is what billing reads.
 type catalogue interface {
+	CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error)
@@ -99,6 +108,9 @@ func newIsland(t tester, db *sqlstore.Store, dir string, balance, limit money.Am
 func (i *island) refresh() {
 	i.clock.Advance(time.Microsecond) // later than what was told
 	i.copy, i.copied = i.state(i.account.ID), i.clock.Now()
+	var err error
+	i.spent, err = i.db.CallSpending(context.Background(), i.account.ID)
+	i.must(err)
 }
 
 // live starts the service and its journal, with what an earlier run has left.

@@ -33,6 +33,8 @@ type Store interface {
 	TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error
 	RefuseStay(ctx context.Context, p store.Participant) error
 	ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error
+	ExtendCalledStay(ctx context.Context, id store.ParticipantID, total, conferencing money.Amount) error
+	CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error)
 	TakeStay(ctx context.Context, p store.Participant, total money.Amount) error
 	SettleStay(ctx context.Context, x store.XDR) (settled bool, err error)
 	XDR(ctx context.Context, s store.Scope, id store.ParticipantID) (store.XDR, error)

@@ -25,7 +25,8 @@ type Stay struct {
 	offline     bool         // it has gone on beyond what the store has reserved
 	known       money.Amount // what the store has reserved, for sure
 	closed      bool         // somebody has settled it who thought that this node was lost
-	usedUp      bool         // the store said last that there is no more
+	refusal     error        // the store's, if it said last that there is no more
+	limited     bool         // the daily limit has refused the last extension
 	inbound     store.Score  // for the record
 	outbound    store.Score
 	half        bool      // it is one of two calls that end together
@@ -61,11 +62,13 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	for {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
-			s.countOffline(now)
+			if s.countOffline(now); a.Kind == End && s.limited {
+				s.service.alarm(ctx, s.Account, s.Participant.Caller, store.ErrCallsADay)
+			}
 			return a
 		}
 		if !beyond(err, a.Total) {
-			err = s.extend(ctx, a)
+			err = s.extend(ctx, s.Participant, a.Total)
 		}
 		if errors.Is(err, store.ErrClosed) {
 			err = s.goOnClosed(ctx, a)
@@ -73,8 +76,8 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 		switch {
 		case err == nil:
 			s.extended(a.Total)
-		case errors.Is(err, store.ErrInsufficientFunds):
-			s.usedUp = true
+		case noMoney(err):
+			s.refusal, s.limited = err, errors.Is(err, store.ErrCallsADay)
 			s.meter.Refused(now)
 		default:
 			s.service.logger.Warn("reservation not extended", "participant", s.Participant.ID, "error", err)
@@ -82,6 +85,9 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 		}
 	}
 }
+
+// DailyLimit reports whether the account's daily limit of calls, and not its funds, keeps the stay from going on.
+func (s *Stay) DailyLimit() bool { return s.limited }
 
 // goOnClosed lets a stay go on that somebody has settled because its node was thought to be lost.
 // Its record is provisional, and is corrected when the stay ends. No more can be reserved for it
@@ -97,15 +103,25 @@ func (s *Stay) goOnClosed(ctx context.Context, a Action) error {
 		s.closed = true
 		s.service.logger.Warn("stay goes on, although it was settled for this node: its record will be corrected", "participant", s.Participant.ID, "account", account.ID)
 	}
-	charged, err := s.charged(ctx)
-	if err == nil && account.Funds() < a.Total-charged {
+	charged, spent, err := s.charged(ctx)
+	switch {
+	case err != nil:
+		return err
+	case account.Funds() < a.Total-charged:
 		return store.ErrInsufficientFunds
+	case !s.Participant.CalledOut:
+		return nil
+	}
+	left, err := s.service.dailyLeft(ctx, account)
+	if err == nil && left < spendOf(s.Participant, a.Total)-spent {
+		return store.ErrCallsADay
 	}
 	return err
 }
 
-// charged is what was charged for the stay, and its voice call, when it was settled.
-func (s *Stay) charged(ctx context.Context) (sum money.Amount, err error) {
+// charged is what was charged for the stay, and its voice call, when it was settled; spent is the part for a call to
+// the outside.
+func (s *Stay) charged(ctx context.Context) (sum, spent money.Amount, err error) {
 	for _, id := range []store.ParticipantID{s.Participant.ID, s.Participant.Leg.ID} {
 		if id == "" {
 			continue
@@ -115,17 +131,19 @@ func (s *Stay) charged(ctx context.Context) (sum money.Amount, err error) {
 			continue // it was settled before it had a voice call
 		}
 		if err != nil {
-			return 0, err
+			return 0, 0, err
 		}
-		sum += x.Amount
+		if sum += x.Amount; x.Service == store.ServiceOutgoing {
+			spent += x.Amount
+		}
 	}
-	return sum, nil
+	return sum, spent, nil
 }
 
 // extended: the store has reserved total, or has closed the stay, and the money is there.
 func (s *Stay) extended(total money.Amount) {
 	s.meter.Extended(total)
-	s.known, s.usedUp = total, false
+	s.known, s.refusal, s.limited = total, nil, false
 	if s.service.credit != nil {
 		s.service.credit.reserved(s.Participant.ID)
 	}
@@ -133,35 +151,54 @@ func (s *Stay) extended(total money.Amount) {
 
 // failed: the store could not be asked. Then the credit decides, where there is one.
 func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
-	switch {
-	case s.service.journal == nil:
+	if s.service.journal == nil {
 		s.meter.Failed(now)
-	case s.extendOffline(ctx, a.Total):
-		s.meter.Extended(a.Total)
-	default:
-		s.meter.Refused(now)
+		return
 	}
+	err := s.extendOffline(ctx, s.Participant, a.Total)
+	if s.limited = errors.Is(err, store.ErrCallsADay); err != nil {
+		s.meter.Refused(now)
+		return
+	}
+	s.meter.Extended(a.Total)
 }
 
-func (s *Stay) extend(ctx context.Context, a Action) error {
-	if s.fromLease(ctx, a.Total) {
-		return nil
+// extend reserves total for the stay to go on as p, from a lease or at the store.
+func (s *Stay) extend(ctx context.Context, p store.Participant, total money.Amount) (err error) {
+	r := reservation{stay: s.holding(p, total), total: total, known: s.known}
+	r.spend = max(spendOf(p, total)-spendOf(s.Participant, s.known), 0)
+	if !s.fromLease(ctx, r) {
+		err = s.service.atStore(ctx, s.Account.ID, func() error {
+			ctx, cancel := context.WithTimeout(ctx, extendTime)
+			defer cancel()
+			if conferencing := r.stay.ReservedConferencing; conferencing > 0 {
+				return s.service.store.ExtendCalledStay(ctx, p.ID, total, conferencing)
+			}
+			return s.service.store.ExtendReservation(ctx, p.ID, total)
+		})
 	}
-	return s.service.atStore(ctx, s.Account.ID, func() error {
-		ctx, cancel := context.WithTimeout(ctx, extendTime)
-		defer cancel()
-		return s.service.store.ExtendReservation(ctx, s.Participant.ID, a.Total)
-	})
+	if err == nil {
+		s.service.noteSpend(p, r.spend)
+	}
+	return err
+}
+
+// holding is the stay's present record, with a reservation of total that is meant for it to go on as p.
+func (s *Stay) holding(p store.Participant, total money.Amount) store.Participant {
+	now := s.Participant
+	now.ReservedConferencing = reserving(p, total).ReservedConferencing
+	return now
 }
 
 // fromLease extends the stay from a lease, and reports whether it could. The store would not say whether it has closed
 // the stay; but a lease is used only while the account could pay for all of the stay once more.
-func (s *Stay) fromLease(ctx context.Context, total money.Amount) bool {
+func (s *Stay) fromLease(ctx context.Context, r reservation) bool {
 	if s.service.leases == nil || s.closed || s.unpaid || !s.service.leases.Wanted() {
 		return false
 	}
-	account, err := s.service.store.Account(ctx, store.Scope{}, s.Account.ID)
-	return err == nil && s.service.fromLease(ctx, reservation{stay: s.Participant, account: account, total: total, known: s.known})
+	var err error
+	r.account, err = s.service.store.Account(ctx, store.Scope{}, s.Account.ID)
+	return err == nil && s.service.fromLease(ctx, r)
 }
 
 // countOffline counts a stay once that lives by the offline allowance.

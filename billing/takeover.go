@@ -68,7 +68,7 @@ func (s *Service) Resume(ctx context.Context, st StayState, kept time.Time, at s
 	if stay.unpaid {
 		return stay, nil
 	}
-	if err := s.store.TakeStay(ctx, p, st.Reserved); err != nil {
+	if err := s.store.TakeStay(ctx, reserving(p, st.Reserved), st.Reserved); err != nil {
 		return stay, fmt.Errorf("record that the stay of participant %s goes on here: %w", p.ID, err)
 	}
 	s.logger.Info("stay taken over", "participant", p.ID, "account", p.AccountID, "term", p.IngressTerm, "reserved", st.Reserved)

@@ -24,7 +24,7 @@ func (s *Stay) Promise() string {
 }
 
 // Opens has a participant who has waited pay from now on. If there is no money for that, the error is
-// store.ErrInsufficientFunds, and the participant has to leave: it has only waited.
+// store.ErrInsufficientFunds or store.ErrCallsADay, and the participant has to leave: it has only waited.
 func (s *Stay) Opens(ctx context.Context, now time.Time) error {
 	if !s.Waits() {
 		return nil
@@ -40,7 +40,7 @@ func (s *Stay) Opens(ctx context.Context, now time.Time) error {
 	if s.unpaid {
 		return nil
 	}
-	if err := s.service.store.TakeStay(ctx, p, s.meter.Reserved()); err != nil {
+	if err := s.service.store.TakeStay(ctx, reserving(p, s.meter.Reserved()), s.meter.Reserved()); err != nil {
 		s.service.logger.Warn("the store could not be told since when a participant pays", "participant", p.ID, "error", err)
 	}
 	return nil

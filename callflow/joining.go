@@ -335,6 +335,7 @@ var refusals = []struct {
 	{billing.ErrBlocked, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrOfflineCredit, store.CauseFunds, prompt.NoFunds}, // so that the trace does not blame the balance
 	{store.ErrInsufficientFunds, store.CauseFunds, prompt.NoFunds},
+	{store.ErrCallsADay, store.CauseFunds, prompt.NoFunds},
 }
 
 // refusalOf is the release cause of a refusal.

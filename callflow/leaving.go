@@ -40,7 +40,11 @@ func (c *call) meter(now time.Time) {
 			c.seat.Say(prompt.FundsLow)
 		}
 	case billing.End:
-		c.step("funds", "used up", "")
+		why := ""
+		if c.stay.DailyLimit() {
+			why = store.ErrCallsADay.Error()
+		}
+		c.step("funds", "used up", why)
 		c.leave(store.CauseFunds, conference.Farewell(store.CauseFunds)...)
 	}
 }

@@ -33,6 +33,20 @@ const (
 	LeaseForgetful Fault = "lease-forgetful"
 	// LeaseKept: a node that has given a lease back goes on promising from it.
 	LeaseKept Fault = "lease-kept"
+	// DailyLimitUnchecked: a running call is extended beyond its account's daily limit.
+	DailyLimitUnchecked Fault = "daily-limit-unchecked"
+	// ReferUnchecked: sip:refer has numbers called whatever the operator allows, and whatever the account has.
+	ReferUnchecked Fault = "refer-unchecked"
+	// ClaimBelieved: a number that a caller only claims is called back.
+	ClaimBelieved Fault = "claim-believed"
+	// CallbackTaken: a callback number serves the telephones of any customer.
+	CallbackTaken Fault = "callback-taken"
+	// ForeignNumberShown: a call shows a number of another customer.
+	ForeignNumberShown Fault = "foreign-number-shown"
+	// EarlyMediaFree: a program gets the caller's audio and keys without answering the call.
+	EarlyMediaFree Fault = "early-media-free"
+	// SIPCallsUnchecked: calls to SIP users are made for any account, and have no record.
+	SIPCallsUnchecked Fault = "sip-calls-unchecked"
 	// MuteLate: who may not speak is heard for some two seconds after a move.
 	MuteLate Fault = "mute-late"
 	// EchoHeard: who speaks hears itself.

@@ -80,6 +80,9 @@ type Participant struct {
 	// call, and there is no conference.
 	CalledOut bool     `json:",omitzero"`
 	Carriage  Carriage `json:",omitzero"` // of that call
+	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
+	// of calls counts the rest.
+	ReservedConferencing money.Amount `json:",omitzero"`
 	// Opened is the conference as its focus has opened it, for a store that has not been told:
 	// it may still be in the focus's journal, or lost with its disk. Nil: it is not known, or was read from
 	// the store.

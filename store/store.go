@@ -350,8 +350,14 @@ type Usage interface {
 	TakeStay(ctx context.Context, p Participant, total money.Amount) error
 	// ExtendReservation raises what an open stay has reserved to total, so that
 	// repeating it adds nothing; a lower total changes nothing.
-	// ErrInsufficientFunds leaves it as it was; ErrClosed if the stay has ended.
+	// ErrInsufficientFunds leaves it as it was, and so does ErrCallsADay for a participant who was called;
+	// ErrClosed if the stay has ended.
 	ExtendReservation(ctx context.Context, id ParticipantID, total money.Amount) error
+	// ExtendCalledStay is ExtendReservation for a called participant in a conference. conferencing becomes its
+	// Participant.ReservedConferencing.
+	ExtendCalledStay(ctx context.Context, id ParticipantID, total, conferencing money.Amount) error
+	// CallSpending is how much of its daily limit an account has used: spent today, reserved by running calls, or leased.
+	CallSpending(ctx context.Context, id AccountID) (money.Amount, error)
 	// SettleStay ends a stay, in one transaction: the participant's LeftAt and
 	// Cause, its xDR, the ledger entry of its amount, the account's balance,
 	// and the reservation given back. Exactly the first call for an id has an

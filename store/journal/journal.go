@@ -34,6 +34,7 @@ type Store interface {
 	RecordStay(ctx context.Context, p store.Participant, total money.Amount) error
 	TakeStay(ctx context.Context, p store.Participant, total money.Amount) error
 	ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error
+	ExtendCalledStay(ctx context.Context, id store.ParticipantID, total, conferencing money.Amount) error
 	SettleStay(ctx context.Context, x store.XDR) (settled bool, err error)
 	PutRecording(ctx context.Context, r store.Recording) error
 	PutSegment(ctx context.Context, s store.RecordingSegment) error

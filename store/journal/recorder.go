@@ -218,7 +218,15 @@ func (j *Journal) TellCallLimit(ctx context.Context, customer store.CustomerID, 
 
 // ExtendReservation asks the store, as BeginStay does, and again if the stay was still in the journal.
 func (j *Journal) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
-	ask := func(ctx context.Context) error { return j.store.ExtendReservation(ctx, id, total) }
+	return j.extend(ctx, id, func(ctx context.Context) error { return j.store.ExtendReservation(ctx, id, total) })
+}
+
+// ExtendCalledStay asks the store, as ExtendReservation does.
+func (j *Journal) ExtendCalledStay(ctx context.Context, id store.ParticipantID, total, conferencing money.Amount) error {
+	return j.extend(ctx, id, func(ctx context.Context) error { return j.store.ExtendCalledStay(ctx, id, total, conferencing) })
+}
+
+func (j *Journal) extend(ctx context.Context, id store.ParticipantID, ask func(context.Context) error) error {
 	if err := j.guard.Do(ctx, ask); !errors.Is(err, store.ErrNotFound) {
 		return err
 	}

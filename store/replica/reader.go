@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
 )
 
 // Reads is what calls are decided by. The store and its copy have it.
@@ -23,6 +24,7 @@ type Reads interface {
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error)
+	CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error)
 	TokenByHash(ctx context.Context, hash string) (store.APIToken, error)
 	PromptsOf(ctx context.Context, c store.CustomerID) ([]store.Prompt, error)
 	PromptSound(ctx context.Context, id store.PromptID) ([]byte, error)
@@ -217,5 +219,12 @@ func (r *Reader) TariffNamed(ctx context.Context, idOrName string) (store.Tariff
 func (r *Reader) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.Page) ([]store.AccessNumber, error) {
 	return read(ctx, r, anyOf[[]store.AccessNumber]("access_number"), func(ctx context.Context, s Reads) ([]store.AccessNumber, error) {
 		return s.ListAccessNumbers(ctx, sc, p)
+	})
+}
+
+// CallSpending of the copy is as old as its balances.
+func (r *Reader) CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error) {
+	return read(ctx, r, source[money.Amount]{expected: true}, func(ctx context.Context, s Reads) (money.Amount, error) {
+		return s.CallSpending(ctx, id)
 	})
 }

@@ -147,6 +147,9 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 		if err := copySounds(ctx, from, to); err != nil {
 			return err
 		}
+		if err := copySpending(ctx, from, to); err != nil {
+			return err
+		}
 		return stamp(ctx, to, now, stateChanges, stateAll, stateBalances)
 	})
 	if err == nil {

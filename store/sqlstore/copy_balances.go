@@ -47,12 +47,43 @@ func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 		if err := follow(ctx, from, to, changes); err != nil {
 			return err
 		}
+		if err := copySpending(ctx, from, to); err != nil {
+			return err
+		}
 		return stamp(ctx, to, now, stateBalances)
 	})
 	if err == nil {
 		c.paying = paying
 	}
 	return err
+}
+
+// copySpending gives the copy the same CallSpending as the source. The copy has no stays and leases, so what they hold
+// counts as spent: today, and tomorrow, in case the outage lasts past midnight.
+func copySpending(ctx context.Context, from, to querier) error {
+	type spending struct {
+		account     string
+		held, spent int64
+	}
+	day := today()
+	list, err := rows(ctx, from, func(r scanner) (s spending, err error) {
+		err = r.Scan(&s.account, &s.held, &s.spent)
+		return s, err
+	}, "SELECT id, "+spendHeld("TRUE")+", "+spentOn(day)+` FROM account WHERE id IN (SELECT account_id FROM call_spending WHERE day = $1
+		UNION SELECT account_id FROM participant WHERE left_at = 0 AND called_out = 1)`, day)
+	if err != nil {
+		return err
+	}
+	if _, err := to.ExecContext(ctx, "DELETE FROM call_spending"); err != nil {
+		return err
+	}
+	const both = "INSERT INTO call_spending (account_id, day, spent) VALUES ($1, $2, $3), ($1, $4, $5)"
+	for _, s := range list {
+		if _, err := to.ExecContext(ctx, both, s.account, day, s.held+s.spent, day+1, s.held); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // idsFrom comes before all UUIDv7 that were made at a time or later, and after the others.

@@ -119,3 +119,26 @@ func TestCopyReadsAccountsWhoseMoneyMoves(t *testing.T) {
 		}
 	})
 }
+
+// The copy has no stays, and still knows how much of the daily limit is taken.
+func TestCopyHasCallSpending(t *testing.T) {
+	onEach(t, func(t *testing.T, dsn string) {
+		c, ctx := newCopying(t, dsn), t.Context()
+		begin := func() store.AccountID {
+			p := c.world.newStay()
+			p.CalledOut, p.Rate.Service = true, store.ServiceOutgoing
+			c.must(c.s.BeginCall(ctx, p, money.Unit, store.SafeCallLimits()))
+			return p.AccountID
+		}
+		account := begin()
+		c.must(c.copier.All(ctx, time.Now()))
+		if spent, err := c.copier.to.CallSpending(ctx, account); err != nil || spent != money.Unit {
+			t.Errorf("after a full copy: %s, %v", spent, err)
+		}
+		begin()
+		c.must(c.copier.Balances(ctx, time.Now(), time.Now()))
+		if spent, err := c.copier.to.CallSpending(ctx, account); err != nil || spent != 2*money.Unit {
+			t.Errorf("after a copy of balances: %s, %v", spent, err)
+		}
+	})
+}

@@ -37,9 +37,19 @@ func callsTaken(leases string) string {
 
 // spendTaken is what these calls have reserved, and what the ended ones have cost today.
 func spendTaken(leases string) string {
-	today := fmt.Sprintf("call_spending WHERE account_id = account.id AND day = %d", dayOf(fault.Clock().Now()))
-	return "(" + sumOf("reserved", openCalls) + " + " + sumOf("spent", today) + " + " + leased("spend", leases) + ")"
+	return "(" + spendHeld(leases) + " + " + spentOn(today()) + ")"
 }
+
+// spendHeld is what running calls and leases hold of the daily limit. A call counts for the day on which it ends.
+func spendHeld(leases string) string {
+	return "(" + sumOf("reserved - reserved_conferencing", openCalls) + " + " + leased("spend", leases) + ")"
+}
+
+func spentOn(day int64) string {
+	return sumOf("spent", fmt.Sprintf("call_spending WHERE account_id = account.id AND day = %d", day))
+}
+
+func today() int64 { return dayOf(fault.Clock().Now()) }
 
 func leased(column, leases string) string {
 	if fault.Planted(fault.LeaseUncounted) {

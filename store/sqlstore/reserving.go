@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -105,7 +106,7 @@ func (s *Store) BeginCall(ctx context.Context, p store.Participant, amount money
 		if p.CalledOut {
 			v.lack(callsTaken("TRUE")+" >= "+v.arg(limits.AtOnce), store.ErrCallsAtOnce, "0")
 			left := fmt.Sprintf("%d - %s", int64(limits.ADay), spendTaken("TRUE"))
-			v.lack(left+" < "+v.arg(amount), store.ErrCallsADay, left)
+			v.lack(fmt.Sprintf("%d > 0 AND %s < %[1]d", int64(amount), left), store.ErrCallsADay, left)
 		}
 	})
 }
@@ -136,21 +137,50 @@ func (s *Store) admit(ctx context.Context, what string, p store.Participant, amo
 }
 
 func (s *Store) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
+	return s.extend(ctx, id, total, heldConferencing)
+}
+
+func (s *Store) ExtendCalledStay(ctx context.Context, id store.ParticipantID, total, conferencing money.Amount) error {
+	if conferencing < 0 || conferencing > total {
+		return fmt.Errorf("extend a reservation: %w share for conferencing: %s is no part of %s", store.ErrInvalid, conferencing, total)
+	}
+	return s.extend(ctx, id, total, fmt.Sprint(int64(conferencing)))
+}
+
+// What the stay $1 has reserved: in all, and for conferencing.
+const (
+	held             = "(SELECT stay.reserved FROM participant AS stay WHERE stay.id = $1)"
+	heldConferencing = "(SELECT stay.reserved_conferencing FROM participant AS stay WHERE stay.id = $1)"
+)
+
+// extend raises a reservation. conferencing is an SQL expression for the part of total that the daily limit leaves out.
+func (s *Store) extend(ctx context.Context, id store.ParticipantID, total money.Amount, conferencing string) error {
 	if err := store.ValidateReservation(total); err != nil {
 		return fmt.Errorf("extend a reservation: %w", err)
 	}
-	const held = "(SELECT participant.reserved FROM participant WHERE participant.id = $1)"
 	return s.pipelined(ctx, "extend the reservation of participant "+string(id), func(r runner) error {
 		w := s.newPipeline()
 		v := verdict{account: "account.id = (SELECT participant.account_id FROM participant WHERE participant.id = $1)", args: []any{id, total}}
 		v.refuse("EXISTS (SELECT 1 FROM participant WHERE id = $1 AND left_at <> 0)", store.ErrClosed)
 		v.refuse(held+" >= $2", nil)
 		v.lack(fundsLeft+" + "+held+" < $2", store.ErrInsufficientFunds, fundsLeft+" + "+held)
+		if !fault.Planted(fault.DailyLimitUnchecked) {
+			const called = "EXISTS (SELECT 1 FROM participant WHERE id = $1 AND called_out = 1)"
+			most := "account.calls_a_day - " + spendTaken("TRUE") + " + " + held + " - " + heldConferencing + " + " + conferencing
+			v.lack(called+" AND "+most+" < $2", store.ErrCallsADay, most)
+		}
 		lockRows(w, "participant", "id", []store.ParticipantID{id})
 		w.lock("SELECT 1 FROM account WHERE "+v.account, id)
 		explain := v.decide(w)
 		w.exec("UPDATE account SET reserved = reserved - "+held+" + $2 WHERE "+v.account, id, total)
-		w.exec("UPDATE participant SET reserved = $2 WHERE id = $1", id, total)
+		w.exec("UPDATE participant SET reserved = $2, reserved_conferencing = "+conferencing+" WHERE id = $1", id, total)
 		return explain(r.run(ctx, w))
 	})
+}
+
+func (s *Store) CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error) {
+	return find(ctx, s, "call spending of account "+string(id), func(r scanner) (spent money.Amount, err error) {
+		err = r.Scan(&spent)
+		return spent, err
+	}, "SELECT "+spendTaken("TRUE")+" FROM account WHERE id = $1", id)
 }

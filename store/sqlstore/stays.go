@@ -126,6 +126,9 @@ func (b *stayBook) promise(s store.PromisedStay) {
 	if p.Waited > 0 && row.Waited < 0 { // it waited at no cost, and pays now
 		row.Waited, row.changed = p.Waited, true
 	}
+	if s.Total >= row.reserved && p.ReservedConferencing != row.ReservedConferencing {
+		row.ReservedConferencing, row.changed = p.ReservedConferencing, true
+	}
 	if s.Total > row.reserved {
 		b.money.reserve(row.AccountID, s.Total-row.reserved)
 		row.reserved, row.changed = s.Total, true
@@ -179,7 +182,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 // rewritten are the columns of a stay that its ingress may change. Role and ownership are the focus's.
 const rewritten = `conference_id, ingress_site, ingress_node, focus_site, focus_node, incarnation, epoch, joined_at, left_at, cause,
 	ingress_term, rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, leg, joined_steady,
-	service, carriage, waited_s, reserved`
+	service, carriage, waited_s, reserved_conferencing, reserved`
 
 // write adds the changes to a pipeline. If a stay is not as it was read, the pipeline has no effect.
 func (b *stayBook) write(p *pipeline) {

@@ -17,7 +17,8 @@ func participantRow(p store.Participant, reserved money.Amount) []any {
 		p.Ingress.Site, p.Ingress.Node, p.Focus.Site, p.Focus.Node, p.Incarnation, int64(p.Epoch), micros(p.JoinedAt), micros(p.LeftAt), p.Cause,
 		p.Currency, int64(p.IngressTerm), p.Rate.TariffID, p.Rate.Prefix}
 	return append(append(row, priceOf(p.Rate.Price, p.Rate.From)...), legOf(p.Leg), p.Steady.Microseconds(),
-		flag(p.CalledOut), cmp.Or(p.Rate.Service, store.ServiceConferencing), carriageOf(p.Carriage), seconds(p.Waited), reserved)
+		flag(p.CalledOut), cmp.Or(p.Rate.Service, store.ServiceConferencing), carriageOf(p.Carriage), seconds(p.Waited),
+		p.ReservedConferencing, reserved)
 }
 
 func (s *Store) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {

@@ -21,6 +21,7 @@ var stayTests = []test{
 	{"StaysOfAnOutageAreRecorded", testRecordStay},
 	{"ATakenStayIsSettledByItsLastIngress", testTakeStay},
 	{"CallsToTheOutsideStayWithinLimits", testCallLimits},
+	{"ExtensionsOfCallsStayWithinTheDailyLimit", testDailyLimit},
 	{"CallsThatBeginSideBySideStayWithinLimits", testCallLimitsAtOnce},
 	{"ACallBecomesAStay", testCallBecomesStay},
 	{"MoneyAddsUpUnderLoad", testMixedLoad},
@@ -285,6 +286,42 @@ func testCallLimits(f *fixture) {
 	f.equal(settled, err, true)
 	f.is(f.s.BeginCall(ctx, f.calledOut(c), 2*money.Unit, limits), store.ErrCallsADay) // 6 spent, 3 reserved
 	f.must(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, limits))
+	f.consistent(f.account.ID)
+}
+
+// Running calls share the daily limit, of which their conferencing takes nothing.
+func testDailyLimit(f *fixture) {
+	ctx, c := f.Context(), f.open("a")
+	limits := store.CallLimits{AtOnce: 5, ADay: 10 * money.Unit}
+	_, err := f.s.EditAccount(ctx, everything, f.account.ID, store.AccountEdit{CallsADay: &limits.ADay})
+	f.must(err)
+	one, two, caller := f.calledOut(c), f.calledOut(c), f.participant(c)
+	f.must(f.s.BeginCall(ctx, one, 3*money.Unit, limits))
+	f.must(f.s.BeginCall(ctx, two, 3*money.Unit, limits))
+	err = f.s.ExtendReservation(ctx, one.ID, 8*money.Unit)
+	if short, is := errors.AsType[*store.Shortage](err); !is || short.Reason != store.ErrCallsADay || short.Available != 7*money.Unit {
+		f.Errorf("beyond the limit: %#v", err)
+	}
+	f.must(f.s.ExtendCalledStay(ctx, one.ID, 8*money.Unit, 4*money.Unit))
+	f.is(f.s.ExtendCalledStay(ctx, one.ID, 13*money.Unit, 5*money.Unit), store.ErrCallsADay)
+	f.is(f.s.ExtendCalledStay(ctx, one.ID, 13*money.Unit, 14*money.Unit), store.ErrInvalid)
+	two.ReservedConferencing = 2 * money.Unit
+	f.must(f.s.RecordStay(ctx, two, 6*money.Unit))
+	spent, err := f.s.CallSpending(ctx, f.account.ID)
+	f.equal(spent, err, 8*money.Unit)
+	f.must(f.s.BeginStay(ctx, caller, money.Unit))
+	f.must(f.s.ExtendReservation(ctx, caller.ID, 11*money.Unit))
+	var extended atomic.Int32
+	parallel(2, func(i int) { // each wants all that is left
+		id, total := []store.ParticipantID{one.ID, two.ID}[i], []money.Amount{10 * money.Unit, 8 * money.Unit}[i]
+		switch err := f.s.ExtendReservation(ctx, id, total); {
+		case err == nil:
+			extended.Add(1)
+		case !errors.Is(err, store.ErrCallsADay):
+			f.Error(err)
+		}
+	})
+	f.equal(extended.Load(), nil, int32(1))
 	f.consistent(f.account.ID)
 }
 

@@ -1,0 +1,133 @@
+package billing
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/billing/rating"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// The daily limit counts what an account's calls to the outside cost, and not the conferencing that the same
+// reservation pays for. Each reservation is checked against it: by the store, by a lease or, in an outage, here.
+
+// reserving returns p as it is recorded with a reservation of total.
+func reserving(p store.Participant, total money.Amount) store.Participant {
+	if p.ReservedConferencing = 0; !p.CalledOut || p.Leg.IsZero() {
+		return p
+	}
+	t := tabOf(p)
+	if lasts, ok, err := t.covered(total); ok && err == nil {
+		conferencing, _ := rating.Sum(t.legs[:1], t.start.Add(lasts)) // 0 after an error: then all of total counts
+		p.ReservedConferencing = min(conferencing, total)
+	}
+	return p
+}
+
+// spendOf is the part of a reservation that counts toward the daily limit.
+func spendOf(p store.Participant, total money.Amount) money.Amount {
+	if !p.CalledOut {
+		return 0
+	}
+	return total - reserving(p, total).ReservedConferencing
+}
+
+// noMoney reports whether a reservation was refused for its size, so that a smaller one may succeed.
+func noMoney(err error) bool {
+	return errors.Is(err, store.ErrInsufficientFunds) || errors.Is(err, store.ErrCallsADay)
+}
+
+// dailyLeft is what the daily limit has left, by the store or else by the replica.
+func (s *Service) dailyLeft(ctx context.Context, a store.Account) (money.Amount, error) {
+	spent, err := s.store.CallSpending(ctx, a.ID)
+	return a.Calls.ADay - spent, err
+}
+
+// noteSpend remembers spend that was reserved, for an outage that begins before the replica shows it.
+func (s *Service) noteSpend(p store.Participant, amount money.Amount) {
+	if s.credit != nil {
+		s.credit.spend.add(p, amount, s.clock.Now())
+	}
+}
+
+// recentSpend is what this node has reserved of daily limits since the replica's balances were copied. It is safe for
+// concurrent use.
+type recentSpend struct {
+	copied func() time.Time
+
+	mu       sync.Mutex
+	swept    time.Time // the copy by which entries were dropped last
+	accounts map[store.AccountID][]spendEntry
+}
+
+type spendEntry struct {
+	stay   store.ParticipantID
+	amount money.Amount
+	stored time.Time // since when the store counts it; zero: it waits in the journal
+}
+
+// add notes spend that the store, or a lease, has allowed.
+func (r *recentSpend) add(p store.Participant, amount money.Amount, now time.Time) {
+	if amount <= 0 {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.sweep()
+	r.accounts[p.AccountID] = append(r.accounts[p.AccountID], spendEntry{p.ID, amount, now})
+}
+
+// take notes spend on offline credit, if the account's recent spend stays within left, and reports whether it does.
+func (r *recentSpend) take(p store.Participant, amount, left money.Amount) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.sweep()
+	for _, e := range r.accounts[p.AccountID] {
+		left -= e.amount
+	}
+	if amount > left {
+		return false
+	}
+	r.accounts[p.AccountID] = append(r.accounts[p.AccountID], spendEntry{stay: p.ID, amount: amount})
+	return true
+}
+
+// giveBack undoes a take that was not used.
+func (r *recentSpend) giveBack(p store.Participant, amount money.Amount) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	entries := r.accounts[p.AccountID]
+	if i := slices.Index(entries, spendEntry{stay: p.ID, amount: amount}); i >= 0 {
+		r.accounts[p.AccountID] = slices.Delete(entries, i, i+1)
+	}
+}
+
+// told notes that the journal has delivered a stay's promise or record.
+func (r *recentSpend) told(account store.AccountID, stay store.ParticipantID, now time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i, e := range r.accounts[account] {
+		if e.stay == stay && e.stored.IsZero() {
+			r.accounts[account][i].stored = now
+		}
+	}
+}
+
+// sweep drops the entries that the replica shows by now. The lock is held.
+func (r *recentSpend) sweep() {
+	copied := r.copied()
+	if copied.Equal(r.swept) {
+		return
+	}
+	r.swept = copied
+	for id, entries := range r.accounts {
+		r.accounts[id] = slices.DeleteFunc(entries, func(e spendEntry) bool { return !e.stored.IsZero() && copied.After(e.stored) })
+		if len(r.accounts[id]) == 0 {
+			delete(r.accounts, id)
+		}
+	}
+}
