@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/routing"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -21,6 +22,7 @@ type Store interface {
 	TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error)
 	RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error)
 	ListAccessNumbers(ctx context.Context, s store.Scope, p store.Page) ([]store.AccessNumber, error)
+	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 }
 
 // Book knows by which carriers numbers are called, and which number a call shows. It is safe for
@@ -133,17 +135,44 @@ func (b *Book) ways(ctx context.Context, number string) ([]routing.Way, error) {
 }
 
 // Shown is the number that calls of a room show: the account's own, or one by which the room is called. It
-// is empty if there is none.
+// is empty if there is none, and never one of another customer.
 func (b *Book) Shown(ctx context.Context, r store.Room, a store.Account) (string, error) {
 	k, err := b.read(ctx)
 	if err != nil {
 		return "", fmt.Errorf("read access numbers: %w", err)
 	}
-	shown := a.Calls.From
+	own, access := a.Calls.From, ""
 	for _, n := range k.numbers {
-		if n.RoomID == r.ID || n.RoomID == "" && n.CodeSpace == r.CodeSpace {
-			shown = cmp.Or(shown, n.Number)
+		if own != "" && n.Number == own { // it may have gone to another customer since it was set
+			owner, err := b.ownerOf(ctx, n)
+			if err != nil {
+				return "", fmt.Errorf("read the room of access number %s: %w", n.Number, err)
+			}
+			if foreign(owner, r) {
+				own = ""
+			}
+		}
+		if access == "" && leadsTo(n, r) && !foreign(n.CustomerID, r) {
+			access = n.Number
 		}
 	}
-	return shown, nil
+	return cmp.Or(own, access), nil
+}
+
+// ownerOf is the customer whose number it is; empty: it is shared.
+func (b *Book) ownerOf(ctx context.Context, n store.AccessNumber) (store.CustomerID, error) {
+	if n.CustomerID != "" || n.RoomID == "" {
+		return n.CustomerID, nil
+	}
+	room, err := b.store.Room(ctx, store.Scope{}, n.RoomID)
+	return room.CustomerID, err
+}
+
+func foreign(owner store.CustomerID, r store.Room) bool {
+	return owner != "" && owner != r.CustomerID && !fault.Planted(fault.ForeignNumberShown)
+}
+
+// leadsTo reports whether callers of a number can get into a room.
+func leadsTo(n store.AccessNumber, r store.Room) bool {
+	return n.RoomID == r.ID || n.RoomID == "" && n.CodeSpace == r.CodeSpace && n.Application == store.ApplicationConference
 }

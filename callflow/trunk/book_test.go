@@ -12,7 +12,8 @@ import (
 // catalogue has one carrier, and the routes that it is given.
 type catalogue struct {
 	Store
-	routes []store.Route
+	routes  []store.Route
+	numbers []store.AccessNumber
 }
 
 func (c *catalogue) ListRoutes(context.Context) ([]store.Route, error) { return c.routes, nil }
@@ -20,7 +21,32 @@ func (c *catalogue) ListCarriers(context.Context, store.Page) ([]store.Carrier, 
 	return []store.Carrier{{ID: "a", Name: "a"}}, nil
 }
 func (c *catalogue) ListAccessNumbers(context.Context, store.Scope, store.Page) ([]store.AccessNumber, error) {
-	return nil, nil
+	return c.numbers, nil
+}
+
+// Room finds rooms that are named as their customers are.
+func (c *catalogue) Room(_ context.Context, _ store.Scope, id store.RoomID) (store.Room, error) {
+	return store.Room{ID: id, CustomerID: store.CustomerID(id)}, nil
+}
+
+func TestCallsShowNoNumberOfAnotherCustomer(t *testing.T) {
+	const conference = store.ApplicationConference
+	b := NewBook(&catalogue{numbers: []store.AccessNumber{
+		{Number: "1", CodeSpace: "x", Application: conference, CustomerID: "b"},
+		{Number: "2", CodeSpace: "x", Application: store.ApplicationCallback},
+		{Number: "3", CodeSpace: "x", Application: conference, RoomID: "d"},
+		{Number: "4", CodeSpace: "x", Application: conference, CustomerID: "a"},
+		{Number: "5", CodeSpace: "y", Application: conference},
+	}}, clockwork.NewFakeClock())
+	for _, c := range []struct{ customer, space, from, want string }{
+		{"a", "x", "", "4"}, {"b", "x", "", "1"}, {"c", "x", "", ""}, {"d", "x", "", "3"}, {"c", "y", "", "5"},
+		{"a", "x", "9", "9"}, {"a", "x", "5", "5"}, {"a", "x", "1", "4"}, {"a", "x", "3", "4"}, {"d", "y", "3", "3"},
+	} {
+		room := store.Room{ID: store.RoomID(c.customer), CustomerID: store.CustomerID(c.customer), CodeSpace: c.space}
+		if got, err := b.Shown(t.Context(), room, store.Account{Calls: store.CallLimits{From: c.from}}); err != nil || got != c.want {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
 }
 
 // A route that was added at another node is known here at once where it is the only one.
