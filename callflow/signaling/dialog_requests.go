@@ -179,6 +179,7 @@ func (d *Dialog) acked(r *request) {
 		return
 	case d.early != nil:
 		d.mu.Lock()
+		close(d.early.acked)
 		d.early = nil // with it the INVITE
 		d.mu.Unlock()
 	case u.initial:

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"context"
 	"errors"
 	"math/rand/v2"
 	"strconv"
@@ -16,7 +17,7 @@ import (
 // send us reliable responses.
 var servesHeader = Header{"Supported", supported + ", 100rel"}
 
-// early is what a dialog has until the ACK of its answer. All but the invite is owned by the
+// early is what a dialog has until the ACK of its answer. All but invite and acked is owned by the
 // goroutine that looks after the dialog.
 type early struct {
 	invite    *Invite
@@ -25,6 +26,7 @@ type early struct {
 	heard     bool       // the caller has acknowledged the 183
 	answering bool       // the 200 goes as soon as it may
 	answered  bool
+	acked     chan struct{} // closed by the ACK of the 200
 }
 
 // unpracked is a reliable response that the caller has not acknowledged.
@@ -72,7 +74,7 @@ func (in *Invite) beginEarly(sdp []byte, h DialogHandler) (*Dialog, error) {
 	d.initAsServer(r, in.localTag, in.contact(r.flow))
 	d.localSDP, d.established = sdp, true
 	close(d.settled)
-	d.early = &early{invite: in}
+	d.early = &early{invite: in, acked: make(chan struct{})}
 	if r.hasToken("supported", "100rel") || r.hasToken("require", "100rel") {
 		d.early.number = 1 + rand.Uint32N(1<<31-1)
 	}
@@ -161,6 +163,24 @@ func (d *Dialog) Answer() error {
 		return d.endedError()
 	}
 	return err
+}
+
+// AwaitACK returns when the caller has acknowledged Answer. Peers refuse a REFER that overtakes the 200.
+func (d *Dialog) AwaitACK(ctx context.Context) error {
+	d.mu.Lock()
+	early := d.early
+	d.mu.Unlock()
+	if early == nil {
+		return nil
+	}
+	select {
+	case <-early.acked:
+		return nil
+	case <-d.over:
+		return d.endedError()
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
 
 func (d *Dialog) answerEarly() {

@@ -67,10 +67,9 @@ func (c Contact) Told(ctx context.Context, status int) error {
 	if d.apart {
 		defer d.finish(End{By: ByLocal, Cause: CauseHangup}, false)
 	}
-	d.refers.Lock()
-	contact := d.State().LocalContact
+	d.refers.Lock() // waits for the response to the REFER
+	headers := []Header{{"Event", "refer"}, {"Subscription-State", "terminated;reason=noresource"}}
 	d.refers.Unlock()
-	headers := []Header{{"Event", "refer"}, {"Subscription-State", "terminated;reason=noresource"}, {"Contact", contact}}
 	res, err := d.exchangeBody(ctx, "NOTIFY", headers, nil, Header{"message/sipfrag;version=2.0", fmt.Sprintf("SIP/2.0 %d %s\r\n", status, reasonPhrase(status))})
 	if err == nil && res.status >= 300 {
 		err = statusError(res)
@@ -106,7 +105,7 @@ func (d *Dialog) Refer(ctx context.Context, to Contact) (statuses <-chan int, er
 	d.mu.Lock()
 	d.referred = told
 	d.mu.Unlock()
-	res, err := d.exchange(ctx, "REFER", []Header{{"Refer-To", "<" + to.URI + ">"}, {"Contact", d.State().LocalContact}}, nil)
+	res, err := d.exchange(ctx, "REFER", []Header{{"Refer-To", "<" + to.URI + ">"}}, nil)
 	if err == nil && res.status >= 300 {
 		err = statusError(res)
 	}
