@@ -58,6 +58,8 @@ type Config struct {
 	Events      *events.Hub
 	// Phones knows which telephones are registered; nil: nobody does.
 	Phones Phones
+	// UngrantedCallbacks returns an error until all nodes know callback telephones without a grant; nil: they do.
+	UngrantedCallbacks func() error
 	// LinkKeys sign links to rooms.
 	LinkKeys joinlink.Keys
 	// TestCalls makes calls to test carriers.

@@ -15,14 +15,18 @@ func (s *server) callbacks() {
 	register(s, endpoint{method: http.MethodGet, path: "/callbacks", id: "list-callbacks", tag: "Calls",
 		summary: "List the telephones that are rung back", access: seer}, s.listCallbacks)
 	register(s, endpoint{method: http.MethodPut, path: "/callbacks/{number}", id: "put-callback", tag: "Calls",
-		summary: "Have a telephone rung back", doc: "After a call to an access number for callbacks, or by the page /callback. Confirm that the number is yours: it will ring.",
+		summary: "Have a telephone rung back",
+		doc: "After a call to an access number for callbacks, or by the page /callback. A customer's own callback numbers serve " +
+			"the telephones that it lists. Shared ones serve only those that an operator has put, which grants them.",
 		access: manager, errors: []int{http.StatusConflict}}, s.putCallback)
 	register(s, endpoint{method: http.MethodDelete, path: "/callbacks/{number}", id: "remove-callback", tag: "Calls",
-		summary: "Have a telephone rung back no more", access: manager, status: http.StatusNoContent, errors: []int{http.StatusNotFound}}, s.removeCallback)
+		summary: "Have a telephone rung back no more", access: manager, status: http.StatusNoContent,
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeCallback)
 }
 
 func callbackView(p store.CallbackPhone) v1.Callback {
-	return v1.Callback{Number: p.Number, AccountID: string(p.AccountID), To: p.To, PIN: p.PIN != "", CreatedAt: p.CreatedAt}
+	return v1.Callback{Number: p.Number, CustomerID: string(p.CustomerID), AccountID: string(p.AccountID), To: p.To, PIN: p.PIN != "",
+		Granted: !p.Ungranted, CreatedAt: p.CreatedAt}
 }
 
 // Telephone is a number in a path.
@@ -42,7 +46,7 @@ func (s *server) listCallbacks(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, func(p store.CallbackPhone) string { return p.Number }, callbackView), nil
+	return pageOf(in.page(), rows, store.CallbackPhone.Cursor, callbackView), nil
 }
 
 func (s *server) putCallback(ctx context.Context, in *struct {
@@ -54,6 +58,8 @@ func (s *server) putCallback(ctx context.Context, in *struct {
 		return nil, err
 	}
 	p := store.CallbackPhone{CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: s.now()}
+	// Nodes of the release before know only granted entries, and grant whatever a customer lists.
+	p.Ungranted = callerOf(ctx).role != store.TokenOperator && (s.UngrantedCallbacks == nil || s.UngrantedCallbacks() == nil)
 	if p.Number, err = s.Country.Typed(in.Number); err != nil {
 		return nil, problem(http.StatusUnprocessableEntity, "number: %s", err)
 	}
@@ -72,13 +78,23 @@ func (s *server) putCallback(ctx context.Context, in *struct {
 	if err := s.Store.PutCallbackPhone(ctx, p); err != nil {
 		return nil, err
 	}
+	if p, err = s.Store.CallbackPhone(ctx, store.Scope{CustomerID: p.CustomerID}, p.Number); err != nil { // an earlier grant has stayed
+		return nil, err
+	}
 	return &reply[v1.Callback]{callbackView(p)}, nil
 }
 
-func (s *server) removeCallback(ctx context.Context, in *Telephone) (*struct{}, error) {
+func (s *server) removeCallback(ctx context.Context, in *struct {
+	Telephone
+	Tenant
+}) (*struct{}, error) {
+	scope, err := in.scope(callerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
 	number, err := s.Country.Typed(in.Number)
 	if err != nil {
 		return nil, problem(http.StatusUnprocessableEntity, "number: %s", err)
 	}
-	return nil, s.Store.DeleteCallbackPhone(ctx, callerOf(ctx).scope, number)
+	return nil, s.Store.DeleteCallbackPhone(ctx, scope, number)
 }

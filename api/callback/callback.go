@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/crypto/bcrypt"
 
@@ -110,7 +111,8 @@ func (c site) ring(w http.ResponseWriter, r *http.Request) (view, int) {
 	v := view{Number: r.PostForm.Get("number"), To: r.PostForm.Get("to")}
 	ctx, cancel := context.WithTimeout(r.Context(), ringTime)
 	defer cancel()
-	phone, err := c.admit(ctx, v.Number, r.PostForm.Get("pin"), r.RemoteAddr)
+	scope := store.Scope{CustomerID: store.CustomerID(r.URL.Query().Get("customer"))}
+	phone, err := c.admit(ctx, scope, v.Number, r.PostForm.Get("pin"), r.RemoteAddr)
 	switch {
 	case errors.Is(err, errWrong):
 		v.Problem = wrong
@@ -139,8 +141,9 @@ var nobody = sync.OnceValue(func() []byte {
 	return hash
 })
 
-// admit finds the telephone of a number, if the PIN is right.
-func (c site) admit(ctx context.Context, typed, pin, from string) (store.CallbackPhone, error) {
+// admit finds the telephone of a number, if the PIN is right. It looks at one entry only. If it tried those of all
+// customers, one of them could guess another's PIN by changing its own, and never be wrong.
+func (c site) admit(ctx context.Context, scope store.Scope, typed, pin, from string) (store.CallbackPhone, error) {
 	source, err := netip.ParseAddrPort(from)
 	if err != nil {
 		return store.CallbackPhone{}, err
@@ -149,12 +152,16 @@ func (c site) admit(ctx context.Context, typed, pin, from string) (store.Callbac
 	if err != nil {
 		return store.CallbackPhone{}, errWrong
 	}
-	login := screening.Login("callback", number, source.Addr().Unmap(), false)
+	if scope.CustomerID != "" && uuid.Validate(string(scope.CustomerID)) != nil {
+		return store.CallbackPhone{}, errWrong
+	}
+	// The right PIN of one customer's entry must not reset the count of wrong ones for another's.
+	login := screening.Login("callback", number+string(scope.CustomerID), source.Addr().Unmap(), false)
 	if c.Guard.Locked(login) {
 		return store.CallbackPhone{}, errWrong
 	}
-	phone, err := c.Phones.CallbackPhone(ctx, store.Scope{}, number)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
+	phone, err := c.Phones.CallbackPhone(ctx, scope, number)
+	if err != nil && !errors.Is(err, store.ErrNotFound) && !errors.Is(err, store.ErrConflict) {
 		return phone, err
 	}
 	hash := []byte(phone.PIN)

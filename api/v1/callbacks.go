@@ -4,11 +4,13 @@ import "time"
 
 // Callback is a telephone that is rung back.
 type Callback struct {
-	Number    string    `json:"number" example:"4989123456"`
-	AccountID string    `json:"accountId" doc:"Who pays"`
-	To        string    `json:"to,omitempty" doc:"Whom it is connected with; left out: its user keys the number in"`
-	PIN       bool      `json:"pin" doc:"Whether it has one, so that the callback page calls it"`
-	CreatedAt time.Time `json:"createdAt"`
+	Number     string    `json:"number" example:"4989123456"`
+	CustomerID string    `json:"customerId"`
+	AccountID  string    `json:"accountId" doc:"Who pays"`
+	To         string    `json:"to,omitempty" doc:"Whom it is connected with; left out: its user keys the number in"`
+	PIN        bool      `json:"pin" doc:"Whether it has one, so that the callback page calls it"`
+	Granted    bool      `json:"granted" doc:"An operator has put it, so shared callback numbers serve it too"`
+	CreatedAt  time.Time `json:"createdAt"`
 }
 
 // PutCallback says what is to be done for a telephone.

@@ -40,7 +40,8 @@ type Addresses struct {
 //	3  encrypted calls, registered telephones, browsers
 //	4  calls that programs steer, events
 //	5  leases, conferences that are opened through the journal
-const Level = 5
+//	6  callback telephones without a grant
+const Level = 6
 
 // Load says how busy a node is.
 type Load struct {

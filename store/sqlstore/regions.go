@@ -21,7 +21,9 @@ import (
 // Money and epochs are one truth for all, and stay in the primary region, which is the
 // default.
 var (
-	globalTables   = []string{"customer", "tariff", "rate", "tariff_rate", "product", "product_service", "sip_user", "api_token", "call_rule", "room_code", "room", "application", "access_number", "carrier", "route", "callback_phone", "customer_callback_phone", "person", "customer_prompt", "prompt_sound"}
+	globalTables = []string{"customer", "tariff", "rate", "tariff_rate", "product", "product_service", "sip_user", "api_token", "call_rule", "room_code",
+		"room", "application", "access_number", "carrier", "route", "callback_phone", "customer_callback_phone",
+		"person", "customer_prompt", "prompt_sound"}
 	regionalTables = []string{"node_run", "conference", "conference_event", "participant", "xdr", "call", "call_step", "recording", "recording_segment"}
 )
 

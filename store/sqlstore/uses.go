@@ -30,6 +30,7 @@ var usesOf = map[entity][]use{
 		{"SIP user", "SIP users", "username", "sip_user WHERE account_id = $1"},
 		{"access number", "access numbers", "number", "access_number WHERE account_id = $1"},
 		{"callback", "callbacks", "number", "callback_phone WHERE account_id = $1"},
+		{"callback", "callbacks", "number", "customer_callback_phone WHERE account_id = $1"},
 		{"application", "applications", "name", "application WHERE account_id = $1"},
 	},
 	applications: {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"net/http"
+	"net/url"
 
 	"github.com/spf13/cobra"
 
@@ -11,22 +12,29 @@ import (
 
 func callbacksCommand() *cobra.Command {
 	return group("callbacks", "Have telephones rung back", `Who calls an access number for callbacks ("conclave numbers add --callback") is not answered, and
-rung back, if an account has confirmed the telephone here. The page /callback of each node rings
-those that have a PIN.`,
+rung back, if the telephone is listed here. A customer's own number serves that customer's telephones.
+A shared number serves those that an operator has set, which grants them. The page /callback of each
+node rings those that have a PIN.`,
 		func(c *connection) []*cobra.Command {
 			list := &cobra.Command{Use: "list", Short: "List the telephones that are rung back", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Callback](t, t.node, "/callbacks", longPages()), "NUMBER ACCOUNT TO PIN",
-						func(v v1.Callback) []any { return []any{v.Number, v.AccountID, v.To, v.PIN} })
+					return table(t.printer, client.List[v1.Callback](t, t.node, "/callbacks", longPages()), "NUMBER ACCOUNT TO PIN GRANTED",
+						func(v v1.Callback) []any { return []any{v.Number, v.AccountID, v.To, v.PIN, v.Granted} })
 				})}
+			customer := ""
 			remove := &cobra.Command{Use: "remove NUMBER", Short: "Have a telephone rung back no more", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {
-					if err := client.Send(t, t.node, http.MethodDelete, client.Path("callbacks", t.args[0]), nil, nil); err != nil {
+					path := client.Path("callbacks", t.args[0])
+					if customer != "" {
+						path += "?" + url.Values{"customer": {customer}}.Encode()
+					}
+					if err := client.Send(t, t.node, http.MethodDelete, path, nil, nil); err != nil {
 						return err
 					}
 					t.done("%s is not rung back any more", t.args[0])
 					return nil
 				})}
+			remove.Flags().StringVar(&customer, "customer", "", "`ID` of the customer, if several list the number")
 			return []*cobra.Command{list, setCallback(c), remove}
 		})
 }

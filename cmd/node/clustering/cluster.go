@@ -247,6 +247,9 @@ func (c *Cluster) TalksAside() error { return c.all(2) }
 // such a call in clear.
 func (c *Cluster) Modern() error { return c.all(3) }
 
+// UngrantedCallbacks returns an error until all nodes know the callback telephones that customers list for themselves.
+func (c *Cluster) UngrantedCallbacks() error { return c.all(6) }
+
 // all says which live node has not got a level yet; nil: all have.
 func (c *Cluster) all(level uint64) error {
 	for _, m := range c.gossip.Members() {

@@ -45,7 +45,8 @@ func (n *Node) routes(guests *strangers) http.Handler {
 		Focus:  func(at store.Place) api.Focus { return conferences.At(at) }, Hosted: n.host.Hosted, Nodes: conferences,
 		Media: n.qualities(), Cluster: n.others(), Journal: n.journal, Files: n.files(), TestCalls: n.tests, Workers: n.parsers,
 		Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Phones: n.calls, Switchboard: n.calls, Copy: n.reader,
-		Events: n.events, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
+		UngrantedCallbacks: n.ungrantedCallbacks,
+		Events:             n.events, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
 		Realm: n.config.Realm, Country: n.country, Open: n.config.OpenHTTP, Guard: n.guard, Mail: n.mail, Provider: n.provider, PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"), Admitted: guests.loggedIn, Clock: n.clock, Logger: n.logger.Named("api"),
 	}))
 	mux.Handle("GET "+console.Prefix, console.Handler())
