@@ -34,7 +34,8 @@ type InApplication struct {
 
 func wholeApplication(p store.Program) v1.Application {
 	return v1.Application{ID: string(p.ID), CustomerID: string(p.CustomerID), AccountID: string(p.AccountID), Name: p.Name, URL: p.URL, FallbackURL: p.FallbackURL, Script: p.Script,
-		StatusURL: p.StatusURL, Variables: p.Variables, Phones: p.Phones, Trusted: p.Trusted, HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
+		StatusURL: p.StatusURL, Variables: p.Variables, Phones: p.Phones, Trusted: p.Trusted, ReferNumbers: p.ReferNumbers,
+		HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
 }
 
 // applicationView leaves out what may have a secret in it, for who may not change it.
@@ -102,6 +103,9 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	if edit.Trusted != nil && callerOf(ctx).role != store.TokenOperator {
 		return nil, problem(http.StatusForbidden, "trusted: only an operator says which SIP hosts an application may call")
 	}
+	if edit.ReferNumbers != nil && callerOf(ctx).role != store.TokenOperator {
+		return nil, problem(http.StatusForbidden, "referNumbers: only an operator lets an application refer calls to telephone numbers")
+	}
 	for field, value := range map[*string]*string{&p.URL: edit.URL, &p.FallbackURL: edit.FallbackURL, &p.StatusURL: edit.StatusURL, &p.HomeSite: edit.HomeSite} {
 		if value != nil {
 			*field = strings.TrimSpace(*value)
@@ -110,6 +114,7 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	set(&p.Script, edit.Script)
 	set(&p.Phones, edit.Phones)
 	set(&p.Trusted, edit.Trusted)
+	set(&p.ReferNumbers, edit.ReferNumbers)
 	if p.Variables == nil {
 		p.Variables = map[string]string{}
 	}

@@ -11,7 +11,8 @@ import (
 
 // wanted are the causes of calls that have ended as somebody wanted, and failed are the others.
 var (
-	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded, store.CauseMoved, store.CauseCancelled, store.CauseProgram}
+	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded,
+		store.CauseMoved, store.CauseCancelled, store.CauseProgram, store.CauseReferred}
 	failed = []store.ReleaseCause{store.CauseError, store.CauseLost, store.CauseNodeFailure, store.CauseMediaTimeout, store.CauseShutdown, store.CauseRefused,
 		store.CauseLimit, store.CauseFunds, store.CauseBadCode, store.CauseNoInput, store.CauseBusy, store.CauseNoAnswer, store.CauseDeclined, store.CauseNoNumber, store.CauseProgramFailed}
 )

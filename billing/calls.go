@@ -64,7 +64,7 @@ func (s *Service) AuthorizeCall(ctx context.Context, p store.Participant, roomNa
 		stay, err = s.authorizeCall(ctx, p, account, half)
 	}
 	if err != nil {
-		s.alarm(ctx, account, p.Caller, err)
+		s.alarm(ctx, account, "+"+p.Caller, err)
 		return nil, err
 	}
 	stay.RoomName = roomName
@@ -287,7 +287,8 @@ func (s *Service) alarm(ctx context.Context, a store.Account, number string, ref
 			continue
 		}
 		s.logger.Warn("a limit has refused a call to the outside", "account", a.Name, "number", number, "reason", refusal)
-		if err := s.store.TellCallLimit(ctx, a.CustomerID, store.CallLimit{AccountID: a.ID, AccountName: a.Name, Number: "+" + number, Reason: limit.Error()}, s.clock.Now()); err != nil {
+		event := store.CallLimit{AccountID: a.ID, AccountName: a.Name, Number: number, Reason: limit.Error()}
+		if err := s.store.TellCallLimit(ctx, a.CustomerID, event, s.clock.Now()); err != nil {
 			s.logger.Warn("the customer could not be told that a limit has refused a call", "account", a.Name, "error", err)
 		}
 	}
@@ -328,7 +329,8 @@ func (s *Service) AuthorizeForwarded(ctx context.Context, p store.Participant, r
 	return stay, nil
 }
 
-// Unpaid is a stay that nobody pays for, and that has no record: of the telephone that a call is forwarded to.
+// Unpaid is a stay that nobody pays for, and that has no record: of the telephone that a call is forwarded to, which has
+// the caller's record, or of one that still rings.
 func (s *Service) Unpaid(p store.Participant) *Stay {
 	p.Rate = store.Rate{Service: store.ServiceOutgoing, Price: free()}
 	return &Stay{Participant: p, service: s, unpaid: true, meter: NewMeter(s.policy, p, 0)}

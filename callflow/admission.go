@@ -90,12 +90,17 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 			}
 		}
 		if inside, is := c.inside(ctx, name, user, callee, customer); is {
-			number, err = inside, nil
+			if number, err = inside, nil; inside.Application == store.ApplicationForward {
+				err = c.engine.unlessBlocked(ctx, user) // the colleague's account pays, and may be another
+			}
 		}
 		return err != nil
 	})
 	switch {
 	case !known:
+		return number, false
+	case errors.Is(err, billing.ErrBlocked):
+		c.refuse(in, refusal{status: 403, cause: store.CauseRefused, step: "number", detail: err.Error()})
 		return number, false
 	case errors.Is(err, billing.ErrUnknownNumber):
 		c.refuse(in, refusal{status: 404, cause: store.CauseRefused, step: "number", detail: "not an access number"})
@@ -104,6 +109,7 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 		c.broken(in, "number", err)
 		return number, false
 	}
+	c.asserted = isAsserted(action, trusted, user)
 	c.step("number", ok, string(number.Application))
 	return number, true
 }
@@ -143,6 +149,15 @@ func (c *call) inside(ctx context.Context, called, user string, callee store.SIP
 	c.row.From, c.row.To = user, callee.Username // whatever its From says
 	return store.AccessNumber{Number: callee.Username, Application: store.ApplicationForward,
 		Forwarding: store.Forwarding{AccountID: callee.AccountID, Contact: c.engine.addressOf(callee.Username)}}, true
+}
+
+// unlessBlocked returns billing.ErrBlocked if the account of a SIP user is blocked.
+func (e *Engine) unlessBlocked(ctx context.Context, user string) error {
+	caller, err := e.config.Catalogue.SIPUser(ctx, e.config.Realm, user)
+	if err != nil {
+		return err
+	}
+	return e.config.Billing.MayCallFree(ctx, caller.AccountID)
 }
 
 // numberOf stands for the access number of a caller who has named a room.

@@ -63,6 +63,7 @@ type call struct {
 	live       atomic.Pointer[control.Call] // nil: the call has come to nothing yet
 	recalled   latch                        // of a call that is made: it is to ring no more
 	trusted    bool                         // it comes from a network that is trusted, such as a carrier
+	asserted   bool                         // that network vouches for the caller's number: see isAsserted
 	guesser    screening.Guesser            // for whom wrong codes count
 	hops       int                          // Max-Forwards for a call on its behalf
 	term       uint64                       // how often the call has been taken over; hosting.mu
@@ -97,7 +98,7 @@ type call struct {
 	driver      *driver // nil: no program or command has steered it
 
 	invitation *Invitation // nil: the caller has called by itself
-	carried    func()      // at the end of a call by a carrier; nil: it came by none of ours
+	carried    func()      // at the end, frees its place at a carrier or among its account's SIP calls; nil: it has none
 }
 
 // conversation is what a caller hears and says before it is in a conference: a dialogue.Dialogue, or a
@@ -269,6 +270,11 @@ func (c *call) Captured(samples []int16, rate int) {
 
 // Pressed takes one digit, however it came.
 func (c *call) Pressed(d byte, how leg.Method) {
+	if c.isProgrammed() && c.phase < leaving && !c.isAnswered() {
+		if c.driver.earlyKeys.answers(c.now().Sub(c.row.StartedAt)) && !c.answerAndPay() {
+			return
+		}
+	}
 	if c.driver != nil {
 		if c.driver.session.Press(d); c.room.Made && c.phase != inConference {
 			return

@@ -17,11 +17,17 @@ func (c *call) callBack() {
 		return
 	}
 	number := "+" + c.row.To
-	if c.invitation == nil {
-		from := c.engine.config.Country.Read(c.row.From)
-		if number = from.String(); !from.Known() {
-			return
-		}
+	switch from := c.engine.config.Country.Read(c.row.From); {
+	case c.invitation != nil && c.invitation.Contact != "": // To is a SIP user or address, even if it has digits alone
+		return
+	case c.invitation != nil:
+	case !from.Known():
+		return
+	case !c.asserted:
+		c.step("call-back", refused, errNotAsserted.Error())
+		return
+	default:
+		number = from.String()
 	}
 	had := c.has
 	in := Invitation{Room: *c.room, Role: had.Role, Number: number, By: "call " + string(c.row.ID) + ", which was lost", Back: &had}

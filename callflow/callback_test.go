@@ -2,10 +2,12 @@ package callflow
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/tone"
@@ -47,5 +49,94 @@ func TestLostParticipantIsCalledBack(t *testing.T) {
 	p.nothingLeft()
 	if len(h.rang) != 0 {
 		t.Error("it was called twice")
+	}
+}
+
+func TestWhoseNumberIsAsserted(t *testing.T) {
+	for _, c := range []struct {
+		rule        store.RuleAction
+		fromTrusted bool
+		user        string
+		want        bool
+	}{
+		{store.RuleTrust, true, "", true},
+		{store.RuleTrust, false, "", false}, // the rule names no network
+		{store.RuleTrust, true, "bob", false},
+		{store.RuleDigest, true, "bob", false},
+		{store.RuleDigest, false, "bob", false},
+	} {
+		if got := isAsserted(c.rule, c.fromTrusted, c.user); got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+// trustEverybody replaces the rule for this machine's network with one that names none.
+func (p *pair) trustEverybody() {
+	rules, err := p.store.ListCallRules(p.Context())
+	p.must(err)
+	p.must(p.store.DeleteCallRule(p.Context(), rules[0].ID))
+	p.must(p.store.CreateCallRule(p.Context(), store.CallRule{ID: store.NewRuleID(), Position: 1, Action: store.RuleTrust}))
+}
+
+// A queue keeps the place of a caller only if a trusted network has given its number.
+func TestQueueCallsBackAssertedNumbersOnly(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	p.scripted(store.Program{Script: `hooks: {/: [{verb: enqueue, name: q, waitHook: /wait}], /wait: [{verb: callback}]}`})
+	absent := func() int {
+		q := &p.nodes["a"].engine.queues
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		return len(q.absentees)
+	}
+	h := p.handset(0, 0)
+	p.must(h.callAs(ctx, personNumber, scriptNumber, h))
+	p.eventually("the place is kept", func() bool { return absent() == 1 })
+
+	p.trustEverybody()
+	h = p.handset(1, 0)
+	p.must(h.callAs(ctx, "+499001234560", scriptNumber, h))
+	p.eventually("the callback is decided", func() bool { return absent() > 1 || p.traced(errNotAsserted.Error()) })
+	if absent() > 1 {
+		t.Fatal("a number that the caller has only claimed is to be called")
+	}
+	h.hangUp(ctx)
+}
+
+// So it is with a room's participant whose call is lost, also at a node that has taken the call over.
+func TestRoomCallsBackAssertedNumbersOnly(t *testing.T) {
+	t.Parallel()
+	for _, asserted := range []bool{true, false} {
+		t.Run(fmt.Sprint(asserted), func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, money.Unit)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			if !asserted {
+				p.trustEverybody()
+			}
+			h := p.handset(0, 0)
+			p.phone = h.sip.Addrs()[0].Addr.String()
+			p.must(h.callAs(ctx, personNumber, testNumber, h))
+			h.sendKeys(testCode + "#")
+			p.entered("a", 1)
+			p.eventually("the stay is kept", func() bool { k, _ := p.kept(); return k.Stay != nil })
+			p.nodes["a"].engine.Lost(p.take(ctx, "c"))
+			p.entered("c", 1)
+			c := p.onlyCall("c")
+			p.must(c.inTurn(func() error {
+				c.room = new(*c.room)
+				c.room.CallBack = true
+				c.Gone(0, "the test has lost it")
+				return nil
+			}))
+			p.eventually("the call-back is decided", func() bool { return len(h.rang) > 0 || p.traced(errNotAsserted.Error()) })
+			if called := len(h.rang) > 0; called != asserted {
+				t.Errorf("called back: %v", called)
+			}
+		})
 	}
 }

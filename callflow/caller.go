@@ -1,10 +1,12 @@
 package callflow
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -67,6 +69,16 @@ func (c *call) identifyAsserted(in *signaling.Invite) {
 	c.identify(asserted[max(0, number)], in)
 	c.step("caller", ok, "asserted: "+c.row.From)
 }
+
+// isAsserted reports whether a trusted network vouches for the caller's number, so that an account may pay for calling
+// it back. A rule that trusts every address names no network. A caller with a password has proved its user name, and
+// writes into From what it likes.
+func isAsserted(rule store.RuleAction, fromTrusted bool, user string) bool {
+	return rule == store.RuleTrust && fromTrusted && user == "" || fault.Planted(fault.ClaimBelieved)
+}
+
+// errNotAsserted refuses to call a caller back.
+var errNotAsserted = errors.New("the caller's number is only claimed: no trust rule that names a network has admitted the call")
 
 // What stands in a From instead of a caller that wants to stay unknown (RFC 3323 section 4.1.1.3).
 const (

@@ -68,6 +68,9 @@ type Invitation struct {
 	tried []string           // sites from which no carrier takes the call
 	phone *registrar.Binding // that is called for the user who is Contact; nil: it is a URI
 	first func() bool        // says whether no other telephone of that user has answered
+	stay  *billing.Stay      // of a program's call to a SIP user or address, at the node that was asked
+	// takeStay gives the stay to the call that is answered, if telephones ring for another node or for a fork; else nil.
+	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
 }
 
 // Invite calls somebody. It returns when the call is allowed and paid for; the call's trace tells the rest.
@@ -126,9 +129,8 @@ func (c *call) invite(ctx context.Context) (err error) {
 	e := c.engine
 	c.follow(e.config.Tracer.Call(c.row))
 	c.step("invitation", ok, c.invitation.By)
-	c.stay, err = e.config.Billing.AuthorizeCall(ctx, store.Participant{ID: store.NewParticipantID(), RoomID: c.room.ID, CustomerID: c.room.CustomerID, AccountID: c.room.AccountID,
-		CallID: c.row.ID, Role: c.role, Caller: c.row.To, Called: c.row.From, Ingress: e.config.Place, Focus: e.config.Place, Incarnation: e.config.Incarnation,
-		JoinedAt: c.now().Add(ringTime)}, c.room.Name, c.room.Pair)
+	p := e.config.outgoing(*c.room, c.row.ID, c.role, c.row.From, c.row.To)
+	c.stay, err = e.config.Billing.AuthorizeCall(ctx, p, c.room.Name, c.room.Pair)
 	if err != nil {
 		return err
 	}

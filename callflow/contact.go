@@ -3,6 +3,7 @@ package callflow
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/routing"
@@ -19,7 +20,9 @@ import (
 func (e *Engine) callContact(in Invitation, caller string) {
 	in.Contact = in.Room.Forward.Contact
 	c := e.contactCall(in.callID(), caller, in)
-	if !e.begin(c) {
+	if err := c.beginContact(); err != nil {
+		e.config.Logger.Info("call to a SIP address refused", "account", in.Room.AccountID, "reason", err)
+		in.unanswered(c.now(), store.CauseLimit)
 		in.Told(store.CauseLimit)
 		return
 	}
@@ -35,9 +38,37 @@ func (e *Engine) contactCall(id store.CallID, caller string, in Invitation) *cal
 	c.steerBy(in.Steering)
 	c.follow(e.config.Tracer.Call(c.row))
 	c.step("invitation", ok, in.By)
-	c.stay = e.config.Billing.Unpaid(store.Participant{ID: store.NewParticipantID(), RoomID: in.Room.ID, CustomerID: in.Room.CustomerID, AccountID: in.Room.AccountID,
-		CallID: c.row.ID, Role: c.role, Caller: in.Contact, Called: caller, Ingress: e.config.Place, Focus: e.config.Place, Incarnation: e.config.Incarnation, JoinedAt: now.Add(ringTime)})
+	if c.stay = in.stay; c.stay == nil {
+		c.stay = e.config.Billing.Unpaid(e.config.outgoing(in.Room, id, c.role, caller, in.Contact))
+	}
 	return c
+}
+
+// beginContact counts such a call in, within the limits of the node and of the account.
+func (c *call) beginContact() error {
+	release := func() {}
+	if in := c.invitation; in.phone != nil || in.Steering != nil {
+		var err error
+		if release, err = c.engine.sipCalls.Take(in.Room.AccountID, 1); err != nil {
+			return errSIPCalls
+		}
+	}
+	if c.carried = release; !c.engine.begin(c) {
+		release()
+		return fmt.Errorf("%w: it has as many as it may", ErrNodeBusy)
+	}
+	return nil
+}
+
+// contactAnswered has the stay of such a call begin.
+func (c *call) contactAnswered(ctx context.Context) {
+	c.isPickedUp(c.leg.Agreement())
+	ctx = context.WithoutCancel(ctx) // it ends with the ringing
+	if take := c.invitation.takeStay; take != nil {
+		c.stay = take(ctx, c.stay.Participant, c.answeredAt)
+		return
+	}
+	c.stay.Answered(ctx, c.answeredAt, store.Carriage{})
 }
 
 // ringContact calls the telephone, and then whom it redirects the call to.
@@ -53,8 +84,7 @@ func (c *call) ringContact(ctx context.Context) bool {
 		err := c.leg.Dial(ctx, c.toContact(uri), nil)
 		if err == nil {
 			c.step("contact", string(trunk.Answered), uri)
-			c.isPickedUp(c.leg.Agreement())
-			c.stay.Answered(ctx, c.answeredAt, store.Carriage{})
+			c.contactAnswered(ctx)
 			return true
 		}
 		outcome, status, reason := trunk.OutcomeOf(err)

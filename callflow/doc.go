@@ -47,6 +47,9 @@
 //	program_line.go     what it does with the telephone
 //	program_meeting.go  into conferences, and out of them
 //	program_ringing.go  calls that programs make
+//	sip_calls.go        their limits and records, if they go to SIP users or addresses
+//	referral.go         calls that programs have the peer make
+//	early_input.go      how much a program gets of a caller who is not answered
 //	queues.go           places in queues, and callers who are called back
 //	listeners.go        programs that are participants
 //

@@ -29,6 +29,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/sockets"
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
@@ -185,6 +186,7 @@ type Engine struct {
 
 	bindings registrar.Table
 	ringers  ringers
+	sipCalls *quota.Pool[store.AccountID]
 	scenes   scenes
 
 	programs  *program.Config
@@ -215,6 +217,7 @@ func New(c Config) *Engine {
 		hosting:   hosting{reserved: map[store.ParticipantID]*reserved{}, callers: map[store.ParticipantID]*guest{}, legs: map[store.ParticipantID]*focusLeg{}, own: map[store.ParticipantID]*call{}},
 		queues:    queues{places: map[store.AccountID]map[store.CallID]control.Place{}, absentees: map[store.CallID]*absentee{}},
 		listeners: listeners{in: map[store.ConferenceID]map[string]*listener{}}, programs: &c.Programs}
+	e.sipCalls = newSIPCalls()
 	e.programs.Board = control.NewBoard(e, c.Switchboards, c.Clock)
 	return e
 }

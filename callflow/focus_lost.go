@@ -268,6 +268,8 @@ func (c *call) stood(st roster.Standing) {
 	}
 	if st.Connected && !had.Connected {
 		c.connected()
+	} else if st.Recording.On() && c.phase == inConference { // a caller who hears the other telephone ring is not recorded for free
+		c.answerAndPay()
 	}
 	if st.Next != nil && c.phase == inConference {
 		c.goTo(*st.Next)

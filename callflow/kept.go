@@ -38,6 +38,7 @@ type keptCall struct {
 	Steering *Steering          `json:",omitempty"`
 	Absentee *absentee          `json:",omitempty"` // it is no call, but a place in a queue
 	Stranger bool               `json:",omitempty"` // it has been in local conferences alone
+	Asserted bool               `json:",omitempty"` // the caller's number may be called back
 	// Times of day do not tell how long the call has lasted: the clocks of two nodes differ, and any
 	// may be set. So a node counts from when its process began, which the others know.
 	Run      int64         // which process kept it
@@ -95,7 +96,7 @@ func (c *call) asData() keptCall {
 	now := c.now()
 	k := keptCall{State: c.leg.State(), Run: c.engine.config.Incarnation, Uptime: c.engine.uptime(now), Answered: now.Sub(c.answeredAt),
 		Call: c.row, Steps: c.seq, Number: c.number, Hops: c.hops, Where: c.where, Standing: c.latest(), Stranger: c.stranger, Phone: c.phone}
-	if c.room.ID != "" {
+	if k.Asserted = c.asserted; c.room.ID != "" {
 		k.Found = &store.CodeMatch{Room: *c.room, Role: c.role}
 	} else {
 		k.Guesser = &c.guesser

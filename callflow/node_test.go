@@ -2,6 +2,7 @@ package callflow
 
 import (
 	"context"
+	"net"
 	"net/netip"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/ladder"
+	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -114,6 +116,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 			return n.sip.Restore(ctx, st, h)
 		}, Realm: "test", Challenger: challenger, Guard: guard, Registry: codec.Standard(), Ports: ports, Media: n.media, MediaTimeout: mediaTimeout, Prompts: prompts,
 		Trunks: from{p, place}, Carriers: trunk.NewDesk(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),
+		Programs: program.Config{Check: func(string) error { return nil }, Dial: new(net.Dialer).DialContext, Clock: clock, Logger: logger},
 		Dialogue: dialogue.DefaultConfig(), Clock: clock, Logger: logger, Refuses: func() string {
 			if name == "b" && p.full.Load() {
 				return "it is full"

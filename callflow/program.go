@@ -48,6 +48,7 @@ type driver struct {
 	notes, mistakes int
 	plays           map[int]chan struct{} // by tag: closed when the sound is over
 	lastTag         int
+	earlyKeys       earlyKeys
 
 	seat      *program.Seat
 	traits    roster.Traits

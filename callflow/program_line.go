@@ -4,16 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/program"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -147,33 +146,12 @@ func (d *driver) Wire(w mixer.Wire) error {
 		if d.c.relay != nil && w != nil {
 			return errRelayed
 		}
+		if w != nil && !fault.Planted(fault.EarlyMediaFree) && !d.c.answerAndPay() {
+			return program.ErrEnded
+		}
 		d.c.leg.Port().SetWire(w)
 		return nil
 	})
-}
-
-func (d *driver) Refer(ctx context.Context, to string) (<-chan int, error) {
-	var whom signaling.Contact
-	if err := d.c.inTurn(func() (err error) { whom, err = d.referee(ctx, to); return err }); err != nil {
-		return nil, err
-	}
-	return d.c.leg.Dialog().Refer(ctx, whom)
-}
-
-// referee is whom a telephone is asked to call. A carrier may charge us for that, so it must be somebody whom the account may call itself.
-func (d *driver) referee(ctx context.Context, to string) (signaling.Contact, error) {
-	c, dialog := d.c, d.c.leg.Dialog()
-	if strings.Contains(to, ":") {
-		return trustedContact(to, d.app.Trusted)
-	}
-	if user, customer := c.engine.userNamed(ctx, to); customer == c.room.CustomerID {
-		return signaling.ReadContact("sip:" + url.PathEscape(user.Username) + "@" + dialog.Flow().Local.String())
-	}
-	number, err := c.mayCall(ctx, to)
-	if err != nil {
-		return signaling.Contact{}, err
-	}
-	return signaling.ReadContact("sip:+" + number + "@" + dialog.State().Peer.String() + ";user=phone")
 }
 
 func (d *driver) Mail(ctx context.Context, to string, wav []byte) error {

@@ -70,12 +70,16 @@ func (e *Engine) callTarget(ctx context.Context, in Invitation, to verb.Target, 
 		_, err := e.Invite(ctx, in)
 		return err
 	}
-	ring, err := e.ringerOf(ctx, in, to, caller, trusted)
+	callee, ring, err := e.ringerOf(ctx, &in, to, caller, trusted)
 	if err != nil {
 		return err
 	}
 	if why := e.refuses(); why != "" || !e.enlist() {
 		return fmt.Errorf("%w: %s", ErrNodeBusy, cmp.Or(why, "it stops"))
+	}
+	if err := in.authorizeSIP(ctx, &e.config, caller, callee); err != nil {
+		e.gone.Done()
+		return err
 	}
 	go func() {
 		defer e.gone.Done()
@@ -86,24 +90,26 @@ func (e *Engine) callTarget(ctx context.Context, in Invitation, to verb.Target, 
 	return nil
 }
 
-// ringerOf is what calls a SIP user or a SIP address, until that has come to something.
-func (e *Engine) ringerOf(ctx context.Context, in Invitation, to verb.Target, caller string, trusted []string) (func(context.Context), error) {
+// ringerOf finds a SIP user or a SIP address. ring calls it, and returns when that has come to something.
+func (e *Engine) ringerOf(ctx context.Context, in *Invitation, to verb.Target, caller string, trusted []string) (
+	callee string, ring func(context.Context), err error,
+) {
 	if to.Type == "user" {
 		user, customer := e.userNamed(ctx, strings.TrimSuffix(to.Name, "@"+e.config.Realm))
 		if customer != in.Room.CustomerID {
-			return nil, fmt.Errorf("%w SIP user %.64q: the customer has none of this name", store.ErrInvalid, to.Name)
+			return "", nil, fmt.Errorf("%w SIP user %.64q: the customer has none of this name", store.ErrInvalid, to.Name)
 		}
-		return func(ctx context.Context) { e.ringUser(ctx, in, caller, user) }, nil
+		return user.Username, func(ctx context.Context) { e.ringUser(ctx, *in, caller, user) }, nil
 	}
 	contact, err := trustedContact(to.SIPURI, trusted)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	in.Room.Forward.Contact, in.Room.Forward.Trusted = contact.URI, trusted
 	if edge, behind := e.edge(); behind {
-		return func(ctx context.Context) { e.ringAll(ctx, in, caller, map[*registrar.Binding]store.Place{nil: edge}) }, nil
+		return contact.URI, func(ctx context.Context) { e.ringAll(ctx, *in, caller, map[*registrar.Binding]store.Place{nil: edge}) }, nil
 	}
-	return func(context.Context) { e.callContact(in, caller) }, nil
+	return contact.URI, func(context.Context) { e.callContact(*in, caller) }, nil
 }
 
 // trustedContact reads a SIP URI that a program has given. Carriers trust our nodes, so only the operator says which hosts it may name.
@@ -161,7 +167,13 @@ func (e *Engine) make(ctx context.Context, o control.Order) (store.CallID, error
 			e.inform(func(context.Context) { program.TellUnanswered(e.programs, app, *s.Program, call) })
 		}
 	})
-	err := e.callTarget(ctx, in, o.To, cmp.Or(in.Shown, o.Account.Calls.From), app.Trusted)
+	caller, err := in.Shown, error(nil)
+	if caller == "" && o.To.Type != "phone" && o.Account.Calls.From != "" {
+		caller, err = e.config.Trunks.Shown(ctx, in.Room, o.Account)
+	}
+	if err == nil {
+		err = e.callTarget(ctx, in, o.To, caller, app.Trusted)
+	}
 	if err != nil {
 		timer.Stop()
 		giveUp()

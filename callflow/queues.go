@@ -108,6 +108,9 @@ func (d *driver) CallBack() error {
 		if !d.waits() || c.row.Withheld || c.row.Direction != "in" {
 			return errors.New("the caller has not shown a number")
 		}
+		if !c.asserted {
+			return errNotAsserted
+		}
 		ctx, cancel := c.within()
 		defer cancel()
 		if _, err := c.mayCall(ctx, c.row.From); err != nil {

@@ -9,12 +9,13 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Who calls a number for callbacks is not answered, and so pays nothing. Its telephone is rung instead, if an
-// account has confirmed it, and then the number that it is to be connected with.
+// Who calls a number for callbacks is not answered, and so pays nothing. Its telephone is rung instead, if the
+// number serves it, and then the number that it is to be connected with.
 
 const (
 	// hangUpPause is how long a telephone has to be free again.
@@ -50,18 +51,32 @@ func (r *rungBack) may(number string, now time.Time) bool {
 	return true
 }
 
+// servedPhone finds a telephone among those that a callback number serves: its customer's or, if the number is shared,
+// those that an operator has granted. A customer's word does not do there, for it could list anybody's telephone.
+func servedPhone(ctx context.Context, phones Callbacks, called store.AccessNumber, caller string) (store.CallbackPhone, error) {
+	if fault.Planted(fault.CallbackTaken) {
+		return phones.CallbackPhone(ctx, store.Scope{}, caller)
+	}
+	phone, err := phones.CallbackPhone(ctx, store.Scope{CustomerID: called.CustomerID}, caller)
+	if errors.Is(err, store.ErrConflict) || err == nil && called.CustomerID == "" && phone.Ungranted {
+		return store.CallbackPhone{}, store.ErrNotFound
+	}
+	return phone, err
+}
+
 // ringBack refuses a call to a number for callbacks, and has its caller rung.
 func (c *call) ringBack(ctx context.Context, in *signaling.Invite) {
 	e, why := c.engine, ""
-	phone, err := e.config.Callbacks.CallbackPhone(ctx, store.Scope{}, e.config.Country.Read(c.row.From).Key())
+	c.row.CustomerID = c.number.CustomerID
+	phone, err := servedPhone(ctx, e.config.Callbacks, c.number, e.config.Country.Read(c.row.From).Key())
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		why = "no account has confirmed the number"
+		why = "the caller's telephone is not listed for this number"
 	case err != nil:
 		c.broken(in, "callback", err)
 		return
-	case !c.trusted:
-		why = "the number may be another's: the call is from no trusted network"
+	case !c.asserted:
+		why = errNotAsserted.Error()
 	case !e.rung.may(phone.Number, e.config.Clock.Now()):
 		why = "it was rung a moment ago"
 	}

@@ -1,14 +1,16 @@
 package callflow
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -40,6 +42,7 @@ type Ringing struct {
 	By, Caller string
 	Phone      *registrar.Binding // nil: the room is forwarded to a URI
 	Steering   *Steering          `json:",omitempty"`
+	Stay       *billing.StayState `json:",omitempty"` // for the telephone that answers; nil: the call has no record of its own
 }
 
 // Rung tells how far such a call has come. Without Answered it is the last word.
@@ -47,6 +50,7 @@ type Rung struct {
 	Call     store.CallID
 	Answered bool               // the telephone is picked up: is it the first?
 	Cause    store.ReleaseCause // why it does not get to the caller; empty: it has
+	HasStay  bool               `json:",omitempty"` // the call has taken Ringing.Stay over; an earlier release never does
 }
 
 // ringers are the calls to telephones that this node waits for, and those that it makes.
@@ -61,6 +65,7 @@ type fork struct {
 	nodes map[store.CallID]store.Place
 	first store.CallID // that has answered; under the lock of ringers
 	news  chan Rung    // has room for all that can come
+	taken atomic.Bool  // a call has taken the stay over
 }
 
 // ringUser calls a user's telephones, and returns when one is with the caller, or none will be.
@@ -80,6 +85,9 @@ func (e *Engine) ringAll(ctx context.Context, in Invitation, caller string, phon
 	var calls []Ringing
 	for p, node := range phones {
 		r := Ringing{Call: in.callID(), Room: in.Room, By: in.By, Caller: caller, Phone: p, Steering: in.Steering}
+		if in.stay != nil {
+			r.Stay = new(in.stay.State(e.config.Clock.Now()))
+		}
 		if len(calls) > 0 {
 			r.Call = store.NewCallID()
 		}
@@ -97,7 +105,11 @@ func (e *Engine) ringAll(ctx context.Context, in Invitation, caller string, phon
 		})
 	}
 	asked.Wait()
-	if cause := e.follow(f, in.Over); cause != "" {
+	cause := e.follow(f, in.Over)
+	if !f.taken.Load() {
+		in.unanswered(e.config.Clock.Now(), cmp.Or(cause, store.CauseMoved))
+	}
+	if cause != "" {
 		in.Told(cause)
 	} else if in.Joined != nil {
 		in.Joined()
@@ -188,6 +200,9 @@ func (e *Engine) Rung(r Rung) (wanted bool) {
 	if r.Answered {
 		f.first = r.Call
 	}
+	if r.HasStay {
+		f.taken.Store(true)
+	}
 	select {
 	case f.news <- r:
 	default:
@@ -198,8 +213,9 @@ func (e *Engine) Rung(r Rung) (wanted bool) {
 // Ring calls a telephone for a node. It does not wait.
 func (e *Engine) Ring(from store.Place, r Ringing) error {
 	wanted, unring := context.WithCancel(context.Background())
+	var hasStay atomic.Bool
 	tell := func(news Rung) bool {
-		if news.Call = r.Call; from == e.config.Place {
+		if news.Call, news.HasStay = r.Call, hasStay.Load(); from == e.config.Place {
 			return e.Rung(news)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), rerouteTime)
@@ -215,9 +231,15 @@ func (e *Engine) Ring(from store.Place, r Ringing) error {
 		first:  func() bool { return tell(Rung{Answered: true}) },
 		Joined: func() { e.inform(func(context.Context) { tell(Rung{}) }) },
 		Told:   func(cause store.ReleaseCause) { tell(Rung{Cause: cause}) }})
-	if !e.begin(c) {
+	if r.Stay != nil {
+		c.invitation.takeStay = func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay {
+			defer hasStay.Store(true)
+			return e.config.Billing.AnsweredHere(ctx, *r.Stay, by, at)
+		}
+	}
+	if err := c.beginContact(); err != nil {
 		unring()
-		return fmt.Errorf("%w: it has as many as it may", ErrNodeBusy)
+		return err
 	}
 	c.flush()
 	c.dialUntil(unring)
@@ -270,8 +292,7 @@ func (c *call) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.phone = c.engine.phoneBy(phone.User, phone.Flow)
-	c.isPickedUp(c.leg.Agreement())
-	c.stay.Answered(ctx, c.answeredAt, store.Carriage{})
+	c.contactAnswered(ctx)
 	return true
 }
 

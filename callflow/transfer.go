@@ -127,11 +127,11 @@ func (c *call) goTo(room store.Room) {
 
 // transferTo is who is called: a telephone that the account trusts, by its address, or a number.
 func (c *call) transferTo(to signaling.Contact) (t conference.Transfer, err error) {
-	if routing.Redirected("", c.room.Forward.Trusted).Follow(to.URI, to.Host) == nil {
-		return conference.Transfer{Contact: to.URI}, nil
-	}
 	ctx, cancel := c.within()
 	defer cancel()
+	if routing.Redirected("", c.room.Forward.Trusted).Follow(to.URI, to.Host) == nil {
+		return conference.Transfer{Contact: to.URI}, c.engine.config.Billing.MayCallFree(ctx, c.room.AccountID)
+	}
 	t.Number, err = c.mayCall(ctx, to.User)
 	return t, err
 }

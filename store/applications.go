@@ -35,6 +35,7 @@ type Program struct {
 	Secret                   string            // signs the requests
 	Phones                   bool              // it takes what the account's SIP users dial, if that is nothing else
 	Trusted                  []string          // networks and names of SIP hosts that it may call, as in Forwarding
+	ReferNumbers             bool              // sip:refer may name telephone numbers
 	HomeSite                 string            // of its conferences
 	CreatedAt                time.Time
 }

@@ -77,7 +77,7 @@ type Participant struct {
 	Waited time.Duration `json:",omitzero"`
 	Leg    Leg           `json:",omitzero"`
 	// CalledOut: this system has called the participant. Until it is in a conference, Rate is that of the
-	// call, and there is no conference.
+	// call, and there is no conference. It is false for a SIP user whom a running call has dialled: that counts toward no limit.
 	CalledOut bool     `json:",omitzero"`
 	Carriage  Carriage `json:",omitzero"` // of that call
 	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
@@ -148,6 +148,7 @@ const (
 	CauseNoNumber      ReleaseCause = "no-such-number" // nobody can be called by it
 	CauseProgram       ReleaseCause = "program"        // a program has ended the call
 	CauseProgramFailed ReleaseCause = "program-failed" // its program did not answer, or made a mistake
+	CauseReferred      ReleaseCause = "referred"       // a peer has made the call in our place, after a REFER
 )
 
 // ConferenceEvent is one entry of a conference's history. The events of a

@@ -45,7 +45,7 @@ func (p Participant) Validate() error {
 
 // inConference: only who pays for a call alone may be in none.
 func (p Participant) inConference() error {
-	if p.ConferenceID == "" && (p.CalledOut && p.Rate.Service == ServiceOutgoing || p.Rate.Service == ServiceIncoming) {
+	if p.ConferenceID == "" && (p.Rate.Service == ServiceOutgoing || p.Rate.Service == ServiceIncoming) {
 		return nil
 	}
 	return identified("conference of the participant", p.ConferenceID)

@@ -19,6 +19,7 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseCancelled:     {rfc2866.AcctTerminateCause_Value_UserRequest, 16},
 	store.CauseEjected:       {rfc2866.AcctTerminateCause_Value_AdminReset, 16},
 	store.CauseEnded:         {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
+	store.CauseReferred:      {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
 	store.CauseProgram:       {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
 	store.CauseMoved:         {rfc2866.AcctTerminateCause_Value_NASRequest, 16},
 	store.CauseClosed:        {rfc2866.AcctTerminateCause_Value_HostRequest, 16},

@@ -224,14 +224,15 @@ func (s *Session) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error)
 	s.spend(v.ActionHook, object{"refer_status": 202})
 	waiting, cancel := s.within(ctx, referTime)
 	defer cancel()
-	statuses, err := s.line.Refer(waiting, v.To)
+	statuses, over, err := s.line.Refer(waiting, v.To)
 	if refused := (*signaling.StatusError)(nil); errors.As(err, &refused) {
 		outcome["refer_status"] = refused.Status
 	} else if err != nil {
 		s.slipped(fmt.Errorf("sip:refer: %w", err))
 		outcome["refer_status"] = 500
 	}
-	for status := 0; err == nil && status < 200 && waiting.Err() == nil; {
+	status := 0
+	for err == nil && status < 200 && waiting.Err() == nil {
 		select {
 		case status = <-statuses:
 			if status >= 200 {
@@ -242,6 +243,9 @@ func (s *Session) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error)
 			}
 		case <-waiting.Done():
 		}
+	}
+	if err == nil {
+		over(status)
 	}
 	return s.conclude(ctx, v.ActionHook, outcome)
 }

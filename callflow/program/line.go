@@ -24,8 +24,9 @@ type Line interface {
 	Answer() error
 	// End ends the call. If it is not answered, it is refused with the status; 0: with one that fits the cause.
 	End(cause store.ReleaseCause, status int)
-	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer.
-	Refer(ctx context.Context, to string) (statuses <-chan int, err error)
+	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, over must be
+	// called once, with the final status of that call; 0: the telephone has told none.
+	Refer(ctx context.Context, to string) (statuses <-chan int, over func(status int), err error)
 
 	// Play returns when the caller has heard a sound. If ctx is done before, the sound stops.
 	Play(ctx context.Context, sound mixer.Sound) error
@@ -35,7 +36,7 @@ type Line interface {
 	Music() mixer.Sound
 	Language() string
 	Press(key byte) error
-	// Wire has a program hear the caller, and be heard; nil ends that.
+	// Wire has a program hear the caller, and be heard, which answers the call; nil ends that.
 	Wire(w mixer.Wire) error
 
 	// Enter sets out for a conference. The call leaves the one that it is in.

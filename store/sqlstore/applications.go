@@ -8,11 +8,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const applicationColumns = "id, customer_id, account_id, name, url, fallback_url, script, status_url, variables, secret, phones, trusted, home_site, created_at"
+const applicationColumns = `id, customer_id, account_id, name, url, fallback_url, script, status_url, variables, secret, phones, trusted,
+	home_site, created_at, refer_numbers`
 
 func scanApplication(r scanner) (p store.Program, err error) {
 	err = r.Scan(&p.ID, &p.CustomerID, &p.AccountID, &p.Name, &p.URL, &p.FallbackURL, &p.Script, &p.StatusURL, asJSON{&p.Variables}, &p.Secret, &p.Phones,
-		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt})
+		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt}, &p.ReferNumbers)
 	return p, err
 }
 
@@ -25,7 +26,7 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 		return fmt.Errorf("put application: %w", err)
 	}
 	row := []any{p.ID, p.CustomerID, p.AccountID, p.Name, p.URL, p.FallbackURL, p.Script, p.StatusURL, variables, p.Secret, flag(p.Phones),
-		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt)}
+		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers)}
 	return s.transact(ctx, "put application "+p.Name, func(q tx) error {
 		if err := there(ctx, q, accounts, p.AccountID); err != nil {
 			return err

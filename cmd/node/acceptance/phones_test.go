@@ -2,11 +2,13 @@ package acceptance
 
 import (
 	"context"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/browser"
@@ -244,4 +246,30 @@ func TestTelephoneInAPage(t *testing.T) {
 	b.Evaluate("agent.stop(); 0")
 	closedByNode(t, ctx, ann)
 	hasPhones(t, ctx, n, "bob", 0)
+}
+
+// The API calls a user who has two telephones. That is one call of the account, with one record. A blocked account makes none.
+func TestCallsToUsersBelongToTheAccount(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startRun(t, ctx)
+	addUser(t, ctx, n, "bob", "conf1234")
+	desk, mobile := deskPhone(t, ctx, 0, "bob", n.SIP(), baresip.Options{}), deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{})
+	command(t, ctx, n, "accounts", "edit", "conf1234", "--calls-at-once", "1")
+	const path, toBob = "/accounts/conf1234/calls", `{"to":{"user":"bob"},"verbs":[{"verb":"conference","name":"x"}]}`
+	refused := func(why string) {
+		t.Helper()
+		if status, answer := ask(t, ctx, n, path, "", toBob); status != http.StatusConflict || !strings.Contains(answer, why) {
+			t.Errorf("%d %s, want a refusal with %q", status, answer, why)
+		}
+	}
+	order(t, ctx, n, path, "", toBob)
+	rings(t, ctx, desk, mobile)
+	must(t, mobile.Accept(ctx))
+	live(t, ctx, n, "bob is in", func(calls []v1.LiveCall) bool { return len(calls) == 1 && calls[0].ConferenceID != "" })
+	refused("as many calls")
+	must(t, mobile.Hangup(ctx))
+	paid(t, ctx, n, map[string]string{"bob": "0.00 hangup"})
+	command(t, ctx, n, "accounts", "edit", "conf1234", "--blocked")
+	refused("blocked")
 }

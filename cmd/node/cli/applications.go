@@ -74,7 +74,7 @@ func showApplication(c *connection) *cobra.Command {
 type applicationFlags struct {
 	url, fallback, status, file, example, site string
 	variables, trusted                         []string
-	phones                                     bool
+	phones, referNumbers                       bool
 }
 
 func (a *applicationFlags) add(cmd *cobra.Command) {
@@ -87,6 +87,7 @@ func (a *applicationFlags) add(cmd *cobra.Command) {
 	f.StringArrayVar(&a.variables, "set", nil, "`NAME=VALUE` of a variable; may be repeated")
 	f.BoolVar(&a.phones, "phones", false, "it takes what the account's SIP users dial, if that is no access number and no colleague")
 	f.StringSliceVar(&a.trusted, "trust", nil, "`NETWORKS` and names of SIP hosts that it may call")
+	f.BoolVar(&a.referNumbers, "refer-numbers", false, "sip:refer may name telephone numbers; the account pays one minute for each")
 	f.StringVar(&a.site, "home-site", "", "`SITE` of its conferences")
 	cmd.MarkFlagsMutuallyExclusive("script", "example")
 }
@@ -94,6 +95,7 @@ func (a *applicationFlags) add(cmd *cobra.Command) {
 func (a *applicationFlags) edit(t task) (e v1.ApplicationEdit, err error) {
 	e = v1.ApplicationEdit{URL: given(t, "url", &a.url), FallbackURL: given(t, "fallback-url", &a.fallback), StatusURL: given(t, "status-url", &a.status),
 		Phones: given(t, "phones", &a.phones), Trusted: given(t, "trust", &a.trusted), HomeSite: given(t, "home-site", &a.site), Variables: map[string]string{}}
+	e.ReferNumbers = given(t, "refer-numbers", &a.referNumbers)
 	for _, pair := range a.variables {
 		name, value, found := strings.Cut(pair, "=")
 		if !found {

@@ -1,0 +1,67 @@
+package billing
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/conclave-voice/conclave/billing/rating"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// AuthorizeFree asks whether an account may call the SIP user or address p.Caller. Such a call costs nothing, so it
+// needs no database; but a blocked account makes none, and it has a usage record. With p.CalledOut it counts toward the
+// account's calls at once. The stay has to be ended by Unanswered or, after Answered, by Settle.
+func (s *Service) AuthorizeFree(ctx context.Context, p store.Participant, roomName string) (*Stay, error) {
+	account, err := s.confirmed(ctx, p.AccountID, func(_ context.Context, a store.Account) error {
+		if p.CalledOut && a.Calls.AtOnce == 0 { // known also while the store cannot count
+			return store.ErrCallsAtOnce
+		}
+		return nil
+	})
+	if err == nil {
+		p.Rate = store.Rate{TariffID: account.TariffID, Service: store.ServiceOutgoing, Price: free()}
+		p.Currency, p.Steady = account.Currency, store.Steady(p.JoinedAt)
+		_, _, err = s.begin(ctx, p, account, func(ctx context.Context, p store.Participant, amount money.Amount) error {
+			return s.store.BeginCall(ctx, p, amount, account.Calls)
+		})
+	}
+	if err != nil {
+		s.alarm(ctx, account, p.Caller, err)
+		return nil, fmt.Errorf("authorize a call: %w", err)
+	}
+	return &Stay{Participant: p, Account: account, RoomName: roomName, service: s, meter: NewMeter(s.policy, p, 0)}, nil
+}
+
+// MayCallFree returns ErrBlocked for an account that may make no call at all.
+func (s *Service) MayCallFree(ctx context.Context, id store.AccountID) error {
+	_, err := s.confirmed(ctx, id, func(context.Context, store.Account) error { return nil })
+	return err
+}
+
+// AnsweredHere takes over a stay of AuthorizeFree, for which several telephones have rung. The one that has answered is
+// that of by.CallID, at by.Ingress. The stay has to be ended by Settle.
+func (s *Service) AnsweredHere(ctx context.Context, st StayState, by store.Participant, at time.Time) *Stay {
+	p := st.Participant
+	p.CallID, p.Ingress, p.Focus, p.Incarnation = by.CallID, by.Ingress, by.Focus, by.Incarnation
+	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, meter: NewMeter(s.policy, p, 0)}
+	stay.Answered(ctx, at, store.Carriage{})
+	return stay
+}
+
+// referredTime is what a referred call is charged for: nobody here learns how long it lasts.
+const referredTime = time.Minute
+
+// Referred ends the stay of a call that a peer has made in our place, after a REFER. It costs its first minute, or as
+// much of that as is reserved.
+func (s *Stay) Referred(at time.Time) store.XDR {
+	s.Participant.JoinedAt = at
+	covered, _, _ := tabOf(s.Participant).covered(s.meter.Reserved()) // 0 after an error
+	x := blank(s.Participant, s.RoomName, at, store.CauseReferred)
+	var err error
+	if x.Billed, x.Amount, err = rating.Charge(x.Rate.Price, at, min(referredTime, covered).Truncate(time.Second)); err != nil {
+		s.service.logger.Error("referred call recorded without a charge", "participant", x.ID, "error", err)
+	}
+	return s.end(x)
+}

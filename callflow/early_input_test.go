@@ -1,0 +1,96 @@
+package callflow
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// A stream that runs beside the verbs answers the call, before the program has any of the caller's audio.
+func TestEarlyAudioAnswersTheCall(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	heard := make(chan bool, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		conn, err := socket.Accept(w, r, 1<<20)
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		for text := true; text && err == nil; {
+			_, text, err = conn.Read()
+		}
+		heard <- err == nil
+	}))
+	defer server.Close()
+	url := "ws" + strings.TrimPrefix(server.URL, "http")
+	config := `{verb: config, listen: {enable: true, url: "` + url + `"}}`
+	p.scripted(store.Program{Script: `hooks: {/: [` + config + `, {verb: pause, length: 100}]}`})
+	h := p.handset(0, 0)
+	answered := h.earlyCall(ctx, scriptNumber)
+	if !<-heard {
+		t.Fatal("the program got no audio")
+	}
+	if !p.isAnswered("a") {
+		t.Fatal("the program hears a caller who is not answered")
+	}
+	p.must(<-answered)
+	h.hangUp(ctx)
+	p.nothingLeft()
+}
+
+// Keys before the answer do for a PIN, and not for a conversation.
+func TestEarlyKeysAnswerTheCall(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	p.scripted(store.Program{Script: `hooks: {/: [{verb: pause, length: 100}]}`})
+	h := p.handset(0, 0)
+	answered := h.earlyCall(ctx, scriptNumber)
+	c := p.onlyCall("a")
+	p.eventually("the program has begun", func() (begun bool) {
+		p.must(c.inTurn(func() error { begun = c.driver.started; return nil }))
+		return begun
+	})
+	for n := 1; n <= maxEarlyKeys+1; n++ {
+		p.must(c.inTurn(func() error { c.Pressed('1', 0); return nil }))
+		if p.isAnswered("a") != (n > maxEarlyKeys) {
+			t.Fatalf("after %d keys, answered is %v", n, n <= maxEarlyKeys)
+		}
+	}
+	p.must(<-answered)
+	h.hangUp(ctx)
+	p.nothingLeft()
+
+	var keys earlyKeys
+	if keys.answers(earlyKeyTime) || !keys.answers(earlyKeyTime+time.Second) {
+		t.Errorf("a key must answer the call after %v, and not before", earlyKeyTime)
+	}
+}
+
+func (p *pair) onlyCall(node string) *call {
+	e := p.nodes[node].engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, c := range e.calls {
+		return c
+	}
+	p.Fatal("there is no call")
+	return nil
+}
+
+func (p *pair) isAnswered(node string) (is bool) {
+	c := p.onlyCall(node)
+	p.must(c.inTurn(func() error { is = c.isAnswered(); return nil }))
+	return is
+}

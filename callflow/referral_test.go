@@ -1,0 +1,81 @@
+package callflow
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// gateway is a handset that takes REFERs, and tells a status of the call that it has made.
+type gateway struct {
+	*handset
+	status int // 0: it refuses the REFER
+	asked  chan string
+}
+
+func (g gateway) Refer(to signaling.Contact) int {
+	if g.asked <- to.User; g.status == 0 {
+		return 403
+	}
+	go func() { _ = to.Told(g.Context(), g.status) }()
+	return 202
+}
+
+// A peer is asked to call a number only by the operator's leave and within the account's limits. The account pays a minute.
+func TestReferralsAreAuthorized(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		to      string
+		allowed bool
+		edit    store.AccountEdit
+		poor    bool
+		status  int
+		refusal string // in the trace; empty: the peer is asked
+		record  string
+	}{
+		"allowed":          {to: personNumber, allowed: true, status: 200, record: "0.05 referred"},
+		"busy":             {to: personNumber, allowed: true, status: 486, record: "0.00 busy"},
+		"peer refuses":     {to: personNumber, allowed: true, record: "0.00 refused"},
+		"extension":        {to: "sip:100@127.0.0.1", status: 200, record: "0.00 referred"},
+		"not allowed":      {to: personNumber, refusal: "--refer-numbers"},
+		"number in a URI":  {to: "sip:" + personNumber + "@127.0.0.1", refusal: "--refer-numbers"},
+		"no funds":         {to: personNumber, allowed: true, poor: true, refusal: store.ErrInsufficientFunds.Error()},
+		"no calls at once": {to: personNumber, allowed: true, edit: store.AccountEdit{CallsAtOnce: new(0)}, refusal: "as many calls"},
+		"daily limit":      {to: personNumber, allowed: true, edit: store.AccountEdit{CallsADay: new(money.Amount)}, refusal: "today"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, map[bool]money.Amount{false: money.Unit}[c.poor])
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			p.editAccount(c.edit)
+			p.scripted(store.Program{Script: `hooks: {/: [{verb: "sip:refer", referTo: "` + c.to + `"}]}`,
+				ReferNumbers: c.allowed, Trusted: []string{"127.0.0.1"}})
+			g := gateway{p.handset(0, 0), c.status, make(chan string, 1)}
+			p.must(g.callAs(ctx, "caller", scriptNumber, g))
+			<-g.ended
+			p.nothingLeft()
+			if asked := len(g.asked) > 0; asked != (c.refusal == "") {
+				t.Fatalf("the peer was asked: %v", asked)
+			}
+			if c.refusal != "" {
+				p.eventually("the trace says why", func() bool { return p.traced(c.refusal) })
+			} else if x := p.outgoing(2)[0]; x.Amount.String()+" "+string(x.Cause) != c.record {
+				t.Errorf("the record has %s and %s, want %s", x.Amount, x.Cause, c.record)
+			}
+		})
+	}
+}
+
+func TestNumberInURI(t *testing.T) {
+	for user, want := range map[string]string{"bob": "", "100": "", "123456": "", "agent1234567": "", "+4989123": "+4989123",
+		"%2B4989123": "+4989123", "0900-123456": "0900-123456", "9001234567;npdi": "9001234567", "*319001234567": "*319001234567"} {
+		if got := numberIn(signaling.Contact{User: user}); got != want {
+			t.Errorf("%s: %q, want %q", user, got, want)
+		}
+	}
+}

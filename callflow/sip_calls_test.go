@@ -1,0 +1,77 @@
+package callflow
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A call that the API makes to a SIP address is free, and still needs an account in order, counts as one of its calls at once,
+// and has a record.
+func TestSIPCallsObeyTheAccount(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 0)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	app := p.scripted(store.Program{Script: `hooks: {/: [{verb: pause, length: 100}]}`, Trusted: []string{"127.0.0.1"}})
+	h := p.handset(0, 0)
+	call := func(e store.AccountEdit) error {
+		desk := verb.Target{Type: "sip", SIPURI: h.uri("desk")}
+		order := control.Order{Account: p.editAccount(e), Application: app.ID, To: desk, By: "test"}
+		_, err := p.nodes["a"].engine.Board().Make(ctx, order)
+		return err
+	}
+	if err := call(store.AccountEdit{Blocked: new(true)}); !errors.Is(err, billing.ErrBlocked) {
+		t.Fatalf("a blocked account: %v", err)
+	}
+	p.must(call(store.AccountEdit{Blocked: new(false), CallsAtOnce: new(1)}))
+	<-h.rang
+	h.lift()
+	if err := call(store.AccountEdit{}); !errors.Is(err, store.ErrCallsAtOnce) {
+		t.Fatalf("a second call: %v", err)
+	}
+	h.hangUp(ctx)
+	if x := p.outgoing(1)[0]; x.Called != h.uri("desk") || x.Amount != 0 || x.Cause != store.CauseHangup {
+		t.Errorf("%+v", x)
+	}
+	p.nothingLeft()
+}
+
+// A telephone that a running call dials has a record too. It counts toward the node's limit for the account, and not toward
+// the calls at once.
+func TestDialledSIPCallsAreBounded(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 0)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	p.editAccount(store.AccountEdit{CallsAtOnce: new(0)})
+	desk, first, second := p.handset(0, 0), p.handset(1, 0), p.handset(2, 0)
+	p.scripted(store.Program{Script: `hooks: {/: [{verb: dial, target: [{type: sip, sipUri: "` + desk.uri("desk") + `"}]}]}`,
+		Trusted: []string{"127.0.0.1"}})
+	pool := p.nodes["a"].engine.sipCalls
+	release, err := pool.Take(p.room.AccountID, maxSIPCalls-1)
+	p.must(err)
+	p.must(first.callAs(ctx, "first", scriptNumber, first))
+	<-desk.rang
+	desk.lift()
+	p.must(second.callAs(ctx, "second", scriptNumber, second))
+	<-second.ended
+	if x := p.outgoing(2)[0]; x.Cause != store.CauseLimit {
+		t.Errorf("the call beyond the limit: %+v", x)
+	}
+	desk.hangUp(ctx)
+	<-first.ended
+	if made := p.outgoing(4); len(made) != 2 {
+		t.Errorf("%+v", made)
+	}
+	p.nothingLeft()
+	if release(); pool.Used() != 0 {
+		t.Errorf("%d calls are still counted", pool.Used())
+	}
+}
