@@ -80,6 +80,7 @@ func bodies(d tenantData) map[string]string {
 		"add-tariff":            `{"name":"cheap","currency":"USD"}`,
 		"set-tariff-waiting":    `{"waiting":"free"}`,
 		"put-rate":              `{"perMinute":"0.01","firstSeconds":1,"nextSeconds":1}`,
+		"put-rate-batch":        `{"prefix":"+49 30","perMinute":"0.01","firstSeconds":1,"nextSeconds":1}`,
 		"put-rates":             `{"rates":[{"prefix":"+49 89","perMinute":"0.01","firstSeconds":1,"nextSeconds":1}]}`,
 		"put-carrier":           `{"address":"192.0.2.1"}`,
 		"add-route":             `{"carrier":"gateway"}`,

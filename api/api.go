@@ -41,7 +41,9 @@ type Config struct {
 	Media Media
 	// Cluster is NewAlone for a node without one.
 	Cluster Cluster
-	Journal Journal
+	// RateStates returns an error while a node does not know blocked and removed rates; nil: there are no other nodes.
+	RateStates func() error
+	Journal    Journal
 	// Codecs are those of this node, as Codecs gives them.
 	Codecs []v1.Codec
 	Files  Files

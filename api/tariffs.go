@@ -37,10 +37,14 @@ func (s *server) tariffs() {
 	register(s, endpoint{method: http.MethodPut, path: "/tariffs/{tariff}/rates", id: "put-rate", tag: "Tariffs",
 		summary: "Set a rate", doc: "A rate follows the one before of the same service and prefix, from a time on: what began before keeps its price. " +
 			"One that has not begun yet is replaced by giving the same time again.",
-		access: operator, errors: []int{http.StatusNotFound}}, s.putRate)
+		access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putRate)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates", id: "put-rates", tag: "Tariffs",
 		summary: "Set many rates at once", doc: "All or none. One without a time begins now.",
-		access: operator, status: http.StatusNoContent, errors: []int{http.StatusNotFound}}, s.putRates)
+		access: operator, status: http.StatusNoContent, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putRates)
+	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates/batch", id: "put-rate-batch", tag: "Tariffs",
+		summary: "Set the rates of a whole price list at once",
+		doc:     "The body has one rate in JSON on each line, up to 250,000. All are set, or none. One without a time begins now.",
+		access:  operator, file: maxRateBatch, streaming: true, asks: true, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putRateBatch)
 	register(s, endpoint{method: http.MethodDelete, path: "/tariffs/{tariff}/rates", id: "delete-rate", tag: "Tariffs",
 		summary: "Take back a rate that has not begun yet", access: operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.deleteRate)
 }
@@ -63,7 +67,8 @@ const free, charged = "free", "charged"
 
 func rateView(currency string) func(store.Rate) v1.Rate {
 	return func(r store.Rate) v1.Rate {
-		v := v1.Rate{RateKey: v1.RateKey{Service: string(r.Service), Prefix: r.Prefix, From: r.From}, PerMinute: r.PerMinute,
+		v := v1.Rate{RateKey: v1.RateKey{Service: string(r.Service), Prefix: r.Prefix, From: r.From},
+			State: string(r.State), PerMinute: r.PerMinute,
 			FirstSeconds: int(r.First / time.Second), NextSeconds: int(r.Next / time.Second), Connect: r.Connect,
 			FreeSeconds: int(r.Free / time.Second), GraceSeconds: int(r.Grace / time.Second), Least: r.Least, Most: r.Most, Zone: r.Zone, Currency: currency}
 		for _, p := range r.Periods {
@@ -242,7 +247,12 @@ func (s *server) putRate(ctx context.Context, in *struct {
 	InTariff
 	Body v1.Rate
 }) (*reply[v1.Rate], error) {
-	t, r, err := s.rateOf(ctx, in.Tariff, in.Body.RateKey)
+	t, err := s.tariff(ctx, in.Tariff)
+	if err != nil {
+		return nil, err
+	}
+	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	r, err := s.wholeRate(t, in.Body)
 	if err != nil {
 		return nil, err
 	}
@@ -250,9 +260,6 @@ func (s *server) putRate(ctx context.Context, in *struct {
 		if r.From, err = s.next(ctx, r); err != nil {
 			return nil, err
 		}
-	}
-	if r.Price, err = priceOf(in.Body); err != nil {
-		return nil, err
 	}
 	if err := s.Store.PutRate(ctx, r); err != nil {
 		return nil, err
@@ -271,10 +278,7 @@ func (s *server) putRates(ctx context.Context, in *struct {
 	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	rates, now := make([]store.Rate, len(in.Body.Rates)), s.now()
 	for i, v := range in.Body.Rates {
-		r, err := s.rate(t, v.RateKey)
-		if err == nil {
-			r.Price, err = priceOf(v)
-		}
+		r, err := s.wholeRate(t, v)
 		if err != nil {
 			return nil, fmt.Errorf("rates[%d]: %w", i, err)
 		}
@@ -311,6 +315,23 @@ func (s *server) rateOf(ctx context.Context, tariff string, key v1.RateKey) (sto
 	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	r, err := s.rate(t, key)
 	return t, r, err
+}
+
+// wholeRate reads a rate with its price or state.
+func (s *server) wholeRate(t store.Tariff, v v1.Rate) (store.Rate, error) {
+	r, err := s.rate(t, v.RateKey)
+	if err != nil {
+		return r, err
+	}
+	if r.State = store.RateState(v.State); r.State != store.RatePriced && s.RateStates != nil {
+		if err := s.RateStates(); err != nil {
+			return r, problem(http.StatusConflict, "prefixes cannot be blocked or removed yet: %s", err)
+		}
+	}
+	if r.Price, err = priceOf(v); err != nil {
+		return r, err
+	}
+	return r, r.Validate()
 }
 
 func (s *server) rate(t store.Tariff, key v1.RateKey) (r store.Rate, err error) {

@@ -106,6 +106,8 @@ func (s *Service) priceCall(ctx context.Context, account store.Account, number s
 	}
 	rate, err := s.store.RateFor(ctx, account, store.ServiceOutgoing, number, s.clock.Now())
 	switch {
+	case errors.Is(err, store.ErrBlockedPrefix):
+		return rate, fmt.Errorf("%w: its tariff blocks calls to +%s", ErrNotCallable, number)
 	case errors.Is(err, store.ErrNotFound):
 		return rate, fmt.Errorf("%w: its tariff has no price for outgoing calls to +%s; set one with conclave tariffs set-rate", ErrNotCallable, number)
 	case err != nil:

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -204,5 +205,19 @@ func TestTwoCallsFitTheBalance(t *testing.T) {
 	}
 	if a := w.state(w.account.ID); a.Reserved != 0 || a.Balance != money.MustParse("0.03") {
 		t.Errorf("%+v", a)
+	}
+}
+
+func TestABlockedPrefixIsNotCalled(t *testing.T) {
+	w := callWorld(t, 10*money.Unit)
+	defer w.stop()
+	block := store.Rate{TariffID: w.account.TariffID, Service: store.ServiceOutgoing, Prefix: person[:6], State: store.RateBlocked,
+		Price: store.Price{First: time.Second, Next: time.Second}}
+	if err := w.db.PutRate(t.Context(), block); err != nil {
+		t.Fatal(err)
+	}
+	_, err := w.service.AuthorizeCall(t.Context(), w.called(person), w.room.Name, false)
+	if !errors.Is(err, ErrNotCallable) || !strings.Contains(err.Error(), "blocks calls") {
+		t.Error(err)
 	}
 }

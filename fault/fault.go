@@ -25,6 +25,8 @@ const (
 	ChargedTwice Fault = "charged-twice"
 	// ReservationKept: money that was reserved for a stay is not given back at its end.
 	ReservationKept Fault = "reservation-kept"
+	// BlockIgnored: a blocked prefix is called at the rate of a shorter one.
+	BlockIgnored Fault = "block-ignored"
 	// LeaseUncounted: the store gives to others what a node has leased.
 	LeaseUncounted Fault = "lease-uncounted"
 	// LeaseUnfenced: a request for a lease that arrives late replaces a newer one.

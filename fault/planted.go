@@ -12,7 +12,7 @@ import (
 )
 
 var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, NeverTrusted, FocusUnwatched, JournalUnsynced,
-	ChargedTwice, ReservationKept, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
+	ChargedTwice, ReservationKept, BlockIgnored, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
 	DailyLimitUnchecked, ReferUnchecked, ClaimBelieved, CallbackTaken, ForeignNumberShown, EarlyMediaFree, SIPCallsUnchecked,
 	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes}
 

@@ -139,7 +139,7 @@ type Catalogue interface {
 	RatesAfter(ctx context.Context, last Rate, limit int) ([]Rate, error)
 	// RateFor finds what an account pays by for a use of a service that begins at a time:
 	// the rate, within the tariff that its product has for the service and number, or else
-	// its own. ErrNotFound: it may not use the service by that number.
+	// its own. ErrNotFound: it may not use the service by that number. It may be ErrBlockedPrefix.
 	RateFor(ctx context.Context, a Account, s Service, number string, at time.Time) (Rate, error)
 
 	// PutProduct adds a product, or gives it another name and other services.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/store/money"
@@ -39,11 +40,25 @@ type Rate struct {
 	Prefix string
 	// From is when the rate begins; zero: it has always been. What began before keeps the
 	// price that it had then.
-	From time.Time
+	From  time.Time
+	State RateState `json:",omitempty"`
 	Price
 	// FreeWaiting is what the tariff says. Only RateFor fills it in.
 	FreeWaiting bool `json:"-"`
 }
+
+// RateState says whether a rate has a price. One that has none ends the rate before it, which stays for the records charged by it.
+type RateState string
+
+// The states.
+const (
+	RatePriced  RateState = ""
+	RateBlocked RateState = "blocked" // the prefix is not called, even if a shorter one has a rate
+	RateRemoved RateState = "removed" // the prefix has no rate of its own: a shorter one counts
+)
+
+// ErrBlockedPrefix is the ErrNotFound of a number whose longest prefix in a tariff is blocked.
+var ErrBlockedPrefix = fmt.Errorf("%w: the prefix is blocked", ErrNotFound)
 
 // RateList are rates that were put at once, for the audit trail.
 type RateList []Rate

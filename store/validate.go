@@ -171,7 +171,21 @@ func (r Rate) Validate() error {
 		identified("tariff of the rate", r.TariffID),
 		r.Service.validate(),
 		digits("prefix", r.Prefix),
+		r.validateState(),
 		r.Price.Validate())
+}
+
+func (r Rate) validateState() error {
+	switch {
+	case r.State == RatePriced:
+	case r.State != RateBlocked && r.State != RateRemoved:
+		return invalid("state", r.State, "write blocked, removed or nothing")
+	case r.State == RateBlocked && r.Service != ServiceOutgoing:
+		return invalid("state", r.State, "only outgoing calls can be blocked")
+	case r.PerMinute|r.Connect|r.Least|r.Most != 0 || r.Free|r.Grace != 0 || len(r.Periods) > 0 || r.Zone != "":
+		return invalid("state", r.State, "such a rate has no price; give 0 a minute and no other terms")
+	}
+	return nil
 }
 
 // maxPeriods bounds what a price is looked up in, while callers wait.

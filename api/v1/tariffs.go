@@ -37,6 +37,7 @@ type RateKey struct {
 // Rate is the price of a service within a tariff.
 type Rate struct {
 	RateKey
+	State        string       `json:"state,omitempty" enum:"blocked,removed" doc:"No price, so perMinute is 0. blocked: the prefix is not called. removed: a shorter prefix counts"`
 	PerMinute    money.Amount `json:"perMinute" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.03" example:"0.03"`
 	FirstSeconds int          `json:"firstSeconds" minimum:"1" maximum:"86400" doc:"Charged as soon as a use begins" example:"60"`
 	NextSeconds  int          `json:"nextSeconds" minimum:"1" maximum:"86400" doc:"Every further interval, once it has begun" example:"60"`
@@ -52,6 +53,20 @@ type Rate struct {
 
 // MaxRates is how many rates can be set at once.
 const MaxRates = 1000
+
+// MaxBatchRates is how many rates a batch can have.
+const MaxBatchRates = 250_000
+
+// RatesSet is the answer to a batch.
+type RatesSet struct {
+	Rates int `json:"rates" doc:"How many were set"`
+}
+
+// The states of a rate that has no price.
+const (
+	RateBlocked = "blocked"
+	RateRemoved = "removed"
+)
 
 // NewRates sets many rates.
 type NewRates struct {

@@ -24,6 +24,7 @@ type Table struct {
 	Routes   []store.Route
 	Carriers []store.Carrier
 	// Price is what a carrier charges for the number, and in which currency; empty: that is not known.
+	// A carrier whose rate is blocked does not take the number.
 	Price func(store.Carrier) (store.Rate, string)
 }
 
@@ -45,8 +46,9 @@ func Ways(number string, at time.Time, t Table, chance Chance) []Way {
 			continue
 		}
 		w := Way{Carrier: c, Route: r}
-		w.Rate, w.Currency = t.Price(c)
-		fit = append(fit, w)
+		if w.Rate, w.Currency = t.Price(c); w.Rate.State != store.RateBlocked {
+			fit = append(fit, w)
+		}
 	}
 	slices.SortStableFunc(fit, better)
 	for from := 0; from < len(fit); {

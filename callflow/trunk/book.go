@@ -3,6 +3,7 @@ package trunk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -126,6 +127,9 @@ func (b *Book) ways(ctx context.Context, number string) ([]routing.Way, error) {
 			return store.Rate{}, ""
 		}
 		rate, err := b.store.RateFor(ctx, store.Account{Name: c.Name, TariffID: c.TariffID}, store.ServiceOutgoing, number, now)
+		if errors.Is(err, store.ErrBlockedPrefix) {
+			return store.Rate{State: store.RateBlocked}, ""
+		}
 		if err != nil {
 			return store.Rate{}, ""
 		}

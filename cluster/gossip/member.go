@@ -40,7 +40,7 @@ type Addresses struct {
 //	3  encrypted calls, registered telephones, browsers
 //	4  calls that programs steer, events
 //	5  leases, conferences that are opened through the journal
-//	6  callback telephones without a grant
+//	6  callback telephones without a grant, blocked and removed rates
 const Level = 6
 
 // Load says how busy a node is.

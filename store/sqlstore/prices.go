@@ -12,14 +12,15 @@ import (
 
 // terms is what a price has beyond its minutes, and when its rate began, as it is kept.
 type terms struct {
-	Begins  int64          `json:"begins,omitzero"` // µs since 1970; in the records of stays
-	Connect money.Amount   `json:"connect,omitzero"`
-	Free    int64          `json:"free_s,omitzero"`
-	Grace   int64          `json:"grace_s,omitzero"`
-	Least   money.Amount   `json:"least,omitzero"`
-	Most    money.Amount   `json:"most,omitzero"`
-	Periods []store.Period `json:"periods,omitzero"`
-	Zone    string         `json:"zone,omitzero"`
+	Begins  int64           `json:"begins,omitzero"` // µs since 1970; in the records of stays
+	Connect money.Amount    `json:"connect,omitzero"`
+	Free    int64           `json:"free_s,omitzero"`
+	Grace   int64           `json:"grace_s,omitzero"`
+	Least   money.Amount    `json:"least,omitzero"`
+	Most    money.Amount    `json:"most,omitzero"`
+	Periods []store.Period  `json:"periods,omitzero"`
+	Zone    string          `json:"zone,omitzero"`
+	State   store.RateState `json:"state,omitzero"` // in the rates of tariffs
 }
 
 func termsOf(p store.Price, begins time.Time) terms {
@@ -36,25 +37,31 @@ func (t terms) to(p *store.Price) {
 // priceOf are the values of the columns per_minute, first_s, next_s and terms. begins is the
 // zero time where a column of its own says it.
 func priceOf(p store.Price, begins time.Time) []any {
-	text, err := json.Marshal(termsOf(p, begins))
+	return []any{p.PerMinute, seconds(p.First), seconds(p.Next), termsOf(p, begins).text()}
+}
+
+// text is the value of the column terms.
+func (t terms) text() string {
+	text, err := json.Marshal(t)
 	if err != nil { // nothing in it can fail
 		panic(err)
 	}
 	if string(text) == "{}" {
-		text = nil
+		return ""
 	}
-	return []any{p.PerMinute, seconds(p.First), seconds(p.Next), string(text)}
+	return string(text)
 }
 
 // priceTo is where the same columns are read to.
 func priceTo(p *store.Price, begins *time.Time) []any {
-	return []any{&p.PerMinute, span{&p.First, time.Second}, span{&p.Next, time.Second}, termsTo{p, begins}}
+	return []any{&p.PerMinute, span{&p.First, time.Second}, span{&p.Next, time.Second}, termsTo{price: p, begins: begins}}
 }
 
 // termsTo reads kept terms.
 type termsTo struct {
 	price  *store.Price
-	begins *time.Time // nil: a column of its own says it
+	begins *time.Time       // nil: a column of its own says it
+	state  *store.RateState // nil: there is none
 }
 
 func (r termsTo) Scan(v any) error {
@@ -69,6 +76,9 @@ func (r termsTo) Scan(v any) error {
 		}
 	}
 	t.to(r.price)
+	if r.state != nil {
+		*r.state = t.State
+	}
 	if r.begins != nil {
 		return instant{r.begins}.Scan(t.Begins)
 	}

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
 )
 
 const tariffColumns = "id, name, currency, free_waiting" + removalColumns
@@ -46,12 +48,24 @@ func (s *Store) ListTariffs(ctx context.Context, p store.Page) ([]store.Tariff, 
 const rateColumns = "tariff_id, service, prefix, begins_at, per_minute, first_s, next_s, terms"
 
 func scanRate(r scanner) (t store.Rate, err error) {
-	err = r.Scan(append([]any{&t.TariffID, &t.Service, &t.Prefix, instant{&t.From}}, priceTo(&t.Price, nil)...)...)
+	err = r.Scan(&t.TariffID, &t.Service, &t.Prefix, instant{&t.From},
+		&t.PerMinute, span{&t.First, time.Second}, span{&t.Next, time.Second}, termsTo{price: &t.Price, state: &t.State})
+	if t.State != store.RatePriced {
+		t.PerMinute = 0
+	}
 	return t, err
 }
 
+// prohibitive is stored as the price of a rate that has none. A program that does not know states then refuses the call, and does not
+// give it away.
+const prohibitive = 999_999_999 * money.Unit
+
 func rateRow(r store.Rate) []any {
-	return append([]any{r.TariffID, r.Service, r.Prefix, micros(r.From)}, priceOf(r.Price, time.Time{})...)
+	terms := termsOf(r.Price, time.Time{})
+	if terms.State = r.State; r.State != store.RatePriced {
+		r.PerMinute = prohibitive
+	}
+	return []any{r.TariffID, r.Service, r.Prefix, micros(r.From), r.PerMinute, seconds(r.First), seconds(r.Next), terms.text()}
 }
 
 // oneRate finds the rate of a tariff, service, prefix and time.
@@ -158,14 +172,34 @@ func (s *Store) RateFor(ctx context.Context, a store.Account, service store.Serv
 			}
 		}
 		condition, args := startsOf(number, tariff, service, micros(at))
-		free := false
-		r, err = scanRate(beside{queryRow(ctx, q, "SELECT "+rateColumns+`, (SELECT free_waiting FROM tariff WHERE tariff.id = tariff_rate.tariff_id) FROM tariff_rate
-			WHERE tariff_id = $1 AND service = $2 AND begins_at <= $3 AND `+condition+`
-			ORDER BY length(prefix) DESC, begins_at DESC LIMIT 1`, args...), &free})
-		r.FreeWaiting = free
+		latest, err := rows(ctx, q, func(row scanner) (store.Rate, error) {
+			free := false
+			r, err := scanRate(beside{row, &free})
+			r.FreeWaiting = free
+			return r, err
+		}, "SELECT "+rateColumns+`, (SELECT free_waiting FROM tariff WHERE tariff.id = r.tariff_id) FROM tariff_rate r
+			WHERE tariff_id = $1 AND service = $2 AND `+condition+` AND begins_at = (SELECT MAX(begins_at) FROM tariff_rate begun
+				WHERE begun.tariff_id = $1 AND begun.service = $2 AND begun.prefix = r.prefix AND begun.begins_at <= $3)
+			ORDER BY length(prefix) DESC`, args...)
+		if err == nil {
+			r, err = firstInForce(latest)
+		}
 		return err
 	})
 	return r, err
+}
+
+// firstInForce picks among the current rates of a number's prefixes, the longest first.
+func firstInForce(rates []store.Rate) (store.Rate, error) {
+	for _, r := range rates {
+		switch {
+		case r.State == store.RatePriced:
+			return r, nil
+		case r.State == store.RateBlocked && !fault.Planted(fault.BlockIgnored):
+			return store.Rate{}, store.ErrBlockedPrefix
+		}
+	}
+	return store.Rate{}, store.ErrNotFound
 }
 
 // beside reads one more column than is asked for.

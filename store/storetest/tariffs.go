@@ -13,6 +13,7 @@ import (
 var tariffTests = []test{
 	{"Tariffs", testTariffs},
 	{"LongestPrefixAndLatestRate", testRates},
+	{"BlockedAndRemovedPrefixes", testRateStates},
 	{"ManyRatesAtOnce", testManyRates},
 	{"PriceIsKept", testPriceIsKept},
 	{"Products", testProducts},
@@ -197,4 +198,37 @@ func testProducts(f *fixture) {
 	f.is(f.s.SetAccountTariff(ctx, "nobody", f.tariff.ID, ""), store.ErrNotFound)
 	p.Services = []store.ProductService{{Service: store.ServiceIncoming, TariffID: calls}}
 	f.is(f.s.PutProduct(ctx, p), store.ErrInvalid)
+}
+
+func testRateStates(f *fixture) {
+	ctx := f.Context()
+	rate := func(prefix string, hour time.Duration, perMinute money.Amount, state store.RateState) store.Rate {
+		return store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing, Prefix: prefix, From: t0.Add(hour * time.Hour), State: state,
+			Price: store.Price{PerMinute: perMinute, First: time.Second, Next: time.Second}}
+	}
+	rates := []store.Rate{rate("49", 0, 1, ""), rate("49", 4, 0, store.RateRemoved), rate("49900", 0, 2, ""),
+		rate("49900", 1, 0, store.RateBlocked), rate("49900", 2, 0, store.RateRemoved), rate("49900", 5, 3, ""), rate("499001", 0, 4, "")}
+	f.must(f.s.PutRates(ctx, rates))
+	listed, err := f.s.RatesAfter(ctx, store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing}, 10)
+	f.equal(listed, err, rates)
+	at := func(number string, hour time.Duration) (money.Amount, error) {
+		r, err := f.s.RateFor(ctx, f.account, store.ServiceOutgoing, number, t0.Add(hour*time.Hour))
+		return r.PerMinute, err
+	}
+	for hour, want := range map[time.Duration]money.Amount{0: 2, 2: 1, 5: 3} {
+		got, err := at("499005", hour)
+		f.equal(got, err, want)
+	}
+	_, err = at("499005", 1)
+	f.is(err, store.ErrBlockedPrefix)
+	_, err = at("499005", 4)
+	f.is(err, store.ErrNotFound)
+	longer, err := at("4990012", 1)
+	f.equal(longer, err, money.Amount(4))
+
+	incoming := rate("49", 0, 0, store.RateBlocked)
+	incoming.Service = store.ServiceIncoming // would be free, as without a rate
+	for _, wrong := range []store.Rate{incoming, rate("43", 0, 1, store.RateBlocked), rate("43", 0, 0, "closed")} {
+		f.is(f.s.PutRate(ctx, wrong), store.ErrInvalid)
+	}
 }

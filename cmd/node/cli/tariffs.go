@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -29,12 +30,14 @@ from a time on. What began before keeps its price.`,
 					return table(t.printer, client.List[v1.Rate](t, t.node, client.Path("tariffs", t.args[0], "rates"), nil),
 						"SERVICE PREFIX FROM PER-MINUTE FIRST-SECONDS NEXT-SECONDS CURRENCY BESIDES",
 						func(v v1.Rate) []any {
-							return []any{v.Service, v.Prefix, v.From, v.PerMinute, v.FirstSeconds, v.NextSeconds, v.Currency, besides(v)}
+							return []any{v.Service, v.Prefix, v.From, cmp.Or(v.State, v.PerMinute.String()), v.FirstSeconds, v.NextSeconds, v.Currency, besides(v)}
 						})
 				})}
 			one := thing[v1.Tariff]{group: "tariffs", one: "tariff"}
 			return []*cobra.Command{list, one.show(c), addTariff(c), one.edit(c), one.remove(c, `A tariff that an account, product or carrier has is not removed: give these another one first.
-What was charged by it stays as it is.`), one.restore(c), waiting(c), rates, setRate(c), removeRate(c), importRates(c)}
+What was charged by it stays as it is.`), one.restore(c), waiting(c), rates, setRate(c), removeRate(c), importRates(c),
+				endRate(c, "block", v1.RateBlocked, "Refuse outgoing calls to a prefix, even if a shorter one has a rate"),
+				endRate(c, "remove-prefix", v1.RateRemoved, "End the rate or block of a prefix, so that a shorter one counts")}
 		})
 }
 
@@ -137,6 +140,31 @@ func setRate(c *connection) *cobra.Command {
 	addAmount(cmd, &in.Most, "most", "what a use costs at most; 0: no limit")
 	f.StringArrayVar(&periods, "period", nil, "another price of a minute in a part of the week, as `WHEN=PRICE`; as often as wanted, the first that holds counts")
 	f.StringVar(&in.Zone, "zone", "", "time `ZONE` of --from and of the periods, such as Europe/Berlin; left out: UTC")
+	return cmd
+}
+
+// endRate is a command that gives a prefix a state in the place of a price.
+func endRate(c *connection, name, state, short string) *cobra.Command {
+	in := v1.Rate{RateKey: v1.RateKey{Service: "outgoing"}, State: state, FirstSeconds: 1, NextSeconds: 1}
+	var from, zone string
+	cmd := &cobra.Command{Use: name + " TARIFF PREFIX", Short: short, Args: cobra.ExactArgs(2),
+		Example: "  conclave tariffs " + name + " Outgoing +49900",
+		RunE: c.run(func(t task) (err error) {
+			in.Prefix = t.args[1]
+			if in.From, err = instant("from", from, zone); err != nil {
+				return err
+			}
+			var v v1.Rate
+			if err := client.Send(t, t.node, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	if state != v1.RateBlocked {
+		cmd.Flags().StringVar(&in.Service, "service", in.Service, "conferencing, incoming or outgoing")
+	}
+	cmd.Flags().StringVar(&from, "from", "", "`TIME` from which on, such as 2027-01-01; left out: now")
+	cmd.Flags().StringVar(&zone, "zone", "", "time `ZONE` of --from; left out: UTC")
 	return cmd
 }
 

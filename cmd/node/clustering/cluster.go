@@ -250,6 +250,9 @@ func (c *Cluster) Modern() error { return c.all(3) }
 // UngrantedCallbacks returns an error until all nodes know the callback telephones that customers list for themselves.
 func (c *Cluster) UngrantedCallbacks() error { return c.all(6) }
 
+// RateStates returns an error until all nodes know blocked and removed rates.
+func (c *Cluster) RateStates() error { return c.all(6) }
+
 // all says which live node has not got a level yet; nil: all have.
 func (c *Cluster) all(level uint64) error {
 	for _, m := range c.gossip.Members() {

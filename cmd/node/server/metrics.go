@@ -45,8 +45,8 @@ func (n *Node) routes(guests *strangers) http.Handler {
 		Focus:  func(at store.Place) api.Focus { return conferences.At(at) }, Hosted: n.host.Hosted, Nodes: conferences,
 		Media: n.qualities(), Cluster: n.others(), Journal: n.journal, Files: n.files(), TestCalls: n.tests, Workers: n.parsers,
 		Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Phones: n.calls, Switchboard: n.calls, Copy: n.reader,
-		UngrantedCallbacks: n.ungrantedCallbacks,
-		Events:             n.events, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
+		UngrantedCallbacks: n.ungrantedCallbacks, RateStates: n.rateStates,
+		Events: n.events, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
 		Realm: n.config.Realm, Country: n.country, Open: n.config.OpenHTTP, Guard: n.guard, Mail: n.mail, Provider: n.provider, PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"), Admitted: guests.loggedIn, Clock: n.clock, Logger: n.logger.Named("api"),
 	}))
 	mux.Handle("GET "+console.Prefix, console.Handler())
@@ -97,6 +97,13 @@ func (n *Node) others() api.Cluster {
 		return v1.Node{Site: n.run.Site, Node: n.run.Node, Since: n.run.StartedAt, Version: version(), SIP: n.sip.Addrs()[0].Addr.String(), HTTP: n.web.Addr().String(),
 			Participants: n.host.Load().Seats, Capacity: n.config.MaxParticipants}
 	}, n.status, func(draining bool) { n.drain(clustering.Drain{On: draining}) }, n.history.from)
+}
+
+func (n *Node) rateStates() error {
+	if n.cluster == nil {
+		return nil
+	}
+	return n.cluster.RateStates()
 }
 
 // metrics reads the parts when it is scraped. Nothing is labelled by call or

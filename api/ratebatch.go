@@ -1,0 +1,74 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// maxRateBatch is the size of a batch in bytes: room for v1.MaxBatchRates with a fee and a time each.
+const maxRateBatch = 48 << 20
+
+// putRateBatch sets more rates in one transaction than a JSON body can have.
+func (s *server) putRateBatch(ctx context.Context, in *struct {
+	InTariff
+	RawBody []byte `contentType:"application/octet-stream"`
+}) (*reply[v1.RatesSet], error) {
+	t, err := ask(ctx, s.Database, func(ctx context.Context) (store.Tariff, error) { return s.tariff(ctx, in.Tariff) })
+	if err != nil {
+		return nil, err
+	}
+	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	n := bytes.Count(bytes.TrimSpace(in.RawBody), []byte("\n")) + 1
+	if n > v1.MaxBatchRates {
+		return nil, problem(http.StatusUnprocessableEntity, "the batch has %d lines; %d rates can be set at once", n, v1.MaxBatchRates)
+	}
+	rates, now := make([]store.Rate, 0, n), s.now()
+	for line := range bytes.Lines(bytes.TrimSpace(in.RawBody)) {
+		var r store.Rate
+		v, err := decodeRate(line)
+		if err == nil {
+			r, err = s.wholeRate(t, v)
+		}
+		if err != nil {
+			p, _ := asProblem(err)
+			return nil, problem(p.GetStatus(), "line %d: %s", len(rates)+1, p)
+		}
+		if r.From.IsZero() {
+			r.From = now
+		}
+		rates = append(rates, r)
+	}
+	return ask(ctx, s.Database, func(ctx context.Context) (*reply[v1.RatesSet], error) {
+		return &reply[v1.RatesSet]{v1.RatesSet{Rates: len(rates)}}, s.Store.PutRates(ctx, rates)
+	})
+}
+
+// maxRateLine is the size in bytes of a rate with all its periods.
+const maxRateLine = 8 << 10
+
+func decodeRate(line []byte) (v1.Rate, error) {
+	var v struct {
+		v1.Rate
+		PerMinute *money.Amount `json:"perMinute"` // a missing price must not pass for 0
+	}
+	lines := json.NewDecoder(bytes.NewReader(line))
+	lines.DisallowUnknownFields()
+	var err error
+	if len(line) > maxRateLine {
+		err = fmt.Errorf("it has more than %d bytes", maxRateLine)
+	} else if err = lines.Decode(&v); err == nil && (v.PerMinute == nil || lines.More()) {
+		return v.Rate, problem(http.StatusUnprocessableEntity, "write one rate on each line, with its perMinute")
+	}
+	if err != nil {
+		return v.Rate, problem(http.StatusUnprocessableEntity, "this is no rate: %s", err)
+	}
+	v.Rate.PerMinute = *v.PerMinute
+	return v.Rate, nil
+}
