@@ -7,10 +7,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
@@ -26,6 +24,9 @@ const (
 	moneyCell              // of money
 	flagCell               // yes or no
 	listCell               // texts with commas in between
+	timeCell               // a date with a time of day
+	dayCell                // a date
+	daysCell               // dates with commas in between
 	pairsCell              // names and values, as in *6=mute-self, with commas in between
 	referenceCell          // the name or id of another thing
 	secretCell             // a text that is not told
@@ -60,8 +61,17 @@ func (f cellForm) written(v any) string {
 	return fmt.Sprint(v)
 }
 
-// read is a cell as the API takes it. commas: decimals follow a comma.
-func (f cellForm) read(cell string, commas bool) (any, error) {
+// cellReader reads the cells of one table.
+type cellReader struct {
+	numbers spreadsheet.Numbers
+	dates   spreadsheet.Dates
+}
+
+// read returns a cell as the API takes it. numeric: a workbook stores it as a number.
+func (r cellReader) read(f cellForm, cell string, numeric bool) (any, error) {
+	if err := spreadsheet.CheckFormula(cell); err != nil {
+		return nil, err
+	}
 	if cell == emptied {
 		cell = ""
 	}
@@ -69,15 +79,23 @@ func (f cellForm) read(cell string, commas bool) (any, error) {
 	case wordCell:
 		return strings.ToLower(cell), nil
 	case countCell:
-		n, err := strconv.ParseInt(strings.TrimSuffix(cell, ".0"), 10, 64)
-		if err != nil {
-			return nil, errors.New("write a whole number")
-		}
-		return n, nil
+		return r.numbers.Whole(cell, numeric)
 	case moneyCell:
-		return readMoney(cell, commas)
+		return r.readMoney(cell, numeric)
 	case flagCell:
-		return readFlag(cell)
+		return spreadsheet.Flag(cell)
+	case timeCell, dayCell:
+		return r.readDate(cell, f == dayCell)
+	case daysCell:
+		days := []any{}
+		for _, part := range separated(cell) {
+			day, err := r.readDate(part, true)
+			if err != nil {
+				return nil, err
+			}
+			days = append(days, day)
+		}
+		return days, nil
 	case listCell:
 		parts := []any{}
 		for _, part := range separated(cell) {
@@ -94,10 +112,8 @@ func (f cellForm) read(cell string, commas bool) (any, error) {
 			all[strings.TrimSpace(name)] = strings.TrimSpace(value)
 		}
 		return all, nil
-	case phoneCell:
-		if mantissa, _, found := strings.Cut(strings.ToUpper(cell), "E+"); found && strings.ContainsAny(mantissa, "0123456789") {
-			return nil, errors.New("a spreadsheet has rounded this number; format the column as text, and fill it in again")
-		}
+	case phoneCell, codeCell:
+		return cell, spreadsheet.CheckDigits(cell)
 	}
 	return cell, nil
 }
@@ -111,35 +127,33 @@ func separated(cell string) []string {
 }
 
 // readMoney reads an amount, which may be below zero; empty: none.
-func readMoney(cell string, commas bool) (string, error) {
+func (r cellReader) readMoney(cell string, numeric bool) (string, error) {
 	if cell == "" {
 		return "", nil
 	}
-	digits, below := strings.CutPrefix(cell, "-")
-	a, rounded, err := spreadsheet.Amount(digits, commas)
-	switch {
-	case errors.Is(err, money.ErrRange):
-		return "", err
-	case err != nil:
+	n, err := r.numbers.Read(cell, numeric)
+	if errors.Is(err, spreadsheet.ErrNoNumber) {
 		return "", errors.New("write an amount like 10.50")
-	case rounded:
-		return "", errors.New("it has more than six decimals")
-	case below:
-		a = -a
+	} else if err != nil {
+		return "", err
 	}
-	return a.String(), nil
+	a, rounded, err := n.Amount()
+	if rounded {
+		return "", errors.New("it has more than six decimals")
+	}
+	return a.String(), err
 }
 
-// flags are how spreadsheets and people write yes and no.
-var flags = map[string]bool{"yes": true, "y": true, "true": true, "1": true, "x": true, "on": true, "ja": true, "wahr": true, "oui": true, "vrai": true, "sí": true, "si": true,
-	"no": false, "n": false, "false": false, "0": false, "off": false, "nein": false, "falsch": false, "non": false, "faux": false, "": false}
-
-func readFlag(cell string) (bool, error) {
-	v, known := flags[strings.ToLower(cell)]
-	if !known {
-		return false, errors.New("write yes or no")
+// readDate rewrites a date as in ISO 8601. Other wordings are left to the schedule, which reads them as it reads a request.
+func (r cellReader) readDate(cell string, dayOnly bool) (string, error) {
+	date, err := r.dates.Read(cell)
+	if errors.Is(err, spreadsheet.ErrNoDate) {
+		return cell, nil
 	}
-	return v, nil
+	if dayOnly && !date.HasZone {
+		return strings.TrimSuffix(date.String(), " 00:00"), err
+	}
+	return date.String(), err
 }
 
 // tree is an object of JSON.

@@ -16,21 +16,19 @@ import (
 const maxRateBatch = 48 << 20
 
 // putRateBatch sets more rates in one transaction than a JSON body can have.
-func (s *server) putRateBatch(ctx context.Context, in *struct {
-	InTariff
-	RawBody []byte `contentType:"application/octet-stream"`
-}) (*reply[v1.RatesSet], error) {
+func (s *server) putRateBatch(ctx context.Context, in *InTariff) (*reply[v1.RatesSet], error) {
 	t, err := ask(ctx, s.Database, func(ctx context.Context) (store.Tariff, error) { return s.tariff(ctx, in.Tariff) })
 	if err != nil {
 		return nil, err
 	}
 	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
-	n := bytes.Count(bytes.TrimSpace(in.RawBody), []byte("\n")) + 1
+	body := bytes.TrimSpace(uploaded(ctx))
+	n := bytes.Count(body, []byte("\n")) + 1
 	if n > v1.MaxBatchRates {
 		return nil, problem(http.StatusUnprocessableEntity, "the batch has %d lines; %d rates can be set at once", n, v1.MaxBatchRates)
 	}
 	rates, now := make([]store.Rate, 0, n), s.now()
-	for line := range bytes.Lines(bytes.TrimSpace(in.RawBody)) {
+	for line := range bytes.Lines(body) {
 		var r store.Rate
 		v, err := decodeRate(line)
 		if err == nil {

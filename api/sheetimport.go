@@ -38,6 +38,7 @@ type importRequest struct {
 	DryRun   bool   `query:"dryRun" doc:"Only tell what each line would do"`
 	Sheet    string `query:"sheet" maxLength:"255" doc:"Name of the sheet; left out: the first that has the columns"`
 	Encoding string `query:"encoding" maxLength:"64" doc:"Of a text that is in no Unicode" example:"windows-1252"`
+	Days     string `query:"days" enum:"day-first,month-first" doc:"How dates such as 03/04/2027 are written; left out: as the other dates show"`
 }
 
 // errNotDone ends a draft that is not to be saved.
@@ -50,7 +51,7 @@ func (s *server) importSheet(k sheet) func(context.Context, *importRequest) (*re
 		if err != nil {
 			return nil, err
 		}
-		p, err := k.read(tables)
+		p, err := k.planOf(tables, spreadsheet.DayOrder(in.Days))
 		if err != nil {
 			return nil, problem(http.StatusUnprocessableEntity, "%s", err)
 		}
@@ -76,6 +77,9 @@ func (p *plan) carryOut(ctx context.Context, s *server, dry bool) error {
 	for i, step := range p.steps {
 		if step.why == nil && (len(step.body) > 0 || step.is == nil) {
 			requests[i], step.why = p.sheet.requests(step)
+		}
+		if step.why == nil && step.verify != nil {
+			requests[i] = append(requests[i], step.verify)
 		}
 	}
 	err := s.draft(ctx, func(ctx context.Context, s *server) (fails error) {
@@ -173,7 +177,7 @@ func (s *step) reason() string {
 
 // report tells what each line does.
 func (p *plan) report(dry bool) v1.Import {
-	r := v1.Import{DryRun: dry, Ignored: append([]string{}, p.ignored...), Lines: make([]v1.ImportLine, len(p.steps))}
+	r := v1.Import{DryRun: dry, Ignored: append([]string{}, p.ignored...), Warnings: p.warnings, Lines: make([]v1.ImportLine, len(p.steps))}
 	for i, step := range p.steps {
 		l := v1.ImportLine{Line: step.row, Name: step.name(), Fields: step.fields}
 		switch {

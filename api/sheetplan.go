@@ -17,12 +17,13 @@ import (
 
 // plan is what an import does.
 type plan struct {
-	sheet   sheet
-	columns []int // of the file, by the columns of the sheet; -1: it has none
-	ignored []string
-	commas  bool
-	steps   []*step
-	names   map[string]string // of references, by id
+	sheet    sheet
+	columns  []int // of the file, by the columns of the sheet; -1: it has none
+	ignored  []string
+	warnings []string
+	reader   cellReader
+	steps    []*step
+	names    map[string]string // of references, by id
 }
 
 // step is what a line does.
@@ -35,119 +36,7 @@ type step struct {
 	realm  string
 	body   tree
 	fields []v1.FieldChange
-}
-
-// read reads the lines of a file.
-func (k sheet) read(tables []spreadsheet.Table) (*plan, error) {
-	var best *plan
-	var rows []spreadsheet.Row
-	most := 0
-	for _, t := range tables {
-		for i, row := range t.Rows[:min(len(t.Rows), maxTitle)] {
-			if p, n := k.headed(row); n > most {
-				best, rows, most = p, t.Rows[i+1:], n
-			}
-		}
-	}
-	if best == nil {
-		return nil, fmt.Errorf("no row names a column %q, or id. The columns are: %s", k.columns[0].heading, k.headings())
-	}
-	if len(rows) > maxLines {
-		return nil, fmt.Errorf("the file has %d lines; %d can be imported at once", len(rows), maxLines)
-	}
-	best.add(rows)
-	return best, nil
-}
-
-func (k sheet) headings() string {
-	var all []string
-	for _, c := range k.columns {
-		all = append(all, c.heading)
-	}
-	return strings.Join(all, ", ")
-}
-
-// headed finds the columns that a row names, and says how many there are; 0: the row is not their head.
-func (k sheet) headed(row spreadsheet.Row) (*plan, int) {
-	p, n := &plan{sheet: k, columns: make([]int, len(k.columns))}, 0
-	for i := range p.columns {
-		p.columns[i] = -1
-	}
-	known := false
-	for at := range row.Cells {
-		cell := row.Cell(at)
-		i := slices.IndexFunc(k.columns, func(c column) bool { return c.is(cell) })
-		switch {
-		case i >= 0 && p.columns[i] < 0:
-			p.columns[i] = at
-			known = known || i == 0 || k.columns[i].heading == "id"
-			n++
-		case cell != "":
-			p.ignored = append(p.ignored, cell)
-		}
-	}
-	if !known {
-		return nil, 0
-	}
-	return p, n
-}
-
-// is says whether a heading is that of the column, in whatever way it is written.
-func (c column) is(heading string) bool {
-	name := compact(heading)
-	return name != "" && (name == compact(c.heading) || name == compact(c.view) || name == compact(c.body))
-}
-
-// compact is a heading in small letters, without signs and blanks.
-func compact(heading string) string {
-	return strings.Map(func(r rune) rune {
-		if strings.ContainsRune(" ._-/:*", r) {
-			return -1
-		}
-		return r
-	}, strings.ToLower(heading))
-}
-
-// add reads the rows below the head.
-func (p *plan) add(rows []spreadsheet.Row) {
-	var amounts []int
-	for i, c := range p.sheet.columns {
-		if c.form == moneyCell && p.columns[i] >= 0 {
-			amounts = append(amounts, p.columns[i])
-		}
-	}
-	p.commas = spreadsheet.Commas(rows, amounts...)
-	seen := map[string]int{}
-	for _, row := range rows {
-		l := line{row: row.Number, first: p.sheet.columns[0].heading, cells: map[string]string{}}
-		for i, c := range p.sheet.columns {
-			if cell := spreadsheet.Plain(row.Cell(p.columns[i])); cell != "" {
-				l.cells[c.heading] = cell
-			}
-		}
-		if len(l.cells) == 0 {
-			continue // a note beside the table
-		}
-		s := &step{line: l}
-		if l.known() == "" {
-			s.why = fmt.Errorf("it has no %s", l.first)
-		} else if before := seen[l.key()]; before > 0 {
-			s.why = fmt.Errorf("line %d is about the same %s; leave one of them out", before, p.sheet.one)
-		}
-		seen[l.key()] = cmp.Or(seen[l.key()], row.Number)
-		for _, c := range p.sheet.columns {
-			code := l.cells[c.heading]
-			if c.form != codeCell || code == "" || code == "random" {
-				continue
-			}
-			key := "code " + l.cells["code space"] + " " + code
-			if before := seen[key]; before > 0 && s.why == nil {
-				s.why = fmt.Errorf("line %d has the same %s", before, c.heading)
-			}
-			seen[key] = cmp.Or(seen[key], row.Number)
-		}
-		p.steps = append(p.steps, s)
-	}
+	verify request // runs after the line is carried out; nil: nothing does
 }
 
 // compare finds what there is, and what each line changes of it.
@@ -222,12 +111,12 @@ func (p *plan) prepare(s *server, step *step, is tree) {
 		step.realm, _ = is.at("realm").(string)
 	}
 	whole := map[string]bool{}
-	for _, c := range p.sheet.columns {
+	for i, c := range p.sheet.columns {
 		cell, given := step.cells[c.heading]
 		if !given || c.body == "" || step.is != nil && c.view == "" && c.form != secretCell {
 			continue
 		}
-		v, err := c.form.read(cell, p.commas)
+		v, err := p.value(step, i)
 		if err != nil {
 			step.why = fmt.Errorf("%s %q: %w", c.heading, cell, err)
 			return
@@ -250,6 +139,19 @@ func (p *plan) prepare(s *server, step *step, is tree) {
 	if step.is != nil {
 		p.complete(step, is, whole)
 	}
+	if p.sheet.adjust != nil {
+		step.why = p.sheet.adjust(p, step, is)
+	}
+}
+
+// value reads the cell of a line in one of the sheet's columns.
+func (p *plan) value(s *step, column int) (any, error) {
+	c, at := p.sheet.columns[column], p.columns[column]
+	cell := s.cells[c.heading]
+	if c.form == listCell || c.form == daysCell || c.form == pairsCell {
+		cell = spreadsheet.Plain(s.source.Lines(at)) // line breaks separate, too
+	}
+	return p.reader.read(c.form, cell, s.source.IsNumeric(at))
 }
 
 // complete adds what has to be given whole to a request that changes some of it.
@@ -285,7 +187,9 @@ func (p *plan) same(s *server, c column, v, is any) (old string, same bool) {
 		if is == nil { // left out of the answer, as false and 0 are
 			old = c.form.written(map[bool]any{true: false, false: 0}[c.form == flagCell])
 		}
-	case listCell:
+	case timeCell:
+		now = strings.Replace(now, " ", "T", 1)
+	case listCell, daysCell:
 		a, b := separated(old), separated(now)
 		if len(a) == len(b) && !slices.ContainsFunc(b, func(text string) bool { return !slices.Contains(a, text) && !slices.Contains(a, s.typed(text)) }) {
 			return old, true

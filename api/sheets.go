@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
 // sheet is a kind of things that can be exported to a spreadsheet, and imported.
@@ -23,6 +24,8 @@ type sheet struct {
 	add, edit operationFor
 	// whole are parts of a request that are given whole, or not at all.
 	whole []string
+	// adjust applies the kind's own rules to a line whose request is prepared; nil: it has none.
+	adjust func(p *plan, s *step, is tree) error
 }
 
 // column is one of a spreadsheet. Its heading is also found without blanks, and in capitals.
@@ -52,6 +55,7 @@ func sheets() []sheet {
 				{"calls to", "calls.to", "calls.to", listCell}, {"calls per minute", "calls.perMinute", "calls.perMinute", moneyCell}, {"calls at once", "calls.atOnce", "calls.atOnce", countCell},
 				{"calls a day", "calls.aDay", "calls.aDay", moneyCell}, {"calls from", "calls.from", "calls.from", phoneCell}, id},
 			list: pagesOf((*server).listAccounts), add: does((*server).addAccount, ""), edit: does((*server).limitAccount, "Account"),
+			adjust: adjustAccount,
 			find: func(ctx context.Context, s *server, l line) (any, error) {
 				a, err := s.account(ctx, l.known())
 				return found(accountView(a), a.RemovedAt.IsZero(), err)
@@ -64,8 +68,8 @@ func sheets() []sheet {
 				{"end grace seconds", "endGraceSeconds", "endGraceSeconds", countCell}, {"lost grace seconds", "lostGraceSeconds", "lostGraceSeconds", countCell},
 				{"recording", "recording.mode", "recording.mode", wordCell}, {"recording format", "recording.format", "recording.format", wordCell}, {"recording tracks", "recording.tracks", "recording.tracks", flagCell},
 				{"recording announce", "recording.announce", "recording.announce", flagCell}, {"recording retention days", "recording.retentionDays", "recording.retentionDays", countCell},
-				{"schedule start", "schedule.start", "schedule.start", textCell}, {"schedule zone", "schedule.zone", "schedule.zone", textCell}, {"schedule length seconds", "schedule.lengthSeconds", "schedule.lengthSeconds", countCell},
-				{"schedule repeat", "schedule.repeat", "schedule.repeat", textCell}, {"schedule until", "schedule.until", "schedule.until", textCell}, {"schedule except", "schedule.except", "schedule.except", listCell},
+				{"schedule start", "schedule.start", "schedule.start", timeCell}, {"schedule zone", "schedule.zone", "schedule.zone", textCell}, {"schedule length seconds", "schedule.lengthSeconds", "schedule.lengthSeconds", countCell},
+				{"schedule repeat", "schedule.repeat", "schedule.repeat", textCell}, {"schedule until", "schedule.until", "schedule.until", dayCell}, {"schedule except", "schedule.except", "schedule.except", daysCell},
 				{"calls", "calls", "calls", listCell}, {"call back", "callBack", "callBack", flagCell}, {"keys", "keys", "keys", pairsCell}, {"home site", "homeSite", "homeSite", textCell}, {"after cut", "afterCut", "afterCut", wordCell}, id},
 			list: pagesOf((*server).listRooms), add: does((*server).addRoom, ""), edit: does((*server).editRoom, "Room"), find: findRoom},
 		{kind: "numbers", one: "number", sees: operator, changes: operator,
@@ -130,9 +134,10 @@ func findRoom(ctx context.Context, s *server, l line) (any, error) {
 
 // line is a row of a spreadsheet that is imported.
 type line struct {
-	row   int
-	first string            // the heading of the first column
-	cells map[string]string // by heading; those that are empty are left out
+	row    int
+	first  string            // the heading of the first column
+	cells  map[string]string // by heading; those that are empty are left out
+	source spreadsheet.Row
 }
 
 func (l line) name() string { return l.cells[l.first] }

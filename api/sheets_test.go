@@ -15,7 +15,13 @@ import (
 // upload sends a spreadsheet.
 func (f *fixture) upload(token, path string, file string) (int, string) {
 	f.Helper()
-	req, err := http.NewRequestWithContext(f.Context(), http.MethodPost, f.server.URL+"/api/v1/spreadsheets/"+path, strings.NewReader(file))
+	return f.post(token, "/api/v1/spreadsheets/"+path, file)
+}
+
+// post sends a file.
+func (f *fixture) post(token, path, file string) (int, string) {
+	f.Helper()
+	req, err := http.NewRequestWithContext(f.Context(), http.MethodPost, f.server.URL+path, strings.NewReader(file))
 	f.must(err)
 	req.Header.Set("Content-Type", "text/csv")
 	req.Header.Set("Authorization", "Bearer "+f.tokens[token])
@@ -147,5 +153,60 @@ func TestImportBoundsItsLookups(t *testing.T) {
 	}
 	if status, text := f.upload("customer", "rooms?dryRun=true", file.String()); status != http.StatusUnprocessableEntity || !strings.Contains(text, "divide it") {
 		t.Errorf("%d %.200s", status, text)
+	}
+}
+
+// A balance opens the ledger of a new account, once.
+func TestImportOfBalances(t *testing.T) {
+	f := newFixture(t, false)
+	f.wants(f.imported("operator", "customers", "Customer,Contact\nAcme,x\n"), "2 Acme new")
+	const head = "name,customer,tariff,balance,currency,opening balance\n"
+	file := head + "a,Acme,conferencing,\"1,250.50\",USD,\n"
+	f.wants(f.imported("operator", "accounts", file), "2 a new")
+	f.wants(f.imported("operator", "accounts", file), "2 a same")
+	if _, text := f.upload("operator", "accounts", head+"a,,,9000,,\n"); !strings.Contains(text, "are not changed") {
+		t.Errorf("another balance: %s", text)
+	}
+	if status, text := f.upload("customer", "accounts", file); status != http.StatusForbidden {
+		t.Errorf("a customer: %d %s", status, text)
+	}
+	_, ledger := f.ask("operator", http.MethodGet, "/api/v1/accounts/a/entries", "")
+	a, err := f.store.AccountByName(t.Context(), store.Scope{}, "a")
+	if err != nil || a.Balance.String() != "1250.50" || strings.Count(ledger, `"amount"`) != 1 {
+		t.Errorf("%+v, %v, %s", a, err, ledger)
+	}
+	const currency = "the account's tariff in USD; use a tariff in its currency"
+	f.wants(f.imported("operator", "accounts?dryRun=true", head+"a,,,,EUR,\nb,Acme,conferencing,€5,,\nc,Acme,conferencing,5,,6\n"),
+		"2 a refused the line is in EUR, and "+currency+"\n3 b refused the line is in €, and "+currency+
+			"\n4 c refused the balance is 5.00, and the opening balance 6.00; leave one of them out")
+}
+
+// Dates and numbers are read as the column shows them to be meant, and all that is not read is named.
+func TestImportOfDatesAndNumbers(t *testing.T) {
+	f := newFixture(t, false)
+	const head = "Room,account,max participants,schedule start,schedule zone\n"
+	const first = "One,account one,\"1,200\",03/02/2037 10:00,Europe/Berlin\n"
+	room := func(want string) {
+		t.Helper()
+		if _, text := f.ask("customer", http.MethodGet, "/api/v1/rooms", ""); !strings.Contains(text, want) {
+			t.Errorf("no %s in %s", want, text)
+		}
+	}
+	if got := f.imported("customer", "rooms", head+first); !strings.Contains(got, "--days") {
+		t.Error(got)
+	}
+	f.wants(f.imported("customer", "rooms", head+first+"Two,account one,,15/01/2037 09:30,UTC\n"), "2 One new\n3 Two new")
+	room(`"start":"2037-02-03T10:00"`)
+	room(`"maxParticipants":1200`)
+	f.wants(f.imported("customer", "rooms?days=day-first", head+first), "2 One same")
+	f.wants(f.imported("customer", "rooms?days=month-first", head+first), "2 One changed schedule start 2037-02-03T10:00>2037-03-02 10:00")
+
+	_, text := f.upload("customer", "rooms?dryRun=true", "Rooms\nname,account,,colour\nA,account one,x,red\n,,a note\nname,account,,colour\n"+
+		"B,account one,,red,green\n#REF!,account one\nTotal,,3\n")
+	for _, want := range []string{`"ignored":["no. 3","colour","no. 5"]`, "row 1 is not read", "row 4 is not read", "row 5 is not read",
+		"row 8 is not read", "it has 5 cells, and the headings have 4", "a formula has no result", `"new":1`} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %s in %s", want, text)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // A tariff with many rates is listed in pages to those who ask for them, and whole to others.
@@ -67,5 +69,50 @@ func TestManyRates(t *testing.T) {
 	entries := put[v1.Page[v1.TrailEntry]](f, http.StatusOK, http.MethodGet, "/api/v1/audit?operation=put-rates&newest=true&limit=1", "")
 	if len(entries.Items) != 1 || entries.Items[0].ObjectName != "conferencing" || len(entries.Items[0].Fields) == 0 {
 		t.Errorf("%+v", entries.Items)
+	}
+}
+
+// A batch is set whole or not at all.
+func TestRateBatch(t *testing.T) {
+	f := newFixture(t, false)
+	const path = "/api/v1/tariffs/conferencing/rates"
+	send := func(token, body string) (int, string) { return f.post(token, path+"/batch", body) }
+	const good = `{"service":"outgoing","prefix":"49","perMinute":"0.08","firstSeconds":60,"nextSeconds":60}
+{"service":"outgoing","prefix":"49900","state":"blocked","perMinute":"0","firstSeconds":1,"nextSeconds":1}
+`
+	before := len(put[v1.Page[v1.Rate]](f, http.StatusOK, http.MethodGet, path, "").Items)
+	for wrong, want := range map[string]string{
+		`{"prefix":"43","firstSeconds":1,"nextSeconds":1}`:                         "line 3: write one rate",
+		`{"prefix":"43","perMinute":"1","firstSeconds":1,"nextSeconds":1,"fee":1}`: "line 3: this is no rate",
+		`{"prefix":"43","perMinute":"1"}`:                                          "first interval",
+		strings.Repeat("{}\n", v1.MaxBatchRates):                                   "250000 rates",
+	} {
+		if status, text := send("operator", good+wrong); status != http.StatusUnprocessableEntity || !strings.Contains(text, want) {
+			t.Errorf("%.80s: %d %s", wrong, status, text)
+		}
+	}
+	if status, text := send("customer", good); status != http.StatusForbidden {
+		t.Errorf("a customer: %d %s", status, text)
+	}
+	if n := len(put[v1.Page[v1.Rate]](f, http.StatusOK, http.MethodGet, path, "").Items); n != before {
+		t.Errorf("%d rates were set", n-before)
+	}
+	status, text := send("operator", good)
+	rates := put[v1.Page[v1.Rate]](f, http.StatusOK, http.MethodGet, path, "").Items
+	if status != http.StatusOK || len(rates) != before+2 || rates[len(rates)-1].State != v1.RateBlocked {
+		t.Errorf("%d %s: %+v", status, text, rates)
+	}
+}
+
+// A node of the previous release would not block the prefix.
+func TestBlocksWaitForTheUpgrade(t *testing.T) {
+	s := &server{Config: Config{RateStates: func() error { return errors.New("node a runs an earlier release") }}}
+	v := v1.Rate{RateKey: v1.RateKey{Service: "outgoing", Prefix: "49900"}, FirstSeconds: 1, NextSeconds: 1}
+	if _, err := s.wholeRate(store.Tariff{ID: store.NewTariffID()}, v); err != nil {
+		t.Error(err)
+	}
+	v.State = v1.RateBlocked
+	if _, err := s.wholeRate(store.Tariff{ID: store.NewTariffID()}, v); err == nil || !strings.Contains(err.Error(), "earlier release") {
+		t.Error(err)
 	}
 }

@@ -2,13 +2,14 @@ package v1
 
 // Import tells what an import of a spreadsheet has done, or would do.
 type Import struct {
-	DryRun  bool         `json:"dryRun" doc:"Nothing was changed"`
-	New     int          `json:"new"`
-	Changed int          `json:"changed"`
-	Same    int          `json:"same"`
-	Refused int          `json:"refused"`
-	Ignored []string     `json:"ignored" nullable:"false" doc:"Columns that are not read"`
-	Lines   []ImportLine `json:"lines" nullable:"false"`
+	DryRun   bool         `json:"dryRun" doc:"Nothing was changed"`
+	New      int          `json:"new"`
+	Changed  int          `json:"changed"`
+	Same     int          `json:"same"`
+	Refused  int          `json:"refused"`
+	Ignored  []string     `json:"ignored" nullable:"false" doc:"Columns that are not read"`
+	Warnings []string     `json:"warnings,omitempty" doc:"Rows, sheets and values that are not used"`
+	Lines    []ImportLine `json:"lines" nullable:"false"`
 }
 
 // The outcomes of a line.

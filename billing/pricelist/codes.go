@@ -3,9 +3,13 @@ package pricelist
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/nyaruka/phonenumbers"
 
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
@@ -17,7 +21,29 @@ const (
 	maxRange = 10_000
 )
 
-// code is what a row says of how numbers begin, for messages.
+// span is a range of prefixes of one length. They include the country code, so none begins with 0.
+type span struct{ from, to int64 }
+
+type spans []span
+
+func (list spans) count() (n int) {
+	for _, s := range list {
+		n += int(s.to-s.from) + 1
+	}
+	return n
+}
+
+func (list spans) all(yield func(string) bool) {
+	for _, s := range list {
+		for n := s.from; n <= s.to; n++ {
+			if !yield(strconv.FormatInt(n, 10)) {
+				return
+			}
+		}
+	}
+}
+
+// code returns the prefixes of a row as they are written.
 func (c columns) code(row spreadsheet.Row) string {
 	if at := c.at(Prefix); at >= 0 {
 		return row.Cell(at)
@@ -25,86 +51,157 @@ func (c columns) code(row spreadsheet.Row) string {
 	return strings.TrimSpace(row.Cell(c.at(Country)) + " " + row.Cell(c.at(Area)))
 }
 
-// prefixes are how numbers begin for which the row has a price.
-func (c columns) prefixes(row spreadsheet.Row) ([]string, error) {
+// prefixes reads the prefixes of a row.
+func (c columns) prefixes(row spreadsheet.Row) (spans, error) {
+	country := row.Cell(c.at(Country))
 	if at := c.at(Prefix); at >= 0 {
-		return prefixesIn(row.Cell(at), "")
-	}
-	country, area := row.Cell(c.at(Country)), row.Cell(c.at(Area))
-	if area == "" {
-		return prefixesIn(country, "")
+		list, err := prefixesIn(row.Lines(at), "")
+		if code, notDigits := digitsIn(country, false); err == nil && notDigits == nil &&
+			slices.ContainsFunc(list, func(s span) bool { return !strings.HasPrefix(strconv.FormatInt(s.from, 10), code) }) {
+			return nil, fmt.Errorf("it does not begin with its country code %s; if it is an area code, say so with --column area=%d", code, at+1)
+		}
+		return list, err
 	}
 	codes, err := prefixesIn(country, "")
-	if err != nil {
-		return nil, err
-	}
-	if len(codes) != 1 {
+	area := row.Lines(c.at(Area))
+	switch {
+	case err != nil || area == "":
+		return codes, err
+	case codes.count() != 1:
 		return nil, errors.New("there are several countries; write one in each row")
 	}
-	return prefixesIn(area, codes[0])
+	return prefixesIn(area, strconv.FormatInt(codes[0].from, 10))
 }
 
-// prefixesIn reads "49151, 49160-49163"; each is behind the code of the country, if that stands apart.
-func prefixesIn(cell, country string) (all []string, err error) {
-	for _, part := range strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(",;/|\n", r) }) {
-		from, to, isRange := strings.Cut(strings.NewReplacer("–", "-", "—", "-").Replace(strings.TrimSpace(part)), "-")
-		first, err := digitsIn(from, country != "")
-		if err != nil {
-			return nil, err
-		}
-		last := first
-		if isRange {
-			if last, err = digitsIn(to, country != ""); err != nil {
-				return nil, err
-			}
-		}
-		list, err := between(first, last)
-		if err != nil {
-			return nil, err
-		}
-		for _, digits := range list {
-			if digits = country + digits; len(digits) > maxPrefix {
-				return nil, fmt.Errorf("%s has more than %d digits", digits, maxPrefix)
-			}
-			all = append(all, digits)
-		}
-		if len(all) > maxRange {
-			return nil, fmt.Errorf("it is for more than %d prefixes; write fewer in each row", maxRange)
-		}
+var thousands = regexp.MustCompile(`^\+?[1-9]\d{0,2}(,\d{3})+$`)
+
+// prefixesIn reads "49151, 49160-49163". Each follows the country code, if that has a column of its own.
+func prefixesIn(cell, country string) (list spans, err error) {
+	if err := spreadsheet.CheckDigits(cell); err != nil {
+		return nil, err
 	}
-	if len(all) == 0 {
+	if thousands.MatchString(cell) && (country == "" || strings.Index(cell, ",") < 3) {
+		return nil, fmt.Errorf("this may be one prefix or several; write %s, or the prefixes with semicolons between them",
+			strings.ReplaceAll(cell, ",", ""))
+	}
+	var first written
+	for part := range strings.FieldsFuncSeq(cell, func(r rune) bool { return strings.ContainsRune(",;/|\n", r) }) {
+		if part = strings.TrimSpace(part); part == "" {
+			continue
+		}
+		s, w, err := spanIn(part, country)
+		switch {
+		case err != nil:
+			return nil, err
+		case len(list) == 0:
+			first = w
+		case country == "" && !w.standsAlone(first, strings.Contains(cell, "/")):
+			return nil, fmt.Errorf("%s may be a prefix of its own, or continue %s; write each in full, with + before its country code",
+				w.digits, first.digits)
+		}
+		list = append(list, s)
+	}
+	switch {
+	case len(list) == 0:
 		return nil, errors.New("it does not say which numbers it is for")
-	}
-	return all, nil
-}
-
-// between are all from first to last.
-func between(first, last string) ([]string, error) {
-	if first == last {
-		return []string{first}, nil
-	}
-	if len(last) < len(first) { // 49160-63
-		last = first[:len(first)-len(last)] + last
-	}
-	from, errFrom := strconv.Atoi(first)
-	to, errTo := strconv.Atoi(last)
-	if errFrom != nil || errTo != nil || len(first) != len(last) || to < from || to-from >= maxRange {
-		return nil, fmt.Errorf("%s-%s is no range of prefixes; write the first and the last with as many digits, at most %d apart", first, last, maxRange)
-	}
-	list := make([]string, 0, to-from+1)
-	for n := from; n <= to; n++ {
-		list = append(list, fmt.Sprintf("%0*d", len(first), n))
+	case list.count() > maxRange:
+		return nil, fmt.Errorf("it is for more than %d prefixes; write fewer in each row", maxRange)
 	}
 	return list, nil
 }
 
-// digitsIn reads one prefix as people write it. What is behind a country's code may begin with 0.
-func digitsIn(text string, national bool) (string, error) {
-	text = strings.TrimSuffix(strings.TrimSpace(text), ".0") // a number that a program took for a fraction
-	if mantissa, _, found := strings.Cut(strings.ToUpper(text), "E+"); found && hasDigit(mantissa) {
-		return "", errors.New("a spreadsheet has rounded this number; format the column as text, and fill it in again")
+// written is a prefix, and how a list has written it.
+type written struct {
+	digits string
+	plus   bool // + or 00 marks its country code
+	spaced bool // its digits are in groups
+}
+
+// standsAlone reports whether a later prefix of a cell surely has its own country code. In "61 38,39" it has not.
+func (w written) standsAlone(first written, slash bool) bool {
+	country := countryOf(first.digits)
+	switch {
+	case w.plus:
+		return true
+	case countryOf(w.digits) == country:
+		return !first.spaced || w.spaced || len(w.digits) >= len(first.digits)
+	case slash:
+		return false
+	case first.digits == country:
+		return w.digits == countryOf(w.digits)
 	}
-	digits := strings.NewReplacer(" ", "", "\u00a0", "", "(", "", ")", "", ".", "", "'", "").Replace(text)
+	return len(w.digits) >= len(first.digits) && (w.spaced || !first.spaced)
+}
+
+// countryOf returns the country code that a prefix begins with, or its first three digits if no country has it.
+func countryOf(digits string) string {
+	for length := 1; length < min(len(digits), 3); length++ {
+		if code, _ := strconv.Atoi(digits[:length]); phonenumbers.GetSupportedCallingCodes()[code] {
+			return digits[:length]
+		}
+	}
+	return digits[:min(len(digits), 3)]
+}
+
+var dashes = strings.NewReplacer("–", "-", "—", "-")
+
+// spanIn reads one prefix, or a range such as 49160-49163 or 49160-63.
+func spanIn(text, country string) (s span, w written, err error) {
+	from, to, isRange := strings.Cut(dashes.Replace(text), "-")
+	from = strings.TrimSpace(from)
+	w.plus, w.spaced = strings.HasPrefix(from, "+") || strings.HasPrefix(from, "00"), strings.ContainsAny(from, " (")
+	if w.digits, err = digitsIn(from, country != ""); err != nil {
+		return s, w, err
+	}
+	last := w.digits
+	if isRange {
+		if last, err = rangeEnd(w, strings.TrimSpace(to), country != ""); err != nil {
+			return s, w, err
+		}
+	}
+	if len(country+last) > maxPrefix {
+		return s, w, fmt.Errorf("%.30s has more than %d digits", country+w.digits, maxPrefix)
+	}
+	s.from, _ = strconv.ParseInt(country+w.digits, 10, 64) // both are digits, and short enough
+	s.to, _ = strconv.ParseInt(country+last, 10, 64)
+	if s.to < s.from || s.to-s.from >= maxRange {
+		return s, w, errNoRange
+	}
+	return s, w, nil
+}
+
+var errNoRange = fmt.Errorf("this is no range of prefixes; write one prefix without a dash, "+
+	"or the first and the last of one country in full, at most %d apart", maxRange)
+
+// rangeEnd returns the last prefix of a range. A dash may as well group the digits of one prefix, as in +44-7.
+func rangeEnd(first written, text string, national bool) (string, error) {
+	short := len(text) <= 2 && len(text) < len(first.digits) && (national || !first.plus && !first.spaced)
+	last, err := digitsIn(text, national || short)
+	if err != nil {
+		return "", err
+	}
+	if short {
+		last = first.digits[:len(first.digits)-len(last)] + last
+	}
+	country := countryOf(first.digits)
+	if len(last) != len(first.digits) || !national && (country == first.digits || countryOf(last) != country) {
+		return "", errNoRange
+	}
+	return last, nil
+}
+
+var decoration = strings.NewReplacer("(0)", "", " ", "", "(", "", ")", "", ".", "", "'", "", "’", "")
+
+// digitsIn reads one prefix as people write it. The part after a country code may begin with 0.
+func digitsIn(text string, national bool) (string, error) {
+	text = strings.TrimSuffix(text, ".0") // a number that a program took for a fraction
+	if strings.HasSuffix(text, ".00") {
+		return "", errors.New("the zeros may be decimals or digits; write the prefix without a point")
+	}
+	if isSpacedList(text, national) {
+		return "", errors.New("this may be one prefix or several; write one without spaces, or several with semicolons between them")
+	}
+	digits := decoration.Replace(text)
 	if rest, found := strings.CutPrefix(digits, "+"); found {
 		digits = rest
 	} else if rest, found := strings.CutPrefix(digits, "00"); found && !national {
@@ -112,12 +209,25 @@ func digitsIn(text string, national bool) (string, error) {
 	}
 	switch {
 	case digits == "" || strings.ContainsFunc(digits, func(r rune) bool { return r < '0' || r > '9' }):
-		return "", errors.New("this is not how a number begins; write digits, such as 49151")
+		return "", errNoPrefix
 	case digits[0] == '0' && !national:
 		return "", errors.New("it begins with 0, and no country does; write the code of the country first")
 	}
 	return digits, nil
 }
 
-// hasDigit says whether there is a digit, of whatever script: a row that has one is not passed over.
+var errNoPrefix = errors.New("this is not how a number begins; write digits, such as 49151")
+
+// isSpacedList reports whether the spaces in a text may separate prefixes, as in "49151 49152".
+func isSpacedList(text string, national bool) bool {
+	first, rest, found := strings.Cut(text, " ")
+	second, _, _ := strings.Cut(rest, " ")
+	if !found || national {
+		return found && len(first) == len(second)
+	}
+	country := countryOf(first)
+	return first != country && strings.HasPrefix(second, country) && len(second) > len(country)
+}
+
+// hasDigit reports whether there is a digit, of whatever script: a row that has one is not skipped.
 func hasDigit(text string) bool { return strings.ContainsFunc(text, unicode.IsDigit) }

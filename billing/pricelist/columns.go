@@ -1,11 +1,14 @@
 package pricelist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/conclave-voice/conclave/store/spreadsheet"
@@ -25,42 +28,75 @@ const (
 	First     Field = "first"
 	Next      Field = "next"
 	From      Field = "from"
+	Until     Field = "until"
 	Name      Field = "name"
 	Currency  Field = "currency"
+	Status    Field = "status"  // a word such as active, blocked or deleted
+	Blocked   Field = "blocked" // yes or no
+	Active    Field = "active"  // yes or no; no blocks the prefix
+	Origin    Field = "origin"  // the callers that a price is limited to
 )
 
 // Fields are all of them, for messages.
-var Fields = []Field{Prefix, Country, Area, PerMinute, Connect, Intervals, First, Next, From, Name, Currency}
+var Fields = []Field{Prefix, Country, Area, PerMinute, Connect, Intervals, First, Next, From, Until, Name, Currency, Status, Blocked, Active, Origin}
 
-// headings are how carriers call the columns, the surest name first. They are compared without
-// currencies and units, in small letters.
+// headings are how carriers call the columns, the surest name first. They are compared in lower case, without spaces and units.
 var headings = map[Field][]string{
-	Prefix: {"prefix", "prefixes", "dial code", "dial codes", "dialcode", "dialcodes", "dialing code", "dialling code", "destination code", "destination codes",
-		"full code", "breakout", "breakouts", "code", "codes", "number prefix", "e164", "vorwahl", "präfix", "indicatif", "prefijo", "prefisso"},
-	Country: {"country code", "country codes", "countrycode", "cc", "landesvorwahl", "ländervorwahl"},
-	Area:    {"area code", "area codes", "areacode", "city code", "city codes", "national code", "network code", "ndc", "ortsvorwahl"},
-	PerMinute: {"new rate", "new price", "rate", "price", "rate per minute", "price per minute", "rates", "tariff", "tarif", "preis", "minutenpreis", "prix", "precio",
-		"prezzo", "charge", "cost", "current rate", "current price"},
-	Connect: {"connection fee", "connect fee", "connection charge", "setup fee", "set up fee", "setup", "call setup", "verbindungsgebühr"},
-	Intervals: {"billing increment", "billing increments", "increment", "increments", "billing interval", "billing intervals", "interval", "intervals", "billing", "rounding",
-		"taktung", "takt", "pulse"},
-	First:    {"first interval", "first increment", "initial increment", "initial interval", "minimum duration", "min duration", "minimal time", "1st interval", "interval 1"},
-	Next:     {"next interval", "next increment", "subsequent increment", "subsequent interval", "2nd interval", "interval n", "interval 2"},
-	From:     {"effective date", "effective from", "effective", "valid from", "start date", "activation date", "begins", "from", "date", "gültig ab", "gültig von", "ab"},
+	Prefix: {"prefix", "prefixes", "destination prefix", "destination prefixes", "dial code", "dial codes", "dialing code", "dialling code",
+		"destination code", "destination codes", "full code", "breakout", "breakouts", "code", "codes", "number prefix", "e164", "vorwahl",
+		"präfix", "indicatif", "prefijo", "prefisso"},
+	Country: {"country code", "country codes", "cc", "landesvorwahl", "ländervorwahl"},
+	Area:    {"area code", "area codes", "city code", "city codes", "national code", "network code", "ndc", "ortsvorwahl"},
+	PerMinute: {"new rate", "new price", "rate", "price", "rates", "tariff", "tarif", "preis", "minutenpreis", "prix", "precio", "prezzo",
+		"charge", "cost", "current rate", "current price"},
+	Connect: {"connection fee", "connect fee", "connection charge", "connect charge", "setup fee", "setup charge", "setup", "call setup",
+		"price per call", "rate per call", "cost per call", "charge per call", "fee per call", "per call", "call fee", "flagfall",
+		"verbindungsgebühr"},
+	Intervals: {"billing increment", "billing increments", "increment", "increments", "billing interval", "billing intervals", "interval",
+		"intervals", "billing", "rounding", "taktung", "takt", "pulse"},
+	First: {"first interval", "first increment", "initial increment", "initial interval", "minimum duration", "min duration", "minimal time",
+		"1st interval", "interval 1"},
+	Next: {"next interval", "next increment", "subsequent increment", "subsequent interval", "2nd interval", "interval n", "interval 2"},
+	From: {"effective date", "effective from", "effective", "valid from", "start date", "activation date", "begins", "from", "date",
+		"gültig ab", "gültig von", "ab"},
+	Until: {"end date", "valid until", "valid to", "valid till", "effective to", "effective until", "expiry date", "expiration date", "expiry",
+		"expires", "until", "ends", "gültig bis", "bis"},
 	Name:     {"destination", "destination name", "name", "country", "description", "region", "ziel", "zielgebiet", "land"},
 	Currency: {"currency", "währung", "cur"},
+	Status:   {"status", "rate status", "code status"},
+	Blocked:  {"blocked", "is blocked", "block", "barred", "forbidden", "gesperrt"},
+	Active:   {"active", "enabled", "aktiv"},
+	Origin: {"origination prefixes", "origination prefix", "origination", "origin", "origins", "origin code", "origin codes", "origin prefix",
+		"origin group", "a number", "source prefix"},
 }
 
-// units say in what a price is, and not which.
-var units = []string{"usd", "eur", "gbp", "chf", "us", "cents", "per", "pro", "min", "minute", "in", "the", "sec", "seconds", "s", "utc", "gmt"}
+// unitWords say in which unit a column is, and not which column it is.
+var unitWords = regexp.MustCompile(`\b(?:usd|eur|euros?|gbp|chf|cad|aud|nzd|jpy|cny|inr|nok|dkk|pln|czk|huf|zar|brl|mxn|sgd|hkd|us|` +
+	`(?:euro|us)?cents?|cts?|c|p|pence|rappen|rp|(?:\d+ )?(?:mins?|minute[sn]?|secs?|seconds?|sek|sekunden?|s|hour|h)|per|pro|in|the|utc|gmt)\b`)
+
+var (
+	pricingWords = regexp.MustCompile(`\b(?:fees?|charges?|surcharges?|peak|offpeak|weekend|night|inter|intra|interstate|intrastate|` +
+		`minimum|increments?|intervals?|origin\w*|block\w*|status|effective|valid\w*|expir\w*|gebühr\w*|gültig|unit|units)\b`)
+	historyWords = regexp.MustCompile(`\b(?:old|previous|prev|current|last)\b`)
+)
+
+// mayChangePrices reports whether a list would be priced wrongly without a column of this heading.
+func mayChangePrices(heading string) bool {
+	words := plain(heading)
+	return pricingWords.MatchString(words) && !historyWords.MatchString(words)
+}
 
 // columns is where the fields are.
 type columns struct {
-	header int // the index of the row that names them; -1: none does
-	fields map[Field]int
+	header  int // the index of the row that names them; -1: none does
+	head    spreadsheet.Row
+	fields  map[Field]int
+	ignored map[int]bool
+	minutes map[Field]bool           // the heading says that intervals are not in seconds
+	zones   map[Field]*time.Location // the heading says that dates are in UTC
 }
 
-// at is the column of a field; -1: there is none.
+// at returns the column of a field, or -1.
 func (c columns) at(f Field) int {
 	if at, known := c.fields[f]; known {
 		return at
@@ -68,104 +104,144 @@ func (c columns) at(f Field) int {
 	return -1
 }
 
-// maxTitle is how many rows may stand above the names of the columns.
-const maxTitle = 100
+func (c columns) heading(f Field) string { return c.head.Cell(c.at(f)) }
 
-// findColumns finds the row that names the columns. told are columns that somebody has named.
-func findColumns(rows []spreadsheet.Row, told map[Field]string) (columns, error) {
-	numbered := columns{header: -1, fields: map[Field]int{}}
-	for f, name := range told {
-		if n, err := strconv.Atoi(name); err == nil && n > 0 {
-			numbered.fields[f] = n - 1
-		}
+// headings returns the name of the column of each field.
+func (c columns) headings() map[Field]string {
+	names := map[Field]string{}
+	for f, at := range c.fields {
+		names[f] = spreadsheet.ColumnName(c.head, at)
 	}
-	if numbered.complete() {
-		return numbered, nil
-	}
-	var best error
-	for i, row := range rows[:min(len(rows), maxTitle)] {
-		c, err := columnsOf(row, told)
-		c.header = i
-		if err == nil && c.complete() {
-			return c, nil
-		}
-		if err != nil && best == nil {
-			best = err
-		}
-	}
-	if best != nil {
-		return columns{}, best
-	}
-	return columns{}, errors.New("no row names a column with prefixes and one with prices; say which they are, by name or number, such as prefix=2 and price=5")
+	return names
 }
 
-// complete says whether there are prefixes and prices.
+func (c columns) uses(column int) bool {
+	for _, at := range c.fields {
+		if at == column {
+			return true
+		}
+	}
+	return false
+}
+
+// maxTitle is how many rows may stand above the headings.
+const maxTitle = 100
+
+// findColumns finds the row of headings. A list whose columns are given by number needs none.
+func findColumns(rows []spreadsheet.Row, o Options) (columns, error) {
+	var failed error
+	for i, row := range rows[:min(len(rows), maxTitle)] {
+		c, err := columnsOf(row, o)
+		failed = cmp.Or(failed, err)
+		if err != nil || !c.complete() {
+			continue
+		}
+		if !strings.ContainsFunc(c.code(row), unicode.IsLetter) && c.code(row) != "" {
+			break // the prices have begun
+		}
+		if c.header = i; c.code(row) != "" && c.heading(PerMinute) != "" {
+			return c, nil
+		}
+	}
+	if c, err := columnsOf(spreadsheet.Row{}, o); err == nil && c.complete() {
+		return c, nil
+	}
+	return columns{}, cmp.Or(failed, errors.New("no row names a column with prefixes and one with prices; "+
+		"say which they are, by name or number, such as prefix=2 and price=5"))
+}
+
+// complete reports whether there are prefixes and prices.
 func (c columns) complete() bool {
 	return c.at(PerMinute) >= 0 && (c.at(Prefix) >= 0 || c.at(Country) >= 0 && c.at(Area) >= 0)
 }
 
-func columnsOf(row spreadsheet.Row, told map[Field]string) (columns, error) {
-	c := columns{fields: map[Field]int{}}
+// columnsOf takes a row for the headings.
+func columnsOf(row spreadsheet.Row, o Options) (c columns, err error) {
+	c = columns{-1, row, map[Field]int{}, map[int]bool{}, map[Field]bool{}, map[Field]*time.Location{}}
+	for _, name := range o.Ignore {
+		at, err := columnNamed(row, name)
+		if err != nil {
+			return c, fmt.Errorf("the column to ignore: %w", err)
+		}
+		c.ignored[at] = true
+	}
 	for _, f := range Fields {
-		if name := told[f]; name != "" {
-			at, err := columnNamed(row, name)
-			if err != nil {
+		if name := o.Columns[f]; name != "" {
+			if c.fields[f], err = columnNamed(row, name); err != nil {
 				return c, fmt.Errorf("the column %s: %w", f, err)
 			}
-			c.fields[f] = at
-			continue
-		}
-		at, err := columnOf(row, f)
-		if err != nil {
-			return c, err
-		}
-		if at >= 0 {
-			c.fields[f] = at
 		}
 	}
-	if c.at(Prefix) >= 0 { // the country's code is in it
-		delete(c.fields, Country)
-		delete(c.fields, Area)
+	if err := c.findByHeadings(); err != nil {
+		return c, err
+	}
+	for f := range c.fields {
+		heading := spaced(c.heading(f))
+		c.minutes[f] = minuteWords.MatchString(heading)
+		if words := plain(heading); strings.HasSuffix(words, " utc") || strings.HasSuffix(words, " gmt") {
+			c.zones[f] = time.UTC
+		}
 	}
 	return c, nil
+}
+
+// findByHeadings finds each field that has no column yet, by its surest name.
+func (c columns) findByHeadings() error {
+	named := map[string][]int{}
+	for at := range c.head.Cells {
+		if c.ignored[at] || c.uses(at) {
+			continue
+		}
+		words := plain(fmt.Sprintf("%.100s", c.head.Cell(at)))
+		for _, name := range slices.Compact([]string{joined(words), joined(unitWords.ReplaceAllString(words, "")),
+			joined(unitWords.ReplaceAllStringFunc(words, keepPer))}) {
+			if !slices.Contains(named[name], at) {
+				named[name] = append(named[name], at)
+			}
+		}
+	}
+	for _, f := range Fields {
+		if c.at(f) >= 0 || f == Prefix && c.at(Area) >= 0 || f == Area && c.at(Prefix) >= 0 {
+			continue
+		}
+		for _, heading := range headings[f] {
+			found := named[joined(heading)]
+			if len(found) > 1 {
+				return fmt.Errorf("row %d has several columns that may be %s: %q and %q; say which, by name or number, such as %s=%d",
+					c.head.Number, f, c.head.Cell(found[0]), c.head.Cell(found[1]), f, found[0]+1)
+			}
+			if len(found) == 1 {
+				c.fields[f] = found[0]
+				break
+			}
+		}
+	}
+	return nil
+}
+
+// keepPer drops a unit word, but for those that are part of a name such as "price per call" or "min duration".
+func keepPer(word string) string {
+	if word == "per" || word == "min" {
+		return word
+	}
+	return ""
 }
 
 func columnNamed(row spreadsheet.Row, name string) (int, error) {
 	if n, err := strconv.Atoi(name); err == nil && n > 0 {
 		return n - 1, nil
 	}
-	at := slices.IndexFunc(row.Cells, func(cell string) bool { return strings.EqualFold(cell, strings.Join(strings.Fields(name), " ")) })
-	if at < 0 {
-		return 0, fmt.Errorf("row %d has none that is called %q", row.Number, name)
-	}
-	return at, nil
-}
-
-// columnOf finds a field by its surest name; -1: there is none.
-func columnOf(row spreadsheet.Row, f Field) (int, error) {
-	for _, heading := range headings[f] {
-		var found []int
-		for at, cell := range row.Cells {
-			if name := plain(cell); name == heading || withoutUnits(name) == heading {
-				found = append(found, at)
-			}
-		}
-		switch {
-		case len(found) == 1:
-			return found[0], nil
-		case len(found) > 1:
-			return 0, fmt.Errorf("row %d has several columns that may be %s: %q and %q; say which, by name or number, such as %s=%d",
-				row.Number, f, row.Cells[found[0]], row.Cells[found[1]], f, found[0]+1)
+	for at := range row.Cells {
+		if strings.EqualFold(row.Cell(at), strings.Join(strings.Fields(name), " ")) {
+			return at, nil
 		}
 	}
-	return -1, nil
+	return 0, fmt.Errorf("row %d has none that is called %q", row.Number, name)
 }
 
-// plain is a heading in small letters, without signs.
-func plain(heading string) string {
-	return strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), " ")
+// plain returns the words of a text in lower case, without punctuation.
+func plain(text string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), " ")
 }
 
-func withoutUnits(heading string) string {
-	return strings.Join(slices.DeleteFunc(strings.Fields(heading), func(word string) bool { return slices.Contains(units, word) }), " ")
-}
+func joined(words string) string { return strings.ReplaceAll(words, " ", "") }

@@ -1,13 +1,15 @@
 // Package pricelist reads the price lists of carriers, as their spreadsheets save them.
 //
-// [Read] takes what package spreadsheet reads. A title above the names of the columns, and notes below,
-// are passed over.
+// [Read] takes the files, numbers and dates that package spreadsheet reads.
 //
-//	columns.go  which column is what, by its name
-//	codes.go    the beginnings of numbers in a cell: "49151, 49160-49163"
-//	values.go   prices, intervals and days
-//	list.go     all of it together
+//	list.go      finds the table, and makes a [List] of it
+//	columns.go   which column is which, by its heading
+//	units.go     the currency, cents and seconds in a heading
+//	row.go       the price, status, intervals and dates of a row
+//	codes.go     the prefixes in a cell: "49151, 49160-49163"
+//	timeline.go  which row counts for a prefix, and from when
 //
-// What can be read in two ways is not guessed. Each row that cannot be read is a [Problem], which says
-// where it is, what stands there, and how to put it right.
+// Nothing is guessed, and nothing is dropped silently. A row that cannot be read, or can be read in two ways, is a [Problem], which
+// says where it is and how to correct it. A column that may change prices and is not understood refuses the list. All other rows,
+// columns and sheets that are not read are named in [List.Warnings].
 package pricelist

@@ -1,12 +1,13 @@
 package pricelist
 
 import (
+	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"golang.org/x/text/width"
 
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
@@ -14,31 +15,37 @@ import (
 // MaxPrices is how many prefixes a list may have: ten times as many as the largest.
 const MaxPrices = 2_000_000
 
-// Options say what a list does not say itself. The zero value leaves all to the list.
+// Options supply what a list does not say itself. The zero value leaves all to the list.
 type Options struct {
 	// Columns names columns by their heading, or their number from 1 on, where they are not found.
 	Columns map[Field]string
-	// DayFirst and MonthFirst say how days such as 03/04/2027 are written.
+	Ignore  []string // columns that are not to be read, named likewise
+	// DayFirst and MonthFirst say how dates such as 03/04/2027 are written.
 	DayFirst, MonthFirst bool
 	Zone                 *time.Location // in which days begin; nil: UTC
 	Sheet                string         // of a workbook; empty: the first that has prices
 	Currency             string         // a list that names another is refused; empty: any
+	Unit                 string         // of the prices, such as cents/min; empty: as their heading says
+	MaxPrices            int            // lowers the limit; 0: MaxPrices
 }
 
 // List is what a file says.
 type List struct {
 	Sheet    string // of a workbook
 	Header   int    // the row that names the columns; 0: none does
-	Prices   []Price
+	Columns  map[Field]string
+	Prices   []Price // by prefix, and the oldest first
 	Problems []Problem
+	Warnings []string
 	Rounded  int // prices of more digits than money has here
 }
 
-// Price is that of calls to numbers that begin with a prefix.
+// Price is that of calls to numbers that begin with a prefix, from a time on.
 type Price struct {
 	Row         int
 	Prefix      string
-	Name        string // of the destination, if the list has one
+	Name        string          // of the destination, if the list has one
+	State       store.RateState // a blocked or removed prefix has no amounts and intervals
 	PerMinute   money.Amount
 	Connect     money.Amount
 	First, Next time.Duration // billing intervals; 0: the list does not say
@@ -54,7 +61,11 @@ type Problem struct {
 // Error makes a problem an error of its own.
 func (p Problem) Error() string { return fmt.Sprintf("row %d, %q: %s", p.Row, p.Value, p.Why) }
 
-// Read reads a list. The error says why nothing of it can be read.
+// oldEncoding is that of lists that are not in Unicode. Western Windows shows the letters of most, and digits are the
+// same in all.
+const oldEncoding = "windows-1252"
+
+// Read reads a list. An error means that none of it can be used.
 func Read(file []byte, o Options) (*List, error) {
 	tables, err := spreadsheet.Read(file, spreadsheet.Options{Sheet: o.Sheet, Encoding: oldEncoding})
 	if err != nil {
@@ -63,21 +74,20 @@ func Read(file []byte, o Options) (*List, error) {
 	var failed error
 	for _, t := range tables {
 		fold(t.Rows)
-		c, err := findColumns(t.Rows, o.Columns)
+		c, err := findColumns(t.Rows, o)
 		if err != nil {
-			if failed == nil {
-				failed = err
-			}
+			failed = cmp.Or(failed, err)
 			continue
 		}
-		return listOf(t, c, o)
+		r := &reader{table: t, columns: c, options: o, list: &List{Sheet: t.Sheet, Columns: c.headings()}}
+		r.list.Warnings = spreadsheet.OtherSheets(tables, t.Sheet)
+		if err := r.read(); err != nil {
+			return nil, err
+		}
+		return r.list, nil
 	}
 	return nil, failed
 }
-
-// oldEncoding is that of lists in no Unicode. Western Windows shows the letters of most, and digits are the
-// same in all.
-const oldEncoding = "windows-1252"
 
 // fold makes wide digits and letters ordinary ones: Japanese keyboards write ４９.
 func fold(rows []spreadsheet.Row) {
@@ -90,131 +100,79 @@ func fold(rows []spreadsheet.Row) {
 
 // reader reads the rows of a table.
 type reader struct {
+	table   spreadsheet.Table
 	columns columns
-	list    *List
 	options Options
-	commas  bool // decimals follow a comma
-	days    dayOrder
-	seen    map[key]Price
+	list    *List
+
+	unread       []int // columns that have values and no field
+	numbers      spreadsheet.Numbers
+	dates        spreadsheet.Dates
+	price, setup unit
+	notes        []spreadsheet.Row // rows without a price
+	sums         sums
 }
 
-type key struct {
-	prefix string
-	from   int64
-}
-
-func listOf(t spreadsheet.Table, c columns, o Options) (*List, error) {
-	r := reader{columns: c, options: o, list: &List{Sheet: t.Sheet}, seen: map[key]Price{}}
-	if c.header >= 0 {
-		r.list.Header = t.Rows[c.header].Number
+func (r *reader) read() error {
+	r.list.Header = r.columns.head.Number
+	r.notes = append(r.notes, r.table.Rows[:max(r.columns.header, 0)]...)
+	r.table.Rows = r.table.Rows[r.columns.header+1:]
+	if err := r.prepare(); err != nil {
+		return err
 	}
-	rows := t.Rows[c.header+1:]
-	r.commas = spreadsheet.Commas(rows, c.at(PerMinute), c.at(Connect))
-	r.days = orderOf(rows, c.at(From), o)
-	if err := r.checkCurrency(rows); err != nil {
-		return nil, err
-	}
-	for _, row := range rows {
-		if err := r.row(row); err != nil {
-			r.list.Problems = append(r.list.Problems, *err)
-		}
-		if len(r.list.Prices) > MaxPrices {
-			return nil, fmt.Errorf("the list has more than %d prefixes; import it in parts", MaxPrices)
-		}
-	}
-	return r.list, nil
-}
-
-// checkCurrency refuses a list in another currency than it is wanted for.
-func (r *reader) checkCurrency(rows []spreadsheet.Row) error {
-	at := r.columns.at(Currency)
-	if at < 0 || r.options.Currency == "" {
-		return nil
-	}
-	for _, row := range rows {
-		if is := strings.ToUpper(row.Cell(at)); is != "" && is != r.options.Currency && len(is) == len(r.options.Currency) {
-			return fmt.Errorf("row %d is in %s, and the tariff in %s; use a tariff in the currency of the list", row.Number, is, r.options.Currency)
-		}
-	}
-	return nil
-}
-
-// row reads one; nil: it is read, or there is nothing in it.
-func (r *reader) row(row spreadsheet.Row) *Problem {
-	code, price := r.columns.code(row), row.Cell(r.columns.at(PerMinute))
-	if !hasDigit(code) && !hasDigit(price) {
-		return nil // a note, a heading of a part of the list, or nothing
-	}
-	if price == "" {
-		return &Problem{row.Number, code, "it has no price"}
-	}
-	p := Price{Row: row.Number, Name: row.Cell(r.columns.at(Name))}
-	prefixes, err := r.columns.prefixes(row)
-	if err != nil {
-		return &Problem{row.Number, code, err.Error()}
-	}
-	for _, amount := range []struct {
-		of Field
-		to *money.Amount
-	}{{PerMinute, &p.PerMinute}, {Connect, &p.Connect}} {
-		text := row.Cell(r.columns.at(amount.of))
-		if text == "" {
+	entries, prefixes, most := make([]entry, 0, len(r.table.Rows)), 0, cmp.Or(r.options.MaxPrices, MaxPrices)
+	for _, row := range r.table.Rows {
+		if r.isNote(row) {
+			r.notes = append(r.notes, row)
 			continue
 		}
-		rounded := false
-		if *amount.to, rounded, err = spreadsheet.Amount(text, r.commas); err != nil {
-			return &Problem{row.Number, text, err.Error()}
-		}
-		if rounded {
-			r.list.Rounded++
-		}
-	}
-	if text, err := r.intervals(row, &p); err != nil {
-		return &Problem{row.Number, text, err.Error()}
-	}
-	if text := row.Cell(r.columns.at(From)); text != "" {
-		if p.From, err = readDay(text, r.days, r.options.Zone, row.Since1904); err != nil {
-			return &Problem{row.Number, text, err.Error()}
-		}
-	}
-	for _, prefix := range prefixes {
-		p.Prefix = prefix
-		if problem := r.add(p); problem != nil {
-			return problem
-		}
-	}
-	return nil
-}
-
-// intervals reads how time is billed: from one column, or two. text is what cannot be read.
-func (r *reader) intervals(row spreadsheet.Row, p *Price) (text string, err error) {
-	if text = row.Cell(r.columns.at(Intervals)); text != "" {
-		p.First, p.Next, err = readIntervals(text)
-		return text, err
-	}
-	for _, one := range []struct {
-		of Field
-		to *time.Duration
-	}{{First, &p.First}, {Next, &p.Next}} {
-		if text = row.Cell(r.columns.at(one.of)); text != "" {
-			if *one.to, err = readSeconds(text); err != nil {
-				return text, err
+		e, problem := r.entry(row)
+		switch {
+		case problem != nil:
+			r.list.Problems = append(r.list.Problems, *problem)
+		case r.sums.isTotal(e):
+			r.notes = append(r.notes, row)
+		default:
+			if prefixes += e.prefixes.count(); prefixes > most { // before any range is expanded
+				return fmt.Errorf("the list has more than %d prefixes; import it in parts", most)
 			}
+			entries = append(entries, e)
 		}
 	}
-	return "", nil
+	if err := r.checkNotes(); err != nil {
+		return err
+	}
+	r.list.Warnings = append(r.list.Warnings, spreadsheet.UnreadRows(r.notes)...)
+	r.list.addTimelines(entries, prefixes)
+	return nil
 }
 
-// add keeps a price, unless the list has had another for the same numbers and the same day.
-func (r *reader) add(p Price) *Problem {
-	k := key{p.Prefix, p.From.Unix()}
-	had, known := r.seen[k]
-	switch {
-	case !known:
-		r.seen[k] = p
-		r.list.Prices = append(r.list.Prices, p)
-	case had.PerMinute != p.PerMinute || had.Connect != p.Connect || had.First != p.First || had.Next != p.Next:
-		return &Problem{p.Row, p.Prefix, fmt.Sprintf("row %d has another price for it: remove one of them", had.Row)}
+// prepare settles all that holds for whole columns.
+func (r *reader) prepare() (err error) {
+	c, o := r.columns, r.options
+	for _, at := range spreadsheet.Filled(r.table.Rows) {
+		if c.uses(at) || c.ignored[at] {
+			continue
+		}
+		name := spreadsheet.ColumnName(c.head, at)
+		if mayChangePrices(c.head.Cell(at)) {
+			return fmt.Errorf("the column %q may change the prices, and is not understood; "+
+				"say what it is with --column FIELD=%d, or leave it out with --ignore-column %[2]d", name, at+1)
+		}
+		r.unread = append(r.unread, at)
+		r.list.Warnings = append(r.list.Warnings, fmt.Sprintf("the column %q is not read", name))
 	}
-	return nil
+	r.numbers = spreadsheet.NumbersOf(r.table, c.at(PerMinute), c.at(Connect))
+	r.numbers.Strict = true
+	var order spreadsheet.DayOrder
+	if o.DayFirst {
+		order = spreadsheet.DayFirst
+	} else if o.MonthFirst {
+		order = spreadsheet.MonthFirst
+	}
+	r.dates = spreadsheet.DatesOf(r.table, order, c.at(From), c.at(Until))
+	if err := r.findUnits(); err != nil {
+		return err
+	}
+	return r.checkCurrencies()
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +14,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/spreadsheet"
+	"github.com/conclave-voice/conclave/testenv/bounded"
 )
 
 // simple is a list as a program would write it.
@@ -50,6 +51,7 @@ func read(t *testing.T, file []byte, o Options) []Price {
 func TestOneListInManyForms(t *testing.T) {
 	want := []Price{price(0, "Germany", "49", "0.0123", time.Minute, time.Minute, day(time.January, 1)),
 		price(0, "Österreich mobil", "43660", "0.1", time.Second, time.Second, day(time.February, 13))}
+	slices.Reverse(want)
 	semicolons := strings.NewReplacer(",", ";", ".", ",").Replace(simple)
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(strings.ReplaceAll(simple, ",", "\t")))
 	if err != nil {
@@ -89,7 +91,7 @@ func TestOneListInManyForms(t *testing.T) {
 }
 
 // workbook has the same list as numbers and days, behind a sheet that has none.
-func workbook(t *testing.T, since1904 bool) []byte {
+func workbook(t testing.TB, since1904 bool) []byte {
 	t.Helper()
 	book := excelize.NewFile()
 	defer book.Close()
@@ -114,13 +116,18 @@ func workbook(t *testing.T, since1904 bool) []byte {
 
 // Numbers stand in lists, ranges, and apart from their country.
 func TestPrefixes(t *testing.T) {
+	const full, one, noRange = "in full", "one prefix or several", "no range"
 	for cell, want := range map[string]string{
 		"49151": "49151", "49151, 49152;49160": "49151 49152 49160", "49160-49162": "49160 49161 49162", "49160-62": "49160 49161 49162",
-		"+49 (151)": "49151", "49151.0": "49151", "1 / 1204": "1 1204",
+		"+49 (151)": "49151", "+49 (0)151": "49151", "49151.0": "49151", "1 / 1204": "1 1204", "49151\n49152": "49151 49152",
+		"33, 353, 49": "33 353 49", "+61 38, +39": "6138 39", "49151, 43664": "49151 43664", "+49 160 - +49 161": "49160 49161",
+		"61 38,39": full, "6138,39": full, "44 20, 1212": full, "49/30": full, "49, 151": full, "7 495, 712": full,
+		"4,915": one, "491,511": one, "49151 49152": one, "49.00": "without a point",
+		"+44-7": noRange, "44-77": noRange, "1-242": noRange, "1242-357": noRange, "4490-4510": noRange, "+49 151-2": noRange,
 	} {
 		got, err := prefixesIn(cell, "")
-		if strings.Join(got, " ") != want || err != nil {
-			t.Errorf("%q: %v, %v", cell, got, err)
+		if err == nil && strings.Join(slices.Collect(got.all), " ") != want || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, %v, want %s", cell, got, err, want)
 		}
 	}
 	apart := "Country;Country Code;Area Code;Rate;Intervals\nItaly;39;02,06;0,01;1\nItaly;39;;0,02;1\n"
@@ -128,7 +135,7 @@ func TestPrefixes(t *testing.T) {
 	for _, p := range read(t, []byte(apart), Options{}) {
 		all = append(all, p.Name+" "+p.Prefix+" "+p.PerMinute.String())
 	}
-	if want := "[Italy 3902 0.01 Italy 3906 0.01 Italy 39 0.02]"; fmt.Sprint(all) != want {
+	if want := "[Italy 39 0.02 Italy 3902 0.01 Italy 3906 0.01]"; fmt.Sprint(all) != want {
 		t.Errorf("%v, not %s", all, want)
 	}
 }
@@ -136,20 +143,21 @@ func TestPrefixes(t *testing.T) {
 // What cannot be read, or in two ways, is told with its row and the way out. The rest is read.
 func TestProblems(t *testing.T) {
 	for row, want := range map[string]string{
-		"4.9151E+11,0.01,1/1,2027-01-01": "format the column as text",
-		"0151,0.01,1/1,2027-01-01":       "the code of the country first",
-		"Berlin2,0.01,1/1,2027-01-01":    "write digits",
-		"٤٩,٠٫٠١,1/1,2027-01-01":         "write digits",
-		"49-12345,0.01,1/1,2027-01-01":   "no range",
-		"49151,,1/1,2027-01-01":          "no price",
-		"49151,blocked,1/1,2027-01-01":   "no price",
-		"49151,-0.01,1/1,2027-01-01":     "not below 0",
-		`49151,"1,234",1/1,2027-01-01`:   "decimals or thousands",
-		"49151,0.01,01-Jan,2027-01-01":   "made a date of them",
-		"49151,0.01,0/1,2027-01-01":      "no billing interval",
-		"49151,0.01,1/1,03/04/2027":      "which is first",
-		"49151,0.01,1/1,soon":            "no day",
-		"43,0.03,1/1,2027-01-01":         "row 2 has another price",
+		"4.9151E+11,0.01,1/1,2027-01-01":  "format the column as text",
+		"0151,0.01,1/1,2027-01-01":        "the code of the country first",
+		"Berlin2,0.01,1/1,2027-01-01":     "write digits",
+		"٤٩,٠٫٠١,1/1,2027-01-01":          "write digits",
+		"49-12345,0.01,1/1,2027-01-01":    "no range",
+		"49151,,1/1,2027-01-01":           "no price",
+		"49151,on request,1/1,2027-01-01": "no price",
+		"49151,-0.01,1/1,2027-01-01":      "not below 0",
+		`49151,"1,234",1/1,2027-01-01`:    "decimals or thousands",
+		"49151,0.01,01-Jan,2027-01-01":    "made a date of them",
+		"49151,0.01,0/1,2027-01-01":       "no billing interval",
+		"49151,0.01,1/1,03/04/2027":       "which is first",
+		"49151,0.01,1/1,soon":             "no date",
+		"49151,0,01,1/1,2027-01-01":       "quotation marks",
+		"49151,#N/A,1/1,2027-01-01":       "formula",
 	} {
 		l, err := Read([]byte("Prefix,Price,Increments,Effective Date\n43,0.02,1/1,2027-01-01\n"+row+"\n"), Options{})
 		if err != nil {
@@ -164,13 +172,22 @@ func TestProblems(t *testing.T) {
 // A file of which nothing can be read says why, and what to do.
 func TestRefusedFiles(t *testing.T) {
 	for file, want := range map[string]string{
-		"":                                     "empty",
-		"PK\x03\x04 and nothing":               "workbook cannot be read",
-		"\xD0\xCF\x11\xE0 old":                 "save it as xlsx",
-		"%PDF-1.7":                             "PDF",
-		"Dear customer,\nplease find attached": "say which they are",
-		"Prefix,Rate USD,Rate EUR\n49,1,2\n":   `"Rate USD" and "Rate EUR"`,
-		"Prefix,Rate,Currency\n49,1,EUR\n":     "is in EUR",
+		"":                                                           "empty",
+		"PK\x03\x04 and nothing":                                     "workbook cannot be read",
+		"\xD0\xCF\x11\xE0 old":                                       "save it as xlsx",
+		"%PDF-1.7":                                                   "PDF",
+		"Dear customer,\nplease find attached":                       "say which they are",
+		"Prefix,Rate USD,Rate EUR\n49,1,2\n":                         `"Rate USD" and "Rate EUR"`,
+		"Prefix,Rate,Currency\n49,1,EUR\n":                           "is in EUR",
+		"Prefix,Rate (EUR)\n49,1\n":                                  "is in EUR",
+		"All prices in €\nPrefix,Rate\n49,1\n":                       "--unit",
+		"Prefix,Rate\n49,1\nPrices are in cents\n":                   "--unit",
+		"Prefix,Rate\n,per sec\n49,1\n":                              "--unit",
+		"Prefix,Rate (6 sec)\n49,1\n":                                "--unit",
+		"Prefix,Rate (cents),Setup\n49,1,2\n":                        "does not say whether",
+		"Prefix,Rate,Off-peak rate\n49,1,2\n":                        "--ignore-column 3",
+		"Prefix,Rate,Minimum charge\n49,1,2\n":                       "--ignore-column 3",
+		"Prefix,Rate\n" + strings.Repeat("4910000-4919999,1\n", 201): "more than 2000000 prefixes",
 	} {
 		if _, err := Read([]byte(file), Options{Currency: "USD"}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", file, err)
@@ -194,36 +211,27 @@ func TestNamedColumns(t *testing.T) {
 	}
 }
 
-// Prices are exact: what workbooks keep is read as it was typed, and more digits than money has are
-// rounded, which is told.
-func TestAmounts(t *testing.T) {
-	for text, want := range map[string]struct {
-		is      string
-		rounded bool
-	}{
-		"0.0123": {"0.0123", false}, "1.2299999999999999E-2": {"0.0123", false}, ".5": {"0.5", false}, "1 234.5": {"1234.5", false}, "1,234.5": {"1234.5", false},
-		"€ 0.02": {"0.02", false}, "0.02 USD": {"0.02", false}, "0.0123456789": {"0.012346", true}, "0.0000005": {"0.000001", true}, "0.0000004": {"0", true},
-	} {
-		a, rounded, err := spreadsheet.Amount(text, false)
-		if a != money.MustParse(want.is) || rounded != want.rounded || err != nil {
-			t.Errorf("%q: %s, %v, %v", text, a, rounded, err)
-		}
-	}
-}
-
-// FuzzRead wants nothing but an end, and prefixes that are some.
+// FuzzRead wants little work, and prefixes that are some.
 func FuzzRead(f *testing.F) {
-	for _, file := range []string{simple, strings.ReplaceAll(simple, ",", ";"), "sep=\t\n\t", "Country Code|Area Code|Rate\n1|2-9|1e9\n"} {
+	for _, file := range []string{simple, strings.ReplaceAll(simple, ",", ";"), "sep=\t\n\t", "Country Code|Area Code|Rate\n1|2-9|1e9\n",
+		"Code,Rate (cents/sec),Status,From,Until,Origin\n49,1,blocked,1/2/27,13/2/27,\n49,2,,,,33\n",
+		"Code,Rate\n" + strings.Repeat("4910000-4919999,1\n", 1000)} {
 		f.Add([]byte(file))
 	}
+	f.Add(workbook(f, false))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		l, err := Read(file, Options{})
-		if err != nil {
-			return
-		}
-		for _, p := range l.Prices {
+		l := &List{}
+		bounded.Check(t, bounded.Work{Bytes: 64<<20 + 2000*uint64(len(file)), Time: 10 * time.Second}, func() {
+			if read, err := Read(file, Options{MaxPrices: 50_000}); err == nil {
+				l = read
+			}
+		})
+		for i, p := range l.Prices {
 			if p.Prefix == "" || len(p.Prefix) > maxPrefix || strings.Trim(p.Prefix, "0123456789") != "" || p.PerMinute < 0 {
 				t.Errorf("%+v", p)
+			}
+			if i > 0 && l.Prices[i-1].Prefix == p.Prefix && !l.Prices[i-1].From.Before(p.From) {
+				t.Errorf("%+v after %+v", p, l.Prices[i-1])
 			}
 		}
 	})

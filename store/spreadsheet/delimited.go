@@ -53,6 +53,7 @@ func likelySeparators(text string) []rune {
 }
 
 func delimitedTable(text string, separator rune, b *budget) (t Table, err error) {
+	t.Separator = separator
 	in := &window{text: text}
 	records := csv.NewReader(in)
 	records.Comma, records.LazyQuotes, records.FieldsPerRecord, records.ReuseRecord = separator, true, -1, true
@@ -76,7 +77,7 @@ func delimitedTable(text string, separator rune, b *budget) (t Table, err error)
 		for i, cell := range cells {
 			cells[i] = tidy(cell)
 		}
-		if err := t.add(Row{Number: number, Cells: cells}, b); err != nil {
+		if err := t.add(Row{Number: number, Cells: cells, Fields: len(cells)}, b); err != nil {
 			return t, err
 		}
 	}

@@ -45,15 +45,22 @@ type budget struct {
 
 // keepRow counts a row that is added to a table which has some rows already.
 func (b *budget) keepRow(number, has int, cells []string) error {
-	b.cells += len(cells)
+	text := 0
 	for _, cell := range cells {
-		b.text += len(cell) // thousands of cells can refer to one long shared string
+		text += len(cell) // thousands of cells can refer to one long shared string
 	}
 	switch {
 	case has >= b.Rows:
 		return overLimit("there are more than %d rows; import the file in parts", b.Rows)
 	case len(cells) > b.Columns:
 		return b.tooWide(number)
+	}
+	return b.keepCells(len(cells), text)
+}
+
+func (b *budget) keepCells(cells, text int) error {
+	b.cells, b.text = b.cells+cells, b.text+text
+	switch {
 	case b.cells > b.Cells:
 		return overLimit("there are more than %d cells; remove columns and sheets, or import the file in parts", b.Cells)
 	case b.text > b.Unpacked:

@@ -113,9 +113,17 @@ func TestWorkbookCellsAsShown(t *testing.T) {
 	tables, err := Read(xlsx(t, `<x:row r='3'><x:c t="s"><x:v>1</x:v></x:c><!-- > --><c t="b"><v>1</v></c><c><f>A1</f></c>
 		<c r="E3" t="inlineStr"><is><t><![CDATA[a<b]]></t></is></c><c><f>1+1</f><v>2</v></c></x:row>`,
 		`<si/><si><r><t>R&amp;D_x000D_&#10;</t></r><r><t>東京</t></r><rPh><t>とうきょう</t></rPh></si>`, ""), Options{})
-	want := []Table{{"S", []Row{{Number: 3, Cells: []string{"R&D\n東京", "TRUE", Uncalculated, "", "a<b", "2"},
+	want := []Table{{Sheet: "S", Rows: []Row{{Number: 3, Cells: []string{"R&D\n東京", "TRUE", Uncalculated, "", "a<b", "2"},
 		Numeric: []bool{false, false, false, false, false, true}}}}}
 	if err != nil || !reflect.DeepEqual(tables, want) {
+		t.Errorf("%+v, %v", tables, err)
+	}
+}
+
+func TestMergedCellsCountInEachRow(t *testing.T) {
+	rows := `<row><c><v>1</v></c><c><v>7</v></c></row><row><c><v>2</v></c></row><row><c><v>3</v></c></row><mergeCell ref="B1:B2"/>`
+	tables, err := Read(xlsx(t, rows, "", ""), Options{})
+	if err != nil || tables[0].Rows[1].Cell(1) != "7" || tables[0].Rows[2].Cell(1) != "" {
 		t.Errorf("%+v, %v", tables, err)
 	}
 }

@@ -22,7 +22,9 @@ func builtInFormat(id string) numberFormat {
 		return numberFormat{percent: true}
 	case n >= 18 && n <= 21, n == 32, n == 33, n >= 45 && n <= 47:
 		return numberFormat{clock: true}
-	case n >= 14 && n <= 22, n >= 27 && n <= 36, n >= 50 && n <= 58:
+	case n == 22:
+		return numberFormat{date: true, clock: true}
+	case n >= 14 && n <= 17, n >= 27 && n <= 36, n >= 50 && n <= 58:
 		return numberFormat{date: true}
 	}
 	return numberFormat{}
@@ -54,7 +56,7 @@ func parseNumberFormat(code string) (f numberFormat) {
 	}
 	switch {
 	case strings.ContainsAny(symbols, "yd"), strings.Contains(symbols, "m") && !strings.ContainsAny(symbols, "hs"):
-		return numberFormat{date: true}
+		return numberFormat{date: true, clock: strings.Contains(symbols, "h")}
 	case strings.ContainsAny(symbols, "hs"):
 		return numberFormat{clock: true}
 	case strings.ContainsAny(symbols, ".,%"):
@@ -72,8 +74,11 @@ func (f numberFormat) show(stored string, since1904 bool) (text string, numeric 
 		return stored, false
 	case (f.date || f.clock) && v >= 0 && v < maxSerial:
 		at := serialTime(v, since1904)
-		if f.clock && v < minSerial {
+		switch {
+		case f.clock && !f.date && v < minSerial:
 			return at.Format(time.TimeOnly), false
+		case f.clock:
+			return at.Format(time.DateTime), false
 		}
 		return strings.TrimSuffix(at.Format(time.DateTime), " 00:00:00"), false
 	case f.percent:

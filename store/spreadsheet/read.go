@@ -17,8 +17,9 @@ type Options struct {
 
 // Table has the rows of a text file, or of one sheet of a workbook.
 type Table struct {
-	Sheet string
-	Rows  []Row
+	Sheet     string
+	Separator rune // of a text file
+	Rows      []Row
 }
 
 // Row is a row that is not empty.
@@ -28,6 +29,7 @@ type Row struct {
 	Cells []string
 	// Numeric marks the cells that a workbook stores as numbers: their point is a decimal point in every locale.
 	Numeric   []bool
+	Fields    int  // of a text file's record, with the empty ones at its end; 0 in a workbook
 	Since1904 bool // the workbook counts days from 1904
 }
 
@@ -41,6 +43,9 @@ func (r Row) Lines(at int) string {
 	}
 	return r.Cells[at]
 }
+
+// IsNumeric reports whether a workbook stores a cell as a number.
+func (r Row) IsNumeric(at int) bool { return at >= 0 && at < len(r.Numeric) && r.Numeric[at] }
 
 // Read returns the sheets of a workbook. For a text file it returns one table for each separator that the file may have,
 // the likeliest first: the caller knows the headings, and so can tell which is right.

@@ -1,8 +1,12 @@
 package spreadsheet
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 )
 
 // worksheet collects the rows of one sheet from its tags (ECMA-376 Part 1, 18.3).
@@ -25,13 +29,41 @@ func (w *worksheet) tag(s *xmlScanner) error {
 		if max(w.rows, number) > maxRowNumber {
 			return tooLong()
 		}
-		w.row, w.column = Row{number, w.row.Cells[:0], w.row.Numeric[:0], w.book.since1904}, 0
+		w.row, w.column = Row{Number: number, Cells: w.row.Cells[:0], Numeric: w.row.Numeric[:0], Since1904: w.book.since1904}, 0
 	case s.is("c"):
 		return w.cell(s)
 	case s.is("/row"):
 		return w.table.add(w.row, w.book.budget)
+	case s.is("mergeCell"):
+		return w.fillDown(s.attr("ref"))
 	}
 	return nil
+}
+
+// fillDown gives the value of merged cells such as B2:B9 to each of their rows. The file has it in the first alone.
+func (w *worksheet) fillDown(cells string) error {
+	from, to, _ := strings.Cut(cells, ":")
+	at, rows := columnOf([]byte(from)), w.table.Rows
+	rowOf := func(reference string) int { return atoi(strings.TrimLeftFunc(reference, unicode.IsLetter)) }
+	top, found := slices.BinarySearchFunc(rows, rowOf(from), func(r Row, number int) int { return cmp.Compare(r.Number, number) })
+	if !found || rows[top].Lines(at) == "" {
+		return nil
+	}
+	for i, last := top+1, rowOf(to); i < len(rows) && rows[i].Number <= last; i++ {
+		added := max(at+1-len(rows[i].Cells), 1)
+		rows[i].set(at, rows[top].Cells[at], rows[top].Numeric[at])
+		if err := w.book.budget.keepCells(added, len(rows[i].Cells[at])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Row) set(at int, text string, numeric bool) {
+	for len(r.Cells) <= at {
+		r.Cells, r.Numeric = append(r.Cells, ""), append(r.Numeric, false)
+	}
+	r.Cells[at], r.Numeric[at] = text, numeric
 }
 
 func (w *worksheet) cell(s *xmlScanner) error {
@@ -52,10 +84,7 @@ func (w *worksheet) cell(s *xmlScanner) error {
 	case at >= w.book.budget.Columns:
 		return w.book.budget.tooWide(w.row.Number)
 	}
-	for len(w.row.Cells) <= at {
-		w.row.Cells, w.row.Numeric = append(w.row.Cells, ""), append(w.row.Numeric, false)
-	}
-	w.row.Cells[at], w.row.Numeric[at] = text, numeric
+	w.row.set(at, text, numeric)
 	return nil
 }
 

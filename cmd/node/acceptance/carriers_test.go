@@ -117,3 +117,39 @@ func TestPriceLists(t *testing.T) {
 		}
 	}
 }
+
+// A prefix that a list blocks is not called, and one that the next list leaves out has no rate of its own.
+func TestBlockedAndReplacedPrices(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, time.Minute)
+	n := startNode(t, ctx)
+	replace := func(rows string, flags ...string) string {
+		file := filepath.Join(t.TempDir(), "rates.csv")
+		must(t, os.WriteFile(file, []byte("Code,Rate,Increment,Status\n"+rows), 0o600))
+		return command(t, ctx, n, append([]string{"tariffs", "import", "List", file, "--replace"}, flags...)...)
+	}
+	price := func(number string) string {
+		var ways []v1.Way
+		must(t, json.Unmarshal([]byte(command(t, ctx, n, "routes", "show", number, "--output", "json")), &ways))
+		for _, w := range ways {
+			if w.Carrier == "Listed" {
+				return w.PerMinute.String()
+			}
+		}
+		return "no route"
+	}
+	command(t, ctx, n, "tariffs", "add", "List")
+	carrier, err := net.ListenPacket("udp", "127.0.0.1:0")
+	must(t, err)
+	defer carrier.Close()
+	command(t, ctx, n, "carriers", "set", "Listed", carrier.LocalAddr().String(), "--tariff", "List")
+	command(t, ctx, n, "routes", "add", "Listed")
+	replace("49,0.01,1/1,\n4930,0.02,1/1,\n49900,0,1/1,blocked\n")
+	if out := replace("49,0.01,1/1,\n", "--dry-run"); !strings.Contains(out, "1 prefixes are removed") || price("+49 30 1234567") != "0.02" {
+		t.Errorf("a dry run: %s", out)
+	}
+	replace("49,0.01,1/1,\n")
+	if berlin, premium := price("+49 30 1234567"), price("+49 900 1234567"); berlin != "0.01" || premium != "no route" {
+		t.Errorf("Berlin: %s; premium: %s", berlin, premium)
+	}
+}

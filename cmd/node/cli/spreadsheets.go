@@ -64,7 +64,7 @@ func writeNew(name string, standard io.Writer, write func(io.Writer) error) (err
 
 func importSheet(c *connection, group, kind, what, example string) *cobra.Command {
 	var dryRun bool
-	var sheet, encoding string
+	var sheet, encoding, days string
 	cmd := &cobra.Command{Use: "import FILE", Short: "Add and change " + what + " by a spreadsheet", Args: cobra.ExactArgs(1),
 		Long: fmt.Sprintf(`Reads a workbook (xlsx) or CSV, whose first row names the columns; - is the standard input. The columns are
 those of an export, as many as wanted. For instance:
@@ -82,6 +82,7 @@ value. All lines are carried out, or none: --dry-run tells what each would do.`,
 			q := newQuery()
 			q.add("sheet", sheet)
 			q.add("encoding", encoding)
+			q.add("days", days)
 			if dryRun {
 				q.add("dryRun", "true")
 			}
@@ -98,6 +99,7 @@ value. All lines are carried out, or none: --dry-run tells what each would do.`,
 	f := cmd.Flags()
 	f.BoolVar(&dryRun, "dry-run", false, "only tell what each line would do")
 	f.StringVar(&sheet, "sheet", "", "`NAME` of the sheet; left out: the first that has the columns")
+	f.StringVar(&days, "days", "", "how dates such as 03/04/2027 are written: day-first or month-first; left out: as the others show")
 	f.StringVar(&encoding, "encoding", "", "of a text that is in no Unicode, such as windows-1252")
 	return cmd
 }
@@ -123,6 +125,7 @@ func showImport(out printer, r v1.Import) error {
 	if len(r.Ignored) > 0 {
 		fmt.Fprintf(out.w, "Not read: the columns %s.\n", plain(strings.Join(r.Ignored, ", ")))
 	}
+	showWarnings(out.w, r.Warnings)
 	fmt.Fprintf(out.w, "%d new, %d changed, %d the same, %d refused.", r.New, r.Changed, r.Same, r.Refused)
 	if r.DryRun {
 		fmt.Fprint(out.w, " Nothing was changed.")

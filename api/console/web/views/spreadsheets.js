@@ -44,6 +44,7 @@ async function preview(kind, input) {
     box.replaceChildren(
       h('p', { role: 'status' }, `${would.new} new, ${would.changed} changed, ${would.same} as before, ${would.refused} refused.`),
       would.ignored.length > 0 && h('p', { class: 'warn' }, `Not read: ${would.ignored.join(', ')}.`) || '',
+      ...(would.warnings ?? []).map(warning => h('p', { class: 'warn' }, `Warning: ${warning}.`)),
       table(lines.length > most ? `The first ${most} of ${count(lines.length, 'line')}.` : '', [
         ['Line', l => l.line],
         ['Name', l => l.name],

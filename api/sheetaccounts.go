@@ -1,0 +1,71 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store/spreadsheet"
+)
+
+const balancesStay = "the balances of accounts that exist already are not changed, and some differ from the file; " +
+	"top such an account up, or adjust it"
+
+// adjustAccount reads the columns of an account that no edit can change. A balance opens the ledger of a new account. It never changes
+// an account that exists, so that importing a file again neither adds money nor undoes charges.
+func adjustAccount(p *plan, s *step, is tree) error {
+	currencies := []string{strings.ToUpper(s.cells["currency"])}
+	for i, c := range p.sheet.columns {
+		cell := s.cells[c.heading]
+		if c.form != moneyCell || cell == "" || cell == emptied {
+			continue
+		}
+		if n, _ := p.reader.numbers.Read(cell, s.source.IsNumeric(p.columns[i])); n.Currency != "" {
+			currencies = append(currencies, n.Currency)
+		}
+		if c.heading != "balance" && c.heading != "opening balance" {
+			continue
+		}
+		amount, err := p.value(s, i)
+		switch opening := s.body["openingBalance"]; {
+		case err != nil:
+			return fmt.Errorf("%s %q: %w", c.heading, cell, err)
+		case s.is != nil:
+			if amount != is.at("balance") && !slices.Contains(p.warnings, balancesStay) {
+				p.warnings = append(p.warnings, balancesStay)
+			}
+		case opening == nil:
+			s.body["openingBalance"] = amount
+			s.fields = append(s.fields, v1.FieldChange{Name: "opening balance", New: c.form.written(amount)})
+		case opening != amount:
+			return fmt.Errorf("the balance is %s, and the opening balance %s; leave one of them out", amount, opening)
+		}
+	}
+	if currencies = slices.DeleteFunc(currencies, func(c string) bool { return c == "" }); len(currencies) == 0 {
+		return nil
+	}
+	if s.is != nil {
+		return checkCurrencies(currencies, fmt.Sprint(is.at("currency")))
+	}
+	s.verify = func(ctx context.Context, draft *server) error {
+		t, err := draft.tariff(ctx, s.cells["tariff"])
+		if err != nil {
+			return err
+		}
+		return checkCurrencies(currencies, t.Currency)
+	}
+	return nil
+}
+
+func checkCurrencies(written []string, code string) error {
+	for _, currency := range written {
+		if !spreadsheet.MayBeCurrency(currency, code) {
+			return problem(http.StatusUnprocessableEntity, "the line is in %.20s, and the account's tariff in %s; use a tariff in its currency",
+				currency, code)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,207 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/billing/pricelist"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// importPlan is what the import of a price list changes.
+type importPlan struct {
+	New       int                        `json:"new"`
+	Dearer    int                        `json:"dearer"`
+	Cheaper   int                        `json:"cheaper"`
+	Other     int                        `json:"other"` // the same price of a minute, and other terms
+	Blocked   int                        `json:"blocked"`
+	Removed   int                        `json:"removed"`
+	Unchanged int                        `json:"unchanged"`
+	Rounded   int                        `json:"rounded"` // prices of more than six decimals
+	Columns   map[pricelist.Field]string `json:"columns"`
+	Changes   []change                   `json:"changes"`
+	Unread    []unread                   `json:"unread"`
+	Warnings  []string                   `json:"warnings"`
+	DryRun    bool                       `json:"dryRun"`
+
+	service, currency string
+	now               time.Time
+}
+
+// change is a rate that is set.
+type change struct {
+	Row          int          `json:"row"` // 0: the list leaves the prefix out
+	Prefix       string       `json:"prefix"`
+	Destination  string       `json:"destination,omitempty"`
+	From         time.Time    `json:"from"`
+	State        string       `json:"state,omitempty"`
+	Was          money.Amount `json:"was,omitempty"`
+	WasState     string       `json:"wasState,omitempty"`
+	PerMinute    money.Amount `json:"perMinute"`
+	Connect      money.Amount `json:"connect,omitempty"`
+	FirstSeconds int          `json:"firstSeconds"`
+	NextSeconds  int          `json:"nextSeconds"`
+	hadPrice     bool
+}
+
+// rate returns a change as the API takes it.
+func (p *importPlan) rate(c change) v1.Rate {
+	r := v1.Rate{RateKey: v1.RateKey{Service: p.service, Prefix: c.Prefix}, State: c.State, PerMinute: c.PerMinute, Connect: c.Connect,
+		FirstSeconds: c.FirstSeconds, NextSeconds: c.NextSeconds}
+	if c.From.After(p.now) { // else the node's clock says when it begins
+		r.From = c.From
+	}
+	return r
+}
+
+// unread is a row that cannot be read.
+type unread struct {
+	Row   int    `json:"row"`
+	Value string `json:"value"`
+	Why   string `json:"why"`
+}
+
+// compare finds what a list changes of a tariff's rates, which are in the order of the API. All prices begin at from, unless that is zero.
+func (o importFlags) compare(list *pricelist.List, rates []v1.Rate, from, now time.Time) (*importPlan, error) {
+	p := &importPlan{DryRun: o.dryRun, Rounded: list.Rounded, Columns: list.Columns, Changes: []change{}, Unread: []unread{},
+		Warnings: append([]string{}, list.Warnings...), service: o.service, now: now}
+	for _, problem := range list.Problems {
+		p.Unread = append(p.Unread, unread(problem))
+	}
+	had := map[string][]v1.Rate{}
+	for _, r := range rates {
+		if r.Service == o.service {
+			had[r.Prefix] = append(had[r.Prefix], r)
+		}
+	}
+	var first time.Time // when the list begins
+	for prices := list.Prices; len(prices) > 0; {
+		prefix, n := prices[0].Prefix, 1
+		for n < len(prices) && prices[n].Prefix == prefix {
+			n++
+		}
+		wanted, err := o.timeline(prices[:n], from, now)
+		if err != nil {
+			return nil, err
+		}
+		if wanted[0].State == "" && (first.IsZero() || wanted[0].From.Before(first)) {
+			first = wanted[0].From
+		}
+		p.addPrefix(wanted, had[prefix], o.replace)
+		delete(had, prefix)
+		prices = prices[n:]
+	}
+	if o.replace && first.IsZero() && len(p.Unread) == 0 {
+		return nil, errors.New("the list has no prices, so --replace would remove all rates; the tariff is unchanged")
+	}
+	if o.replace && len(p.Unread) == 0 {
+		p.removeAll(had, first)
+	} else if o.replace {
+		p.Warnings = append(p.Warnings, "the removals of --replace are known only when all rows can be read")
+	}
+	return p, nil
+}
+
+// timeline returns the rates that the prices of one prefix ask for. Of those that have begun, or all begin at from, the latest counts.
+func (o importFlags) timeline(prices []pricelist.Price, from, now time.Time) (wanted []change, err error) {
+	for _, price := range prices {
+		c := change{Row: price.Row, Prefix: price.Prefix, Destination: price.Name, From: cmp.Or(from, price.From), State: string(price.State),
+			PerMinute: price.PerMinute, Connect: price.Connect,
+			FirstSeconds: cmp.Or(o.first, int(price.First/time.Second)), NextSeconds: cmp.Or(o.next, int(price.Next/time.Second))}
+		switch {
+		case c.State == v1.RateBlocked && o.service != "outgoing":
+			return nil, fmt.Errorf("row %d blocks a prefix, and only outgoing calls can be blocked; remove the row", c.Row)
+		case c.State != "":
+			c.FirstSeconds, c.NextSeconds = 1, 1
+		case c.FirstSeconds == 0 || c.NextSeconds == 0:
+			return nil, fmt.Errorf("row %d does not say how time is billed: say it with --first and --next, such as --first 60 --next 1", c.Row)
+		}
+		if c.State == v1.RateRemoved && len(wanted) > 0 && price.From.After(c.From) {
+			c.From = price.From // --from moves the beginning of a price, and not its end
+		}
+		if !c.From.After(now) {
+			c.From = now.UTC().Truncate(time.Second)
+		}
+		for len(wanted) > 0 && !wanted[len(wanted)-1].From.Before(c.From) {
+			wanted = wanted[:len(wanted)-1]
+		}
+		wanted = append(wanted, c)
+	}
+	return wanted, nil
+}
+
+// removeAll removes the prefixes that a list leaves out. Blocks stay: an operator may have set them against fraud.
+func (p *importPlan) removeAll(had map[string][]v1.Rate, from time.Time) {
+	blocks := 0
+	for _, prefix := range slices.Sorted(maps.Keys(had)) {
+		c, rates := change{Prefix: prefix, From: from, State: v1.RateRemoved, FirstSeconds: 1, NextSeconds: 1}, had[prefix]
+		for i, r := range rates {
+			if over := i+1 < len(rates) && !rates[i+1].From.After(p.now); r.State == v1.RateBlocked && !over {
+				c.State = v1.RateBlocked
+			}
+		}
+		if c.State == v1.RateBlocked {
+			blocks++
+		}
+		p.addPrefix([]change{c}, rates, true)
+	}
+	if blocks > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%d blocked prefixes that the list leaves out stay blocked", blocks))
+	}
+}
+
+// addPrefix plans the wanted rates of one prefix. Both they and the rates that it has are sorted by time. With overrule, rates that
+// were set for later give way to the wanted ones.
+func (p *importPlan) addPrefix(wanted []change, had []v1.Rate, overrule bool) {
+	holds := v1.Rate{State: v1.RateRemoved}
+	for i, c := range wanted {
+		for len(had) > 0 && (!had[0].From.After(c.From) || !had[0].From.After(p.now)) {
+			holds, had = had[0], had[1:]
+		}
+		if !p.add(c, holds) && c.Row != 0 {
+			p.Unchanged++
+		}
+		holds = p.rate(c)
+		for overrule && len(had) > 0 && (i+1 == len(wanted) || had[0].From.Before(wanted[i+1].From)) {
+			c.From = had[0].From
+			p.add(c, had[0])
+			had = had[1:]
+		}
+	}
+}
+
+// add plans a rate, unless it is the same as the one that holds by then.
+func (p *importPlan) add(c change, holds v1.Rate) bool {
+	c.Was, c.hadPrice = holds.PerMinute, holds.State == ""
+	if holds.State == v1.RateBlocked {
+		c.WasState = holds.State
+	}
+	switch {
+	case c.State == holds.State && (c.State != "" || samePrice(holds, p.rate(c))):
+		return false
+	case c.State == v1.RateBlocked:
+		p.Blocked++
+	case c.State == v1.RateRemoved:
+		p.Removed++
+	case !c.hadPrice:
+		p.New++
+	case c.PerMinute > holds.PerMinute:
+		p.Dearer++
+	case c.PerMinute < holds.PerMinute:
+		p.Cheaper++
+	default:
+		p.Other++
+	}
+	p.Changes = append(p.Changes, c)
+	return true
+}
+
+func samePrice(a, b v1.Rate) bool {
+	return a.PerMinute == b.PerMinute && a.FirstSeconds == b.FirstSeconds && a.NextSeconds == b.NextSeconds && a.Connect == b.Connect &&
+		a.FreeSeconds == 0 && a.GraceSeconds == 0 && a.Least == 0 && a.Most == 0 && len(a.Periods) == 0
+}
