@@ -59,12 +59,20 @@ const (
 	UnmutedUnasked Fault = "unmuted-unasked"
 	// NumbersShown: guests see the phone numbers of other callers, also while they wait for the host.
 	NumbersShown Fault = "numbers-shown"
+	// WebSocketTrusted: a rule that trusts an address also trusts the WebSockets that web pages open from there.
+	WebSocketTrusted Fault = "websocket-trusted"
+	// LinkOutlives: a person's sign-in link still works after the person has got another role.
+	LinkOutlives Fault = "link-outlives"
+	// SecretsAudited: the audit trail shows passwords, PINs and other secrets.
+	SecretsAudited Fault = "secrets-audited"
 	// WrongRoom: a caller gets into any conference that the node hosts already.
 	WrongRoom Fault = "wrong-room"
 	// CallersMixedUp: at a shared port, packets from an unknown address are given to the latest call.
 	CallersMixedUp Fault = "callers-mixed-up"
 	// EventsShared: a customer is told the events of all customers.
 	EventsShared Fault = "events-shared"
+	// EventsCrowdedOut: one customer's events push those of the others out of the retained stream.
+	EventsCrowdedOut Fault = "events-crowded-out"
 	// CommandRepeated: a request that comes again with its key is carried out again.
 	CommandRepeated Fault = "command-repeated"
 	// PortLeaked: the RTP ports of a call that has ended stay taken.

@@ -1,11 +1,13 @@
 package screening
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -27,21 +29,36 @@ type Caller struct {
 // match is a refusal, with a nil rule. An action that this program does not know is
 // a refusal too. The rule points into rules.
 //
+// Any web page can open a WebSocket from its visitor's address, and so can whoever is behind the same HTTP proxy. So a rule trusts
+// WebSockets only if it names their transport. Other trust rules ask them for a password or a link, unless a later rule trusts them.
+//
 // A source address proves nothing over UDP, where it can be forged: an INVITE from a
 // forged address never gets the answer, but it does make the node work.
 func Decide(rules []store.CallRule, c Caller) (store.RuleAction, *store.CallRule) {
+	var passedOver *store.CallRule
 	for i := range rules {
-		r := &rules[i]
-		if !matches(r, c) {
-			continue
-		}
-		switch r.Action {
-		case store.RuleTrust, store.RuleDigest:
+		switch r := &rules[i]; {
+		case !matches(r, c):
+		case r.Action == store.RuleTrust && !mayTrust(r, c):
+			passedOver = cmp.Or(passedOver, r)
+		case r.Action == store.RuleTrust, r.Action == store.RuleDigest:
 			return r.Action, r
+		case passedOver != nil:
+			return store.RuleDigest, passedOver
+		default:
+			return store.RuleRefuse, r
 		}
-		return store.RuleRefuse, r
+	}
+	if passedOver != nil {
+		return store.RuleDigest, passedOver
 	}
 	return store.RuleRefuse, nil
+}
+
+// mayTrust is false for a WebSocket whose transport the rule does not name.
+func mayTrust(r *store.CallRule, c Caller) bool {
+	webSocket := strings.EqualFold(c.Transport, "ws") || strings.EqualFold(c.Transport, "wss")
+	return !webSocket || strings.EqualFold(r.Transport, c.Transport) || fault.Planted(fault.WebSocketTrusted)
 }
 
 // FromTrusted says whether the call comes from a network that some rule trusts by its address or certificate,
@@ -53,7 +70,7 @@ func FromTrusted(rules []store.CallRule, c Caller) bool {
 		if r.Transport == store.MutualTLS {
 			named = c.Certified
 		}
-		return r.Action == store.RuleTrust && named && matchesSource(&r, c)
+		return r.Action == store.RuleTrust && named && matchesSource(&r, c) && mayTrust(&r, c)
 	})
 }
 

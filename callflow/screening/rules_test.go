@@ -176,3 +176,26 @@ func TestRulesForCertificates(t *testing.T) {
 		}
 	}
 }
+
+func TestWebSocketsAreTrustedOnlyByName(t *testing.T) {
+	network := netip.MustParsePrefix("192.0.2.0/24")
+	trust, refuse := store.CallRule{Action: store.RuleTrust, Source: network}, store.CallRule{Action: store.RuleRefuse}
+	trustWSS := store.CallRule{Action: store.RuleTrust, Source: network, Transport: "wss"}
+	for i, c := range []struct {
+		rules     []store.CallRule
+		transport string
+		want      store.RuleAction
+	}{
+		{[]store.CallRule{trust}, "tcp", store.RuleTrust},
+		{[]store.CallRule{trust}, "WS", store.RuleDigest},
+		{[]store.CallRule{trust, refuse}, "wss", store.RuleDigest},
+		{[]store.CallRule{refuse, trust}, "wss", store.RuleRefuse},
+		{[]store.CallRule{trust, trustWSS}, "WSS", store.RuleTrust},
+		{[]store.CallRule{trust, trustWSS}, "ws", store.RuleDigest},
+	} {
+		caller := Caller{Source: netip.MustParseAddrPort("192.0.2.1:5060"), Transport: c.transport}
+		if got, _ := Decide(c.rules, caller); got != c.want || got == store.RuleDigest && FromTrusted(c.rules, caller) {
+			t.Errorf("case %d: %s, from a trusted network: %v; want %s", i, got, FromTrusted(c.rules, caller), c.want)
+		}
+	}
+}

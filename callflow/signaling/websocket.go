@@ -16,7 +16,8 @@ import (
 
 const subprotocol = "sip"
 
-// ServeHTTP takes a WebSocket. It looks at no Origin and no cookie: who calls shows a password or a link, as by any other transport.
+// ServeHTTP takes a WebSocket. It looks at no Origin and no cookie: who calls shows a password or a link, unless a call rule trusts
+// WebSockets by name (screening.Decide).
 func (e *Endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !slices.Contains(split(r.Header.Get("Sec-WebSocket-Protocol"), ','), subprotocol) {
 		http.Error(w, "this is SIP over WebSocket (RFC 7118): connect with the subprotocol sip", http.StatusBadRequest)
