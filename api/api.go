@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -84,8 +85,10 @@ type Config struct {
 	Provider *openid.Provider
 	// Admitted is told of each request whose sender is known; nil: nobody is.
 	Admitted func(request context.Context)
-	Clock    clockwork.Clock
-	Logger   hclog.Logger
+	// KeepAlive reports whether the connection of a customer's request may stay open afterwards; nil: all may.
+	KeepAlive func(request context.Context, customer store.CustomerID) bool
+	Clock     clockwork.Clock
+	Logger    hclog.Logger
 }
 
 // server is what all handlers share.
@@ -97,6 +100,7 @@ type server struct {
 	refusals  refusals // of who has a token
 	strangers refusals // of others, who are not to use up the room of these
 	turns     turns
+	requests  *quota.Pool[store.CustomerID] // of customers, in progress
 	// rescheduled are the rooms whose schedules a draft has changed.
 	rescheduled []store.Room
 	// limited are the accounts whose credit limits a draft has lowered.
@@ -118,8 +122,9 @@ func New(c Config) http.Handler {
 	})
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI())
 	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), turns: newTurns()}
+	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
 	s.huma = humachi.New(router, document())
-	s.huma.UseMiddleware(s.audit, s.admit, s.receive)
+	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callOuts, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users, s.tokens, s.people, s.sessions, s.links, s.provider, s.ownAccount,
 		s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings, s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,

@@ -58,10 +58,16 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	if err := s.Events.Ready(); err != nil {
 		return nil, problem(http.StatusConflict, "there are no events yet: %s", err)
 	}
+	release, err := s.Events.ReserveReader(who.scope.CustomerID)
+	if err != nil {
+		return nil, problem(http.StatusTooManyRequests, "%s", err)
+	}
 	if !strings.EqualFold(in.Upgrade, "websocket") {
+		release()
 		return nil, problem(http.StatusUpgradeRequired, "events come by a WebSocket; open one to this address, or run: conclave events")
 	}
 	return &huma.StreamResponse{Body: func(c huma.Context) {
+		defer release()
 		r, w := humachi.Unwrap(c)
 		if page, err := url.Parse(in.Origin); who.person != "" && in.Origin != "" && (err != nil || page.Host != r.Host) { // browsers send their cookies for any page
 			writeProblem(w, problem(http.StatusForbidden, "a page of %s may not read events by your session", short(in.Origin, maxQuoted)))
@@ -77,7 +83,7 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 const maxSaid = 1 << 10
 
 // checkEvery is how soon a reader loses its events when it has lost its token.
-const checkEvery = time.Minute
+const checkEvery = 3 * time.Second
 
 var errTokenGone = errors.New("the token is valid no more")
 

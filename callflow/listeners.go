@@ -144,7 +144,9 @@ func (e *Engine) seatProgram(ctx context.Context, conf *conference.Conference, w
 	ctx, cancel := context.WithTimeout(ctx, connectTime)
 	defer cancel()
 	address, _ := url.Parse(want.URL) // it is valid
-	stream, err := audiostream.Open(ctx, e.programs.Dial, e.programs.Audio.For(conf.Row().CustomerID), address, want, audiostream.About{Conference: string(conf.ID()), Account: string(conf.Row().AccountID)})
+	row := conf.Row()
+	about := audiostream.About{Conference: string(row.ID), Account: string(row.AccountID)}
+	stream, err := audiostream.Open(ctx, e.programs.DialFor(row.CustomerID), e.programs.Audio.For(row.CustomerID), address, want, about)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
@@ -40,15 +41,16 @@ type Steering struct {
 // driver is that, and what belongs to it at this node. It is a program.Line. Its fields are owned by the call's goroutine.
 type driver struct {
 	Steering
-	c               *call
-	session         *program.Session
-	app             store.Program
-	started         bool // the session has been given Program
-	status          int  // that the call is refused with; 0: one that fits
-	notes, mistakes int
-	plays           map[int]chan struct{} // by tag: closed when the sound is over
-	lastTag         int
-	earlyKeys       earlyKeys
+	c         *call
+	session   *program.Session
+	app       store.Program
+	started   bool // the session has been given Program
+	status    int  // that the call is refused with; 0: one that fits
+	notes     int
+	mistakes  atomic.Int64          // counted by any goroutine
+	plays     map[int]chan struct{} // by tag: closed when the sound is over
+	lastTag   int
+	earlyKeys earlyKeys
 
 	seat      *program.Seat
 	traits    roster.Traits
@@ -63,7 +65,7 @@ const (
 	unansweredTime = 2 * time.Minute
 	// keptKeys of commands are known to the next node.
 	keptKeys = 8
-	// maxNotes steps of its program are in a call's trace, and maxMistakes of its mistakes.
+	// maxNotes steps of its program are in a call's trace, and maxMistakes of its errors are there and in the events.
 	maxNotes, maxMistakes = 300, 50
 )
 

@@ -172,13 +172,18 @@ func (d *driver) Keep() {
 func (d *driver) Note(step, detail string) { d.c.leg.Do(func() { d.note(step, ok, detail) }) }
 
 func (d *driver) Mistake(err error) {
+	count := d.mistakes.Add(1)
+	if count > maxMistakes {
+		return
+	}
 	live, text := d.c.live.Load(), fmt.Sprintf("%.500s", err)
+	if count == maxMistakes {
+		text += fmt.Sprintf(" (error %d of this call; further ones are not reported)", maxMistakes)
+	}
 	d.c.engine.config.Events.Emit(store.EventApplicationError, aboutCall(live), events.Mistake{CallID: live.ID, ApplicationID: live.Application, Error: text})
 	d.c.leg.Do(func() {
-		if d.mistakes++; d.mistakes <= maxMistakes {
-			d.c.step("program", failed, strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), ""))
-			d.c.log().Info("a program has made a mistake", "application", live.Application, "error", text)
-			d.c.flush()
-		}
+		d.c.step("program", failed, strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), ""))
+		d.c.log().Info("a program has made a mistake", "application", live.Application, "error", text)
+		d.c.flush()
 	})
 }

@@ -409,9 +409,9 @@ type Webhooks interface {
 	// ListEvents lists what the webhook was told, and is to be told.
 	ListEvents(ctx context.Context, s Scope, id WebhookID, p Page) ([]Event, error)
 
-	// ClaimEvents takes the oldest event that is due for each destination but those that are
+	// ClaimEvents takes the oldest event that is due in each lane but those that are
 	// busy, most at most, and counts an attempt. Nobody else gets them before until.
-	ClaimEvents(ctx context.Context, now, until time.Time, busy []string, most int) ([]DueEvent, error)
+	ClaimEvents(ctx context.Context, now, until time.Time, busy []Lane, most int) ([]DueEvent, error)
 	// EndAttempt records how the sending of a claimed event went. A failure does not count
 	// when the event was claimed again since; nothing does when it has ended.
 	EndAttempt(ctx context.Context, a Attempt) error

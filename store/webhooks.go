@@ -126,8 +126,15 @@ type Event struct {
 // DueEvent is an event that is to be sent now.
 type DueEvent struct {
 	Event
-	URL, Destination string   // of its webhook
-	Secrets          []string // of its webhook: each signs the request
+	URL, Destination string     // of its webhook
+	Secrets          []string   // of its webhook: each signs the request
+	CustomerID       CustomerID // of its webhook
+}
+
+// Lane is one customer's events for one destination. Customers whose webhooks share a host do not wait for one another.
+type Lane struct {
+	CustomerID  CustomerID
+	Destination string // empty: all of the customer's
 }
 
 // Attempt is how sending an event went.

@@ -18,7 +18,7 @@ import (
 
 // Store has the events. See store.Webhooks for the contracts.
 type Store interface {
-	ClaimEvents(ctx context.Context, now, until time.Time, busy []string, most int) ([]store.DueEvent, error)
+	ClaimEvents(ctx context.Context, now, until time.Time, busy []store.Lane, most int) ([]store.DueEvent, error)
 	EndAttempt(ctx context.Context, a store.Attempt) error
 	ForgetEvents(ctx context.Context, t time.Time) (int, error)
 }
@@ -26,9 +26,12 @@ type Store interface {
 const (
 	// lookEvery is how often a node looks for events.
 	lookEvery = 2 * time.Second
-	// atOnce requests are under way at a node, and atOnceEach to one destination, so that one
+	// atOnce requests are under way at a node, and atOnceEach of a customer to one destination, so that one
 	// that is slow does not hold up the others.
 	atOnce, atOnceEach = 64, 4
+	// No events are claimed for a customer with customerShare requests under way. One claim adds at most one for each
+	// of its webhooks, so a customer stays below a third of atOnce.
+	customerShare = 12
 	// storeTime bounds each thing asked of the store.
 	storeTime = 10 * time.Second
 	// lease is how long nobody else sends a claimed event: longer than sending it takes, and
@@ -54,15 +57,16 @@ type Deliverer struct {
 	logger hclog.Logger
 
 	mu    sync.Mutex
-	busy  map[string]int // requests under way, by destination
-	ended chan struct{}  // one of them has ended since we looked, or there are new events
+	busy  map[store.Lane]int // requests under way
+	ended chan struct{}      // one of them has ended since we looked, or there are new events
 
 	delivered, failed, givenUp atomic.Int64
 }
 
 // New makes a Deliverer; Run runs it.
 func New(s Store, r Reach, clock clockwork.Clock, logger hclog.Logger) *Deliverer {
-	return &Deliverer{store: s, client: newClient(r), clock: clock, logger: logger, busy: map[string]int{}, ended: make(chan struct{}, 1)}
+	return &Deliverer{store: s, client: newClient(r), clock: clock, logger: logger,
+		busy: map[store.Lane]int{}, ended: make(chan struct{}, 1)}
 }
 
 // Stats tells how it has gone.
@@ -95,7 +99,7 @@ func (d *Deliverer) Run(ctx context.Context) error {
 	}
 }
 
-// take claims an event for each destination that has one and is not busy, and begins to send
+// take claims an event in each lane that has one and is not busy, and begins to send
 // them. It says whether there may be more.
 func (d *Deliverer) take(ctx context.Context, sending *sync.WaitGroup) bool {
 	busy, free := d.load()
@@ -111,40 +115,48 @@ func (d *Deliverer) take(ctx context.Context, sending *sync.WaitGroup) bool {
 		return false
 	}
 	for _, e := range due {
-		d.begin(e.Destination)
+		lane := store.Lane{CustomerID: e.CustomerID, Destination: e.Destination}
+		d.begin(lane)
 		sending.Go(func() {
-			defer d.end(e.Destination)
+			defer d.end(lane)
 			d.deliver(ctx, e)
 		})
 	}
 	return len(due) > 0
 }
 
-// load tells which destinations are busy, and how many requests more there may be.
-func (d *Deliverer) load() (busy []string, free int) {
+// load tells which lanes are busy, and how many requests more there may be.
+func (d *Deliverer) load() (busy []store.Lane, free int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	free = atOnce
-	for destination, n := range d.busy {
+	byCustomer := map[store.CustomerID]int{}
+	for lane, n := range d.busy {
 		free -= n
+		byCustomer[lane.CustomerID] += n
 		if n >= atOnceEach {
-			busy = append(busy, destination)
+			busy = append(busy, lane)
+		}
+	}
+	for customer, n := range byCustomer {
+		if n >= customerShare {
+			busy = append(busy, store.Lane{CustomerID: customer})
 		}
 	}
 	return busy, free
 }
 
-func (d *Deliverer) begin(destination string) {
+func (d *Deliverer) begin(lane store.Lane) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.busy[destination]++
+	d.busy[lane]++
 }
 
-func (d *Deliverer) end(destination string) {
+func (d *Deliverer) end(lane store.Lane) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.busy[destination]--; d.busy[destination] == 0 {
-		delete(d.busy, destination)
+	if d.busy[lane]--; d.busy[lane] == 0 {
+		delete(d.busy, lane)
 	}
 	d.look()
 }

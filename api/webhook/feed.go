@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/events"
@@ -25,6 +26,7 @@ type Feed struct {
 	Leads     func() bool
 
 	webhooks []store.Webhook
+	full     map[store.WebhookID]bool // those that took no more events since they were listed; they cost no further queries
 	listed   time.Time
 	place    events.Place
 }
@@ -33,6 +35,8 @@ const (
 	feedEvery = 250 * time.Millisecond
 	// listEvery is how soon a new webhook is found.
 	listEvery = 5 * time.Second
+	// archivedAtOnce events go into one transaction.
+	archivedAtOnce = 2000
 )
 
 // Run feeds until ctx is done.
@@ -63,20 +67,40 @@ func (f *Feed) feed(ctx context.Context) error {
 		if len(list) > len(f.webhooks) {
 			f.place = events.Place{} // a new one gets what has happened since it was made
 		}
-		if f.webhooks = list; len(list) > 0 {
+		if f.webhooks, f.full = list, map[store.WebhookID]bool{}; len(list) > 0 {
 			f.Hub.Wish(events.Wish{})
 		}
 	}
 	for len(f.webhooks) > 0 && f.Leads() {
 		page, next := f.Hub.Own(f.place)
 		if f.place.Era != "" && !page.Gap.IsZero() {
-			f.Deliverer.logger.Warn("events were forgotten before the database took them for webhooks", "until", page.Gap)
+			f.Deliverer.logger.Warn("webhooks are behind the event stream; the busiest customers may lose events", "until", page.Gap)
+			if err := f.putArchived(ctx); err != nil {
+				return err
+			}
 		}
 		if err := f.put(ctx, page.Events); err != nil {
 			return err
 		}
 		if f.place = next; len(page.Events) == 0 {
 			break
+		}
+	}
+	return nil
+}
+
+// putArchived puts the events that have left the stream's log, as far as their customers' shares have kept them.
+func (f *Feed) putArchived(ctx context.Context) error {
+	done := map[store.CustomerID]bool{}
+	for _, w := range f.webhooks {
+		if done[w.CustomerID] {
+			continue
+		}
+		done[w.CustomerID] = true
+		for page := range slices.Chunk(f.Hub.Archived(w.CustomerID, f.place), archivedAtOnce) {
+			if err := f.put(ctx, page); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -93,8 +117,13 @@ func (f *Feed) put(ctx context.Context, page []*events.Event) error {
 		if len(list) == 0 {
 			continue
 		}
+		if f.full[w.ID] {
+			f.Deliverer.givenUp.Add(int64(len(list)))
+			continue
+		}
 		switch err := f.Store.PutEvents(ctx, w.ID, list); {
 		case errors.Is(err, store.ErrInUse):
+			f.full[w.ID] = true
 			f.Deliverer.givenUp.Add(int64(len(list)))
 		case err != nil && !errors.Is(err, store.ErrNotFound):
 			return err

@@ -267,6 +267,29 @@ func TestSlowReceiver(t *testing.T) {
 	}
 }
 
+// A customer whose receivers all hang has only its share of the node's requests.
+func TestACustomerHasAShareOfTheRequests(t *testing.T) {
+	f := newFixture(t, sqltest.SQLite(t))
+	release := make(chan struct{})
+	defer close(release)
+	for range store.MaxWebhooks {
+		f.test(f.receive(func(http.ResponseWriter, *http.Request) { <-release }), atOnceEach)
+	}
+	f.clock.Advance(time.Second)
+	other := store.Customer{ID: store.NewCustomerID(), Name: "Other", CreatedAt: f.clock.Now()}
+	f.must(f.store.CreateCustomer(t.Context(), other))
+	f.account.CustomerID = other.ID
+	quick := f.receive(nil)
+	f.test(quick, 10)
+	d, _ := f.run(anywhere)
+	for range 10 {
+		<-quick.got
+	}
+	if _, free := d.load(); atOnce-free > atOnce/3+atOnceEach {
+		t.Errorf("%d requests are under way", atOnce-free)
+	}
+}
+
 // Whichever node sends an event, it is sent once.
 func TestSeveralDeliverers(t *testing.T) {
 	server := postgres.Template{Prepare: sqltest.Migrate}

@@ -10,6 +10,7 @@
 //	hub.go         a node's part, and whether anybody wants events
 //	publishing.go  from this node into the order of its site
 //	log.go         the last events of one site
+//	archive.go     each customer's last events among those that have left a log
 //	following.go   the events of other sites
 //	reading.go     one reader
 //	cursor.go      how far it has come at each site

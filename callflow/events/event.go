@@ -18,6 +18,9 @@ const (
 	TypeLost   store.EventType = "stream.lost"   // its data is a Lost
 )
 
+// noCustomer marks a loss of events that only operators read.
+const noCustomer store.CustomerID = "none"
+
 // About is whom an event concerns.
 type About struct {
 	Customer store.CustomerID `json:",omitempty"` // empty: operators alone
@@ -44,8 +47,8 @@ type Filter struct {
 
 func (f Filter) passes(e *Event) bool {
 	switch {
-	case e.Type == TypeLost:
-		return true
+	case e.Type == TypeLost: // without a customer it comes from a node of the previous release, and concerns everybody
+		return e.Customer == "" || f.Customer == "" || f.Customer == e.Customer
 	case f.Customer != "" && f.Customer != e.Customer && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account:
 		return false
 	case len(f.Numbers) > 0 && !slices.Contains(f.Numbers, e.From) && !slices.Contains(f.Numbers, e.To):

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -58,6 +59,7 @@ type Hub struct {
 	began   time.Time
 	wanted  atomic.Bool // somebody has asked for events, at any time
 	outbox  outbox
+	places  *quota.Pool[store.CustomerID] // of customers' readers
 	open    context.Context
 	shut    context.CancelFunc
 	tasks   sync.WaitGroup
@@ -71,7 +73,8 @@ type Hub struct {
 
 // New makes the hub of a node without a cluster, until Join.
 func New(c Config) *Hub {
-	h := &Hub{config: c, began: c.Clock.Now().Truncate(time.Microsecond), own: &log{keep: cmp.Or(c.Keep, DefaultKeep)}, outbox: outbox{more: make(chan struct{}, 1)}, others: map[string]*log{},
+	h := &Hub{config: c, began: c.Clock.Now().Truncate(time.Microsecond), own: &log{keep: cmp.Or(c.Keep, DefaultKeep)},
+		outbox: newOutbox(), places: quota.NewPool[store.CustomerID](customerReaders, readersEach), others: map[string]*log{},
 		changed: make(chan struct{}), readers: map[*reader]bool{}, speakers: map[store.CustomerID]time.Time{}}
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h

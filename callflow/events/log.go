@@ -3,6 +3,8 @@ package events
 import (
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/store"
 )
 
 // Place is where a reader is in the events of a site.
@@ -18,17 +20,34 @@ type Ask struct {
 	Place
 	Since time.Time
 	Wait  bool `json:",omitempty"` // a while, if there are none yet
+	// Customer is set if only that customer's events are needed. The answer may then come from the archive.
+	Customer store.CustomerID `json:",omitempty"`
 }
 
-// Page has events that follow one another.
+// Page has events that follow one another or, from the archive, those of one customer.
 type Page struct {
 	Place           // of the first; the zero value: nothing is known of the site
 	Events []*Event // shared
 	// Gap is set if events are missing before these: until when.
 	Gap time.Time `json:",omitzero"`
+	// Numbers are those of archived events; nil for any other page.
+	Numbers []uint64 `json:",omitempty"`
 }
 
-func (p Page) end() Place { return Place{p.Era, p.Next + uint64(len(p.Events))} }
+// number is the sequence number of the ith event.
+func (p Page) number(i int) uint64 {
+	if p.Numbers != nil {
+		return p.Numbers[i]
+	}
+	return p.Next + uint64(i)
+}
+
+func (p Page) end() Place {
+	if len(p.Events) == 0 {
+		return p.Place
+	}
+	return Place{p.Era, p.number(len(p.Events)-1) + 1}
+}
 
 // pageSize events fit an answer of a node, however long they are.
 const pageSize = 256
@@ -41,6 +60,7 @@ type log struct {
 	first  Place
 	events []*Event
 	whole  time.Time // it has all events after this
+	older  archive
 }
 
 // add appends events. If they do not follow the ones that it has, it begins anew with them, and is whole from then on.
@@ -50,11 +70,13 @@ func (l *log) add(at Place, events []*Event, whole time.Time) {
 	switch next := l.first.Next + uint64(len(l.events)); {
 	case at.Era != l.first.Era || at.Next > next:
 		l.first, l.events, l.whole = at, nil, whole
+		l.older = archive{origin: at.Next, whole: whole, byCustomer: map[store.CustomerID]*backlog{}}
 	case at.Next < next:
 		events = events[min(next-at.Next, uint64(len(events))):]
 	}
 	l.events = append(l.events, events...)
 	if over := len(l.events) - l.keep; over > 0 {
+		l.older.add(l.first.Next, l.events[:over], l.keep)
 		l.whole, l.first.Next, l.events = l.events[over-1].At, l.first.Next+uint64(over), l.events[over:]
 	}
 }
@@ -67,10 +89,7 @@ func (l *log) read(ask Ask) Page {
 	case l.first.Era == "":
 		return Page{}
 	case ask.Era == "":
-		for skip = len(l.events); skip > 0 && !l.events[skip-1].At.Before(ask.Since); {
-			skip--
-		}
-		if skip == 0 && ask.Since.Before(l.whole) {
+		if skip = firstSince(l.events, ask.Since); skip == 0 && ask.Since.Before(l.whole) {
 			page.Gap = l.whole
 		}
 	case ask.Era != l.first.Era || ask.Next < l.first.Next:
@@ -84,7 +103,19 @@ func (l *log) read(ask Ask) Page {
 	}
 	end := min(skip+pageSize, len(l.events))
 	page.Next, page.Events = page.Next+uint64(skip), l.events[skip:end:end]
+	if !page.Gap.IsZero() && ask.Customer != "" {
+		return l.older.read(ask, page)
+	}
 	return page
+}
+
+// firstSince is the index from which on no event is older than a time.
+func firstSince(events []*Event, since time.Time) int {
+	i := len(events)
+	for i > 0 && !events[i-1].At.Before(since) {
+		i--
+	}
+	return i
 }
 
 // began is when the first event was. The lock is held.

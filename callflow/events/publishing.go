@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"sync"
@@ -11,7 +12,8 @@ import (
 )
 
 const (
-	// maxUnpublished events wait for the site's Raft group. Further ones are dropped, and readers are told.
+	// maxUnpublished events wait for the site's Raft group. A customer's event is dropped when as many of that customer's
+	// wait as there is room left. So one customer fills half of it at most, and the others always find room.
 	maxUnpublished = 65_536
 	// batchPause lets events gather: each batch costs every node of the site a write to its disk.
 	batchPause = 10 * time.Millisecond
@@ -27,7 +29,34 @@ type outbox struct {
 
 	mu      sync.Mutex
 	waiting []happening
-	lost    bool // some were dropped after those that wait
+	held    map[store.CustomerID]int  // how many of them each customer has
+	lost    map[store.CustomerID]bool // customers whose events were dropped after those that wait
+}
+
+func newOutbox() outbox {
+	return outbox{more: make(chan struct{}, 1), held: map[store.CustomerID]int{}, lost: map[store.CustomerID]bool{}}
+}
+
+// put queues an event if its customer has room. The lock is held.
+func (o *outbox) put(e *Event, data any) bool {
+	if o.held[e.Customer] >= maxUnpublished-len(o.waiting) {
+		return false
+	}
+	o.held[e.Customer]++
+	o.waiting = append(o.waiting, happening{e, data})
+	return true
+}
+
+// take removes the oldest events. The lock is held.
+func (o *outbox) take(most int) []happening {
+	taken := o.waiting[:min(len(o.waiting), most)]
+	o.waiting = o.waiting[len(taken):]
+	for _, t := range taken {
+		if o.held[t.event.Customer]--; o.held[t.event.Customer] == 0 {
+			delete(o.held, t.event.Customer)
+		}
+	}
+	return taken
 }
 
 // happening is an event whose data is not JSON yet: that is not done under the locks of who tells of it.
@@ -44,12 +73,11 @@ func (h *Hub) Emit(t store.EventType, about About, data any) {
 	o := &h.outbox
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.waiting) >= maxUnpublished {
-		o.lost = true
+	if !o.put(&Event{Type: t, At: h.config.Clock.Now().UTC(), About: about}, data) {
+		o.lost[cmp.Or(about.Customer, noCustomer)] = true
 		o.dropped.Add(1)
 		return
 	}
-	o.waiting = append(o.waiting, happening{&Event{Type: t, At: h.config.Clock.Now().UTC(), About: about}, data})
 	select {
 	case o.more <- struct{}{}:
 	default:
@@ -60,14 +88,14 @@ func (h *Hub) Emit(t store.EventType, about About, data any) {
 func (h *Hub) batch() []*Event {
 	o := &h.outbox
 	o.mu.Lock()
-	if now := h.config.Clock.Now().UTC(); o.lost && len(o.waiting) < maxUnpublished {
-		o.lost, o.waiting = false, append(o.waiting, happening{&Event{Type: TypeLost, At: now}, Lost{h.config.Site, now}})
+	taken, now := o.take(pageSize), h.config.Clock.Now().UTC()
+	for customer := range o.lost {
+		if o.put(&Event{Type: TypeLost, At: now, About: About{Customer: customer}}, Lost{h.config.Site, now}) {
+			delete(o.lost, customer)
+		}
 	}
-	n := min(len(o.waiting), pageSize)
-	taken := o.waiting[:n]
-	o.waiting = o.waiting[n:]
 	o.mu.Unlock()
-	batch := make([]*Event, n)
+	batch := make([]*Event, len(taken))
 	for i, t := range taken {
 		batch[i] = t.event
 		t.event.ID = store.NewEventID()

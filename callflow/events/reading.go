@@ -4,17 +4,21 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"time"
 
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 
 const (
 	// MaxReaders read at one node.
 	MaxReaders = 2048
+	// Customers may have customerReaders of them, and each readersEach. The rest is the operator's.
+	customerReaders, readersEach = 1536, 256
 	// cursorEvery is how often a reader who is told nothing gets its cursor: an old one might point at what is forgotten.
 	cursorEvery = 10 * time.Second
 	// doubtTime is how long a reader waits for a node of its own site that may have what it lacks.
@@ -85,6 +89,20 @@ func (h *Hub) Read(ctx context.Context, f Filter, from Cursor, ear Ear, allowed 
 	return err
 }
 
+// ReserveReader takes one of a customer's places for readers, until release is called. The operator, whose id is empty, needs none.
+func (h *Hub) ReserveReader(customer store.CustomerID) (release func(), err error) {
+	if customer == "" {
+		return func() {}, nil
+	}
+	switch release, err = h.places.Take(customer, 1); {
+	case errors.Is(err, quota.ErrShare):
+		return nil, fmt.Errorf("a customer may have %d event readers at one node; close one", readersEach)
+	case err != nil:
+		return nil, ErrTooMany
+	}
+	return release, nil
+}
+
 // admit says whether other nodes may not know yet that events are wanted.
 func (h *Hub) admit(r *reader) (first bool, err error) {
 	h.mu.Lock()
@@ -126,7 +144,7 @@ func (h *Hub) logs() map[string]*log {
 // catchUp tells a page of each site, and says whether there may be more.
 func (r *reader) catchUp() (behind bool, err error) {
 	for site, l := range r.hub.logs() {
-		ask := Ask{Place: r.cursor.places[site], Since: r.cursor.since}
+		ask := Ask{Place: r.cursor.places[site], Since: r.cursor.since, Customer: r.filter.Customer}
 		page, borrowed := l.read(ask), false
 		if !page.Gap.IsZero() {
 			if page, borrowed = r.seek(site, ask, page); !borrowed {
@@ -139,7 +157,7 @@ func (r *reader) catchUp() (behind bool, err error) {
 		if err := r.tellPage(site, page); err != nil {
 			return false, err
 		}
-		behind = behind || len(page.Events) == pageSize || borrowed && len(page.Events) > 0
+		behind = behind || len(page.Events) == pageSize || page.Numbers != nil || borrowed && len(page.Events) > 0
 	}
 	return behind, nil
 }
@@ -176,7 +194,7 @@ func (r *reader) tellPage(site string, page Page) error {
 			name, _ = json.Marshal(site) // text cannot fail
 			cursor = r.cursor.without(site) + lead(site, page.Era)
 		}
-		messages = append(messages, e.message(name, page.Next+uint64(i), cursor))
+		messages = append(messages, e.message(name, page.number(i), cursor))
 	}
 	if len(messages) == 0 {
 		return nil
@@ -221,4 +239,15 @@ func (r *reader) say(t store.EventType, data any) error {
 func (h *Hub) Own(from Place) (page Page, next Place) {
 	page = h.own.read(Ask{Place: from})
 	return page, page.end()
+}
+
+// Archived returns a customer's events from a place on that Own has no more.
+func (h *Hub) Archived(customer store.CustomerID, from Place) (events []*Event) {
+	for {
+		page := h.own.read(Ask{Place: from, Customer: customer})
+		if page.Numbers == nil {
+			return events
+		}
+		events, from = append(events, page.Events...), page.end()
+	}
 }

@@ -57,7 +57,7 @@ func (s *Session) openStream(ctx context.Context, want *verb.Listen) (run func()
 	opening, cancel := s.within(ctx, hookTime)
 	defer cancel()
 	me := s.line.Call()
-	audio, err := audiostream.Open(opening, s.config.Dial, s.config.Audio.For(me.Customer), address, want,
+	audio, err := audiostream.Open(opening, s.config.DialFor(me.Customer), s.config.Audio.For(me.Customer), address, want,
 		audiostream.About{Call: string(me.Known), Account: string(me.Account), From: me.From, To: me.To, Direction: me.Direction + "bound"})
 	if err != nil {
 		release()

@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -27,6 +28,9 @@ type Config struct {
 	Check  func(url string) error
 	Client *http.Client
 	Dial   socket.Dialer
+	// Connections counts those that Client and Dial have open for each customer. NewConnections makes it; nil: no limit.
+	Connections *quota.Pool[store.CustomerID]
+
 	Sounds *sounds.Library
 	Audio  *audiostream.Intake
 	Board  *control.Board

@@ -22,7 +22,11 @@ const (
 	lastPause  = 2 * time.Second
 	// maxCommands of a program wait to be carried out. Further ones are refused.
 	maxCommands = 32
+	// A socket that brings more than maxErrors wrong messages within errorWindow is closed for good.
+	maxErrors, errorWindow = 100, 10 * time.Second
 )
+
+var errFlood = fmt.Errorf("its WebSocket was closed after more than %d wrong messages within %s", maxErrors, errorWindow)
 
 // socketPeer is a program with a WebSocket for each call. A socket that breaks is opened again for as long as the call lasts,
 // and what was not answered is asked again.
@@ -41,6 +45,8 @@ type socketPeer struct {
 	trouble error         // why not
 	known   bool          // the program has been told of the call
 	answers map[string]chan []byte
+	errors  int       // wrong messages since window
+	window  time.Time // when counting began
 }
 
 // link is an open socket.
@@ -100,6 +106,10 @@ func (p *socketPeer) keepOpen() {
 			close(l.broken)
 			l.Close()
 		}
+		if p.flooded() {
+			p.opened(nil, errFlood)
+			return
+		}
 		if errors.Is(err, socket.ErrClosed) {
 			select {
 			case <-p.wanted:
@@ -113,7 +123,8 @@ func (p *socketPeer) keepOpen() {
 func (p *socketPeer) open() (*link, error) {
 	ctx, cancel := p.session.within(p.ctx, hookTime)
 	defer cancel()
-	conn, err := socket.Dial(ctx, p.session.config.Dial, p.address, subprotocol, p.session.header(nil), verb.MaxBytes)
+	dial := p.session.config.DialFor(p.session.line.Call().Customer)
+	conn, err := socket.Dial(ctx, dial, p.address, subprotocol, p.session.header(nil), verb.MaxBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -153,6 +164,9 @@ func (p *socketPeer) envelope(id string, m message) []byte {
 func (p *socketPeer) read(l *link) error {
 	for {
 		text, _, err := l.Read()
+		if p.flooded() {
+			return errFlood
+		}
 		if err != nil {
 			if p.ctx.Err() == nil && !errors.Is(err, socket.ErrClosed) {
 				p.session.line.Note("program", "its WebSocket has broken: "+err.Error())
@@ -161,15 +175,44 @@ func (p *socketPeer) read(l *link) error {
 		}
 		var m heard
 		if json.Unmarshal(text, &m) != nil || m.Type != "ack" && m.Type != "command" {
-			p.session.slipped(fmt.Errorf("the message %.40q is neither an ack nor a command", text))
+			p.reject(fmt.Errorf("the message %.40q is neither an ack nor a command", text))
 			continue
 		}
 		select {
 		case p.commands <- m:
 		default:
-			p.session.slipped(fmt.Errorf("more than %d commands wait; this one is dropped", maxCommands))
+			p.reject(fmt.Errorf("more than %d commands wait; this one is dropped", maxCommands))
 		}
 	}
+}
+
+// reject reports what is wrong with a message, if anything, and closes the socket when that happens too often.
+func (p *socketPeer) reject(err error) {
+	if err == nil {
+		return
+	}
+	p.mu.Lock()
+	if now := p.session.now(); p.errors <= maxErrors && now.Sub(p.window) > errorWindow {
+		p.errors, p.window = 0, now
+	}
+	p.errors++
+	count, l := p.errors, p.link
+	p.mu.Unlock()
+	switch {
+	case count <= maxErrors:
+		p.session.slipped(err)
+	case count == maxErrors+1:
+		p.session.line.Note("program", errFlood.Error())
+		if l != nil {
+			l.Abandon("too many wrong messages")
+		}
+	}
+}
+
+func (p *socketPeer) flooded() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.errors > maxErrors
 }
 
 // obey takes messages in the order in which they have come.
@@ -178,7 +221,7 @@ func (p *socketPeer) obey() {
 		select {
 		case m := <-p.commands:
 			if m.Type == "command" {
-				p.session.slipped(p.session.obey(p.ctx, m))
+				p.reject(p.session.obey(p.ctx, m))
 				continue
 			}
 			p.mu.Lock()
@@ -235,7 +278,7 @@ func (p *socketPeer) await(ctx context.Context, patient bool) (*link, error) {
 		switch {
 		case l != nil:
 			return l, nil
-		case trouble != nil && !known:
+		case trouble != nil && !known, errors.Is(trouble, errFlood):
 			return nil, trouble
 		case !patient:
 			return nil, errors.New("its WebSocket is not open")

@@ -35,6 +35,11 @@ func (w webPeer) send(ctx context.Context, m message) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	release, err := w.session.config.takeConnection(w.session.line.Call().Customer)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	res, err := w.session.config.Client.Do(req)
 	if told := (*url.Error)(nil); errors.As(err, &told) {
 		return nil, told.Err // without the URL, which may have a secret in it

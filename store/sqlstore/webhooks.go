@@ -203,15 +203,22 @@ func (s *Store) ListEvents(ctx context.Context, sc store.Scope, id store.Webhook
 }
 
 // ClaimEvents looks first, and only writes if there is something: every node asks all the time.
-func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []string, most int) ([]store.DueEvent, error) {
+func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []store.Lane, most int) ([]store.DueEvent, error) {
 	w := where{conditions: []string{"due_at <> 0"}} // as the index has it
 	w.and("due_at <= ?", micros(now))
-	for _, destination := range busy {
-		w.and("destination <> ?", destination)
+	for _, lane := range busy {
+		w.args = append(w.args, lane.CustomerID)
+		condition := fmt.Sprintf("customer_id <> $%d", len(w.args))
+		if lane.Destination != "" {
+			w.args = append(w.args, lane.Destination)
+			condition = fmt.Sprintf("(%s OR destination <> $%d)", condition, len(w.args))
+		}
+		w.conditions = append(w.conditions, condition)
 	}
-	due, err := all(ctx, s, "events that are due", scanDueAt(now), fmt.Sprintf(`SELECT event.id, webhook_id, type, at, data, attempts, due_at, ended_at, error, url, secret, old_secrets, destination
-		FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY destination ORDER BY due_at, id) AS place
-			FROM webhook_event%s) AS event
+	due, err := all(ctx, s, "events that are due", scanDueAt(now), fmt.Sprintf(`SELECT
+			event.id, webhook_id, type, at, data, attempts, due_at, ended_at, error, url, secret, old_secrets, destination, customer_id
+		FROM (SELECT webhook_event.*, ROW_NUMBER() OVER (PARTITION BY customer_id, destination ORDER BY due_at, webhook_event.id) AS place
+			FROM webhook_event JOIN webhook ON webhook.id = webhook_id%s) AS event
 		JOIN webhook ON webhook.id = webhook_id WHERE place = 1 ORDER BY due_at, event.id LIMIT %d`, w.text(), most), w.args...)
 	if err != nil || len(due) == 0 {
 		return nil, err
@@ -241,7 +248,7 @@ func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []st
 func scanDueAt(now time.Time) func(scanner) (store.DueEvent, error) {
 	return func(r scanner) (d store.DueEvent, err error) {
 		var w store.Webhook
-		err = scanWebhookEventAnd(r, &d.Event, &d.URL, &w.Secret, asJSON{&w.Old}, &d.Destination)
+		err = scanWebhookEventAnd(r, &d.Event, &d.URL, &w.Secret, asJSON{&w.Old}, &d.Destination, &d.CustomerID)
 		d.Secrets = w.Secrets(now)
 		return d, err
 	}

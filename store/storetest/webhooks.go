@@ -178,7 +178,7 @@ func testClaims(f *fixture) {
 		f.must(err)
 	}
 	lease := t0.Add(time.Minute)
-	claim := func(now time.Time, busy ...string) (got []string) {
+	claim := func(now time.Time, busy ...store.Lane) (got []string) {
 		due, err := f.s.ClaimEvents(ctx, now, now.Add(time.Minute), busy, 10)
 		f.must(err)
 		for _, e := range due {
@@ -186,13 +186,22 @@ func testClaims(f *fixture) {
 		}
 		return got
 	}
+	atA := store.Lane{CustomerID: a.CustomerID, Destination: "a.example"}
 	f.equal(claim(t0.Add(-time.Second)), nil, []string(nil))
-	f.equal(claim(t0, "a.example"), nil, []string{"https://B.example:8443/1 b.example:8443 1"})
+	neighbour, _, _ := f.tenant("two", 0)
+	theirs := a
+	theirs.ID, theirs.CustomerID, theirs.URL = store.NewWebhookID(), neighbour.ID, "https://a.example/theirs"
+	f.must(f.s.CreateWebhook(ctx, theirs))
+	event, err := f.s.TestWebhook(ctx, everything, theirs.ID, t0)
+	f.must(err)
+	f.equal(claim(t0, atA, store.Lane{CustomerID: a.CustomerID}), nil, []string{"https://a.example/theirs a.example 1"})
+	f.must(f.s.EndAttempt(ctx, store.Attempt{Event: event.ID, Number: 1, At: t0}))
+	f.equal(claim(t0, atA), nil, []string{"https://B.example:8443/1 b.example:8443 1"})
 	f.equal(claim(t0), nil, []string{"https://a.example/1 a.example 1"}) // one for each destination
 	f.equal(claim(t0), nil, []string{"https://a.example/2 a.example 1"})
 	f.equal(claim(t0), nil, []string{"https://a.example/1 a.example 1"})
 	f.equal(claim(t0), nil, []string(nil))
-	f.equal(claim(lease, "a.example"), nil, []string{"https://B.example:8443/1 b.example:8443 2"}) // nobody has said how it went
+	f.equal(claim(lease, atA), nil, []string{"https://B.example:8443/1 b.example:8443 2"}) // nobody has said how it went
 	claimed := make([]int, 20)
 	for range 5 {
 		_, err := f.s.TestWebhook(ctx, f.own, b.ID, t0)

@@ -3,12 +3,14 @@ package acceptance
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
@@ -193,4 +195,34 @@ func TestProgramMakesAConference(t *testing.T) {
 	closedByNode(t, ctx, caller)
 	closedByNode(t, ctx, phones[2])
 	paid(t, ctx, n, map[string]string{"4930110": "0.02", "4930111": "0.02 hangup", "4930112": "0.02"})
+}
+
+// A program that floods its WebSocket with wrong messages loses it, and causes few events. Its verbs go on.
+func TestFloodOfWrongMessages(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startRun(t, ctx, forPrograms...)
+	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"play","url":"/tone/5","loop":"forever"}]`})
+	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/"))
+	api, err := client.New(n.API(), n.Token())
+	must(t, err)
+	ann, reported := silent(t, "ann"), 0
+	for message, err := range api.Events(ctx, url.Values{"type": {"application,call.ended"}}) {
+		must(t, err)
+		switch text := string(message); {
+		case strings.Contains(text, "stream.ready"):
+			must(t, ann.Call(ctx, "4930111", n.SIP()))
+			for socket := p.socket(p.call("/", "ann")); socket.WriteText([]byte("nonsense")) == nil && ctx.Err() == nil; {
+			}
+			must(t, ann.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
+			must(t, ann.Hangup(ctx))
+		case strings.Contains(text, "application.error"):
+			reported++
+		case strings.Contains(text, "call.ended"):
+			if _, steps := trace(t, ctx, n, "ann"); reported != 50 || !tells(steps, "closed after more than 100 wrong messages") {
+				t.Errorf("%d events; the trace: %+v", reported, steps)
+			}
+			return
+		}
+	}
 }

@@ -18,6 +18,7 @@ const maxStrangers = 512
 // hold connections cannot keep an operator out.
 type strangers struct {
 	most int
+	kept *keepAlives // the connections that customers have logged in on
 
 	mu    sync.Mutex
 	order linked.List // of stranger: the one that has been silent for longest is in front
@@ -31,7 +32,7 @@ type stranger struct {
 }
 
 func newStrangers(most int) *strangers {
-	return &strangers{most: most, at: map[net.Conn]*linked.Element{}, from: map[netip.Prefix]int{}}
+	return &strangers{most: most, kept: newKeepAlives(), at: map[net.Conn]*linked.Element{}, from: map[netip.Prefix]int{}}
 }
 
 type connectionKey struct{}
@@ -48,6 +49,7 @@ func (s *strangers) watch(srv *http.Server) {
 			s.heard(c)
 		case http.StateClosed, http.StateHijacked:
 			s.leave(c)
+			s.kept.closed(c)
 		}
 	}
 }

@@ -1,0 +1,41 @@
+package api
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Customers may have customerRequests in progress at a node, and each requestsEach. WebSockets and downloads count for as
+// long as they last. The node's other connections are left to the operator, to browsers and to people who sign in.
+const customerRequests, requestsEach = 2304, 512
+
+// share is the middleware that keeps each customer within its share of the node's connections.
+func (s *server) share(ctx huma.Context, next func(huma.Context)) {
+	who := callerOf(ctx.Context())
+	customer := who.scope.CustomerID
+	if who.role == "" || who.role == store.TokenOperator {
+		next(ctx)
+		return
+	}
+	if s.KeepAlive != nil && !s.KeepAlive(ctx.Context(), customer) {
+		ctx.SetHeader("Connection", "close")
+	}
+	release, err := s.requests.Take(customer, 1)
+	if err == nil {
+		defer release()
+		next(ctx)
+		return
+	}
+	ctx.SetHeader("Connection", "close")
+	ctx.SetHeader("Retry-After", "1")
+	if errors.Is(err, quota.ErrShare) {
+		s.refuse(ctx, problem(http.StatusTooManyRequests, "a customer may have %d requests and WebSockets open at one node", requestsEach))
+		return
+	}
+	s.refuse(ctx, problem(http.StatusServiceUnavailable, "this node has %d open requests of customers; ask another one", customerRequests))
+}
