@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -121,10 +123,29 @@ func (o *order) picture(v any) picture {
 	return picture{}
 }
 
-// secret are fields of which the trail tells no more than that they have changed.
+// The trail tells no more of a secret than that it has changed. secretFields are such values, and secretObjects have only such
+// values in them. Both are in lower case, because requests in the form of jambonz are read in any case.
+var (
+	secretFields  = []string{"hostcode", "guestcode", "code", "pin", "password", "secret", "script", "keys"}
+	secretObjects = []string{"variables", "verbs", "whisper", "dtmf", "metadata", "tag", "auth", "wsauth", "headers"}
+)
+
 func secret(field string) bool {
-	return slices.Contains([]string{"hostCode", "guestCode", "password", "secret", "script", "verbs", "keys"}, field[strings.LastIndex(field, ".")+1:]) ||
-		strings.HasPrefix(field, "variables.")
+	path := strings.Split(strings.ToLower(field), ".")
+	return slices.Contains(secretFields, path[len(path)-1]) ||
+		slices.ContainsFunc(path, func(name string) bool { return slices.Contains(secretObjects, name) })
+}
+
+// redacted is a change without secrets. It is applied when an entry is written, and again when one is read: an earlier release
+// may have written it.
+func redacted(f store.FieldChange) store.FieldChange {
+	if fault.Planted(fault.SecretsAudited) {
+		return f
+	}
+	if f.Secret || secret(f.Name) {
+		return store.FieldChange{Name: f.Name, Secret: true}
+	}
+	return store.FieldChange{Name: f.Name, Old: entered(f.Old), New: entered(f.New)}
 }
 
 // untold are fields that say nothing of what somebody has changed.
@@ -149,11 +170,9 @@ func differences(was, is map[string]string, key ...string) (list []store.FieldCh
 		if untold(name) || was[name] == is[name] && !slices.Contains(key, name) {
 			continue
 		}
-		if secret(name) {
-			list = append(list, store.FieldChange{Name: name, Secret: true})
-			continue
-		}
-		list = append(list, store.FieldChange{Name: short(name, maxValue), Old: entered(was[name]), New: entered(is[name])})
+		change := redacted(store.FieldChange{Name: name, Old: was[name], New: is[name]})
+		change.Name = short(name, maxValue)
+		list = append(list, change)
 	}
 	if n := len(list); n > maxFields {
 		list = append(list[:maxFields], store.FieldChange{Name: "…", New: fmt.Sprintf("%d more fields", n-maxFields)})
@@ -163,11 +182,14 @@ func differences(was, is map[string]string, key ...string) (list []store.FieldCh
 
 // entered is a value as the trail has it. Of the address of a program that is its host: the rest may be a secret.
 func entered(value string) string {
-	if u, err := url.Parse(value); err == nil && u.Host != "" && store.ValidateProgramURL(value) == nil {
+	if u, err := url.Parse(value); err == nil && u.Host != "" && slices.Contains([]string{"http", "https", "ws", "wss"}, u.Scheme) {
 		return short(u.Host, maxValue)
 	}
-	return short(value, maxValue)
+	return short(sipPassword.ReplaceAllString(value, "$1@"), maxValue)
 }
+
+// sipPassword matches a SIP URI up to the end of its password (RFC 3261 section 19.1.1).
+var sipPassword = regexp.MustCompile(`(?i)(sips?:[^:@\s]*):[^@\s]*@`)
 
 // fieldsOf are the fields of an object as text, in the words of its JSON. What is in an object within
 // has a dot in its name. Empty ones are left out.

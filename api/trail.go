@@ -50,7 +50,7 @@ func trailView(e store.TrailEntry, who caller) v1.TrailEntry {
 		v.Address, v.TokenID = "", ""
 	}
 	for _, f := range e.Fields {
-		v.Fields = append(v.Fields, v1.FieldChange(f))
+		v.Fields = append(v.Fields, v1.FieldChange(redacted(f)))
 	}
 	return v
 }
