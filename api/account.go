@@ -6,7 +6,6 @@ import (
 
 	"github.com/conclave-voice/conclave/api/authenticator"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -61,7 +60,7 @@ func (s *server) endSession(ctx context.Context, in *struct {
 
 // proveAgain asks for the password once more: somebody else may sit at a machine that was left alone.
 func (s *server) proveAgain(ctx context.Context, p store.Person, password string) error {
-	login := screening.Login("people", p.Email, visitorOf(ctx).address, false)
+	login := loginOf(p, visitorOf(ctx).address)
 	right, err := s.look(ctx, login, p, password)
 	if err == nil && !s.Guard.Judge(login, right).Accepted {
 		err = problem(http.StatusForbidden, "the password that you have now is another")

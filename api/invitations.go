@@ -18,7 +18,7 @@ func (s *server) invitations() {
 		access: manager, errors: []int{http.StatusNotFound}}, s.getInvitation)
 	register(s, endpoint{method: http.MethodPost, path: "/rooms/{room}/invitation", id: "send-invitation", tag: "Rooms",
 		summary: "Send people an invitation to a room's conferences", doc: "Each gets a letter of its own.",
-		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.sendInvitation)
+		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, s.sendInvitation)
 }
 
 // InvitationFor says who is invited.
@@ -56,6 +56,9 @@ func (s *server) sendInvitation(ctx context.Context, in *struct {
 	if !s.Mail.Sends() {
 		return nil, mail.ErrNoServer
 	}
+	if err := s.mayMailFor(ctx, in.id()); err != nil {
+		return nil, err
+	}
 	text, files := view.Text, []mail.Attachment(nil)
 	if in.Body.Words != "" {
 		text = in.Body.Words + "\n\n" + text
@@ -63,12 +66,25 @@ func (s *server) sendInvitation(ctx context.Context, in *struct {
 	if view.Calendar != "" {
 		files = append(files, mail.Attachment{Name: "conference.ics", Type: "text/calendar; charset=utf-8", Content: []byte(view.Calendar)})
 	}
-	for i, email := range to {
-		if err := s.Mail.Send(email, view.Subject, text, files...); err != nil {
-			return nil, fmt.Errorf("%d of %d invitations are on their way: %w", i, len(to), err)
-		}
+	sender := mail.Sender{Customer: callerOf(ctx).scope.CustomerID}
+	if err := s.Mail.SendAs(sender, mail.Message{Subject: view.Subject, Text: text, Attachments: files}, to...); err != nil {
+		return nil, fmt.Errorf("no invitation was sent: %w", err)
 	}
 	return &reply[v1.SentInvitation]{v1.SentInvitation{To: to}}, nil
+}
+
+// mayMailFor refuses mail about a room whose account is blocked.
+func (s *server) mayMailFor(ctx context.Context, id store.RoomID) error {
+	scope := callerOf(ctx).scope
+	room, err := s.Store.Room(ctx, scope, id)
+	if err != nil {
+		return err
+	}
+	account, err := s.Store.Account(ctx, scope, room.AccountID)
+	if err == nil && account.Blocked {
+		return problem(http.StatusForbidden, "the account %s is blocked, so no e-mail is sent for its rooms", account.Name)
+	}
+	return err
 }
 
 // invitationTo writes one.

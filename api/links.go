@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/mail"
@@ -56,8 +57,11 @@ func (s *server) invitePerson(ctx context.Context, in *struct {
 	if in.Body.Mail && s.PortalURL == "" {
 		return nil, problem(http.StatusConflict, "this node does not know where people reach the portal: set portal-url, or copy the link")
 	}
-	if in.Body.Mail && !s.Mail.Sends() {
-		return nil, mail.ErrNoServer
+	sender := mail.Sender{Customer: callerOf(ctx).scope.CustomerID}
+	if in.Body.Mail {
+		if err := s.mayMail(ctx, sender); err != nil { // before the new link ends the old one
+			return nil, err
+		}
 	}
 	p, err := s.person(ctx, in.OnePerson)
 	if err != nil {
@@ -69,10 +73,28 @@ func (s *server) invitePerson(ctx context.Context, in *struct {
 	}
 	link := s.PortalURL + welcomePage + secret
 	if in.Body.Mail {
-		err = s.Mail.Send(p.Email, "Your access to conferences", "Hello "+p.Name+",\n\n"+invitedBy(callerOf(ctx))+" to the conference portal. Choose a password here:\n\n"+
-			link+"\n\nThe link works once, until "+p.LinkEnds.Format("2 January 2006, 15:04")+" UTC.\n")
+		text := "Hello " + p.Name + ",\n\n" + invitedBy(callerOf(ctx)) + " to the conference portal. Choose a password here:\n\n" +
+			link + "\n\nThe link works once, until " + p.LinkEnds.Format("2 January 2006, 15:04") + " UTC.\n"
+		err = s.Mail.SendAs(sender, mail.Message{Subject: "Your access to conferences", Text: text}, p.Email)
 	}
 	return &reply[v1.PersonLink]{v1.PersonLink{Link: link, EndsAt: p.LinkEnds, Mailed: in.Body.Mail}}, err
+}
+
+// mayMail refuses a sender who is beyond its quota, and a customer whose accounts are all blocked.
+func (s *server) mayMail(ctx context.Context, sender mail.Sender) error {
+	if err := s.Mail.Check(sender); err != nil || sender.Customer == "" {
+		return err
+	}
+	for page := (store.Page{Limit: maxPage}); ; {
+		accounts, err := s.Store.ListAccounts(ctx, store.Scope{CustomerID: sender.Customer}, page)
+		switch {
+		case err != nil, slices.ContainsFunc(accounts, func(a store.Account) bool { return !a.Blocked }):
+			return err
+		case len(accounts) < page.Limit:
+			return problem(http.StatusForbidden, "the customer has no unblocked account, so no e-mail is sent for it; copy the link")
+		}
+		page.After = string(accounts[len(accounts)-1].ID)
+	}
 }
 
 // invitedBy names who invites somebody, unless it is a program.
@@ -94,34 +116,47 @@ func (s *server) forgetPassword(ctx context.Context, in *struct{ Body v1.Forgott
 	wait := s.Clock.NewTimer(forgottenWait)
 	defer wait.Stop()
 	unentered(ctx) // strangers are not to fill the audit trail; the new link has an entry
-	if err := s.sendLink(ctx, email); err != nil {
+	people, err := s.Store.PeopleByEmail(ctx, email)
+	for _, p := range people {
+		err = errors.Join(err, s.sendLink(ctx, p, len(people) > 1))
+	}
+	if err != nil {
 		s.logger.Error("a link for a forgotten password could not be sent", "error", err)
 	}
 	select {
 	case <-wait.Chan():
 	case <-ctx.Done():
 	}
+	if errors.Is(err, mail.ErrQuota) || errors.Is(err, mail.ErrFull) {
+		return nil, problem(http.StatusServiceUnavailable, "no e-mail can be sent now: try again later, or ask your manager for a link")
+	}
 	return &empty{}, nil
 }
 
-// sendLink sends a link to who has forgotten a password, if there is such a person.
-func (s *server) sendLink(ctx context.Context, email string) error {
-	p, err := s.Store.PersonByEmail(ctx, store.Scope{}, email)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
+// sendLink sends a link to a person who has forgotten the password. If several people have the address, the e-mail names the customer.
+func (s *server) sendLink(ctx context.Context, p store.Person, several bool) error {
 	if left := p.LinkEnds.Sub(s.now()); p.Link != "" && left <= forgottenTime && left > forgottenTime-forgottenEvery {
 		return nil // a letter has just been sent
 	}
-	secret, p, err := s.newLink(ctx, store.Scope{}, p.ID, forgottenTime)
+	sender := mail.Sender{Customer: p.CustomerID, SignIn: true}
+	if err := s.Mail.Check(sender); err != nil {
+		return err
+	}
+	whose := ""
+	if several && p.CustomerID != "" {
+		customers, err := s.Store.ListCustomers(ctx, store.Scope{CustomerID: p.CustomerID}, store.Page{Limit: 1})
+		if err != nil || len(customers) == 0 {
+			return err
+		}
+		whose = " for your access at " + customers[0].Name
+	}
+	secret, p, err := s.newLink(ctx, store.Scope{CustomerID: p.CustomerID}, p.ID, forgottenTime)
 	if err != nil {
 		return err
 	}
-	return s.Mail.Send(p.Email, "A new password for conferences", "Hello "+p.Name+",\n\nchoose another password here:\n\n"+s.PortalURL+welcomePage+secret+
-		"\n\nThe link works once, until "+p.LinkEnds.Format("15:04")+" UTC. If you have not asked for it, do nothing.\n")
+	text := "Hello " + p.Name + ",\n\nchoose another password" + whose + " here:\n\n" + s.PortalURL + welcomePage + secret +
+		"\n\nThe link works once, until " + p.LinkEnds.Format("15:04") + " UTC. If you have not asked for it, do nothing.\n"
+	return s.Mail.SendAs(sender, mail.Message{Subject: "A new password for conferences", Text: text}, p.Email)
 }
 
 // linked finds whose link it is.

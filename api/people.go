@@ -23,7 +23,7 @@ func (s *server) people() {
 		summary: "Change a person's name, e-mail address, role or password, or how it signs in", access: manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editPerson)
 	register(s, endpoint{method: http.MethodPost, path: "/people/{person}/invitation", id: "invite-person", tag: "People",
 		summary: "Make a link by which a person chooses a password, and send it if that is wanted", doc: "It takes the place of an earlier one, and works once.",
-		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.invitePerson)
+		access: manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, s.invitePerson)
 	register(s, endpoint{method: http.MethodDelete, path: "/people/{person}", id: "remove-person", tag: "People",
 		summary: "Let a person sign in no more", doc: "It is signed out at once.", access: manager, errors: []int{http.StatusNotFound}}, s.removePerson)
 }

@@ -63,6 +63,7 @@ func statuses() []struct {
 		{ErrNotNow, http.StatusConflict},
 		{errAway, http.StatusServiceUnavailable},
 		{mail.ErrNoServer, http.StatusConflict},
+		{mail.ErrQuota, http.StatusTooManyRequests},
 		{mail.ErrFull, http.StatusServiceUnavailable},
 		{rpc.ErrUnreachable, http.StatusServiceUnavailable},
 		{raftgroup.ErrNoQuorum, http.StatusServiceUnavailable},

@@ -196,34 +196,53 @@ func (s *server) prove(ctx context.Context, in v1.SignIn, from netip.Addr) (p st
 	if err != nil {
 		return p, err
 	}
-	p, err = s.Store.PersonByEmail(ctx, store.Scope{}, email)
-	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return p, err
-	}
-	if err == nil {
-		about(ctx, store.Object{Kind: "person", ID: string(p.ID), Name: p.Name}, p.CustomerID)
-	}
-	login := screening.Login("people", email, from, false)
-	right, err := s.look(ctx, login, p, in.Password)
+	people, err := s.Store.PeopleByEmail(ctx, email)
 	if err != nil {
 		return p, err
 	}
-	if right && p.Authenticator != "" {
-		if in.Code == "" {
-			return p, errCode // which makes up for no wrong guess
-		}
-		if right, err = s.secondFactor(ctx, p, in.Code); err != nil {
-			return p, err
-		}
-		if !s.Guard.Judge(login, right).Accepted {
-			return p, problem(http.StatusUnauthorized, "the code is wrong, or has been used")
-		}
-		return p, nil
+	if len(people) == 0 {
+		people = []store.Person{{Email: email}} // refused as slowly as a wrong password
 	}
-	if !s.Guard.Judge(login, right).Accepted {
-		return p, wrongPassword()
+	// People of different customers may share the address. The password tells them apart.
+	var refusal error
+	for _, p := range people {
+		if p.ID != "" {
+			about(ctx, store.Object{Kind: "person", ID: string(p.ID), Name: p.Name}, p.CustomerID)
+		}
+		right, err := s.look(ctx, loginOf(p, from), p, in.Password)
+		if right {
+			return p, s.proveCode(ctx, p, in.Code, from)
+		}
+		if err == nil {
+			s.Guard.Judge(loginOf(p, from), false)
+			err = wrongPassword()
+		}
+		refusal = err
 	}
-	return p, nil
+	return p, refusal
+}
+
+// loginOf is what wrong passwords for a person are counted by. It has the id, or the right password of a namesake would clear the count.
+func loginOf(p store.Person, from netip.Addr) screening.Guesser {
+	return screening.Login("people", p.Email+string(p.ID), from, false)
+}
+
+// proveCode finishes signing in for a person whose password is right.
+func (s *server) proveCode(ctx context.Context, p store.Person, code string, from netip.Addr) (err error) {
+	right, refusal := true, wrongPassword()
+	if p.Authenticator != "" {
+		if code == "" {
+			return errCode // which makes up for no wrong guess
+		}
+		if right, err = s.secondFactor(ctx, p, code); err != nil {
+			return err
+		}
+		refusal = problem(http.StatusUnauthorized, "the code is wrong, or has been used")
+	}
+	if !s.Guard.Judge(loginOf(p, from), right).Accepted {
+		return refusal
+	}
+	return nil
 }
 
 // look says whether a password is right. The guard is to judge it.

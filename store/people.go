@@ -11,11 +11,14 @@ import (
 
 // People keeps who signs in to the portal, and their sessions: API tokens that end and name their person.
 type People interface {
-	// CreatePerson adds a person. ErrConflict: somebody has the e-mail address.
+	// CreatePerson adds a person. ErrConflict: another person of the customer, or for an operator another operator, has the
+	// e-mail address.
 	CreatePerson(ctx context.Context, p Person) error
 	Person(ctx context.Context, s Scope, id PersonID) (Person, error)
-	// PersonByEmail finds a person by the address, as CleanEmail gives it.
+	// PersonByEmail finds a person by the address, as CleanEmail gives it. ErrConflict: the scope has several.
 	PersonByEmail(ctx context.Context, s Scope, email string) (Person, error)
+	// PeopleByEmail lists the people of all customers with an address: an operator first, then the oldest, MaxNamesakes at most.
+	PeopleByEmail(ctx context.Context, email string) ([]Person, error)
 	// PersonByLink finds a person by the hash of the secret in its link. Its end is the caller's to check.
 	PersonByLink(ctx context.Context, hash string) (Person, error)
 	// PersonByIdentity finds who signs in by an OpenID Connect provider.
@@ -23,7 +26,7 @@ type People interface {
 	ListPeople(ctx context.Context, s Scope, p Page) ([]Person, error)
 	// EditPerson changes a person, in one transaction. change gets it as it is, maybe several times; its error ends the
 	// edit. With another role, customer, password or identity all sessions of the person end, but for the one that is to be
-	// kept. ErrConflict: somebody has the e-mail address or the identity.
+	// kept. With another role, customer or e-mail address its link ends. ErrConflict: as for CreatePerson, or somebody has the identity.
 	EditPerson(ctx context.Context, s Scope, id PersonID, change func(*Person) error, keep TokenID) (Person, error)
 	// DeletePerson removes a person, and ends its sessions.
 	DeletePerson(ctx context.Context, s Scope, id PersonID) error
@@ -42,11 +45,14 @@ type People interface {
 // MaxSessions is how many sessions a person has at most.
 const MaxSessions = 20
 
+// MaxNamesakes bounds the people with one e-mail address who can sign in by a password: each costs a hash.
+const MaxNamesakes = 8
+
 // Person is somebody who signs in to the portal.
 type Person struct {
 	ID         PersonID
 	Name       string
-	Email      string // unique; as CleanEmail gives it
+	Email      string // unique within its customer, so that customers learn nothing of one another; as CleanEmail gives it
 	Role       TokenRole
 	CustomerID CustomerID // empty for TokenOperator
 	Password   string     // its hash; empty: none has been chosen, and nobody can sign in by one

@@ -2,6 +2,7 @@ package mail
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,15 +20,10 @@ import (
 	smtp "github.com/wneessen/go-mail"
 )
 
-var (
-	// ErrNoServer: the configuration names none.
-	ErrNoServer = errors.New("this node has no mail server: set mail-server and mail-from")
-	// ErrFull: too many letters wait.
-	ErrFull = errors.New("too many letters wait for the mail server; try again later")
-)
+// ErrNoServer: the configuration names none.
+var ErrNoServer = errors.New("this node has no mail server: set mail-server and mail-from")
 
 const (
-	most       = 1000 // letters that wait
 	keep       = 24 * time.Hour
 	firstPause = time.Minute
 	mostPause  = time.Hour
@@ -43,6 +39,8 @@ type Config struct {
 	Password string
 	// Plain: without TLS. So is all mail to a server on this machine.
 	Plain bool
+	// PerDay is how many e-mails one customer may send in a day; 0: DefaultPerDay.
+	PerDay int
 }
 
 // Attachment is a file that goes with a letter.
@@ -50,6 +48,20 @@ type Attachment struct {
 	Name    string
 	Type    string // such as text/calendar; charset=utf-8; method=REQUEST
 	Content []byte
+}
+
+// Message is an e-mail. Subject and text are plain text, whatever users have written into them.
+type Message struct {
+	Subject, Text string
+	Attachments   []Attachment
+}
+
+func (m Message) size() int {
+	size := len(m.Subject) + len(m.Text)
+	for _, a := range m.Attachments {
+		size += len(a.Content)
+	}
+	return size
 }
 
 // Mailer sends letters one after another. Make one with New; call Run.
@@ -60,12 +72,26 @@ type Mailer struct {
 	logger hclog.Logger
 	news   chan struct{}
 
-	mu      sync.Mutex
-	waiting []*letter
+	mu       sync.Mutex
+	waiting  []*letter
+	shares   shares
+	turns    int // attempts so far
+	lastTurn map[Sender]int
+	stats    Stats
+}
+
+// Stats counts e-mails: those that wait now, and the others since the start.
+type Stats struct {
+	Waiting int
+	Sent    int
+	Refused int // by a quota, or because the queue was full
+	Failed  int // taken, but never delivered
 }
 
 type letter struct {
 	message    *smtp.Msg
+	sender     Sender
+	release    func() // its room in the queue
 	to         string
 	taken, due time.Time
 	pause      time.Duration
@@ -73,7 +99,8 @@ type letter struct {
 
 // New makes one. The error says what is wrong with the configuration.
 func New(c Config, clock clockwork.Clock, logger hclog.Logger) (*Mailer, error) {
-	m := &Mailer{config: c, clock: clock, logger: logger, news: make(chan struct{}, 1)}
+	m := &Mailer{config: c, clock: clock, logger: logger, news: make(chan struct{}, 1), lastTurn: map[Sender]int{},
+		shares: newShares(cmp.Or(c.PerDay, DefaultPerDay))}
 	if c.Server == "" {
 		return m, nil
 	}
@@ -112,35 +139,80 @@ func local(host string) bool {
 // Sends says whether there is a server.
 func (m *Mailer) Sends() bool { return m != nil && m.client != nil }
 
-// Send has a letter sent to one address. Subject and text are plain text, whatever users have written into them.
+// Stats tells how it has gone.
+func (m *Mailer) Stats() Stats {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	stats := m.stats
+	stats.Waiting = len(m.waiting)
+	return stats
+}
+
+// Send has one of the operator's letters sent to one address.
 func (m *Mailer) Send(to, subject, text string, attachments ...Attachment) error {
+	return m.SendAs(Sender{}, Message{subject, text, attachments}, to)
+}
+
+// SendAs queues a message for each address, or for none. A refusal is ErrQuota or ErrFull.
+func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 	if !m.Sends() {
 		return ErrNoServer
 	}
-	message := smtp.NewMsg()
-	if err := errors.Join(message.From(m.config.From), message.To(to)); err != nil {
-		return fmt.Errorf("write a letter: %w", err)
-	}
 	now := m.clock.Now()
-	message.Subject(strings.Join(strings.Fields(subject), " "))
-	message.SetDateWithValue(now)
-	message.SetMessageID()
-	message.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: nobody's absence is to be told
-	message.SetBodyString(smtp.TypeTextPlain, text)
-	for _, a := range attachments {
-		message.AttachReadSeeker(a.Name, bytes.NewReader(a.Content), smtp.WithFileContentType(smtp.ContentType(a.Type)))
+	letters := make([]*letter, len(to))
+	for i, address := range to {
+		composed, err := m.compose(message, address, now)
+		if err != nil {
+			return err
+		}
+		letters[i] = &letter{message: composed, sender: sender, to: address, taken: now, due: now, pause: firstPause}
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(m.waiting) >= most {
-		return ErrFull
+	releases, err := m.shares.take(sender, len(letters), message.size(), now)
+	if err != nil {
+		m.stats.Refused += len(letters)
+		return err
 	}
-	m.waiting = append(m.waiting, &letter{message: message, to: to, taken: now, due: now, pause: firstPause})
+	for i, l := range letters {
+		l.release = releases[i]
+	}
+	m.waiting = append(m.waiting, letters...)
 	select {
 	case m.news <- struct{}{}:
 	default: // Run has not looked since the last one, and will
 	}
 	return nil
+}
+
+// Check returns the error that SendAs would return now for one short message. It is for callers that change something first.
+func (m *Mailer) Check(sender Sender) error {
+	if !m.Sends() {
+		return ErrNoServer
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	err := m.shares.check(sender, m.clock.Now())
+	if err != nil {
+		m.stats.Refused++
+	}
+	return err
+}
+
+func (m *Mailer) compose(from Message, to string, now time.Time) (*smtp.Msg, error) {
+	message := smtp.NewMsg()
+	if err := errors.Join(message.From(m.config.From), message.To(to)); err != nil {
+		return nil, fmt.Errorf("write a letter: %w", err)
+	}
+	message.Subject(strings.Join(strings.Fields(from.Subject), " "))
+	message.SetDateWithValue(now)
+	message.SetMessageID()
+	message.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: nobody's absence is to be told
+	message.SetBodyString(smtp.TypeTextPlain, from.Text)
+	for _, a := range from.Attachments {
+		message.AttachReadSeeker(a.Name, bytes.NewReader(a.Content), smtp.WithFileContentType(smtp.ContentType(a.Type)))
+	}
+	return message, nil
 }
 
 // Run sends letters until ctx is done.
@@ -165,15 +237,9 @@ func (m *Mailer) Run(ctx context.Context) error {
 
 // deliver sends what is due, and says when to look again.
 func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
-	m.mu.Lock()
-	all, now := m.waiting, m.clock.Now()
-	m.mu.Unlock()
 	var connected error
-	dialled := false
-	for _, l := range all {
-		if l.due.After(now) || ctx.Err() != nil {
-			continue
-		}
+	dialled, began := false, m.clock.Now()
+	for l := m.next(); l != nil && ctx.Err() == nil; l = m.next() {
 		if !dialled {
 			dialled, connected = true, m.client.DialWithContext(ctx)
 		}
@@ -181,7 +247,9 @@ func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 		if err == nil {
 			err = m.client.Send(l.message)
 		}
-		m.settle(l, err)
+		if m.settle(l, err); err != nil && connected == nil && m.clock.Since(began) > timeout {
+			break // the connection may be dead; mail that has come since gets a new one
+		}
 	}
 	if dialled && connected == nil {
 		_ = m.client.Close() // all that was sent has been answered
@@ -195,6 +263,27 @@ func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 	return pause
 }
 
+// next picks a letter that is due: sign-in mail first, and otherwise the oldest of the sender whose last turn is longest ago.
+func (m *Mailer) next() (best *letter) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := m.clock.Now()
+	for _, l := range m.waiting {
+		switch {
+		case l.due.After(now):
+		case best == nil, l.sender.SignIn && !best.sender.SignIn:
+			best = l
+		case l.sender.SignIn == best.sender.SignIn && m.lastTurn[l.sender] < m.lastTurn[best.sender]:
+			best = l
+		}
+	}
+	if best != nil {
+		m.turns++
+		m.lastTurn[best.sender] = m.turns
+	}
+	return best
+}
+
 // settle forgets a letter that has arrived or never will, or has it tried again.
 func (m *Mailer) settle(l *letter, err error) {
 	m.mu.Lock()
@@ -204,13 +293,16 @@ func (m *Mailer) settle(l *letter, err error) {
 	final := errors.As(err, &refused) && refused.ErrorCode() >= 500 || now.Sub(l.taken) >= keep
 	switch {
 	case err == nil || l.message.IsDelivered():
+		m.stats.Sent++
 		m.logger.Debug("mail was sent", "to", l.to)
 	case final:
-		m.logger.Error("mail cannot be sent", "to", l.to, "server", m.config.Server, "error", err)
+		m.stats.Failed++
+		m.logger.Error("mail cannot be sent", "to", l.to, "customer", l.sender.Customer, "server", m.config.Server, "error", err)
 	default:
 		m.logger.Warn("mail is sent later", "to", l.to, "server", m.config.Server, "again", l.pause, "error", err)
 		l.due, l.pause = now.Add(l.pause), min(2*l.pause, mostPause)
 		return
 	}
-	m.waiting = slices.DeleteFunc(slices.Clone(m.waiting), func(other *letter) bool { return other == l })
+	l.release()
+	m.waiting = slices.DeleteFunc(m.waiting, func(other *letter) bool { return other == l })
 }

@@ -110,7 +110,7 @@ func TestWhatIsNotTaken(t *testing.T) {
 			t.Errorf("a letter to %q is taken", to)
 		}
 	}
-	for range most {
+	for range operatorSlots {
 		if err := m.Send("ann@example.com", "", ""); err != nil {
 			t.Fatal(err)
 		}

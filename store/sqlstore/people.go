@@ -3,18 +3,51 @@ package sqlstore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
-const personColumns = "id, name, email, role, customer_id, password, created_at, link, link_ends, authenticator, last_code, recovery_codes, issuer, subject"
+const personColumns = "id, name, email, role, customer_id, password, created_at, link, link_ends, " +
+	"authenticator, last_code, recovery_codes, issuer, subject, shared_email"
 
 func scanPerson(r scanner) (p store.Person, err error) {
+	var shared string
 	err = r.Scan(&p.ID, &p.Name, &p.Email, &p.Role, reference[store.CustomerID]{&p.CustomerID}, &p.Password, instant{&p.CreatedAt},
-		&p.Link, instant{&p.LinkEnds}, &p.Authenticator, &p.LastCode, words{&p.RecoveryCodes}, &p.Identity.Issuer, &p.Identity.Subject)
+		&p.Link, instant{&p.LinkEnds}, &p.Authenticator, &p.LastCode, words{&p.RecoveryCodes},
+		&p.Identity.Issuer, &p.Identity.Subject, &shared)
+	if shared != "" && p.Email == placeholderEmail(p.ID) {
+		p.Email = shared
+	}
 	return p, err
+}
+
+// placeholderDomain is in the unique column email of a person whose address is in shared_email.
+const placeholderDomain = "@shared.invalid"
+
+func placeholderEmail(id store.PersonID) string { return string(id) + placeholderDomain }
+
+// hasEmail is the condition that a person has the address $1.
+const hasEmail = "(email = $1 OR shared_email = $1 AND email = id || '" + placeholderDomain + "')"
+
+// emailColumns returns the values of email and shared_email for a person. ErrConflict: its customer has the address already.
+func emailColumns(ctx context.Context, q querier, p store.Person) (email, shared string, err error) {
+	if strings.HasSuffix(p.Email, placeholderDomain) {
+		return "", "", fmt.Errorf("%w e-mail address %q: this domain does not exist", store.ErrInvalid, p.Email)
+	}
+	others, err := rows(ctx, q, scanPerson, "SELECT "+personColumns+" FROM person WHERE "+hasEmail+" AND id <> $2", p.Email, p.ID)
+	switch {
+	case err != nil:
+		return "", "", err
+	case slices.ContainsFunc(others, func(other store.Person) bool { return other.CustomerID == p.CustomerID }):
+		return "", "", errTaken(emailTaken)
+	case len(others) > 0:
+		return placeholderEmail(p.ID), p.Email, nil
+	}
+	return p.Email, "", nil
 }
 
 const emailTaken = "the e-mail address"
@@ -27,9 +60,14 @@ func (s *Store) CreatePerson(ctx context.Context, p store.Person) error {
 		if err := there(ctx, q, customers, p.CustomerID); err != nil {
 			return err
 		}
+		email, shared, err := emailColumns(ctx, q, p)
+		if err != nil {
+			return err
+		}
 		n, err := insert(ctx, q, "person", personColumns, "ON CONFLICT (id) DO NOTHING",
-			p.ID, p.Name, p.Email, p.Role, optional(p.CustomerID), p.Password, micros(p.CreatedAt),
-			p.Link, micros(p.LinkEnds), p.Authenticator, p.LastCode, strings.Join(p.RecoveryCodes, ","), p.Identity.Issuer, p.Identity.Subject)
+			p.ID, p.Name, email, p.Role, optional(p.CustomerID), p.Password, micros(p.CreatedAt),
+			p.Link, micros(p.LinkEnds), p.Authenticator, p.LastCode, strings.Join(p.RecoveryCodes, ","),
+			p.Identity.Issuer, p.Identity.Subject, shared)
 		if err != nil || n == 0 {
 			return s.taken(err, emailTaken)
 		}
@@ -38,11 +76,30 @@ func (s *Store) CreatePerson(ctx context.Context, p store.Person) error {
 }
 
 func (s *Store) Person(ctx context.Context, sc store.Scope, id store.PersonID) (store.Person, error) {
-	return s.personBy(ctx, sc, "id", string(id))
+	var w where
+	w.and("id = ?", id).scope(sc, "customer_id")
+	return find(ctx, s, fmt.Sprintf("person %q", id), scanPerson, "SELECT "+personColumns+" FROM person"+w.text(), w.args...)
 }
 
 func (s *Store) PersonByEmail(ctx context.Context, sc store.Scope, email string) (store.Person, error) {
-	return s.personBy(ctx, sc, "email", email)
+	w := where{conditions: []string{hasEmail}, args: []any{email}}
+	w.scope(sc, "customer_id")
+	doing := fmt.Sprintf("person %q", email)
+	found, err := all(ctx, s, doing, scanPerson, "SELECT "+personColumns+" FROM person"+w.text()+" LIMIT 2", w.args...)
+	switch {
+	case err != nil:
+		return store.Person{}, err
+	case len(found) == 0:
+		return store.Person{}, fmt.Errorf("%s: %w", doing, store.ErrNotFound)
+	case len(found) > 1:
+		return store.Person{}, fmt.Errorf("%s: %w: people of several customers have this address; give the id", doing, store.ErrConflict)
+	}
+	return found[0], nil
+}
+
+func (s *Store) PeopleByEmail(ctx context.Context, email string) ([]store.Person, error) {
+	return all(ctx, s, "people by an e-mail address", scanPerson, "SELECT "+personColumns+" FROM person WHERE "+hasEmail+
+		fmt.Sprint(" ORDER BY customer_id IS NOT NULL, id LIMIT ", store.MaxNamesakes), email)
 }
 
 func (s *Store) PersonByLink(ctx context.Context, hash string) (store.Person, error) {
@@ -51,12 +108,6 @@ func (s *Store) PersonByLink(ctx context.Context, hash string) (store.Person, er
 
 func (s *Store) PersonByIdentity(ctx context.Context, id store.Identity) (store.Person, error) {
 	return find(ctx, s, "person by an identity", scanPerson, "SELECT "+personColumns+" FROM person WHERE issuer = $1 AND subject = $2 AND subject <> ''", id.Issuer, id.Subject)
-}
-
-func (s *Store) personBy(ctx context.Context, sc store.Scope, column, value string) (store.Person, error) {
-	var w where
-	w.and(column+" = ?", value).scope(sc, "customer_id")
-	return find(ctx, s, fmt.Sprintf("person %q", value), scanPerson, "SELECT "+personColumns+" FROM person"+w.text(), w.args...)
 }
 
 func (s *Store) ListPeople(ctx context.Context, sc store.Scope, p store.Page) ([]store.Person, error) {
@@ -80,15 +131,21 @@ func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonI
 		if err := p.Validate(); err != nil {
 			return err
 		}
-		if _, err := q.ExecContext(ctx, `UPDATE person SET name = $1, email = $2, role = $3, customer_id = $4, password = $5,
-			link = $6, link_ends = $7, authenticator = $8, last_code = $9, recovery_codes = $10, issuer = $11, subject = $12
-			WHERE id = $13`,
-			p.Name, p.Email, p.Role, optional(p.CustomerID), p.Password,
-			p.Link, micros(p.LinkEnds), p.Authenticator, p.LastCode, strings.Join(p.RecoveryCodes, ","), p.Identity.Issuer, p.Identity.Subject, id); err != nil {
-			if p.Email == old.Email {
-				return s.taken(err, "the identity at the provider")
-			}
+		if err := moveEmail(ctx, q, old, p); err != nil {
 			return s.taken(err, emailTaken)
+		}
+		// Whoever has the link was given it for the person as it was.
+		another := p.Role != old.Role || p.CustomerID != old.CustomerID || p.Email != old.Email
+		if another && p.Link == old.Link && !fault.Planted(fault.LinkOutlives) {
+			p.Link = ""
+		}
+		if _, err := q.ExecContext(ctx, `UPDATE person SET name = $1, role = $2, customer_id = $3, password = $4,
+			link = $5, link_ends = $6, authenticator = $7, last_code = $8, recovery_codes = $9, issuer = $10, subject = $11
+			WHERE id = $12`,
+			p.Name, p.Role, optional(p.CustomerID), p.Password,
+			p.Link, micros(p.LinkEnds), p.Authenticator, p.LastCode, strings.Join(p.RecoveryCodes, ","),
+			p.Identity.Issuer, p.Identity.Subject, id); err != nil {
+			return s.taken(err, "the identity at the provider")
 		}
 		if err := enter(ctx, q, old, p); err != nil {
 			return err
@@ -102,6 +159,18 @@ func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonI
 		return renameSessions(ctx, q, id, p.Name)
 	})
 	return p, err
+}
+
+// moveEmail writes a person's address, if that or its customer has changed.
+func moveEmail(ctx context.Context, q querier, old, p store.Person) error {
+	if p.Email == old.Email && p.CustomerID == old.CustomerID {
+		return nil
+	}
+	email, shared, err := emailColumns(ctx, q, p)
+	if err == nil {
+		_, err = q.ExecContext(ctx, "UPDATE person SET email = $1, shared_email = $2 WHERE id = $3", email, shared, p.ID)
+	}
+	return err
 }
 
 // sameRights says whether what sessions rest on is the same: what the person may do, and how it shows who it is.

@@ -58,8 +58,24 @@ func testPeople(f *fixture) {
 	again := carl
 	again.ID = store.NewPersonID()
 	f.is(f.s.CreatePerson(ctx, again), store.ErrConflict)
-	_, err = f.edit(everything, ann.ID, func(p *store.Person) { p.Email = carl.Email })
+	namesake := store.Person{ID: store.NewPersonID(), Name: "Ann", Email: ann.Email, Role: store.TokenCustomer,
+		CustomerID: other.ID, CreatedAt: t0}
+	f.must(f.s.CreatePerson(ctx, namesake))
+	got, err := f.s.PersonByEmail(ctx, theirs, ann.Email)
+	f.equal(got, err, namesake)
+	_, err = f.s.PersonByEmail(ctx, everything, ann.Email)
 	f.is(err, store.ErrConflict)
+	_, err = f.edit(everything, namesake.ID, func(p *store.Person) { p.CustomerID = ann.CustomerID })
+	f.is(err, store.ErrConflict)
+	twin := namesake
+	twin.ID = store.NewPersonID()
+	f.is(f.s.CreatePerson(ctx, twin), store.ErrConflict)
+	namesake, err = f.edit(theirs, namesake.ID, func(p *store.Person) { p.Email = carl.Email })
+	f.must(err)
+	list, err = f.s.PeopleByEmail(ctx, carl.Email)
+	f.equal(list, err, []store.Person{carl, namesake})
+	list, err = f.s.PeopleByEmail(ctx, ann.Email)
+	f.equal(list, err, []store.Person{ann})
 	_, err = f.edit(everything, ann.ID, func(p *store.Person) { p.CustomerID = "" })
 	f.is(err, store.ErrInvalid)
 	_, err = f.edit(theirs, ann.ID, func(p *store.Person) { p.Name = "Eve" })

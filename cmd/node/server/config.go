@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
@@ -71,6 +72,7 @@ type Config struct {
 	MailUser         string
 	MailPasswordFile string
 	MailPlain        bool // without TLS
+	MailPerDay       int  // of one customer
 
 	// An OpenID Connect provider that people sign in by; see package api/openid.
 	OIDCIssuer           string // URL; empty: there is none
@@ -138,6 +140,7 @@ func DevConfig() Config {
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
 		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024, journalGather: 50 * time.Millisecond,
+		MailPerDay:       mail.DefaultPerDay,
 		RecordingMinFree: 512, FundsWarnings: "1m,10s", RadiusIdentifier: "conclave", RadiusUnanswered: 10 * time.Minute,
 		TracesPercent: 100, AuditRetention: 400,
 	}

@@ -11,7 +11,11 @@ import (
 
 // openMail makes what sends mail. Without a server it refuses letters.
 func (n *Node) openMail() error {
-	c := mail.Config{Server: n.config.MailServer, From: n.config.MailFrom, User: n.config.MailUser, Plain: n.config.MailPlain}
+	c := mail.Config{Server: n.config.MailServer, From: n.config.MailFrom, User: n.config.MailUser, Plain: n.config.MailPlain,
+		PerDay: n.config.MailPerDay}
+	if c.PerDay < 1 || c.PerDay > 10_000_000 {
+		return fmt.Errorf("--mail-per-day %d: write 1 to 10000000", c.PerDay)
+	}
 	if n.config.MailPasswordFile != "" {
 		text, err := os.ReadFile(n.config.MailPasswordFile)
 		if err != nil {

@@ -47,7 +47,9 @@ func (n *Node) routes(guests *strangers) http.Handler {
 		Trunks: n.trunks, Carriers: n.desk, Inviter: n.calls, Phones: n.calls, Switchboard: n.calls, Copy: n.reader,
 		UngrantedCallbacks: n.ungrantedCallbacks, RateStates: n.rateStates,
 		Events: n.events, LinkKeys: n.links, Webhooks: n.reach(), Codecs: api.Codecs(n.codecs), Place: n.run.Place,
-		Realm: n.config.Realm, Country: n.country, Open: n.config.OpenHTTP, Guard: n.guard, Mail: n.mail, Provider: n.provider, PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"), Admitted: guests.loggedIn, Clock: n.clock, Logger: n.logger.Named("api"),
+		Realm: n.config.Realm, Country: n.country, Open: n.config.OpenHTTP, Guard: n.guard, Mail: n.mail, Provider: n.provider,
+		PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"), Admitted: guests.loggedIn, KeepAlive: guests.kept.keep,
+		Clock: n.clock, Logger: n.logger.Named("api"),
 	}))
 	mux.Handle("GET "+console.Prefix, console.Handler())
 	mux.Handle(callback.Path, callback.New(callback.Config{Phones: n.store, Ringer: n.calls, Guard: n.guard, Country: n.country, Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
@@ -150,6 +152,10 @@ func (n *Node) metrics() *prometheus.Registry {
 	counter("webhook_events_delivered_total", "Events that receivers of webhooks have taken.", func() float64 { return float64(n.webhooks.Stats().Delivered) })
 	counter("webhook_events_failed_total", "Attempts to deliver an event that are repeated.", func() float64 { return float64(n.webhooks.Stats().Failed) })
 	counter("webhook_events_given_up_total", "Events that no receiver has taken for days.", func() float64 { return float64(n.webhooks.Stats().GivenUp) })
+	gauge("mail_waiting", "E-mails that wait for the mail server.", func() float64 { return float64(n.mail.Stats().Waiting) })
+	counter("mail_sent_total", "E-mails that the mail server has taken.", func() float64 { return float64(n.mail.Stats().Sent) })
+	counter("mail_refused_total", "E-mails refused by a quota or a full queue.", func() float64 { return float64(n.mail.Stats().Refused) })
+	counter("mail_failed_total", "E-mails that were queued, but never delivered.", func() float64 { return float64(n.mail.Stats().Failed) })
 	n.observerMetrics(counter)
 	n.guessMetrics(gauge, counter)
 	if n.cluster != nil {

@@ -47,7 +47,8 @@ func (n *Node) programs(s settings) program.Config {
 	n.outward = &http.Transport{DialContext: reach.Dial, MaxResponseHeaderBytes: 16 << 10, MaxIdleConnsPerHost: 16, MaxIdleConns: 256,
 		// Node.js closes a connection after 5 s, and a request that meets that would fail.
 		IdleConnTimeout: 4 * time.Second}
-	return program.Config{Check: reach.CheckURL, Dial: reach.Dial, Clock: n.clock, Logger: n.logger.Named("program"),
+	return program.Config{Check: reach.CheckURL, Dial: reach.Dial, Connections: program.NewConnections(),
+		Clock: n.clock, Logger: n.logger.Named("program"),
 		Client: &http.Client{Transport: n.outward, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 		Audio:  audiostream.NewIntake(n.parsers),
 		Sounds: sounds.New(sounds.Config{Client: &http.Client{Transport: n.outward}, Speech: s.speech, Workers: n.parsers,
@@ -66,7 +67,8 @@ func (n *Node) sendVoiceMail(ctx context.Context, call control.Call, to string, 
 		return err
 	}
 	text := fmt.Sprintf("%s has called %s at %s UTC, and left the message that is attached.\n", call.From, call.To, call.StartedAt.Format(time.DateTime))
-	return n.mail.Send(address, "Voice mail from "+call.From, text, mail.Attachment{Name: "message.wav", Type: "audio/wav", Content: wav})
+	return n.mail.SendAs(mail.Sender{Customer: call.Customer}, mail.Message{Subject: "Voice mail from " + call.From, Text: text,
+		Attachments: []mail.Attachment{{Name: "message.wav", Type: "audio/wav", Content: wav}}}, address)
 }
 
 // feedWebhooks has webhooks told of the stream's events.

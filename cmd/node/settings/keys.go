@@ -147,6 +147,8 @@ func keys() []key {
 		text(sectionPeople, "mail-from", "`ADDRESS` that mail comes from, such as Conclave <conferences@example.com>", func(c *server.Config) *string { return &c.MailFrom }),
 		text(sectionPeople, "mail-user", "`NAME` that the mail server wants; empty: it wants no password", func(c *server.Config) *string { return &c.MailUser }),
 		text(sectionPeople, "mail-password-file", "`FILE` with the password that the mail server wants", func(c *server.Config) *string { return &c.MailPasswordFile }),
+		number(sectionPeople, "mail-per-day", "`NUMBER` of e-mails that one customer may send through this node in a day",
+			func(c *server.Config) *int { return &c.MailPerDay }),
 		{section: sectionPeople, name: "mail-plain", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
 			f.BoolVar(&c.MailPlain, "mail-plain", c.MailPlain, "send mail without TLS, so that links by which people sign in can be read on the way: for a server in your own network that has none")
 		}},
