@@ -2,6 +2,7 @@ package billing
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -28,7 +29,9 @@ func (s *Service) AuthorizeFree(ctx context.Context, p store.Participant, roomNa
 		})
 	}
 	if err != nil {
-		s.alarm(ctx, account, p.Caller, err)
+		if s.alarm(ctx, account, p.Caller, err); errors.Is(err, store.ErrCallsAtOnce) {
+			err = fmt.Errorf("%w: %d at once, and those that the API makes to SIP users count too", store.ErrCallsAtOnce, account.Calls.AtOnce)
+		}
 		return nil, fmt.Errorf("authorize a call: %w", err)
 	}
 	return &Stay{Participant: p, Account: account, RoomName: roomName, service: s, meter: NewMeter(s.policy, p, 0)}, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -160,6 +161,20 @@ func TestTelephonesAtSeveralNodes(t *testing.T) {
 	}
 	must(t, ann.Dial(ctx, "bob", c.nodes["a1"].SIP()))
 	picksUp(t, ctx, ann, 2, bob...)
+
+	// The record of a call that one node has authorized is written by the node whose telephone answers.
+	order(t, ctx, c.nodes["a1"], "/accounts/acme-1/calls", "", `{"to":{"user":"bob"},"verbs":[{"verb":"pause","length":1}]}`)
+	rings(t, ctx, bob...)
+	must(t, bob[1].Accept(ctx))
+	for _, p := range bob {
+		_, err := p.Closed(ctx)
+		must(t, err)
+	}
+	await(t, ctx, "the call has its record", func() (made []v1.XDR, ok bool) {
+		must(t, c.nodes["a1"].Read(ctx, &made, "xdrs", "list"))
+		made = slices.DeleteFunc(made, func(x v1.XDR) bool { return x.Service != "outgoing" })
+		return made, len(made) == 1 && made[0].Cause == "program" && made[0].DurationSeconds >= 1
+	})
 
 	c.nodes["a3"].Kill9()
 	for _, name := range []string{"a1", "a2"} {
