@@ -8,6 +8,6 @@
 //	CONCLAVE_FAULT=echo-heard     one mistake, by its name
 //	CONCLAVE_FAULT_CLOCK=FILE     a wrong clock, as the file says, also when the file is replaced
 //
-// To add a mistake, add its name here, a condition where the mistake is made, and a line in
+// To add a mistake, add its name here and in planted.go, a condition where the mistake is made, and a line in
 // scripts/faults with the test that must find it.
 package fault

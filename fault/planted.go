@@ -14,7 +14,8 @@ import (
 var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, NeverTrusted, FocusUnwatched, JournalUnsynced,
 	ChargedTwice, ReservationKept, BlockIgnored, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
 	DailyLimitUnchecked, ReferUnchecked, ClaimBelieved, CallbackTaken, ForeignNumberShown, EarlyMediaFree, SIPCallsUnchecked,
-	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes}
+	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
+	UnmutedUnasked, NumbersShown, WebSocketTrusted, LinkOutlives, SecretsAudited, EventsCrowdedOut}
 
 // planted is the one that the environment names. A wrong name ends the program: who looks
 // for a mistake that is not there learns nothing.
