@@ -32,7 +32,7 @@ func adjustAccount(p *plan, s *step, is tree) error {
 		amount, err := p.value(s, i)
 		switch opening := s.body["openingBalance"]; {
 		case err != nil:
-			return fmt.Errorf("%s %q: %w", c.heading, cell, err)
+			return fmt.Errorf("%s %q: %w", c.heading, short(cell, maxQuoted), err)
 		case s.is != nil:
 			if amount != is.at("balance") && !slices.Contains(p.warnings, balancesStay) {
 				p.warnings = append(p.warnings, balancesStay)

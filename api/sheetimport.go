@@ -21,10 +21,12 @@ const (
 	maxLines = 20_000
 	// maxTitle is how many rows may stand above the names of the columns.
 	maxTitle = 20
+	// maxReported is how many letters of a line's name, and of the reason for its refusal, a report has.
+	maxReported = 400
 )
 
 // sheetLimits leave room for maxLines rooms with all their settings.
-var sheetLimits = spreadsheet.Limits{Rows: maxLines + maxTitle, Columns: 256, Cells: 1_000_000, Unpacked: 64 << 20}
+var sheetLimits = spreadsheet.Limits{Rows: maxLines + maxTitle, Columns: 256, Cells: 1_000_000, Unpacked: 64 << 20, Text: maxSheet}
 
 var readTables = isolate.Task[spreadsheet.Options, []spreadsheet.Table]{Name: "spreadsheet", Time: 20 * time.Second,
 	Do: func(o spreadsheet.Options, file []byte) ([]spreadsheet.Table, error) {
@@ -197,6 +199,7 @@ func (p *plan) report(dry bool) v1.Import {
 		if l.Name == "" {
 			l.Name = step.known()
 		}
+		l.Name, l.Why = short(l.Name, maxReported), short(l.Why, maxReported)
 		r.Lines[i] = l
 	}
 	return r

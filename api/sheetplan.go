@@ -118,7 +118,7 @@ func (p *plan) prepare(s *server, step *step, is tree) {
 		}
 		v, err := p.value(step, i)
 		if err != nil {
-			step.why = fmt.Errorf("%s %q: %w", c.heading, cell, err)
+			step.why = fmt.Errorf("%s %q: %w", c.heading, short(cell, maxQuoted), err)
 			return
 		}
 		old := ""

@@ -23,11 +23,13 @@ type Limits struct {
 	Rows     int // of one table that are not empty; 2,000,000
 	Columns  int // up to the last cell of a row that is not empty; 1,024
 	Cells    int // of all tables, with the empty cells between the others; 20,000,000
-	Unpacked int // bytes of a workbook's XML, and also of the text in all cells; 1 GiB
+	Unpacked int // bytes of a workbook's XML; 1 GiB
+	Text     int // bytes in all cells; 512 MiB
 }
 
 func (l Limits) orDefaults() Limits {
-	return Limits{cmp.Or(l.Rows, 2_000_000), cmp.Or(l.Columns, 1024), cmp.Or(l.Cells, 20_000_000), cmp.Or(l.Unpacked, 1<<30)}
+	return Limits{Rows: cmp.Or(l.Rows, 2_000_000), Columns: cmp.Or(l.Columns, 1024), Cells: cmp.Or(l.Cells, 20_000_000),
+		Unpacked: cmp.Or(l.Unpacked, 1<<30), Text: cmp.Or(l.Text, 512<<20)}
 }
 
 // ErrLimit is wrapped by the errors that refuse a file for its size.
@@ -63,8 +65,8 @@ func (b *budget) keepCells(cells, text int) error {
 	switch {
 	case b.cells > b.Cells:
 		return overLimit("there are more than %d cells; remove columns and sheets, or import the file in parts", b.Cells)
-	case b.text > b.Unpacked:
-		return overLimit("the cells have more than %d MiB of text; import the file in parts", b.Unpacked>>20)
+	case b.text > b.Text:
+		return overLimit("the cells have more than %d MiB of text; import the file in parts", b.Text>>20)
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func xlsx(t testing.TB, rows, shared, styles string) []byte {
 	return file.Bytes()
 }
 
-var smallLimits = Limits{Rows: 1000, Columns: 50, Cells: 10_000, Unpacked: 1 << 20}
+var smallLimits = Limits{Rows: 1000, Columns: 50, Cells: 10_000, Unpacked: 1 << 20, Text: 1 << 20}
 
 func TestLimitsAreNamed(t *testing.T) {
 	many := strings.Repeat
