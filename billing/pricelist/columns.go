@@ -38,7 +38,8 @@ const (
 )
 
 // Fields are all of them, for messages.
-var Fields = []Field{Prefix, Country, Area, PerMinute, Connect, Intervals, First, Next, From, Until, Name, Currency, Status, Blocked, Active, Origin}
+var Fields = []Field{Prefix, Country, Area, PerMinute, Connect, Intervals, First, Next, From, Until, Name, Currency,
+	Status, Blocked, Active, Origin}
 
 // headings are how carriers call the columns, the surest name first. They are compared in lower case, without spaces and units.
 var headings = map[Field][]string{
@@ -59,20 +60,21 @@ var headings = map[Field][]string{
 	Next: {"next interval", "next increment", "subsequent increment", "subsequent interval", "2nd interval", "interval n", "interval 2"},
 	From: {"effective date", "effective from", "effective", "valid from", "start date", "activation date", "begins", "from", "date",
 		"gültig ab", "gültig von", "ab"},
-	Until: {"end date", "valid until", "valid to", "valid till", "effective to", "effective until", "expiry date", "expiration date", "expiry",
-		"expires", "until", "ends", "gültig bis", "bis"},
+	Until: {"end date", "valid until", "valid to", "valid till", "effective to", "effective until", "expiry date", "expiration date",
+		"expiry", "expires", "until", "ends", "gültig bis", "bis"},
 	Name:     {"destination", "destination name", "name", "country", "description", "region", "ziel", "zielgebiet", "land"},
 	Currency: {"currency", "währung", "cur"},
 	Status:   {"status", "rate status", "code status"},
 	Blocked:  {"blocked", "is blocked", "block", "barred", "forbidden", "gesperrt"},
 	Active:   {"active", "enabled", "aktiv"},
-	Origin: {"origination prefixes", "origination prefix", "origination", "origin", "origins", "origin code", "origin codes", "origin prefix",
-		"origin group", "a number", "source prefix"},
+	Origin: {"origination prefixes", "origination prefix", "origination", "origin", "origins", "origin code", "origin codes",
+		"origin prefix", "origin group", "a number", "source prefix"},
 }
 
 // unitWords say in which unit a column is, and not which column it is.
 var unitWords = regexp.MustCompile(`\b(?:usd|eur|euros?|gbp|chf|cad|aud|nzd|jpy|cny|inr|nok|dkk|pln|czk|huf|zar|brl|mxn|sgd|hkd|us|` +
-	`(?:euro|us)?cents?|cts?|c|p|pence|rappen|rp|(?:\d+ )?(?:mins?|minute[sn]?|secs?|seconds?|sek|sekunden?|s|hour|h)|per|pro|in|the|utc|gmt)\b`)
+	`(?:euro|us)?cents?|cts?|c|p|pence|rappen|rp|(?:\d+ )?(?:mins?|minute[sn]?|secs?|seconds?|sek|sekunden?|s|hour|h)|` +
+	`per|pro|in|the|utc|gmt)\b`)
 
 var (
 	pricingWords = regexp.MustCompile(`\b(?:fees?|charges?|surcharges?|peak|offpeak|weekend|night|inter|intra|interstate|intrastate|` +
@@ -241,7 +243,8 @@ func columnNamed(row spreadsheet.Row, name string) (int, error) {
 
 // plain returns the words of a text in lower case, without punctuation.
 func plain(text string) string {
-	return strings.Join(strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), " ")
+	between := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return strings.Join(strings.FieldsFunc(strings.ToLower(text), between), " ")
 }
 
 func joined(words string) string { return strings.ReplaceAll(words, " ", "") }

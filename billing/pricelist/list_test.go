@@ -172,21 +172,22 @@ func TestProblems(t *testing.T) {
 // A file of which nothing can be read says why, and what to do.
 func TestRefusedFiles(t *testing.T) {
 	for file, want := range map[string]string{
-		"":                                                           "empty",
-		"PK\x03\x04 and nothing":                                     "workbook cannot be read",
-		"\xD0\xCF\x11\xE0 old":                                       "save it as xlsx",
-		"%PDF-1.7":                                                   "PDF",
-		"Dear customer,\nplease find attached":                       "say which they are",
-		"Prefix,Rate USD,Rate EUR\n49,1,2\n":                         `"Rate USD" and "Rate EUR"`,
-		"Prefix,Rate,Currency\n49,1,EUR\n":                           "is in EUR",
-		"Prefix,Rate (EUR)\n49,1\n":                                  "is in EUR",
-		"All prices in €\nPrefix,Rate\n49,1\n":                       "--unit",
-		"Prefix,Rate\n49,1\nPrices are in cents\n":                   "--unit",
-		"Prefix,Rate\n,per sec\n49,1\n":                              "--unit",
-		"Prefix,Rate (6 sec)\n49,1\n":                                "--unit",
-		"Prefix,Rate (cents),Setup\n49,1,2\n":                        "does not say whether",
-		"Prefix,Rate,Off-peak rate\n49,1,2\n":                        "--ignore-column 3",
-		"Prefix,Rate,Minimum charge\n49,1,2\n":                       "--ignore-column 3",
+		"":                                         "empty",
+		"PK\x03\x04 and nothing":                   "workbook cannot be read",
+		"\xD0\xCF\x11\xE0 old":                     "save it as xlsx",
+		"%PDF-1.7":                                 "PDF",
+		"Dear customer,\nplease find attached":     "say which they are",
+		"Prefix,Rate USD,Rate EUR\n49,1,2\n":       `"Rate USD" and "Rate EUR"`,
+		"Prefix,Rate,Currency\n49,1,EUR\n":         "is in EUR",
+		"Prefix,Rate (EUR)\n49,1\n":                "is in EUR",
+		"All prices in €\nPrefix,Rate\n49,1\n":     "--unit",
+		"Prefix,Rate\n49,1\nPrices are in cents\n": "--unit",
+		"Prefix,Rate\n,per sec\n49,1\n":            "--unit",
+		"Prefix,Rate (6 sec)\n49,1\n":              "--unit",
+		"Prefix,Rate (cents),Setup\n49,1,2\n":      "does not say whether",
+		"Prefix,Rate,Off-peak rate\n49,1,2\n":      "--ignore-column 3",
+		"Prefix,Rate,Minimum charge\n49,1,2\n":     "--ignore-column 3",
+
 		"Prefix,Rate\n" + strings.Repeat("4910000-4919999,1\n", 201): "more than 2000000 prefixes",
 	} {
 		if _, err := Read([]byte(file), Options{Currency: "USD"}); err == nil || !strings.Contains(err.Error(), want) {

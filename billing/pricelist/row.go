@@ -78,9 +78,9 @@ var (
 	removedWords = []string{"deleted", "delete", "removed", "remove", "gelöscht"}
 	closedWords  = []string{"closed", "close", "disabled", "inactive", "suspended", "not supported", "unsupported"}
 	endedWords   = []string{"ended", "expired", "terminated", "withdrawn", "discontinued"}
-	liveWords    = []string{"", "active", "aktiv", "enabled", "open", "ok", "unblocked", "unblock", "not blocked", "current", "pending", "new",
-		"neu", "new code", "added", "add", "increase", "increased", "decrease", "decreased", "pending increase", "pending decrease", "up", "down",
-		"changed", "change", "updated", "unchanged", "no change", "same", "nc"}
+	liveWords    = []string{"", "active", "aktiv", "enabled", "open", "ok", "unblocked", "unblock", "not blocked", "current", "pending",
+		"new", "neu", "new code", "added", "add", "increase", "increased", "decrease", "decreased", "pending increase", "pending decrease",
+		"up", "down", "changed", "change", "updated", "unchanged", "no change", "same", "nc"}
 )
 
 // status finds out whether a row blocks or removes its prefixes. It returns the text that cannot be read, as the other steps do.
@@ -134,7 +134,8 @@ func remark(text string, e *entry) error {
 	case slices.Contains(removedWords, words):
 		e.State = cmp.Or(e.State, store.RateRemoved)
 	case e.State != store.RatePriced || slices.Contains(liveWords, words):
-	case slices.Contains(closedWords, words) || slices.Contains(endedWords, words) || slices.ContainsFunc(strings.Fields(words), isStatusWord):
+	case slices.Contains(closedWords, words) || slices.Contains(endedWords, words),
+		slices.ContainsFunc(strings.Fields(words), isStatusWord):
 		return errors.New("this may say that it is blocked or deleted; write just that word, or leave the column out with --ignore-column")
 	}
 	return nil

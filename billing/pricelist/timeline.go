@@ -49,7 +49,8 @@ func (l *List) addTimelines(entries []entry, n int) {
 		rows = rows[:0]
 	}
 	if len(byOrigin) > 0 {
-		l.Warnings = append(l.Warnings, fmt.Sprintf("%d rows for calls from some origins only are not read: a rate is for all callers", len(byOrigin)))
+		l.Warnings = append(l.Warnings,
+			fmt.Sprintf("%d rows for calls from some origins only are not read: a rate is for all callers", len(byOrigin)))
 	}
 	slices.SortStableFunc(l.Problems, func(a, b Problem) int { return cmp.Compare(a.Row, b.Row) })
 }

@@ -20,12 +20,13 @@ type unit struct {
 
 var (
 	centWords = regexp.MustCompile(`(?:^|\PL)(?:(?:euro|us)?cents?|cts?|centimes|pence|rappen|rp)(?:\PL|$)|¢|(?:^|[ (\[])[cp](?:/|pm\b|\))`)
-	perTime   = regexp.MustCompile(`(?:/|\b(?:per|pro|je|par|por)\b) ?(\d{1,4})? ?(?:(s|secs?|seconds?|sek|sekunden?)|(h|hr|hour|std|stunde)|` +
-		`m|mins?|minutes?|minuten)\b`)
+	perTime   = regexp.MustCompile(`(?:/|\b(?:per|pro|je|par|por)\b) ?(\d{1,4})? ?` +
+		`(?:(s|secs?|seconds?|sek|sekunden?)|(h|hr|hour|std|stunde)|m|mins?|minutes?|minuten)\b`)
 	otherBasis  = regexp.MustCompile(`(?:\b|\d)(?:secs?|seconds?)\b|sekunde|\b(?:per|pro|je|mills?|thousandths?)\b|/ ?\d|\b1000?\b`)
 	minuteWords = regexp.MustCompile(`[(\[]mins?\.?[)\]]|\bin min|\bminute[sn]?\b`)
 	// currencyWords are codes that are no words in a heading, as ALL and TOP are.
-	currencyWords = regexp.MustCompile(`[$€£¥₹]|(?i:\b(?:usd|eur|gbp|chf|cad|aud|nzd|jpy|cny|inr|sek|nok|dkk|pln|czk|huf|zar|brl|mxn|sgd|hkd)\b)`)
+	currencyWords = regexp.MustCompile(`[$€£¥₹]|` +
+		`(?i:\b(?:usd|eur|gbp|chf|cad|aud|nzd|jpy|cny|inr|sek|nok|dkk|pln|czk|huf|zar|brl|mxn|sgd|hkd)\b)`)
 )
 
 // spaced returns a heading in lower case, with spaces for underscores.

@@ -34,7 +34,8 @@ func oldText(file []byte, encoding string) (string, error) {
 	if encoding == "" {
 		line, word := strange(file)
 		guess, _ := oldText(word, western)
-		return "", fmt.Errorf("line %d is not in Unicode: if this is %q, say that the encoding is %s; or save the file as xlsx or as CSV in UTF-8", line, guess, western)
+		return "", fmt.Errorf("line %d is not in Unicode: if this is %q, say that the encoding is %s; "+
+			"or save the file as xlsx or as CSV in UTF-8", line, guess, western)
 	}
 	page, err := htmlindex.Get(encoding)
 	if err != nil {

@@ -150,7 +150,7 @@ func unsigned(text string) (rest string, negative bool) {
 }
 
 var (
-	groupedDigits = regexp.MustCompile(`^[1-9]\d{0,2}(?:[.,'’ ]\d{3})+$|^[1-9]\d?(?:,\d\d)+,\d{3}$`) // the second as in India
+	groupedDigits = regexp.MustCompile(`^[1-9]\d{0,2}(?:(?:\.\d{3})+|(?:,\d{3})+|(?:['’ ]\d{3})+|(?:,\d\d)+,\d{3})$`) // the last as in India
 	exponentText  = regexp.MustCompile(`^[eE][+-]?\d{1,2}$`)
 )
 

@@ -74,7 +74,8 @@ func (p *importPlan) showSamples(w io.Writer) {
 		return
 	}
 	dearest := slices.MaxFunc(priced, func(a, b *change) int { return cmp.Compare(a.PerMinute, b.PerMinute) })
-	fmt.Fprintf(w, "\nSample rates as they will be stored, in %s:\nROW\tPREFIX\tDESTINATION\tFROM\tPER-MINUTE\tCONNECT\tINTERVALS\n", p.currency)
+	fmt.Fprintf(w, "\nSample rates as they will be stored, in %s:\n", p.currency)
+	fmt.Fprintln(w, "ROW\tPREFIX\tDESTINATION\tFROM\tPER-MINUTE\tCONNECT\tINTERVALS")
 	step := (len(priced) + shownSamples - 1) / shownSamples
 	for i, c := range priced {
 		if i%step == 0 || c == dearest {

@@ -72,7 +72,8 @@ those of an export, as many as wanted. For instance:
 %s
 
 A line about what is there changes it; any other adds one. An empty cell changes nothing, and - empties a
-value. All lines are carried out, or none: --dry-run tells what each would do.`, example),
+value. All lines are carried out, or none: --dry-run tells what each would do. Columns, rows and sheets
+that are not read are named; a number or date that can be read in two ways is refused.`, example),
 		Example: fmt.Sprintf("  conclave %[1]s import %[1]s.xlsx --dry-run", group),
 		RunE: c.run(func(t task) error {
 			file, err := readFile(t.args[0])
