@@ -3,7 +3,7 @@
 //
 //	schedule.go   whether callers may come in, and when the next conference begins
 //	rule.go       recurrence rules as people write them (RFC 5545, section 3.3.10)
-//	series.go     the days that a rule gives, with a bound on the search
+//	series.go     the days that a rule gives, with a bound on the search; dayfilter.go has its BY parts
 //	calendar.go   the event for a calendar; observances.go has its time zone
 //	clock.go      which instant a clock means, on both sides of a change to or from summer time
 //	validate.go   what a schedule may be

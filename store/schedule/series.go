@@ -17,19 +17,6 @@ const (
 	maxInterval = 4_000_000
 )
 
-// day is a date, in days since 1970.
-type day int
-
-const secondsOfDay = 24 * 60 * 60
-
-func dayOf(t time.Time) day { return day(t.Truncate(24*time.Hour).Unix() / secondsOfDay) }
-
-func firstOf(year, month int) day {
-	return dayOf(time.Date(year, time.Month(month), 1, 0, 0, 0, 0, time.UTC))
-}
-
-func (d day) midnight() time.Time { return time.Unix(int64(d)*secondsOfDay, 0).UTC() }
-
 // clocks returns the local start times of the conferences, one after the other. Most of those before from are left out.
 func (s Schedule) clocks(start, from time.Time) (func() (time.Time, bool), error) {
 	if s.Repeat == "" {
@@ -58,7 +45,7 @@ func (s Schedule) clocks(start, from time.Time) (func() (time.Time, bool), error
 	}, nil
 }
 
-// checkRanges refuses numbers that name no day. The library panics at some of them.
+// checkRanges refuses numbers that name no day.
 func checkRanges(rule *rrule.ROption) error {
 	inMonth := rule.Freq == rrule.MONTHLY || rule.Freq == rrule.YEARLY && len(rule.Bymonth) > 0
 	if inMonth && slices.ContainsFunc(rule.Byweekday, func(w rrule.Weekday) bool { return w.N() > 5 || w.N() < -5 }) {
@@ -71,8 +58,8 @@ func checkRanges(rule *rrule.ROption) error {
 	return err
 }
 
-// series walks over the periods of a rule: its days, weeks, months or years. The library's own walk always begins at
-// the start and searches until the year 9999, so it is asked only for the matching days of one year at a time.
+// series walks over the periods of a rule: its days, weeks, months or years. The library's own walk cannot be bounded:
+// it always begins at the start, and searches until the year 9999.
 type series struct {
 	rule        rrule.ROption
 	start, last day
@@ -80,12 +67,13 @@ type series struct {
 	period      int   // the next one to look at, counted from that of the start
 	found       []day // of the last period
 	returned    int
-	year        yearFilter
+	filter      dayFilter
+	buffer      []day
 }
 
 func newSeries(rule rrule.ROption, start, from, last day) *series {
 	rule.Interval = min(max(rule.Interval, 1), maxInterval)
-	s := &series{rule: rule, start: start, last: last, searchFrom: max(start, from), year: newYearFilter(rule, start.midnight())}
+	s := &series{rule: rule, start: start, last: last, searchFrom: max(start, from), filter: newDayFilter(rule, start)}
 	if rule.Count <= 0 && from > start { // with a count, earlier conferences have to be counted
 		longest := map[rrule.Frequency]int{rrule.YEARLY: 366, rrule.MONTHLY: 31, rrule.WEEKLY: 7, rrule.DAILY: 1}[rule.Freq]
 		s.period = int(from-start) / max(longest, 1) / rule.Interval
@@ -120,8 +108,7 @@ func (s *series) bounds(period int) (first, end day) {
 	case rrule.MONTHLY:
 		return firstOf(start.Year(), int(start.Month())+n), firstOf(start.Year(), int(start.Month())+n+1)
 	case rrule.WEEKLY:
-		intoWeek := (int(start.Weekday()) + 6 - s.rule.Wkst.Day()) % 7 // the library counts from Monday
-		first = s.start + day(7*n-intoWeek)
+		first = s.start.weekStart(s.rule.Wkst) + day(7*n)
 		return max(first, s.start), first + 7
 	}
 	return s.start + day(n), s.start + day(n) + 1
@@ -129,73 +116,18 @@ func (s *series) bounds(period int) (first, end day) {
 
 // daysIn returns the conferences of one period.
 func (s *series) daysIn(first, end day) []day {
-	matching := s.found[:0]
+	matching := s.buffer[:0]
 	for d := first; d < end; d++ {
-		if s.year.matches(d) {
+		if s.filter.matches(d) {
 			matching = append(matching, d)
 		}
 	}
+	s.buffer = matching
 	chosen, positions := matching[:0], s.rule.Bysetpos
 	for i, d := range matching {
-		if d >= s.start && (len(positions) == 0 || slices.Contains(positions, i+1) || slices.Contains(positions, i-len(matching))) {
+		if d >= s.start && (len(positions) == 0 || place{i, len(matching) - 1 - i}.among(positions)) {
 			chosen = append(chosen, d)
 		}
 	}
 	return chosen
-}
-
-// yearFilter tells which days match the BY parts of a rule, other than BYSETPOS. It holds the answers for one year.
-type yearFilter struct {
-	yearly     rrule.ROption
-	first, end day
-	matching   [366]bool
-}
-
-// newYearFilter rewrites the rule as a yearly one that gives each matching day.
-func newYearFilter(rule rrule.ROption, start time.Time) yearFilter {
-	week := []rrule.Weekday{rrule.SU, rrule.MO, rrule.TU, rrule.WE, rrule.TH, rrule.FR, rrule.SA}
-	y := rule
-	y.Freq, y.Interval, y.Count, y.Bysetpos = rrule.YEARLY, maxInterval, 0, nil
-	if len(y.Byweekno)+len(y.Byyearday)+len(y.Bymonthday)+len(y.Byweekday)+len(y.Byeaster) == 0 { // the start names the day
-		switch rule.Freq {
-		case rrule.YEARLY, rrule.MONTHLY:
-			y.Bymonthday = []int{start.Day()}
-			if rule.Freq == rrule.YEARLY && len(y.Bymonth) == 0 {
-				y.Bymonth = []int{int(start.Month())}
-			}
-		case rrule.WEEKLY:
-			y.Byweekday = []rrule.Weekday{week[start.Weekday()]}
-		default:
-			y.Byweekday = week
-		}
-	}
-	if rule.Freq == rrule.MONTHLY && len(y.Bymonth) == 0 { // with BYMONTH, 2TU counts within the month
-		y.Bymonth = []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}
-	}
-	if rule.Freq >= rrule.WEEKLY { // 2TU is TU there
-		y.Byweekday = slices.Clone(y.Byweekday)
-		for i := range y.Byweekday {
-			y.Byweekday[i] = y.Byweekday[i].Nth(0)
-		}
-	}
-	return yearFilter{yearly: y}
-}
-
-func (f *yearFilter) matches(d day) bool {
-	if d < f.first || d >= f.end {
-		f.load(d.midnight().Year())
-	}
-	return f.matching[d-f.first]
-}
-
-func (f *yearFilter) load(year int) {
-	f.first, f.end, f.matching = firstOf(year, 1), firstOf(year+1, 1), [366]bool{}
-	f.yearly.Dtstart = f.first.midnight().Add(time.Second) // the library takes the zero time for "now"
-	rule, err := rrule.NewRRule(f.yearly)
-	if err != nil {
-		return // checkRanges has refused such a rule
-	}
-	for _, at := range rule.All() {
-		f.matching[dayOf(at)-f.first] = true
-	}
 }

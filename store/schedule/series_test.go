@@ -28,13 +28,15 @@ func TestSeriesAgreesWithTheLibrary(t *testing.T) {
 			Wkst: rapid.SampledFrom(weekdays).Draw(t, "wkst"), Count: rapid.SampledFrom([]int{0, 0, 7, 200}).Draw(t, "count"),
 			Bymonth: some("bymonth", 1, 2, 6, 12), Bysetpos: some("bysetpos", 1, 2, -1),
 		}
-		switch rapid.IntRange(0, 4).Draw(t, "days") {
+		switch rapid.IntRange(0, 5).Draw(t, "days") {
 		case 1:
 			o.Bymonthday = some("bymonthday", 1, 15, 29, 31, -1)
 		case 2:
 			o.Byyearday = some("byyearday", 1, 60, 366, -1)
 		case 3:
-			o.Byweekno = some("byweekno", 2, 20, 51)
+			o.Byweekno = some("byweekno", 1, 2, 20, 51, -1)
+		case 4:
+			o.Freq, o.Byeaster = rrule.YEARLY, some("byeaster", 0, -2, 49)
 		}
 		nth := rapid.SampledFrom([]int{0, 0, 1, 5, -1}).Draw(t, "nth")
 		for _, i := range some("byday", 0, 1, 2, 3, 4, 5, 6) {
@@ -54,7 +56,10 @@ func TestSeriesAgreesWithTheLibrary(t *testing.T) {
 			}
 		}
 		// The calendar repeats after 400 years, and near 9999 the library's search for a day that never comes is short.
-		const ahead = 7600
+		ahead := 7600
+		if len(o.Byeaster) > 0 { // Easter's cycle is longer
+			ahead = 0
+		}
 		o.Dtstart, o.Until = start.AddDate(ahead, 0, 0), until.AddDate(ahead, 0, 0)
 		library, err := rrule.NewRRule(o)
 		if err != nil {
@@ -99,7 +104,7 @@ func FuzzSchedule(f *testing.F) {
 		if len(start)+len(zone)+len(repeat)+len(until)+len(except) > 4000 {
 			return
 		}
-		bounded.Check(t, bounded.Work{Bytes: 32 << 20, Time: 5 * time.Second}, func() {
+		bounded.Check(t, bounded.Work{Bytes: 4 << 20, Time: 5 * time.Second}, func() {
 			s, err := Schedule{Start: start, Zone: zone, Length: time.Hour, Repeat: repeat, Until: until, Except: strings.Fields(except)}.Read()
 			if err != nil {
 				return
