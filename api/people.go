@@ -141,6 +141,13 @@ func (s *server) editPerson(ctx context.Context, in *struct {
 		}
 	}
 	p, err := s.Store.EditPerson(ctx, who.scope, old.ID, func(p *store.Person) error {
+		from := p.CustomerID
+		if err := who.edit(p, b); err != nil {
+			return err
+		}
+		if from != "" && p.CustomerID != from { // that customer's managers may have chosen these
+			p.Password, p.Authenticator, p.RecoveryCodes, p.Identity = "", "", nil, store.Identity{}
+		}
 		if b.Password != nil {
 			p.Password, p.Link = hash, ""
 		}
@@ -150,7 +157,7 @@ func (s *server) editPerson(ctx context.Context, in *struct {
 		if b.Provider != nil && !*b.Provider {
 			p.Identity = store.Identity{}
 		}
-		return who.edit(p, b)
+		return nil
 	}, "")
 	if err != nil && b.CustomerID != nil {
 		err = asReference(err, "customer "+*b.CustomerID)

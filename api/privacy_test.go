@@ -46,6 +46,20 @@ func TestALinkEndsWithItsRole(t *testing.T) {
 	}
 }
 
+// A customer's manager can choose the password of its people.
+func TestAPasswordDoesNotBecomeAnOperators(t *testing.T) {
+	f := newFixture(t, false)
+	for _, c := range []struct {
+		change string
+		status int
+	}{{`{"role":"readonly"}`, http.StatusCreated}, {`{"role":"operator"}`, http.StatusUnauthorized}} {
+		f.answers(http.StatusOK, "operator", http.MethodPatch, "/people/"+string(f.one.person.ID), c.change)
+		if status, text := (&tab{f: f}).signIn(f.one.person.Email, annsPassword); status != c.status {
+			t.Errorf("after %s: %d %s", c.change, status, text)
+		}
+	}
+}
+
 // A customer learns nothing of another's addresses, takes none away, and gains no guesses at their passwords.
 func TestCustomersShareNoAddresses(t *testing.T) {
 	f := newFixture(t, false)
