@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Task is a parser that runs in a child process. Options and Result travel by encoding/gob.
+// Task is a parser that runs in a child process. Options and Result travel by encoding/gob; see [Bulk] for a large Result.
 type Task[Options, Result any] struct {
 	Name string        // unique in the program; ps shows it
 	Time time.Duration // of the processor, in whole seconds
@@ -23,6 +23,14 @@ type Task[Options, Result any] struct {
 type Refusal struct{ Reason string }
 
 func (r *Refusal) Error() string { return r.Reason }
+
+// Bulk is implemented by a pointer to a Result that has megabytes of data outside its exported fields. That data follows the
+// fields as a stream. encoding/gob would copy it several times in one go, and Go's garbage collector, which stops the audio
+// for a moment, has to wait for such a copy.
+type Bulk interface {
+	WriteBulk(io.Writer) error
+	ReadBulk(io.Reader) error
+}
 
 // request is followed by the file.
 type request[Options any] struct {
@@ -36,6 +44,23 @@ type response[Result any] struct {
 	Refusal string
 }
 
+func (r *response[Result]) write(to io.Writer) error {
+	err := gob.NewEncoder(to).Encode(r)
+	if bulk, is := any(&r.Result).(Bulk); is && err == nil {
+		err = bulk.WriteBulk(to)
+	}
+	return err
+}
+
+func (r *response[Result]) read(from io.Reader) error {
+	buffered := bufio.NewReader(from) // gob does not read ahead from a reader that has a buffer
+	err := gob.NewDecoder(buffered).Decode(r)
+	if bulk, is := any(&r.Result).(Bulk); is && err == nil {
+		err = bulk.ReadBulk(buffered)
+	}
+	return err
+}
+
 // Run waits for the customer's turn, and parses the file in a child process. It returns a [*Refusal] if the file is at fault,
 // and [ErrBusy] if too many of the customer's files wait already.
 func (t Task[Options, Result]) Run(ctx context.Context, w *Workers, customer string, o Options, file []byte) (Result, error) {
@@ -47,7 +72,7 @@ func (t Task[Options, Result]) Run(ctx context.Context, w *Workers, customer str
 	err := w.run(ctx, job{
 		name: t.Name, customer: customer, time: t.Time, small: len(file) <= SmallFile,
 		input:  io.MultiReader(&head, bytes.NewReader(file)),
-		output: func(r io.Reader) error { return gob.NewDecoder(r).Decode(&answer) },
+		output: answer.read,
 	})
 	if err == nil && answer.Refusal != "" {
 		err = &Refusal{answer.Refusal}
@@ -68,7 +93,7 @@ func (t Task[Options, Result]) ServeIfChild() {
 }
 
 func (t Task[Options, Result]) serve() error {
-	in := bufio.NewReader(os.Stdin) // gob does not read ahead from a reader that has a buffer
+	in := bufio.NewReader(os.Stdin)
 	var asked request[Options]
 	if err := gob.NewDecoder(in).Decode(&asked); err != nil {
 		return fmt.Errorf("read the options: %w", err)
@@ -85,5 +110,5 @@ func (t Task[Options, Result]) serve() error {
 	if err != nil {
 		answer = response[Result]{Refusal: err.Error()}
 	}
-	return gob.NewEncoder(os.Stdout).Encode(answer)
+	return answer.write(os.Stdout)
 }

@@ -89,3 +89,11 @@ func TestStreamIsPacedAfterABurst(t *testing.T) {
 		t.Error("empty messages are free")
 	}
 }
+
+func TestTickDoesNotAllocateForAStream(t *testing.T) {
+	s := &Stream{want: &verb.Listen{Mix: "stereo"}, unsent: make(chan outgoing, 1), spare: make(chan []int16, 1)}
+	frame := make([]int16, 160)
+	if n := testing.AllocsPerRun(10, func() { s.Push(frame, frame); s.spare <- (<-s.unsent).pcm }); n != 0 {
+		t.Errorf("%v allocations", n)
+	}
+}

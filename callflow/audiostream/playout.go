@@ -14,6 +14,8 @@ const (
 	// bufferStep of audio is free for each stream. More is taken from the customer's share, in such steps.
 	bufferStep            = 20 * time.Second
 	maxMarks, maxMarkName = 1000, 1000
+	// smallPiece is up to how many samples pieces are joined, which bounds their number.
+	smallPiece = 1024
 	// patience is for how many ticks the rest of a frame is waited for.
 	patience = 2
 )
@@ -28,9 +30,11 @@ type playout struct {
 	reserve func(bytes int) (release func(), err error)
 
 	mu       sync.Mutex
-	samples  []int16
-	reserved []func() // releases each step
-	odd      []byte   // half a sample
+	pieces   [][]int16 // as they came: the tick would wait while a long one is copied
+	ahead    int       // samples in them
+	reserved []func()  // releases each step
+	added    int       // samples, since the beginning; only the reader uses it
+	odd      []byte    // half a sample
 	marks    []mark
 	played   int // samples, since the beginning
 	waited   int // ticks, for the rest of a frame
@@ -42,23 +46,29 @@ type mark struct {
 	heard, dropped message
 }
 
+// add takes the samples over.
 func (p *playout) add(pcm []int16) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.samples)+len(pcm) > int(maxAhead.Seconds())*p.rate {
+	if p.ahead+len(pcm) > int(maxAhead.Seconds())*p.rate {
 		return fmt.Errorf("the program has sent more than %v of audio ahead", maxAhead)
 	}
-	if p.deaf {
+	if p.added += len(pcm); p.deaf {
 		return nil
 	}
-	for step := int(bufferStep.Seconds()) * p.rate; len(p.samples)+len(pcm) > (1+len(p.reserved))*step; {
+	for step := int(bufferStep.Seconds()) * p.rate; p.ahead+len(pcm) > (1+len(p.reserved))*step; {
 		release, err := p.reserve(2 * step)
 		if err != nil {
 			return err
 		}
 		p.reserved = append(p.reserved, release)
 	}
-	p.samples, p.waited = append(p.samples, pcm...), 0
+	if last := len(p.pieces) - 1; last >= 0 && len(p.pieces[last])+len(pcm) <= smallPiece {
+		p.pieces[last] = append(p.pieces[last], pcm...)
+	} else {
+		p.pieces = append(p.pieces, pcm)
+	}
+	p.ahead, p.waited = p.ahead+len(pcm), 0
 	return nil
 }
 
@@ -67,7 +77,7 @@ func (p *playout) free() {
 	for _, release := range p.reserved {
 		release()
 	}
-	p.samples, p.reserved = nil, nil
+	p.pieces, p.ahead, p.reserved = nil, 0, nil
 }
 
 // addBytes adds samples of 16 bits, little endian. A message may end in the middle of one. Only the reader calls it.
@@ -94,7 +104,7 @@ func (p *playout) mark(heard, dropped message) error {
 	if len(p.marks) >= maxMarks {
 		return fmt.Errorf("the program has set more than %d marks ahead", maxMarks)
 	}
-	p.marks = append(p.marks, mark{p.played + len(p.samples), heard, dropped})
+	p.marks = append(p.marks, mark{p.played + p.ahead, heard, dropped})
 	return nil
 }
 
@@ -114,11 +124,15 @@ func (p *playout) pull(frame []int16) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	n := 0
-	if p.waited++; len(p.samples) >= len(frame) || p.waited > patience {
-		n = copy(frame, p.samples)
+	if p.waited++; p.ahead >= len(frame) || p.waited > patience {
+		for n < len(frame) && len(p.pieces) > 0 {
+			copied := copy(frame[n:], p.pieces[0])
+			if n, p.pieces[0] = n+copied, p.pieces[0][copied:]; len(p.pieces[0]) == 0 {
+				p.pieces[0], p.pieces = nil, p.pieces[1:]
+			}
+		}
 		clear(frame[n:])
-		p.samples, p.played = p.samples[n:], p.played+n
-		if len(p.samples) == 0 {
+		if p.ahead, p.played = p.ahead-n, p.played+n; p.ahead == 0 {
 			p.free()
 		}
 	}

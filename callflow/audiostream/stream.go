@@ -18,7 +18,8 @@ import (
 
 const (
 	// maxUnsent messages wait for the program: two seconds of a few speakers.
-	maxUnsent = 400
+	maxUnsent   = 400
+	spareFrames = 16
 	// maxMessage bounds one of the program, in bytes.
 	maxMessage = 8 << 20
 )
@@ -45,6 +46,15 @@ type message struct {
 	text  bool
 }
 
+// outgoing is a message, a frame of audio or a key that waits to be sent. The writer formats the last two: the tick must not
+// allocate, or it would have to help the garbage collector while all callers wait.
+type outgoing struct {
+	message
+	track string
+	pcm   []int16
+	digit byte
+}
+
 var errDone = errors.New("the program has ended the stream")
 
 // Stream is audio to one program. It is a mixer.Wire. Who has opened one must Run it.
@@ -54,7 +64,8 @@ type Stream struct {
 	conn   *socket.Conn
 	share  Share
 	format format
-	unsent chan message
+	unsent chan outgoing
+	spare  chan []int16 // frames that have been sent
 	paused atomic.Bool
 	back   playout
 	both   []int16 // the tick's
@@ -64,7 +75,8 @@ var _ mixer.Wire = (*Stream)(nil)
 
 // Open connects to the program.
 func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL, want *verb.Listen, about About) (*Stream, error) {
-	s := &Stream{want: want, share: share, member: about.Conference != "", unsent: make(chan message, maxUnsent)}
+	s := &Stream{want: want, share: share, member: about.Conference != "",
+		unsent: make(chan outgoing, maxUnsent), spare: make(chan []int16, spareFrames)}
 	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, tell: s.send, reserve: share.reserve}
 	if s.format = (&jambonz{s, about}); want.Format == "twilio" {
 		s.format = newTwilio(s, about)
@@ -135,11 +147,11 @@ func (s *Stream) write(ctx context.Context) error {
 	for {
 		select {
 		case m := <-s.unsent:
-			if err := s.put(m); err != nil {
+			if err := s.put(s.formatted(m)); err != nil {
 				return brokenOff{fmt.Errorf("the program does not take its audio: %w", err)}
 			}
 		case <-ctx.Done():
-			for len(s.unsent) > 0 && s.put(<-s.unsent) == nil {
+			for len(s.unsent) > 0 && s.put(s.formatted(<-s.unsent)) == nil {
 			}
 			return s.put(s.format.last())
 		}
@@ -156,18 +168,48 @@ func (s *Stream) put(m message) error {
 	return s.conn.WriteBinary(m.bytes)
 }
 
-// send does not wait.
-func (s *Stream) send(m message) {
+func (s *Stream) formatted(o outgoing) message {
+	switch {
+	case o.digit != 0:
+		return s.format.key(o.digit)
+	case o.pcm == nil:
+		return o.message
+	}
+	m := s.format.audio(o.track, o.pcm)
 	select {
-	case s.unsent <- m:
+	case s.spare <- o.pcm:
 	default:
 	}
+	return m
+}
+
+// queue does not wait.
+func (s *Stream) queue(o outgoing) {
+	select {
+	case s.unsent <- o:
+	default:
+	}
+}
+
+func (s *Stream) send(m message) { s.queue(outgoing{message: m}) }
+
+// sendAudio copies the frame.
+func (s *Stream) sendAudio(track string, pcm []int16) {
+	if len(s.unsent) == cap(s.unsent) {
+		return
+	}
+	var frame []int16
+	select {
+	case frame = <-s.spare:
+	default:
+	}
+	s.queue(outgoing{track: track, pcm: append(frame[:0], pcm...)})
 }
 
 // Press tells the program of a key, if it wants to know.
 func (s *Stream) Press(digit byte) {
 	if s.want.PassKeys || s.want.Format == "twilio" {
-		s.send(s.format.key(digit))
+		s.queue(outgoing{digit: digit})
 	}
 }
 
@@ -182,7 +224,7 @@ func (s *Stream) Pull(frame []int16) bool { return s.back.pull(frame) }
 
 func (s *Stream) Voice(name string, frame []int16) {
 	if !s.paused.Load() {
-		s.send(s.format.audio(name, frame))
+		s.sendAudio(name, frame)
 	}
 }
 
@@ -193,12 +235,12 @@ func (s *Stream) Push(said, heard []int16) {
 	switch mix := s.want.Mix; {
 	case s.paused.Load() || mix == "speakers":
 	case s.member:
-		s.send(s.format.audio(inbound, heard))
+		s.sendAudio(inbound, heard)
 	case mix == "mono":
-		s.send(s.format.audio(inbound, said))
+		s.sendAudio(inbound, said)
 	case mix == "stereo" && s.want.Format == "twilio":
-		s.send(s.format.audio(inbound, said))
-		s.send(s.format.audio(outbound, heard))
+		s.sendAudio(inbound, said)
+		s.sendAudio(outbound, heard)
 	default:
 		s.both = s.both[:0]
 		for i := range said {
@@ -208,6 +250,6 @@ func (s *Stream) Push(said, heard []int16) {
 				s.both = append(s.both, int16(min(max(int32(said[i])+int32(heard[i]), -32768), 32767)))
 			}
 		}
-		s.send(s.format.audio(inbound, s.both))
+		s.sendAudio(inbound, s.both)
 	}
 }

@@ -1,6 +1,7 @@
 package prompt
 
 import (
+	"iter"
 	"math"
 
 	"github.com/conclave-voice/conclave/media/resample"
@@ -55,10 +56,11 @@ func bessel(x float64) float64 {
 
 // downsample turns 16 kHz into 8 kHz, without delay.
 func downsample(pcm []int16, e edge) []int16 {
-	taps, padded := lowPass(), widen(pcm, halfTaps, e)
-	out := make([]int16, (len(pcm)+1)/2)
-	for i := range out {
-		out[i] = saturate(dot(taps, padded[2*i:]))
+	taps, out := lowPass(), make([]int16, (len(pcm)+1)/2)
+	for from, padded := range widened(pcm, halfTaps, e) {
+		for i := from; i < min(from+piece, len(pcm)); i += 2 {
+			out[i/2] = saturate(dot(taps, padded[i-from:]))
+		}
 	}
 	return out
 }
@@ -67,9 +69,8 @@ func downsample(pcm []int16, e edge) []int16 {
 // zero put after each sample; only the taps that meet a sample are computed: the
 // even ones for the samples that were there, the odd ones for those between.
 func upsample(pcm []int16, e edge) []int16 {
-	taps, padded := lowPass(), widen(pcm, halfTaps/2, e)
 	var even, odd []float64
-	for i, tap := range taps {
+	for i, tap := range lowPass() {
 		if i%2 == 0 {
 			even = append(even, 2*tap) // twice, for the zeros halve the level
 		} else {
@@ -77,9 +78,11 @@ func upsample(pcm []int16, e edge) []int16 {
 		}
 	}
 	out := make([]int16, 2*len(pcm))
-	for i := range pcm {
-		out[2*i] = saturate(dot(even, padded[i:]))
-		out[2*i+1] = saturate(dot(odd, padded[i+1:]))
+	for from, padded := range widened(pcm, halfTaps/2, e) {
+		for i := from; i < min(from+piece, len(pcm)); i++ {
+			out[2*i] = saturate(dot(even, padded[i-from:]))
+			out[2*i+1] = saturate(dot(odd, padded[i-from+1:]))
+		}
 	}
 	return out
 }
@@ -124,20 +127,30 @@ func dot(taps, samples []float64) float64 {
 	return a + b + c + d
 }
 
-// widen returns the clip with n samples of what lies beyond on either side, and
-// one more at the end, which a clip of odd length needs.
-func widen(pcm []int16, n int, e edge) []float64 {
-	padded := make([]float64, len(pcm)+2*n+1)
-	for i := range padded {
-		k := i - n
-		if e == loop {
-			k = (k%len(pcm) + len(pcm)) % len(pcm)
-		}
-		if k >= 0 && k < len(pcm) {
-			padded[i] = float64(pcm[k])
+// piece is how many samples are filtered at a time. It is even.
+const piece = 8192
+
+// widened yields each piece of the clip by its offset, as floats, with n samples of its surroundings on either side and
+// one more at the end. A whole clip as floats would take four times its memory.
+func widened(pcm []int16, n int, e edge) iter.Seq2[int, []float64] {
+	return func(yield func(int, []float64) bool) {
+		padded := make([]float64, min(piece, len(pcm))+2*n+1)
+		for from := 0; from < len(pcm); from += piece {
+			for i := range padded {
+				switch k := from + i - n; {
+				case k >= 0 && k < len(pcm):
+					padded[i] = float64(pcm[k])
+				case e == loop:
+					padded[i] = float64(pcm[(k%len(pcm)+len(pcm))%len(pcm)])
+				default:
+					padded[i] = 0
+				}
+			}
+			if !yield(from, padded) {
+				return
+			}
 		}
 	}
-	return padded
 }
 
 func saturate(x float64) int16 {

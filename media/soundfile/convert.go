@@ -3,6 +3,8 @@ package soundfile
 import (
 	"context"
 	"encoding/binary"
+	"io"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/isolate"
@@ -35,12 +37,7 @@ func Convert(ctx context.Context, workers *isolate.Workers, customer string, c C
 		return c.apply(f)
 	}
 	p, err := convertTask.Run(ctx, workers, customer, c, content)
-	if err != nil {
-		return Converted{}, err
-	}
-	out := Converted{PCM: make([]int16, len(p.PCM)/2), Found: p.Found, Wanted: p.Wanted}
-	_, err = binary.Decode(p.PCM, binary.NativeEndian, out.PCM)
-	return out, err
+	return Converted{PCM: p.pcm, Found: p.Found, Wanted: p.Wanted}, err
 }
 
 func refusal(err error) error { return &isolate.Refusal{Reason: "the file " + err.Error()} }
@@ -60,10 +57,25 @@ func (c Conversion) apply(f *File) (Converted, error) {
 	return Converted{PCM: sound.PCM(), Found: found, Wanted: sound.Wanted}, nil
 }
 
-// packed is a Converted on its way from the child. encoding/gob copies bytes, but would encode each sample by itself.
+// packed is a Converted on its way from the child. It is an [isolate.Bulk].
 type packed struct {
-	PCM           []byte
+	Samples       int
 	Found, Wanted time.Duration
+	pcm           []int16
+}
+
+func (p *packed) WriteBulk(w io.Writer) error { return binary.Write(w, binary.NativeEndian, p.pcm) }
+
+func (p *packed) ReadBulk(r io.Reader) error {
+	p.pcm = make([]int16, p.Samples)
+	raw := make([]byte, 64<<10)
+	for piece := range slices.Chunk(p.pcm, len(raw)/2) {
+		if _, err := io.ReadFull(r, raw[:2*len(piece)]); err != nil {
+			return err
+		}
+		_, _ = binary.Decode(raw, binary.NativeEndian, piece) // raw is long enough
+	}
+	return nil
 }
 
 // Ten minutes of MP3 take 5 to 15 s, and twice that if the channels are opposed.
@@ -73,11 +85,7 @@ var convertTask = isolate.Task[Conversion, packed]{Name: "sound", Time: time.Min
 		return packed{}, refusal(err)
 	}
 	out, err := c.apply(f)
-	if err != nil {
-		return packed{}, err
-	}
-	pcm, err := binary.Append(nil, binary.NativeEndian, out.PCM)
-	return packed{pcm, out.Found, out.Wanted}, err
+	return packed{len(out.PCM), out.Found, out.Wanted, out.PCM}, err
 }}
 
 func init() { convertTask.ServeIfChild() }
