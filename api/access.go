@@ -74,7 +74,7 @@ func (s *server) admit(ctx huma.Context, next func(huma.Context)) {
 		if p.GetStatus() == http.StatusServiceUnavailable {
 			p = problem(http.StatusServiceUnavailable, "the token cannot be checked: %s, and this node has no copy of it that may be used; ask another node", errAway)
 		}
-		if internal {
+		if internal && ctx.Context().Err() == nil {
 			s.logger.Error("an API token could not be checked", "error", err)
 		}
 		if p.GetStatus() == http.StatusUnauthorized {

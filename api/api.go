@@ -112,6 +112,7 @@ func New(c Config) http.Handler {
 	if c.Workers == nil {
 		c.Workers = isolate.NewWorkers(c.Logger)
 	}
+	c.Store = tokensInTurn{c.Store, c.Database.logins}
 	router := chi.NewRouter()
 	router.Use(limit)
 	router.NotFound(func(w http.ResponseWriter, r *http.Request) {
@@ -124,7 +125,7 @@ func New(c Config) http.Handler {
 	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), turns: newTurns()}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
 	s.huma = humachi.New(router, document())
-	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive)
+	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callOuts, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users, s.tokens, s.people, s.sessions, s.links, s.provider, s.ownAccount,
 		s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings, s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,

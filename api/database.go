@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/store"
 )
 
 var (
@@ -29,6 +32,9 @@ const (
 type Database struct {
 	ping  func(context.Context) error
 	clock clockwork.Clock
+	// Requests of customers and checks of tokens take turns, so that a flood leaves connections to calls and to other customers.
+	queries *quota.Turns[store.CustomerID]
+	logins  *quota.Turns[string] // by the hash of the token
 
 	mu sync.Mutex
 	// there ends, by lost, when the database stops answering. When it is back, there is another.
@@ -40,7 +46,46 @@ type Database struct {
 func NewDatabase(ping func(context.Context) error, clock clockwork.Clock) *Database {
 	d := &Database{ping: ping, clock: clock}
 	d.there, d.lost = context.WithCancel(context.Background())
+	d.SetConnections(usualConnections)
 	return d
+}
+
+const usualConnections = 16
+
+// SetConnections tells how many queries the database takes at a time. One customer gets half of that. Call it before the first request.
+func (d *Database) SetConnections(n int) {
+	const many = 1 << 16 // the number of HTTP connections is the bound
+	half := max(n/2, 1)
+	d.queries = quota.NewTurns[store.CustomerID](quota.Limits{Running: many, RunningEach: half, WaitingEach: many, Processor: processorShare})
+	d.logins = quota.NewTurns[string](quota.Limits{Running: half, RunningEach: half, WaitingEach: many})
+}
+
+// hasTurn marks the context of a request that need not wait for another turn.
+type hasTurn struct{}
+
+// turn waits until the caller's customer may use a connection. The operator, and people who sign in, do not wait.
+func (d *Database) turn(ctx context.Context) (_ context.Context, done func(), err error) {
+	who := callerOf(ctx)
+	if who.role == "" || who.role == store.TokenOperator || ctx.Value(hasTurn{}) != nil {
+		return ctx, func() {}, nil
+	}
+	done, err = d.queries.Wait(ctx, who.scope.CustomerID)
+	return context.WithValue(ctx, hasTurn{}, true), done, err
+}
+
+// tokensInTurn is a store whose lookups of tokens take turns.
+type tokensInTurn struct {
+	Store
+	turns *quota.Turns[string]
+}
+
+func (t tokensInTurn) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
+	done, err := t.turns.Wait(ctx, hash)
+	if err != nil {
+		return store.APIToken{}, fmt.Errorf("wait to check the token: %w", err)
+	}
+	defer done()
+	return t.Store.TokenByHash(ctx, hash)
 }
 
 // Run looks after the database until ctx is done.
@@ -96,6 +141,11 @@ func ask[T any](ctx context.Context, d *Database, question func(context.Context)
 	if within.Err() != nil {
 		return answer, context.Cause(within)
 	}
+	within, done, err := d.turn(within)
+	if err != nil {
+		return answer, err
+	}
+	defer done()
 	answer, err = question(within)
 	if err != nil && errors.Is(context.Cause(within), errAway) {
 		return answer, errLost

@@ -61,7 +61,7 @@ func (s *server) receiveFile(ctx huma.Context, most int, next func(huma.Context)
 		return
 	}
 	deadline(time.Time{})
-	next(huma.WithValue(ctx, fileKey{}, file))
+	next(huma.WithValue(huma.WithValue(ctx, fileKey{}, file), hasTurn{}, true))
 }
 
 func readFile(r *http.Request, most int) ([]byte, huma.StatusError) {

@@ -54,6 +54,7 @@ const (
 	metaAccess    = "access"
 	metaStreaming = "streaming"
 	metaFile      = "file"
+	metaExport    = "export"
 )
 
 // endpoint is an operation as the files of the resources write it.
@@ -68,6 +69,7 @@ type endpoint struct {
 	errors       []int // besides those that every operation has
 	streaming    bool  // no limit of time
 	file         int   // the body is a file of so many octets at most, which uploaded returns; 0: it is JSON
+	export       bool  // it reads a whole table, in the customer's turn
 	entered      bool  // in the audit trail, although it changes nothing
 	// asks: the handler asks the database by ask, and knows what to do if that does not answer.
 	asks bool
@@ -94,7 +96,7 @@ func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) 
 		Security:     []map[string][]string{{"bearer": {}}},
 		MaxBodyBytes: maxBody + 1, BodyReadTimeout: -1, // receive has read it
 		RejectUnknownQueryParameters: true,
-		Metadata:                     map[string]any{metaAccess: e.access, metaStreaming: e.streaming, metaFile: e.file},
+		Metadata:                     map[string]any{metaAccess: e.access, metaStreaming: e.streaming, metaFile: e.file, metaExport: e.export},
 	}
 	if e.file > 0 {
 		op.RequestBody = fileBody()

@@ -178,7 +178,7 @@ func (s *server) spreadsheets() {
 		what := strings.ReplaceAll(k.kind, "-", " ")
 		register(s, endpoint{method: http.MethodGet, path: "/spreadsheets/" + k.kind, id: "export-" + k.kind, tag: "Spreadsheets",
 			summary: "Export " + what + " to a spreadsheet", doc: "What was exported can be changed in a spreadsheet, and imported.",
-			access: k.sees, streaming: true, asks: true}, s.exportSheet(k))
+			access: k.sees, streaming: true, export: true, asks: true}, s.exportSheet(k))
 		register(s, endpoint{method: http.MethodPost, path: "/spreadsheets/" + k.kind, id: "import-" + k.kind, tag: "Spreadsheets",
 			summary: "Add and change " + what + " by a spreadsheet",
 			doc: "Takes a workbook (xlsx) or CSV, whose first row names the columns. A line about what is there changes it, by the columns that the file has; any other adds one. " +

@@ -15,17 +15,45 @@ import (
 // turnTime is how long a request waits for its turn.
 const turnTime = 2 * time.Minute
 
-// turns bound the requests that take much memory or processor time. The operator counts as one more customer.
+// processorShare is how much of the node's processors one customer gets for its queries, and again for its uploads and
+// its exports. Its requests get twice that, with their queries.
+const processorShare = 1.0 / 16
+
+// turns bound the requests that take much memory or processor time.
 type turns struct {
+	requests  lane // of customers, other than the following and WebSockets
 	uploads   lane // from before the body is read until the answer is written
-	workbooks lane // while one is made
+	exports   lane // until the last row is written
+	workbooks lane // while one of usage records is made
 }
 
 func newTurns() turns {
 	return turns{
-		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64}),
+		requests:  newLane("requests", quota.Limits{Running: 512, RunningEach: 64, WaitingEach: requestsEach, Processor: 2 * processorShare}),
+		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64, Processor: processorShare}),
+		exports:   newLane("exports", quota.Limits{Running: 64, RunningEach: 2, WaitingEach: 64, Processor: processorShare}),
 		workbooks: newLane("workbooks", quota.Limits{Running: 2, RunningEach: 1, WaitingEach: 16}),
 	}
+}
+
+// takeTurn is the middleware that has a customer's requests and exports take turns.
+func (s *server) takeTurn(ctx huma.Context, next func(huma.Context)) {
+	role, about := callerOf(ctx.Context()).role, ctx.Operation().Metadata
+	export, _ := about[metaExport].(bool)
+	streaming, _ := about[metaStreaming].(bool)
+	if role != "" && role != store.TokenOperator && (export || !streaming) {
+		lane := s.turns.requests
+		if export {
+			lane = s.turns.exports
+		}
+		done, busy := lane.wait(ctx.Context())
+		if busy != nil {
+			s.refuse(ctx, busy)
+			return
+		}
+		defer done()
+	}
+	next(ctx)
 }
 
 // lane is the queue for one kind of request.

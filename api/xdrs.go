@@ -12,12 +12,14 @@ import (
 func (s *server) xdrs() {
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs", id: "list-xdrs", tag: "Usage records",
 		summary: "List usage records", access: seer}, s.listXDRs)
-	register(s, endpoint{method: http.MethodGet, path: "/xdrs/export", id: "export-xdrs", tag: "Usage records", streaming: true, asks: true, entered: true,
+	register(s, endpoint{method: http.MethodGet, path: "/xdrs/export", id: "export-xdrs", tag: "Usage records",
+		streaming: true, export: true, asks: true, entered: true,
 		summary: "Export usage records as CSV, JSON lines or a workbook",
 		doc: "One record in each line. If an export breaks off, ask again with after= the id of the last whole line. " +
 			"With order=arrived, do so whenever you want what is new since.",
 		access: seer}, s.exportXDRs)
-	register(s, endpoint{method: http.MethodGet, path: "/xdrs/corrections", id: "export-corrections", tag: "Usage records", streaming: true, asks: true, entered: true,
+	register(s, endpoint{method: http.MethodGet, path: "/xdrs/corrections", id: "export-corrections", tag: "Usage records",
+		streaming: true, export: true, asks: true, entered: true,
 		summary: "Export corrections of usage records as CSV, JSON lines or a workbook",
 		doc: "One correction in each line, with the id of its record, by when it reached the database. To get what is new, ask again with after= the " +
 			"id of the last whole line. What accounts were charged is the sum of the records' amount and the corrections' difference.",

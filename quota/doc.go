@@ -3,4 +3,6 @@
 //
 // A [Pool] counts things that are held, such as connections or bytes, and refuses at once.
 // [Turns] is for work that can wait: it runs a few jobs at a time and serves the customers in rotation.
+// It can also bound each customer's processor time. Priorities would not do for that: Go's runtime wakes the threads that mix
+// audio by way of its other threads, so audio is late whenever those fill the processors.
 package quota

@@ -3,9 +3,11 @@ package quota
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 func TestPoolKeepsRoomForOtherOwners(t *testing.T) {
@@ -83,5 +85,56 @@ func TestOneOwnerLeavesATurnFree(t *testing.T) {
 		if turns.running != 0 || len(turns.owners) != 0 || len(turns.rotation) != 0 {
 			t.Errorf("left over: %+v", turns)
 		}
+	})
+}
+
+func TestOwnerBeyondItsProcessorShareWaitsAndOthersDoNot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		// A millisecond of work takes a second of this share.
+		turns := NewTurns[string](Limits{Running: 1, RunningEach: 1, WaitingEach: 1, Processor: 0.001 / float64(runtime.NumCPU())})
+		job := func(owner string, work time.Duration) (waited time.Duration) {
+			asked := time.Now()
+			done, err := turns.Wait(t.Context(), owner)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer done()
+			for began := threadTime(); threadTime()-began < work; {
+			}
+			return time.Since(asked)
+		}
+		if waited := job("a", 20*time.Millisecond) + job("b", 0); waited != 0 {
+			t.Errorf("the first jobs of a and b have waited for %v", waited)
+		}
+		if waited := job("a", 0); waited != maxPause {
+			t.Errorf("after a long job, a has waited for %v", waited)
+		}
+		time.Sleep(grace + maxPause)
+		synctest.Wait()
+		if turns.mu.Lock(); len(turns.owners) != 0 {
+			t.Errorf("owners without a debt are remembered: %v", turns.owners)
+		}
+		turns.mu.Unlock()
+	})
+}
+
+func TestJobsOfOneOwnerBeginOneAfterTheOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		turns, asked := NewTurns[string](Limits{Running: 3, RunningEach: 3, WaitingEach: 3, Processor: 1}), time.Now()
+		began := make(chan time.Duration)
+		for range 3 {
+			go func() {
+				done, _ := turns.Wait(t.Context(), "a")
+				defer done()
+				began <- time.Since(asked)
+				time.Sleep(time.Second)
+			}()
+		}
+		for i := range time.Duration(3) {
+			if at := <-began; at != i*spacing {
+				t.Errorf("job %d began after %v", i, at)
+			}
+		}
+		time.Sleep(time.Minute)
 	})
 }

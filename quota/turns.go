@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 )
 
 // Limits are the bounds of [Turns].
@@ -11,6 +12,9 @@ type Limits struct {
 	Running     int // jobs at a time
 	RunningEach int // of one owner; below Running, one owner never delays another
 	WaitingEach int // jobs of one owner that wait for a turn
+	// Processor is the share of the node's processors that one owner's jobs may use in the long run, such as 0.1; 0: any.
+	// Beyond it, the owner's next job waits. A job must then end its turn in the goroutine that has waited for it.
+	Processor float64
 }
 
 // Turns lets a few jobs run at a time. A free turn goes to the owner that has waited longest
@@ -20,93 +24,142 @@ type Turns[Owner comparable] struct {
 
 	mu       sync.Mutex
 	running  int
-	owners   map[Owner]*queue
-	rotation []*queue // those with waiting jobs, next first
+	owners   map[Owner]*queue[Owner]
+	rotation []*queue[Owner] // those with waiting jobs, next first
 }
 
 // queue has the jobs of one owner.
-type queue struct {
+type queue[Owner comparable] struct {
+	owner   Owner
 	running int
-	waiting []chan struct{} // each is closed when its turn has come
+	waiting []*job
+	account processorAccount
+	timer   *time.Timer // for the end of the owner's pause, or of its debt
+}
+
+type job struct {
+	turn    chan struct{} // closed when it has come
+	granted bool
 }
 
 // NewTurns returns turns with these limits.
 func NewTurns[Owner comparable](l Limits) *Turns[Owner] {
-	return &Turns[Owner]{limits: l, owners: map[Owner]*queue{}}
+	return &Turns[Owner]{limits: l, owners: map[Owner]*queue[Owner]{}}
 }
 
 // Wait blocks until it is the owner's turn, which lasts until done is called. Calling done again has no effect.
 // It returns [ErrShare] at once if too many jobs of the owner wait already, and ctx's error if ctx ends first.
 func (t *Turns[Owner]) Wait(ctx context.Context, owner Owner) (done func(), err error) {
-	turn, err := t.enqueue(owner)
+	q, j, err := t.enqueue(owner)
 	if err != nil {
 		return nil, err
 	}
 	select {
-	case <-turn:
-		return sync.OnceFunc(func() { t.leave(owner, turn) }), nil
+	case <-j.turn:
 	case <-ctx.Done():
-		t.leave(owner, turn)
+		t.leave(q, j, 0)
 		return nil, context.Cause(ctx)
 	}
+	used := func() time.Duration { return 0 }
+	if t.limits.Processor > 0 {
+		used = measure()
+	}
+	return sync.OnceFunc(func() { t.leave(q, j, used()) }), nil
 }
 
-func (t *Turns[Owner]) enqueue(owner Owner) (chan struct{}, error) {
+func (t *Turns[Owner]) enqueue(owner Owner) (*queue[Owner], *job, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	q := t.owners[owner]
 	if q == nil {
-		q = &queue{}
+		q = &queue[Owner]{owner: owner}
 	}
-	mustWait := t.running == t.limits.Running || q.running == t.limits.RunningEach
-	if mustWait && len(q.waiting) >= t.limits.WaitingEach {
-		return nil, ErrShare
+	if len(q.waiting) >= t.limits.WaitingEach && (t.running == t.limits.Running || !t.mayRun(q)) {
+		return nil, nil, ErrShare
 	}
 	t.owners[owner] = q
 	if len(q.waiting) == 0 {
 		t.rotation = append(t.rotation, q)
 	}
-	turn := make(chan struct{})
-	q.waiting = append(q.waiting, turn)
-	t.grant()
-	return turn, nil
+	j := &job{turn: make(chan struct{})}
+	q.waiting = append(q.waiting, j)
+	t.review(q)
+	return q, j, nil
 }
 
 // leave ends a job, whether it runs or still waits.
-func (t *Turns[Owner]) leave(owner Owner, turn chan struct{}) {
+func (t *Turns[Owner]) leave(q *queue[Owner], j *job, used time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	q := t.owners[owner]
-	if at := slices.Index(q.waiting, turn); at >= 0 {
-		q.waiting = slices.Delete(q.waiting, at, at+1)
-	} else {
+	if j.granted {
 		q.running--
 		t.running--
+	} else if q.waiting = remove(q.waiting, j); len(q.waiting) == 0 {
+		t.rotation = remove(t.rotation, q)
 	}
-	if len(q.waiting) == 0 {
-		t.rotation = slices.DeleteFunc(t.rotation, func(other *queue) bool { return other == q })
-		if q.running == 0 {
-			delete(t.owners, owner)
-		}
+	if used > 0 {
+		q.account.charge(used, t.limits.Processor, time.Now())
 	}
-	t.grant()
+	t.review(q)
 }
 
-// grant gives the free turns away.
-func (t *Turns[Owner]) grant() {
+func remove[T comparable](list []T, element T) []T {
+	at := slices.Index(list, element)
+	return slices.Delete(list, at, at+1)
+}
+
+// review gives the free turns away after a change of q.
+func (t *Turns[Owner]) review(q *queue[Owner]) {
+	t.watch(q) // before the grants, so that a pause cannot end unnoticed in between
 	for t.running < t.limits.Running {
-		at := slices.IndexFunc(t.rotation, func(q *queue) bool { return q.running < t.limits.RunningEach })
+		at := slices.IndexFunc(t.rotation, t.mayRun)
 		if at < 0 {
 			return
 		}
-		q := t.rotation[at]
-		close(q.waiting[0])
-		q.waiting = q.waiting[1:]
-		q.running++
+		next := t.rotation[at]
+		j := next.waiting[0]
+		j.granted, next.waiting, next.account.began = true, next.waiting[1:], time.Now()
+		close(j.turn)
+		next.running++
 		t.running++
-		t.rotation = slices.Delete(t.rotation, at, at+1)
-		if len(q.waiting) > 0 {
-			t.rotation = append(t.rotation, q)
+		if t.rotation = slices.Delete(t.rotation, at, at+1); len(next.waiting) > 0 {
+			t.rotation = append(t.rotation, next)
+			t.watch(next)
 		}
+	}
+}
+
+func (t *Turns[Owner]) mayRun(q *queue[Owner]) bool {
+	return q.running < t.limits.RunningEach && t.pause(q) == 0
+}
+
+func (t *Turns[Owner]) pause(q *queue[Owner]) time.Duration {
+	if t.limits.Processor == 0 {
+		return 0
+	}
+	return q.account.pause(q.running, time.Now())
+}
+
+// watch has q reviewed when its pause ends. An owner without jobs is forgotten when it has no debt.
+func (t *Turns[Owner]) watch(q *queue[Owner]) {
+	if q.timer != nil {
+		q.timer.Stop()
+	}
+	var after time.Duration
+	if len(q.waiting) > 0 {
+		after = t.pause(q)
+	} else if q.running == 0 {
+		if after = q.account.debt(time.Now()); after == 0 {
+			delete(t.owners, q.owner)
+		}
+	}
+	if after > 0 {
+		q.timer = time.AfterFunc(after, func() {
+			t.mu.Lock()
+			defer t.mu.Unlock()
+			if t.owners[q.owner] == q {
+				t.review(q)
+			}
+		})
 	}
 }

@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// A message above mediumMessage waits for a turn before it is decoded, and one above largeMessage before its rest is read.
+	// A message waits for a turn before it is decoded, unless it is a plain frame of audio: binary, or Twilio's up to mediumMessage.
+	// One above largeMessage waits before its rest is read.
 	mediumMessage, largeMessage = 8 << 10, 1 << 20
 	// A node buffers so many bytes of audio that applications have sent ahead, and so many for one customer.
 	nodeBuffer, customerBuffer = 512 << 20, 128 << 20
@@ -29,8 +30,8 @@ type Intake struct {
 func NewIntake(workers *isolate.Workers) *Intake {
 	const streams = 1 << 20 // each has one message waiting at most, and the number of connections bounds them
 	return &Intake{workers: workers, buffers: quota.NewPool[store.CustomerID](nodeBuffer, customerBuffer),
-		medium: quota.NewTurns[store.CustomerID](quota.Limits{Running: 2, RunningEach: 1, WaitingEach: streams}),
-		large:  quota.NewTurns[store.CustomerID](quota.Limits{Running: 8, RunningEach: 1, WaitingEach: streams})}
+		medium: quota.NewTurns[store.CustomerID](quota.Limits{Running: 2, RunningEach: 1, WaitingEach: streams, Processor: 1.0 / 16}),
+		large:  quota.NewTurns[store.CustomerID](quota.Limits{Running: 8, RunningEach: 1, WaitingEach: streams, Processor: 1.0 / 16})}
 }
 
 // Share is one customer's part of an Intake.
@@ -69,6 +70,7 @@ func (p *pace) delay(bytes int, now time.Time) time.Duration {
 }
 
 // receive reads the next message of the application and carries it out, in the customer's turn.
+// size is that of the message or of its decoded audio, whichever is larger.
 func (s *Stream) receive(ctx context.Context) (size int, err error) {
 	var done func()
 	defer func() {
@@ -80,11 +82,13 @@ func (s *Stream) receive(ctx context.Context) (size int, err error) {
 		done, err = s.share.intake.large.Wait(ctx, s.share.customer)
 		return err
 	})
-	if err == nil && done == nil && text && len(bytes) > mediumMessage {
+	if err == nil && done == nil && text && (len(bytes) > mediumMessage || s.want.Format != "twilio") {
 		done, err = s.share.intake.medium.Wait(ctx, s.share.customer)
 	}
 	if err != nil {
 		return 0, err
 	}
-	return len(bytes), s.format.take(ctx, message{bytes, text})
+	before := s.back.added
+	err = s.format.take(ctx, message{bytes, text})
+	return max(len(bytes), 2*(s.back.added-before)), err
 }

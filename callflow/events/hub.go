@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"hash/fnv"
 	"maps"
+	"runtime"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -60,9 +61,11 @@ type Hub struct {
 	wanted  atomic.Bool // somebody has asked for events, at any time
 	outbox  outbox
 	places  *quota.Pool[store.CustomerID] // of customers' readers
-	open    context.Context
-	shut    context.CancelFunc
-	tasks   sync.WaitGroup
+	// Each event wakes all readers. They take turns, or they would fill every processor for a moment and delay the audio.
+	turns *quota.Turns[store.CustomerID]
+	open  context.Context
+	shut  context.CancelFunc
+	tasks sync.WaitGroup
 
 	mu       sync.Mutex
 	others   map[string]*log
@@ -75,7 +78,8 @@ type Hub struct {
 func New(c Config) *Hub {
 	h := &Hub{config: c, began: c.Clock.Now().Truncate(time.Microsecond), own: &log{keep: cmp.Or(c.Keep, DefaultKeep)},
 		outbox: newOutbox(), places: quota.NewPool[store.CustomerID](customerReaders, readersEach), others: map[string]*log{},
-		changed: make(chan struct{}), readers: map[*reader]bool{}, speakers: map[store.CustomerID]time.Time{}}
+		changed: make(chan struct{}), readers: map[*reader]bool{}, speakers: map[store.CustomerID]time.Time{},
+		turns: quota.NewTurns[store.CustomerID](quota.Limits{Running: max(runtime.NumCPU()/2, 2), RunningEach: 1, WaitingEach: MaxReaders})}
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h
 }

@@ -33,12 +33,13 @@ var (
 
 // reader is who follows the stream.
 type reader struct {
-	hub    *Hub
-	filter Filter
-	cursor Cursor
-	ear    Ear
-	told   time.Time
-	doubts map[string]time.Time // since when it has been looking for missing events of a site
+	endTurn func() // may be called more than once
+	hub     *Hub
+	filter  Filter
+	cursor  Cursor
+	ear     Ear
+	told    time.Time
+	doubts  map[string]time.Time // since when it has been looking for missing events of a site
 }
 
 // Ear is where a reader's messages go.
@@ -66,6 +67,9 @@ func (h *Hub) Read(ctx context.Context, f Filter, from Cursor, ear Ear, allowed 
 	defer look.Stop()
 	for err = r.say(TypeReady, nil); err == nil; {
 		if err := allowed(); err != nil {
+			return err
+		}
+		if r.endTurn, err = h.turns.Wait(ctx, f.Customer); err != nil {
 			return err
 		}
 		more := h.next()
@@ -143,10 +147,12 @@ func (h *Hub) logs() map[string]*log {
 
 // catchUp tells a page of each site, and says whether there may be more.
 func (r *reader) catchUp() (behind bool, err error) {
+	defer r.endTurn()
 	for site, l := range r.hub.logs() {
 		ask := Ask{Place: r.cursor.places[site], Since: r.cursor.since, Customer: r.filter.Customer}
 		page, borrowed := l.read(ask), false
 		if !page.Gap.IsZero() {
+			r.endTurn()
 			if page, borrowed = r.seek(site, ask, page); !borrowed {
 				continue
 			}
@@ -199,6 +205,7 @@ func (r *reader) tellPage(site string, page Page) error {
 	if len(messages) == 0 {
 		return nil
 	}
+	defer time.AfterFunc(time.Millisecond, r.endTurn).Stop() // a socket that takes nothing keeps no other reader waiting
 	r.told = r.hub.config.Clock.Now()
 	return r.ear.WriteText(messages...)
 }

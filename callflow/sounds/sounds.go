@@ -64,7 +64,7 @@ type Library struct {
 // New makes an empty one.
 func New(c Config) *Library {
 	return &Library{config: c, cache: newCache(), playing: newPlaying(),
-		turns:      quota.NewTurns[store.CustomerID](quota.Limits{Running: 32, RunningEach: 4, WaitingEach: maxWaiting}),
+		turns:      quota.NewTurns[store.CustomerID](quota.Limits{Running: 32, RunningEach: 4, WaitingEach: maxWaiting, Processor: 1.0 / 8}),
 		largeTurns: quota.NewTurns[store.CustomerID](quota.Limits{Running: 4, RunningEach: 1, WaitingEach: maxWaiting})}
 }
 

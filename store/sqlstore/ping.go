@@ -51,3 +51,6 @@ func (s *spares) ping(ctx context.Context) error {
 	s.ready = append(s.ready, c)
 	return nil
 }
+
+// Connections is how many queries the store runs at a time.
+func (s *Store) Connections() int { return s.read.Stats().MaxOpenConnections }
