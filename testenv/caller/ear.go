@@ -52,6 +52,9 @@ func (e *ear) take(at time.Time, from netip.AddrPort, ssrc uint32, audio []int16
 		e.pending = e.pending[:0]
 		clear(e.open)
 	}
+	if !e.last.IsZero() && at.Sub(e.last) >= 2*frame {
+		add(&e.heard.Pauses, Gap{e.last, at}, &e.heard.Dropped)
+	}
 	e.last = at
 	e.heard.Packets++
 	if len(e.pending) == 0 {
@@ -96,7 +99,7 @@ func (e *ear) listen(audio []int16) {
 // timeline is what was heard until now; a gap that goes on ends now.
 func (e *ear) timeline(now time.Time) Timeline {
 	t := e.heard
-	t.Heard, t.Gaps = slices.Clone(t.Heard), slices.Clone(t.Gaps)
+	t.Heard, t.Gaps, t.Pauses = slices.Clone(t.Heard), slices.Clone(t.Gaps), slices.Clone(t.Pauses)
 	t.Sources, t.Events = slices.Clone(t.Sources), slices.Clone(t.Events)
 	if !e.last.IsZero() && now.Sub(e.last) >= gapFrom {
 		t.Gaps = append(t.Gaps, Gap{e.last.Add(frame), now})

@@ -38,6 +38,8 @@ type Timeline struct {
 	Sources []Source
 	Events  []Event
 	Packets int // of audio
+	// Pauses are the times between two packets from 40 ms on, which are mostly too short for a Gap.
+	Pauses  []Gap
 	Dropped int // entries that were too many
 }
 
