@@ -50,7 +50,7 @@ func NewDatabase(ping func(context.Context) error, clock clockwork.Clock) *Datab
 	return d
 }
 
-const usualConnections = 16
+const usualConnections = 32
 
 // SetConnections tells how many queries the database takes at a time. One customer gets half of that. Call it before the first request.
 func (d *Database) SetConnections(n int) {
