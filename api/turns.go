@@ -29,7 +29,8 @@ type turns struct {
 
 func newTurns() turns {
 	return turns{
-		requests:  newLane("requests", quota.Limits{Running: 512, RunningEach: 64, WaitingEach: requestsEach, Processor: 2 * processorShare}),
+		requests: newLane("requests", quota.Limits{
+			Running: customerRequests, RunningEach: 64, WaitingEach: requestsEach, Processor: 2 * processorShare}),
 		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64, Processor: processorShare}),
 		exports:   newLane("exports", quota.Limits{Running: 64, RunningEach: 2, WaitingEach: 64, Processor: processorShare}),
 		workbooks: newLane("workbooks", quota.Limits{Running: 2, RunningEach: 1, WaitingEach: 16}),

@@ -183,7 +183,7 @@ func (d *driver) Mistake(err error) {
 	d.c.engine.config.Events.Emit(store.EventApplicationError, aboutCall(live), events.Mistake{CallID: live.ID, ApplicationID: live.Application, Error: text})
 	d.c.leg.Do(func() {
 		d.c.step("program", failed, strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), ""))
-		d.c.log().Info("a program has made a mistake", "application", live.Application, "error", text)
+		d.c.log().Info("application error", "application", live.Application, "error", text)
 		d.c.flush()
 	})
 }

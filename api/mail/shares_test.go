@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/smtp"
 )
 
-// While the mail server is away, one customer takes neither the others' room nor their turn.
+// While the mail server is down, one customer takes neither the others' room nor their turn.
 func TestACustomerHasAShareOfTheQueue(t *testing.T) {
 	m := mailer(t, smtp.New(t), clockwork.NewFakeClock())
 	a, b, forgotten := Sender{Customer: "a"}, Sender{Customer: "b"}, Sender{Customer: "a", SignIn: true}

@@ -18,8 +18,11 @@ func accountsCommand() *cobra.Command {
 its ledger, whose entries are never changed. An account is given by its id or name.`,
 		func(c *connection) []*cobra.Command {
 			one := thing[v1.Account]{group: "accounts", one: "account"}
-			return append(spreadsheets(c, "accounts", "accounts", "accounts", "  name,customer,tariff,credit limit,balance\n  acme-1,Acme,Standard,50.00,120.00\n\n"+
-				"A balance is the first ledger entry of a new account. It never changes an account that exists."), listAccounts(c), one.show(c), addAccount(c), limitAccount(c), one.remove(c, `An account that has money, or calls that go on, is not removed, nor one that has rooms, SIP users,
+			return append(spreadsheets(c, "accounts", "accounts", "accounts",
+				"  name,customer,tariff,credit limit,balance\n  acme-1,Acme,Standard,50.00,120.00\n\n"+
+					"A balance is the first ledger entry of a new account. It never changes an account that exists."),
+				listAccounts(c), one.show(c), addAccount(c), limitAccount(c),
+				one.remove(c, `An account that has money, or calls that go on, is not removed, nor one that has rooms, SIP users,
 numbers or callbacks. Its ledger and its usage records stay, with its name.`), one.restore(c), ledger(c),
 
 				entryCommand(c, "top-up", "top-ups", "Add money", `conclave accounts top-up conf1234 50.00 --reason "invoice 2026-0017"`),
