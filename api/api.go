@@ -50,6 +50,9 @@ type Config struct {
 	Files  Files
 	// Workers parse customers' files; nil: the API has its own.
 	Workers *isolate.Workers
+	// ProcessorShare is the part of the node's processors for one customer's uploads, and again for its exports.
+	// Its other requests get twice that. nil: no limit.
+	ProcessorShare quota.ProcessorShare
 	// Trunks know the carriers for a number.
 	Trunks   *trunk.Book
 	Carriers *trunk.Desk
@@ -122,7 +125,7 @@ func New(c Config) http.Handler {
 		writeProblem(w, problem(http.StatusMethodNotAllowed, "%s does not take %s; %s/openapi.json tells what it takes", short(r.URL.Path, maxQuoted), short(r.Method, maxQuoted), prefix))
 	})
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI())
-	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), turns: newTurns()}
+	s := &server{Config: c, logger: c.Logger, passwords: password.NewDesk(), turns: newTurns(c.ProcessorShare)}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
 	s.huma = humachi.New(router, document())
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)

@@ -46,17 +46,18 @@ type Database struct {
 func NewDatabase(ping func(context.Context) error, clock clockwork.Clock) *Database {
 	d := &Database{ping: ping, clock: clock}
 	d.there, d.lost = context.WithCancel(context.Background())
-	d.SetConnections(usualConnections)
+	d.SetShares(usualConnections, nil)
 	return d
 }
 
 const usualConnections = 32
 
-// SetConnections tells how many queries the database takes at a time. One customer gets half of that. Call it before the first request.
-func (d *Database) SetConnections(n int) {
+// SetShares gives each customer half of the database's connections, and a share of the node's processors for its queries.
+// Call it before the first request.
+func (d *Database) SetShares(connections int, processor quota.ProcessorShare) {
 	const many = 1 << 16 // the number of HTTP connections is the bound
-	half := max(n/2, 1)
-	d.queries = quota.NewTurns[store.CustomerID](quota.Limits{Running: many, RunningEach: half, WaitingEach: many, Processor: processorShare})
+	half := max(connections/2, 1)
+	d.queries = quota.NewTurns[store.CustomerID](quota.Limits{Running: many, RunningEach: half, WaitingEach: many, Processor: processor})
 	d.logins = quota.NewTurns[string](quota.Limits{Running: half, RunningEach: half, WaitingEach: many})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // fileTime is how long a file may take to arrive, once its turn has come.
@@ -48,7 +49,11 @@ func (s *server) receiveFile(ctx huma.Context, most int, next func(huma.Context)
 		return
 	}
 	deadline(time.Time{})
-	done, busy := s.turns.uploads.wait(ctx.Context())
+	uploads := s.turns.uploads
+	if callerOf(ctx.Context()).role == store.TokenOperator {
+		uploads = s.turns.operator
+	}
+	done, busy := uploads.wait(ctx.Context())
 	if busy != nil {
 		refuseUnread(busy)
 		return

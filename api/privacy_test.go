@@ -52,7 +52,7 @@ func TestAPasswordDoesNotBecomeAnOperators(t *testing.T) {
 	for _, c := range []struct {
 		change string
 		status int
-	}{{`{"role":"readonly"}`, http.StatusCreated}, {`{"role":"operator"}`, http.StatusUnauthorized}} {
+	}{{`{"role":"readonly"}`, http.StatusOK}, {`{"role":"operator"}`, http.StatusUnauthorized}} {
 		f.answers(http.StatusOK, "operator", http.MethodPatch, "/people/"+string(f.one.person.ID), c.change)
 		if status, text := (&tab{f: f}).signIn(f.one.person.Email, annsPassword); status != c.status {
 			t.Errorf("after %s: %d %s", c.change, status, text)
@@ -192,18 +192,30 @@ func (h heldStore) Room(context.Context, store.Scope, store.RoomID) (store.Room,
 
 func TestACustomerHasAShareOfTheOpenRequests(t *testing.T) {
 	f := newFixture(t, false)
-	held := heldStore{f.config.Store, make(chan struct{}), make(chan struct{})}
+	held := heldStore{f.config.Store, make(chan struct{}, requestsEach), make(chan struct{})}
 	f.config.Store, f.config.Logger = held, hclog.NewNullLogger()
 	f.server = httptest.NewServer(New(f.config))
 	defer f.server.Close()
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	defer close(held.release)
-	for range requestsEach {
-		requests.Go(func() { f.ask("reader", http.MethodGet, prefix+"/rooms/"+string(f.one.room.ID), "") })
+	statuses := make(chan int, requestsEach+1)
+	for range cap(statuses) {
+		requests.Go(func() {
+			status, _ := f.ask("reader", http.MethodGet, prefix+"/rooms/"+string(f.one.room.ID), "")
+			statuses <- status
+		})
+	}
+	if first := <-statuses; first != http.StatusTooManyRequests {
+		t.Errorf("the request beyond the share gets %d", first)
+	}
+	for range usualConnections / 2 {
 		<-held.entered
 	}
 	f.answers(http.StatusTooManyRequests, "customer", http.MethodGet, "/session", "")
-	f.answers(http.StatusOK, "other", http.MethodGet, "/session", "")
+	f.answers(http.StatusOK, "other", http.MethodGet, "/rooms", "")
+	if more := len(held.entered); more > 0 {
+		t.Errorf("the customer has %d queries more than half of the database's connections", more)
+	}
 	f.answers(http.StatusOK, "operator", http.MethodGet, "/session", "")
 }

@@ -15,24 +15,22 @@ import (
 // turnTime is how long a request waits for its turn.
 const turnTime = 2 * time.Minute
 
-// processorShare is how much of the node's processors one customer gets for its queries, and again for its uploads and
-// its exports. Its requests get twice that, with their queries.
-const processorShare = 1.0 / 16
-
 // turns bound the requests that take much memory or processor time.
 type turns struct {
 	requests  lane // of customers, other than the following and WebSockets
 	uploads   lane // from before the body is read until the answer is written
+	operator  lane // its uploads
 	exports   lane // until the last row is written
 	workbooks lane // while one of usage records is made
 }
 
-func newTurns() turns {
+func newTurns(processor quota.ProcessorShare) turns {
 	return turns{
 		requests: newLane("requests", quota.Limits{
-			Running: customerRequests, RunningEach: 64, WaitingEach: requestsEach, Processor: 2 * processorShare}),
-		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64, Processor: processorShare}),
-		exports:   newLane("exports", quota.Limits{Running: 64, RunningEach: 2, WaitingEach: 64, Processor: processorShare}),
+			Running: customerRequests, RunningEach: 64, WaitingEach: requestsEach, Processor: processor.Twice()}),
+		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64, Processor: processor}),
+		operator:  newLane("uploads and imports", quota.Limits{Running: 1, RunningEach: 1, WaitingEach: 64}),
+		exports:   newLane("exports", quota.Limits{Running: 64, RunningEach: 2, WaitingEach: 64, Processor: processor}),
 		workbooks: newLane("workbooks", quota.Limits{Running: 2, RunningEach: 1, WaitingEach: 16}),
 	}
 }

@@ -85,6 +85,7 @@ func (t Task[Options, Result]) ServeIfChild() {
 	if os.Getenv(taskVariable) != t.Name {
 		return
 	}
+	_ = os.WriteFile("/proc/self/comm", []byte("conclave-parse"), 0) // for top, which would show "exe"
 	if err := t.serve(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

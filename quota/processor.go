@@ -17,14 +17,43 @@ const (
 	spacing = 2 * time.Millisecond
 )
 
+// ProcessorShare returns the part of the node's processors that one owner may use in the long run, such as 0.1.
+// While it returns 0, and if it is nil, there is no limit.
+type ProcessorShare func() float64
+
+func (s ProcessorShare) now() float64 {
+	if s == nil {
+		return 0
+	}
+	return s()
+}
+
+// Twice is a share of double the size.
+func (s ProcessorShare) Twice() ProcessorShare { return func() float64 { return 2 * s.now() } }
+
+// measure begins to count the processor time of this goroutine, which must call stop. That returns for how long the share
+// has to pay for it. Only a thread has such a clock, so the goroutine keeps its thread until then.
+// Time spent waiting, as for a distant database, does not count.
+func (s ProcessorShare) measure() (stop func() time.Duration) {
+	processors := s.now() * float64(runtime.NumCPU())
+	if processors == 0 {
+		return func() time.Duration { return 0 }
+	}
+	runtime.LockOSThread()
+	began := threadTime()
+	return func() time.Duration {
+		defer runtime.UnlockOSThread()
+		return time.Duration(float64(threadTime()-began) / processors)
+	}
+}
+
 // processorAccount has an owner's debt of processor time, which its share pays off. The zero value has none.
 type processorAccount struct {
 	paid  time.Time // when the debt is paid off
 	began time.Time // the last job
 }
 
-func (a *processorAccount) charge(used time.Duration, share float64, now time.Time) {
-	cost := time.Duration(float64(used) / (share * float64(runtime.NumCPU())))
+func (a *processorAccount) charge(cost time.Duration, now time.Time) {
 	a.paid = now.Add(min(a.debt(now)+cost, grace+maxPause))
 }
 
@@ -38,17 +67,6 @@ func (a *processorAccount) pause(running int, now time.Time) time.Duration {
 		pause = max(pause, a.began.Add(spacing).Sub(now))
 	}
 	return pause
-}
-
-// measure begins to count the processor time of this goroutine, which must call stop. Only a thread has such a clock,
-// so the goroutine keeps its thread until then. Time spent waiting, as for a distant database, does not count.
-func measure() (stop func() time.Duration) {
-	runtime.LockOSThread()
-	began := threadTime()
-	return func() time.Duration {
-		defer runtime.UnlockOSThread()
-		return threadTime() - began
-	}
 }
 
 func threadTime() time.Duration {

@@ -91,7 +91,8 @@ func TestOneOwnerLeavesATurnFree(t *testing.T) {
 func TestOwnerBeyondItsProcessorShareWaitsAndOthersDoNot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		// A millisecond of work takes a second of this share.
-		turns := NewTurns[string](Limits{Running: 1, RunningEach: 1, WaitingEach: 1, Processor: 0.001 / float64(runtime.NumCPU())})
+		share := 0.001 / float64(runtime.NumCPU())
+		turns := NewTurns[string](Limits{Running: 1, RunningEach: 1, WaitingEach: 1, Processor: func() float64 { return share }})
 		job := func(owner string, work time.Duration) (waited time.Duration) {
 			asked := time.Now()
 			done, err := turns.Wait(t.Context(), owner)
@@ -109,6 +110,10 @@ func TestOwnerBeyondItsProcessorShareWaitsAndOthersDoNot(t *testing.T) {
 		if waited := job("a", 0); waited != maxPause {
 			t.Errorf("after a long job, a has waited for %v", waited)
 		}
+		share = 0
+		if waited := job("a", 20*time.Millisecond) + job("a", 0); waited != 0 {
+			t.Errorf("without a limit, a has waited for %v", waited)
+		}
 		time.Sleep(grace + maxPause)
 		synctest.Wait()
 		if turns.mu.Lock(); len(turns.owners) != 0 {
@@ -120,7 +125,8 @@ func TestOwnerBeyondItsProcessorShareWaitsAndOthersDoNot(t *testing.T) {
 
 func TestJobsOfOneOwnerBeginOneAfterTheOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		turns, asked := NewTurns[string](Limits{Running: 3, RunningEach: 3, WaitingEach: 3, Processor: 1}), time.Now()
+		turns := NewTurns[string](Limits{Running: 3, RunningEach: 3, WaitingEach: 3, Processor: func() float64 { return 1 }})
+		asked := time.Now()
 		began := make(chan time.Duration)
 		for range 3 {
 			go func() {

@@ -12,9 +12,9 @@ type Limits struct {
 	Running     int // jobs at a time
 	RunningEach int // of one owner; below Running, one owner never delays another
 	WaitingEach int // jobs of one owner that wait for a turn
-	// Processor is the share of the node's processors that one owner's jobs may use in the long run, such as 0.1; 0: any.
-	// Beyond it, the owner's next job waits. A job must then end its turn in the goroutine that has waited for it.
-	Processor float64
+	// Processor bounds the processor time of one owner's jobs: beyond it, the next one waits.
+	// Unless it is nil, a job must end its turn in the goroutine that has waited for it.
+	Processor ProcessorShare
 }
 
 // Turns lets a few jobs run at a time. A free turn goes to the owner that has waited longest
@@ -60,11 +60,8 @@ func (t *Turns[Owner]) Wait(ctx context.Context, owner Owner) (done func(), err 
 		t.leave(q, j, 0)
 		return nil, context.Cause(ctx)
 	}
-	used := func() time.Duration { return 0 }
-	if t.limits.Processor > 0 {
-		used = measure()
-	}
-	return sync.OnceFunc(func() { t.leave(q, j, used()) }), nil
+	cost := t.limits.Processor.measure()
+	return sync.OnceFunc(func() { t.leave(q, j, cost()) }), nil
 }
 
 func (t *Turns[Owner]) enqueue(owner Owner) (*queue[Owner], *job, error) {
@@ -88,7 +85,7 @@ func (t *Turns[Owner]) enqueue(owner Owner) (*queue[Owner], *job, error) {
 }
 
 // leave ends a job, whether it runs or still waits.
-func (t *Turns[Owner]) leave(q *queue[Owner], j *job, used time.Duration) {
+func (t *Turns[Owner]) leave(q *queue[Owner], j *job, cost time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if j.granted {
@@ -97,9 +94,7 @@ func (t *Turns[Owner]) leave(q *queue[Owner], j *job, used time.Duration) {
 	} else if q.waiting = remove(q.waiting, j); len(q.waiting) == 0 {
 		t.rotation = remove(t.rotation, q)
 	}
-	if used > 0 {
-		q.account.charge(used, t.limits.Processor, time.Now())
-	}
+	q.account.charge(cost, time.Now())
 	t.review(q)
 }
 
@@ -134,7 +129,7 @@ func (t *Turns[Owner]) mayRun(q *queue[Owner]) bool {
 }
 
 func (t *Turns[Owner]) pause(q *queue[Owner]) time.Duration {
-	if t.limits.Processor == 0 {
+	if t.limits.Processor.now() == 0 {
 		return 0
 	}
 	return q.account.pause(q.running, time.Now())

@@ -26,12 +26,13 @@ type Intake struct {
 	buffers       *quota.Pool[store.CustomerID]
 }
 
-// NewIntake returns one that decodes long sounds by these workers.
-func NewIntake(workers *isolate.Workers) *Intake {
+// NewIntake returns one that decodes long sounds by these workers. processor is the part of the node's processors
+// for one customer's medium messages, and again for its large ones.
+func NewIntake(workers *isolate.Workers, processor quota.ProcessorShare) *Intake {
 	const streams = 1 << 20 // each has one message waiting at most, and the number of connections bounds them
 	return &Intake{workers: workers, buffers: quota.NewPool[store.CustomerID](nodeBuffer, customerBuffer),
-		medium: quota.NewTurns[store.CustomerID](quota.Limits{Running: 2, RunningEach: 1, WaitingEach: streams, Processor: 1.0 / 16}),
-		large:  quota.NewTurns[store.CustomerID](quota.Limits{Running: 8, RunningEach: 1, WaitingEach: streams, Processor: 1.0 / 16})}
+		medium: quota.NewTurns[store.CustomerID](quota.Limits{Running: 2, RunningEach: 1, WaitingEach: streams, Processor: processor}),
+		large:  quota.NewTurns[store.CustomerID](quota.Limits{Running: 8, RunningEach: 1, WaitingEach: streams, Processor: processor})}
 }
 
 // Share is one customer's part of an Intake.

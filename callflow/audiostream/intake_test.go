@@ -52,7 +52,7 @@ func playAudio(rate int, length time.Duration) object {
 }
 
 func TestLimitsOfAStream(t *testing.T) {
-	intake := NewIntake(isolate.NewWorkers(hclog.NewNullLogger()))
+	intake := NewIntake(isolate.NewWorkers(hclog.NewNullLogger()), nil)
 	if _, err := intake.buffers.Take("greedy", customerBuffer); err != nil {
 		t.Fatal(err)
 	}

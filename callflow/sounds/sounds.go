@@ -12,7 +12,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
-	"golang.org/x/sync/singleflight"
 
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/isolate"
@@ -27,8 +26,8 @@ const (
 	// smallFile holds a minute of speech.
 	smallFile = 3 << 20
 	longest   = 10 * time.Minute
-	// getTime bounds waiting for a turn and fetching a file, or having a text spoken. decodeTime is added for its conversion.
-	getTime, decodeTime = 15 * time.Second, 45 * time.Second
+	// getTime bounds waiting for a turn and fetching a file, or having a text spoken. loadTime bounds that with its conversion.
+	getTime, loadTime = 15 * time.Second, time.Minute
 	// fileTime is how long a file is taken to stay the same.
 	fileTime = 5 * time.Minute
 	// maxWaiting sounds of one customer may wait for a turn.
@@ -37,6 +36,7 @@ const (
 
 var (
 	errTooLarge = fmt.Errorf("it is larger than the limit of %d MiB", maxFile>>20)
+	errSlow     = fmt.Errorf("it has not come within %v", getTime)
 	errBusy     = errors.New("too many of this customer's sounds are being made or fetched at once")
 )
 
@@ -46,14 +46,16 @@ type Config struct {
 	Client  *http.Client
 	Speech  Speech
 	Workers *isolate.Workers
-	Clock   clockwork.Clock
-	Logger  hclog.Logger
+	// ProcessorShare is the part of the node's processors for getting one customer's sounds.
+	ProcessorShare quota.ProcessorShare
+	Clock          clockwork.Clock
+	Logger         hclog.Logger
 }
 
 // Library has sounds. It is safe for concurrent use.
 type Library struct {
 	config  Config
-	getting singleflight.Group
+	loading flights
 	// A sound has one of the turns until it is decoded, so that a customer's slow server holds up no other customer.
 	// A large file needs one of largeTurns too, which bounds the memory for files.
 	turns, largeTurns *quota.Turns[store.CustomerID]
@@ -63,8 +65,9 @@ type Library struct {
 
 // New makes an empty one.
 func New(c Config) *Library {
-	return &Library{config: c, cache: newCache(), playing: newPlaying(),
-		turns:      quota.NewTurns[store.CustomerID](quota.Limits{Running: 32, RunningEach: 4, WaitingEach: maxWaiting, Processor: 1.0 / 8}),
+	return &Library{config: c, loading: flights{byKey: map[string]*flight{}}, cache: newCache(), playing: newPlaying(),
+		turns: quota.NewTurns[store.CustomerID](quota.Limits{
+			Running: 32, RunningEach: 4, WaitingEach: maxWaiting, Processor: c.ProcessorShare}),
 		largeTurns: quota.NewTurns[store.CustomerID](quota.Limits{Running: 4, RunningEach: 1, WaitingEach: maxWaiting})}
 }
 
@@ -106,10 +109,10 @@ func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name 
 	if sound, has := l.cache.find(key, l.config.Clock.Now()); has {
 		return sound, nil
 	}
-	got := l.getting.DoChan(key, func() (any, error) {
+	return l.loading.join(ctx, key, func(ctx context.Context) (prompt.Recording, error) {
 		e := &entry{customer: customer, key: key}
 		err := contain.Do("sound", l.config.Logger, func() (err error) {
-			e.sound, err = l.load(context.WithoutCancel(ctx), customer, name, open)
+			e.sound, err = l.load(ctx, customer, name, open)
 			return err
 		})
 		if lasts > 0 {
@@ -120,19 +123,15 @@ func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name 
 		}
 		return e.sound, err
 	})
-	select {
-	case r := <-got:
-		return r.Val.(prompt.Recording), r.Err
-	case <-ctx.Done():
-		return prompt.Recording{}, context.Cause(ctx)
-	}
 }
 
 func (l *Library) load(ctx context.Context, customer store.CustomerID, name string, open source) (sound prompt.Recording, err error) {
-	ctx, cancel := context.WithTimeout(ctx, getTime+decodeTime)
+	ctx, cancel := context.WithTimeout(ctx, loadTime)
 	defer cancel()
-	fetching, stop := context.WithTimeout(ctx, getTime)
-	defer stop()
+	fetching, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	deadline := time.AfterFunc(getTime, func() { stop(errSlow) })
+	defer deadline.Stop()
 	done, err := l.turns.Wait(fetching, customer)
 	if err != nil {
 		return sound, errBusy
@@ -142,8 +141,18 @@ func (l *Library) load(ctx context.Context, customer store.CustomerID, name stri
 	if err != nil {
 		return sound, err
 	}
-	content, doneWithLarge, err := l.read(fetching, customer, file, size)
-	defer doneWithLarge()
+	doneWithLarge := func() {}
+	defer func() { doneWithLarge() }()
+	content, err := read(file, size, func() error {
+		deadline.Stop() // the file before it may take longer than that to decode
+		defer deadline.Reset(getTime)
+		done, err := l.largeTurns.Wait(fetching, customer)
+		if err != nil {
+			return errBusy
+		}
+		doneWithLarge = done
+		return nil
+	})
 	if closing := file.Close(); err == nil {
 		err = closing
 	}
@@ -158,25 +167,24 @@ func (l *Library) load(ctx context.Context, customer store.CustomerID, name stri
 	return l.playing.find(customer, prompt.NewRecording(converted.PCM, prompt.Wideband)), nil
 }
 
-// read reads a file. The rest of a large one waits for a turn, which lasts until done is called, also after an error.
-func (l *Library) read(ctx context.Context, customer store.CustomerID, file io.Reader, size int64) (content []byte, done func(), err error) {
-	done = func() {}
+// read reads a file. It calls beforeLarge before it takes the memory for a large one.
+func read(file io.Reader, size int64, beforeLarge func() error) ([]byte, error) {
 	if size > maxFile {
-		return nil, done, errTooLarge
+		return nil, errTooLarge
 	}
-	if content, err = io.ReadAll(io.LimitReader(file, smallFile+1)); err != nil || len(content) <= smallFile {
-		return content, done, err
+	begun, err := io.ReadAll(io.LimitReader(file, smallFile+1))
+	if err != nil || len(begun) <= smallFile {
+		return begun, err
 	}
-	turn, err := l.largeTurns.Wait(ctx, customer)
-	if err != nil {
-		return nil, done, errBusy
+	if err := beforeLarge(); err != nil {
+		return nil, err
 	}
 	if size < 0 {
 		size = maxFile
 	}
-	all := bytes.NewBuffer(append(make([]byte, 0, size+1+bytes.MinRead), content...))
-	if _, err = all.ReadFrom(io.LimitReader(file, int64(maxFile+1-len(content)))); all.Len() > maxFile {
+	all := bytes.NewBuffer(append(make([]byte, 0, size+1+bytes.MinRead), begun...))
+	if _, err = all.ReadFrom(io.LimitReader(file, int64(maxFile+1-len(begun)))); all.Len() > maxFile {
 		err = errTooLarge
 	}
-	return all.Bytes(), turn, err
+	return all.Bytes(), err
 }

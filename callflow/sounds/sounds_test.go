@@ -1,7 +1,9 @@
 package sounds
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -32,6 +34,9 @@ func serving(t *testing.T) (l *Library, address *url.URL, clock *clockwork.FakeC
 		case "/endless":
 			for _, err := w.Write(make([]byte, 1<<20)); err == nil; _, err = w.Write(make([]byte, 1<<20)) {
 			}
+		case "/slow":
+			<-r.Context().Done()
+			asked <- "gone"
 		case "/page":
 			w.Write([]byte("<html>"))
 		default:
@@ -77,14 +82,6 @@ func TestFileIsKeptForAWhile(t *testing.T) {
 	}
 }
 
-func TestTextOfDigitsIsRefusedBeforeItIsSpoken(t *testing.T) {
-	l, _, _, asked := serving(t)
-	_, err := l.Say(t.Context(), "acme", strings.Repeat("7", 4000), "", "")
-	if err == nil || !strings.Contains(err.Error(), "the limit is 800") || len(asked) > 0 {
-		t.Errorf("%v, after %d requests", err, len(asked))
-	}
-}
-
 func TestSpeechCommandThatDoesNotEndIsKilled(t *testing.T) {
 	for command, want := range map[string]string{"yes": "limit of 32 MiB", "false": "has failed for the language en"} {
 		speech, err := NewSpeech(command, "")
@@ -95,5 +92,17 @@ func TestSpeechCommandThatDoesNotEndIsKilled(t *testing.T) {
 		if _, err := l.Say(t.Context(), "acme", "Hello", "", ""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", command, err)
 		}
+	}
+}
+
+func TestLoadingStopsWhenNoCallWaits(t *testing.T) {
+	l, address, _, asked := serving(t)
+	ctx, hangUp := context.WithCancel(t.Context())
+	go func() { <-asked; hangUp() }()
+	if _, err := l.File(ctx, "acme", address.JoinPath("slow")); !errors.Is(err, context.Canceled) || len(l.loading.byKey) > 0 {
+		t.Errorf("%v, and %d sounds are still loading", err, len(l.loading.byKey))
+	}
+	if got := <-asked; got != "gone" {
+		t.Errorf("the server has seen %q", got)
 	}
 }

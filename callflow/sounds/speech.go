@@ -14,7 +14,6 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
-	"unicode"
 
 	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -53,16 +52,6 @@ var (
 	errNoSpeech = errors.New("this node cannot speak; its operator has to name a command or server in the setting speech")
 )
 
-// maxDigits keeps a text within the longest sound: each digit is a word or two.
-const maxDigits = 800
-
-func onlyDigits(r rune) rune {
-	if unicode.IsDigit(r) {
-		return '0'
-	}
-	return -1
-}
-
 // Say is a text as it is spoken. Of SSML, the words are.
 func (l *Library) Say(ctx context.Context, customer store.CustomerID, text, language, voice string) (prompt.Recording, error) {
 	if !word.MatchString(language) || !word.MatchString(voice) {
@@ -70,9 +59,6 @@ func (l *Library) Say(ctx context.Context, customer store.CustomerID, text, lang
 	}
 	if strings.HasPrefix(strings.TrimSpace(text), "<speak") {
 		text = html.UnescapeString(markup.ReplaceAllString(text, " "))
-	}
-	if digits := len(strings.Map(onlyDigits, text)); digits > maxDigits {
-		return prompt.Recording{}, fmt.Errorf("speak: the text has %d digits, and the limit is %d; say it in parts", digits, maxDigits)
 	}
 	language = cmp.Or(language, "en")
 	key := strings.Join([]string{"speech", string(customer), language, voice, text}, " ")

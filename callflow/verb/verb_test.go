@@ -13,6 +13,8 @@ import (
 
 func TestMistakesAreNamed(t *testing.T) {
 	for text, want := range map[string]string{
+		`[{"verb":"say","text":"` + strings.Repeat("7", 801) + `"}]`: "more than 800 digits",
+
 		`{"verb":"say"}`:                                                     "no JSON array",
 		`<html>`:                                                             "no JSON array",
 		`[{"verb":"answer"},"hangup"]`:                                       "verb 2: it is no object",

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"unicode"
 )
 
 // known are the verbs. callback and voicemail are Conclave's own.
@@ -54,7 +55,22 @@ func (s *Say) check() error {
 	if slices.ContainsFunc(s.Text, func(t string) bool { return len(t) > MaxText }) {
 		return fmt.Errorf("the text has more than %d bytes; say it in parts", MaxText)
 	}
+	if slices.ContainsFunc(s.Text, func(t string) bool { return countDigits(t) > maxSpokenDigits }) {
+		return fmt.Errorf("the text has more than %d digits; say it in parts", maxSpokenDigits)
+	}
 	return needs("a text", len(s.Text) > 0)
+}
+
+// maxSpokenDigits keeps a text within the longest sound: each digit is a word or two.
+const maxSpokenDigits = 800
+
+func countDigits(text string) (n int) {
+	for _, r := range text {
+		if unicode.IsDigit(r) {
+			n++
+		}
+	}
+	return n
 }
 
 // Play plays files, one after the other.

@@ -35,11 +35,12 @@ type Ticker interface {
 
 // Engine drives tickers. Make one with New, call Run.
 type Engine struct {
-	start   time.Time
-	workers []*worker
-	sending sockets.Method
-	spent   func() time.Duration // processor time of a worker's thread
-	keep    func(time.Duration)  // see alarm
+	lastTick atomic.Int64 // when it began, by Now
+	start    time.Time
+	workers  []*worker
+	sending  sockets.Method
+	spent    func() time.Duration // processor time of a worker's thread
+	keep     func(time.Duration)  // see alarm
 
 	ticks, late, skipped atomic.Uint64
 	own                  atomic.Uint64
@@ -83,6 +84,12 @@ func New(n int, options ...Option) *Engine {
 
 // Now is the time that tickers are told.
 func (e *Engine) Now() time.Duration { return time.Since(e.start) }
+
+// Active says whether there has been a tick within the last second.
+func (e *Engine) Active() bool {
+	last := time.Duration(e.lastTick.Load())
+	return last > 0 && e.Now()-last < time.Second
+}
 
 // Add starts ticking t, on the worker with the fewest tickers.
 func (e *Engine) Add(t Ticker) {
@@ -149,6 +156,7 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 // tick runs all of a worker's tickers and returns when the next tick is due.
 func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Duration {
 	begun := e.Now()
+	e.lastTick.Store(int64(begun))
 	unpunctual := 0
 	if late := begun - due; late > lateAfter {
 		e.late.Add(1)

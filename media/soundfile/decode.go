@@ -73,11 +73,14 @@ func Open(name string, content []byte, longest time.Duration) (*File, error) {
 		return nil, err
 	case f.frames == 0:
 		return nil, errNoSound
-	case longest > 0 && f.Duration() > longest:
-		return nil, &TooLongError{longest}
+	case longest > 0 && f.Duration() > longest+padding:
+		return nil, &TooLongError{Longest: longest, Length: f.Duration()}
 	}
 	return f, nil
 }
+
+// padding is what encoders add to a sound that was cut to the limit.
+const padding = 250 * time.Millisecond
 
 var errNoSound = errors.New("holds no sound")
 
@@ -113,9 +116,11 @@ func (f *File) decode(rate int, loop, firstAlone bool) (s Sound, opposed bool, e
 }
 
 // TooLongError says that a file has more sound than is taken.
-type TooLongError struct{ Longest time.Duration }
+type TooLongError struct{ Longest, Length time.Duration }
 
-func (e *TooLongError) Error() string { return fmt.Sprintf("is longer than %v: cut it", e.Longest) }
+func (e *TooLongError) Error() string {
+	return fmt.Sprintf("is longer than %v: cut it; it has %v", e.Longest, e.Length.Round(100*time.Millisecond))
+}
 
 func open(name string, content []byte) (*File, error) {
 	has := func(at int, mark string) bool {

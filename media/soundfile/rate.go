@@ -148,13 +148,17 @@ func newFilter(up, down int) *filter {
 func (f *filter) position(i int) int { return i * f.down / f.up }
 
 // sample computes output sample i. in begins at this offset of the input.
-func (f *filter) sample(i int, in []float32, offset int) (sum float32) {
+func (f *filter) sample(i int, in []float32, offset int) float32 {
 	taps := f.phases[i*f.down%f.up*len(f.phases)/f.up]
 	in = in[f.position(i)-f.reach+1-offset:][:len(taps)]
-	for k, tap := range taps {
-		sum += tap * in[k]
+	var a, b, c, d float32 // four sums, so that no addition waits for the one before
+	for ; len(taps) >= 4 && len(in) >= 4; taps, in = taps[4:], in[4:] {
+		a, b, c, d = a+taps[0]*in[0], b+taps[1]*in[1], c+taps[2]*in[2], d+taps[3]*in[3]
 	}
-	return sum
+	for k, tap := range taps {
+		a += tap * in[k]
+	}
+	return a + b + c + d
 }
 
 func divisor(a, b int) int {

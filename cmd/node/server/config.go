@@ -90,6 +90,7 @@ type Config struct {
 	Heartbeat       time.Duration // how far off the end of a stay may be after a crash
 	MediaTimeout    time.Duration // a caller whose RTP stops for so long is released; 0: never
 	ForwardMedia    string        // forwardMedia, or what earlier releases knew besides
+	CustomerCPU     int           // percent of the processors' time for each kind of one customer's work; 0: no limit
 	MaxMediaLoad    int           // percent of the processors' time for audio, above which callers are refused; 0: no limit
 	LoadRelief      bool          // calls are given to other nodes while their audio is late here
 	MaxCalls        int           // on this node; 0: no limit
@@ -141,6 +142,7 @@ func DevConfig() Config {
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
 		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024, journalGather: 50 * time.Millisecond,
 		MailPerDay:       mail.DefaultPerDay,
+		CustomerCPU:      6,
 		RecordingMinFree: 512, FundsWarnings: "1m,10s", RadiusIdentifier: "conclave", RadiusUnanswered: 10 * time.Minute,
 		TracesPercent: 100, AuditRetention: 400,
 	}
@@ -256,6 +258,9 @@ func (c Config) check() (settings, error) {
 	}
 	if s.digest, err = screening.ParseAlgorithms(c.Digest); err != nil {
 		return s, fmt.Errorf("--digest: %w", err)
+	}
+	if c.CustomerCPU < 0 || c.CustomerCPU > 100 {
+		return s, fmt.Errorf("--customer-cpu %d: write a percentage, 1 to 100, or 0 for no limit", c.CustomerCPU)
 	}
 	if c.MaxMediaLoad < 0 || c.MaxMediaLoad > 100 {
 		return s, fmt.Errorf("--max-media-load %d: write a percentage, 1 to 100, or 0 to refuse nobody", c.MaxMediaLoad)

@@ -61,7 +61,7 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	guard.Budget = n.config.StorePatience
 	n.breaker = breaker.New(guard, n.store.CheckSchema, n.clock, logger)
 	n.database = api.NewDatabase(n.store.Ping, n.clock)
-	n.database.SetConnections(n.store.Connections())
+	n.database.SetShares(n.store.Connections(), n.customerShare)
 	c := replica.DefaultConfig(filepath.Join(n.config.DataDir, replicaFile))
 	c.MaxAge = n.config.CopyMaxAge
 	if n.replica, err = replica.Open(ctx, c, n.store, n.clock, logger); err != nil {

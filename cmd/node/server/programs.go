@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/sounds"
+	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -50,9 +51,9 @@ func (n *Node) programs(s settings) program.Config {
 	return program.Config{Check: reach.CheckURL, Dial: reach.Dial, Connections: program.NewConnections(),
 		Clock: n.clock, Logger: n.logger.Named("program"),
 		Client: &http.Client{Transport: n.outward, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
-		Audio:  audiostream.NewIntake(n.parsers),
+		Audio:  audiostream.NewIntake(n.parsers, n.customerShare),
 		Sounds: sounds.New(sounds.Config{Client: &http.Client{Transport: n.outward}, Speech: s.speech, Workers: n.parsers,
-			Clock: n.clock, Logger: n.logger.Named("program")})}
+			ProcessorShare: quota.ProcessorShare(n.customerShare).Twice(), Clock: n.clock, Logger: n.logger.Named("program")})}
 }
 
 // sendVoiceMail sends a message to one of the customer's people. Other addresses would let customers send mail to anybody.
@@ -75,4 +76,12 @@ func (n *Node) sendVoiceMail(ctx context.Context, call control.Call, to string, 
 func (n *Node) feedWebhooks(ctx context.Context) error {
 	feed := &webhook.Feed{Store: n.store, Hub: n.events, Deliverer: n.webhooks, Leads: func() bool { return n.cluster == nil || n.cluster.Raft().Leading }}
 	return feed.Run(ctx)
+}
+
+// customerShare is a customer's share of the processors for each kind of work. It is there to protect audio, so it holds only during calls.
+func (n *Node) customerShare() float64 {
+	if !n.media.Active() {
+		return 0
+	}
+	return float64(n.config.CustomerCPU) / 100
 }

@@ -118,6 +118,9 @@ func keys() []key {
 		text(sectionCalls, "realm", "`REALM` of digest authentication; it must not change while SIP users have passwords", func(c *server.Config) *string { return &c.Realm }),
 		text(sectionCalls, "digest", "`ALGORITHM,...` by which SIP users prove their passwords, in the order in which they are offered: MD5, SHA-256 or SHA-256,MD5. Some telephones fail when they are offered SHA-256, and others know MD5 alone: try yours first", func(c *server.Config) *string { return &c.Digest }),
 		text(sectionCalls, "country", "`COUNTRY` by its two letters, such as DE or US, that telephone numbers are of which come without a country code, from callers and from who types them; the same at all nodes. Empty: such numbers are compared digit by digit", func(c *server.Config) *string { return &c.Country }),
+		number(sectionCalls, "customer-cpu", "`PERCENT` of the processors' time for each kind of one customer's work, such as its "+
+			"imports or its queries; twice that for API requests and sounds. Beyond it, that work waits if the node has calls. 0: no limit",
+			func(c *server.Config) *int { return &c.CustomerCPU }),
 		number(sectionCalls, "max-media-load", "`PERCENT` of the processors' time for audio, above which new callers are refused, with 503, as they are while audio is late: before those that are there hear it. 0: never", func(c *server.Config) *int { return &c.MaxMediaLoad }),
 		{section: sectionCalls, name: "load-relief", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
 			f.BoolVar(&c.LoadRelief, "load-relief", c.LoadRelief, "give calls to other nodes of the site while this one has too little processor time for their audio; false: keep them, as where all nodes share one machine")
