@@ -57,7 +57,7 @@ func (c columns) prefixes(row spreadsheet.Row) (spans, error) {
 	if at := c.at(Prefix); at >= 0 {
 		list, err := prefixesIn(row.Lines(at), "")
 		if code, notDigits := digitsIn(country, false); err == nil && notDigits == nil &&
-			slices.ContainsFunc(list, func(s span) bool { return !strings.HasPrefix(strconv.FormatInt(s.from, 10), code) }) {
+			slices.ContainsFunc(list, func(s span) bool { return !s.beginsWith(code) }) {
 			return nil, fmt.Errorf("it does not begin with its country code %s; if it is an area code, say so with --column area=%d", code, at+1)
 		}
 		return list, err
@@ -70,7 +70,55 @@ func (c columns) prefixes(row spreadsheet.Row) (spans, error) {
 	case codes.count() != 1:
 		return nil, errors.New("there are several countries; write one in each row")
 	}
-	return prefixesIn(area, strconv.FormatInt(codes[0].from, 10))
+	code := strconv.FormatInt(codes[0].from, 10)
+	list, err := prefixesIn(area, code)
+	switch {
+	case err != nil:
+		return nil, err
+	case strings.Contains(area, "+"):
+		return nil, fmt.Errorf("an area code has no +; if the column has whole prefixes, say so with --column prefix=%d", c.at(Area)+1)
+	case slices.ContainsFunc(list, func(s span) bool { return s.beginsWith(code + "0") }) && hasTrunkZero(code):
+		return nil, fmt.Errorf("the 0 of the area code is not dialed after +%s; write the area code without it", code)
+	}
+	return list, nil
+}
+
+func (s span) beginsWith(digits string) bool {
+	return strings.HasPrefix(strconv.FormatInt(s.from, 10), digits)
+}
+
+// hasTrunkZero reports whether a 0 before an area code is only for calls within a country. In Italy it belongs to the number.
+func hasTrunkZero(country string) bool {
+	code, _ := strconv.Atoi(country)
+	return strings.HasPrefix(phonenumbers.GetNddPrefixForRegion(phonenumbers.GetRegionCodeForCountryCode(code), true), "0")
+}
+
+// checkAreas refuses a list in which all area codes of a country begin with its code: they are likely whole prefixes.
+// Some may do so, as 4921 does in Germany. Those of Kazakhstan all do, so +7 counts only if no area code of the list is different.
+func (r *reader) checkAreas() error {
+	c := r.columns
+	if c.at(Prefix) >= 0 {
+		return nil
+	}
+	var doubled []spreadsheet.Row
+	ordinary := map[string]bool{}
+	for _, row := range r.table.Rows {
+		code, err := digitsIn(row.Cell(c.at(Country)), false)
+		if area := decoration.Replace(row.Cell(c.at(Area))); err != nil || !hasDigit(area) {
+			continue
+		} else if strings.HasPrefix(strings.TrimPrefix(strings.TrimPrefix(area, "+"), "00"), code) {
+			doubled = append(doubled, row)
+		} else {
+			ordinary[code] = true
+		}
+	}
+	for _, row := range doubled {
+		if code, _ := digitsIn(row.Cell(c.at(Country)), false); len(ordinary) == 0 || !ordinary[code] && code != "7" {
+			return fmt.Errorf("the area codes of +%s all begin with %[1]s, as in row %d; if the column has whole prefixes, say so with "+
+				"--column prefix=%d, or else write the whole prefix as the country code of such rows", code, row.Number, c.at(Area)+1)
+		}
+	}
+	return nil
 }
 
 var thousands = regexp.MustCompile(`^\+?[1-9]\d{0,2}(,\d{3})+$`)
@@ -145,9 +193,15 @@ func countryOf(digits string) string {
 
 var dashes = strings.NewReplacer("–", "-", "—", "-")
 
+// northAmerican is a code such as 1-876. It cannot be a range, whose ends would be in one country.
+var northAmerican = regexp.MustCompile(`^\+?1 ?- ?[2-9]\d{2,}$`)
+
 // spanIn reads one prefix, or a range such as 49160-49163 or 49160-63.
 func spanIn(text, country string) (s span, w written, err error) {
-	from, to, isRange := strings.Cut(dashes.Replace(text), "-")
+	if text = dashes.Replace(text); country == "" && northAmerican.MatchString(text) {
+		text = strings.ReplaceAll(joined(text), "-", " ")
+	}
+	from, to, isRange := strings.Cut(text, "-")
 	from = strings.TrimSpace(from)
 	w.plus, w.spaced = strings.HasPrefix(from, "+") || strings.HasPrefix(from, "00"), strings.ContainsAny(from, " (")
 	if w.digits, err = digitsIn(from, country != ""); err != nil {

@@ -56,14 +56,15 @@ var headings = map[Field][]string{
 	Intervals: {"billing increment", "billing increments", "increment", "increments", "billing interval", "billing intervals", "interval",
 		"intervals", "billing", "rounding", "taktung", "takt", "pulse"},
 	First: {"first interval", "first increment", "initial increment", "initial interval", "minimum duration", "min duration", "minimal time",
-		"1st interval", "interval 1"},
-	Next: {"next interval", "next increment", "subsequent increment", "subsequent interval", "2nd interval", "interval n", "interval 2"},
+		"1st interval", "interval 1", "initial duration", "initial period", "minimum time", "min time", "initial", "first"},
+	Next: {"next interval", "next increment", "subsequent increment", "subsequent interval", "2nd interval", "interval n", "interval 2",
+		"additional increment", "subsequent", "next"},
 	From: {"effective date", "effective from", "effective", "valid from", "start date", "activation date", "begins", "from", "date",
-		"gültig ab", "gültig von", "ab"},
+		"activation", "start", "gültig ab", "gültig von", "ab"},
 	Until: {"end date", "valid until", "valid to", "valid till", "effective to", "effective until", "expiry date", "expiration date",
 		"expiry", "expires", "until", "ends", "gültig bis", "bis"},
 	Name:     {"destination", "destination name", "name", "country", "description", "region", "ziel", "zielgebiet", "land"},
-	Currency: {"currency", "währung", "cur"},
+	Currency: {"currency", "währung", "cur", "ccy"},
 	Status:   {"status", "rate status", "code status"},
 	Blocked:  {"blocked", "is blocked", "block", "barred", "forbidden", "gesperrt"},
 	Active:   {"active", "enabled", "aktiv"},
@@ -73,12 +74,14 @@ var headings = map[Field][]string{
 
 // unitWords say in which unit a column is, and not which column it is.
 var unitWords = regexp.MustCompile(`\b(?:usd|eur|euros?|gbp|chf|cad|aud|nzd|jpy|cny|inr|nok|dkk|pln|czk|huf|zar|brl|mxn|sgd|hkd|us|` +
-	`(?:euro|us)?cents?|cts?|c|p|pence|rappen|rp|(?:\d+ )?(?:mins?|minute[sn]?|secs?|seconds?|sek|sekunden?|s|hour|h)|` +
+	`(?:euro|us)?cents?|cts?|centimes|centavos|c|p|pence|rappen|rp|(?:\d+ ?)?(?:mins?|minute[sn]?|secs?|seconds?|sek|sekunden?|s|hour|h)|` +
 	`per|pro|in|the|utc|gmt)\b`)
 
 var (
 	pricingWords = regexp.MustCompile(`\b(?:fees?|charges?|surcharges?|peak|offpeak|weekend|night|inter|intra|interstate|intrastate|` +
-		`minimum|increments?|intervals?|origin\w*|block\w*|status|effective|valid\w*|expir\w*|gebühr\w*|gültig|unit|units)\b`)
+		`minimum|increments?|intervals?|origin\w*|block\w*|status|effective|valid\w*|expir\w*|gebühr\w*|gültig|unit|units|` +
+		`initial|subsequent|duration|billing|rounding|pulse|setup|discounts?|time ?bands?|time of day)\b|^min(?: secs?)?$`)
+	brackets     = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]`)
 	historyWords = regexp.MustCompile(`\b(?:old|previous|prev|current|last)\b`)
 )
 
@@ -131,11 +134,12 @@ const maxTitle = 100
 
 // findColumns finds the row of headings. A list whose columns are given by number needs none.
 func findColumns(rows []spreadsheet.Row, o Options) (columns, error) {
-	var failed error
+	var failed, noPrices error
 	for i, row := range rows[:min(len(rows), maxTitle)] {
 		c, err := columnsOf(row, o)
 		failed = cmp.Or(failed, err)
 		if err != nil || !c.complete() {
+			noPrices = cmp.Or(noPrices, c.unknownPrices())
 			continue
 		}
 		if !strings.ContainsFunc(c.code(row), unicode.IsLetter) && c.code(row) != "" {
@@ -148,13 +152,29 @@ func findColumns(rows []spreadsheet.Row, o Options) (columns, error) {
 	if c, err := columnsOf(spreadsheet.Row{}, o); err == nil && c.complete() {
 		return c, nil
 	}
-	return columns{}, cmp.Or(failed, errors.New("no row names a column with prefixes and one with prices; "+
+	return columns{}, cmp.Or(failed, noPrices, errors.New("no row names a column with prefixes and one with prices; "+
 		"say which they are, by name or number, such as prefix=2 and price=5"))
 }
 
 // complete reports whether there are prefixes and prices.
-func (c columns) complete() bool {
-	return c.at(PerMinute) >= 0 && (c.at(Prefix) >= 0 || c.at(Country) >= 0 && c.at(Area) >= 0)
+func (c columns) complete() bool { return c.at(PerMinute) >= 0 && c.hasPrefixes() }
+
+func (c columns) hasPrefixes() bool {
+	return c.at(Prefix) >= 0 || c.at(Country) >= 0 && c.at(Area) >= 0
+}
+
+// unknownPrices names a heading beside that of the prefixes that speaks of prices, and has words that are not understood.
+func (c columns) unknownPrices() error {
+	if !c.hasPrefixes() {
+		return nil
+	}
+	for at := range c.head.Cells {
+		if heading := c.head.Cell(at); !c.ignored[at] && mentions(plain(heading), headings[PerMinute]) {
+			return fmt.Errorf("the unit or kind of the prices in the column %.80q is not understood; "+
+				"if they are those of all calls, say so with --column price=%d and --unit, such as USD/min", heading, at+1)
+		}
+	}
+	return nil
 }
 
 // columnsOf takes a row for the headings.
@@ -194,9 +214,7 @@ func (c columns) findByHeadings() error {
 		if c.ignored[at] || c.uses(at) {
 			continue
 		}
-		words := plain(fmt.Sprintf("%.100s", c.head.Cell(at)))
-		for _, name := range slices.Compact([]string{joined(words), joined(unitWords.ReplaceAllString(words, "")),
-			joined(unitWords.ReplaceAllStringFunc(words, keepPer))}) {
+		for _, name := range namesOf(fmt.Sprintf("%.100s", c.head.Cell(at))) {
 			if !slices.Contains(named[name], at) {
 				named[name] = append(named[name], at)
 			}
@@ -219,6 +237,17 @@ func (c columns) findByHeadings() error {
 		}
 	}
 	return nil
+}
+
+// namesOf returns a heading as it is, and without its units.
+func namesOf(heading string) []string {
+	bare := withoutCurrencies(heading)
+	words := plain(bare)
+	outsideBrackets := brackets.ReplaceAllStringFunc(bare, func(text string) string {
+		return unitWords.ReplaceAllString(plain(text), "")
+	})
+	return []string{joined(plain(heading)), joined(unitWords.ReplaceAllString(words, "")),
+		joined(unitWords.ReplaceAllStringFunc(words, keepPer)), joined(plain(outsideBrackets))}
 }
 
 // keepPer drops a unit word, but for those that are part of a name such as "price per call" or "min duration".

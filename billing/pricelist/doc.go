@@ -4,9 +4,11 @@
 //
 //	list.go      finds the table, and makes a [List] of it
 //	columns.go   which column is which, by its heading
-//	units.go     the currency, cents and seconds in a heading
+//	units.go     cents and seconds in a heading
+//	currency.go  currencies in codes, words and signs
 //	row.go       the price, status, intervals and dates of a row
 //	codes.go     the prefixes in a cell: "49151, 49160-49163"
+//	unread.go    titles, sections and cells without a field that may change a price
 //	timeline.go  which row counts for a prefix, and from when
 //
 // Nothing is guessed, and nothing is dropped silently. A row that cannot be read, or can be read in two ways, is a [Problem], which

@@ -3,6 +3,7 @@ package pricelist
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/text/width"
@@ -26,6 +27,7 @@ type Options struct {
 	Sheet                string         // of a workbook; empty: the first that has prices
 	Currency             string         // a list that names another is refused; empty: any
 	Unit                 string         // of the prices, such as cents/min; empty: as their heading says
+	HasFrom              bool           // the caller says when prices begin, so notes need not
 	MaxPrices            int            // lowers the limit; 0: MaxPrices
 }
 
@@ -111,6 +113,9 @@ type reader struct {
 	price, setup unit
 	notes        []spreadsheet.Row // rows without a price
 	sums         sums
+	start        time.Time // of rows without their own, as a title says
+	startRow     int       // of that title
+	undated      bool      // some row has no start of its own
 }
 
 func (r *reader) read() error {
@@ -139,8 +144,14 @@ func (r *reader) read() error {
 			entries = append(entries, e)
 		}
 	}
-	if err := r.checkNotes(); err != nil {
+	if err := cmp.Or(r.checkNotes(), r.checkStarts()); err != nil {
 		return err
+	}
+	entries = r.withoutDoubted(entries)
+	if r.startRow != 0 && r.undated && !r.options.HasFrom {
+		r.notes = slices.DeleteFunc(r.notes, func(row spreadsheet.Row) bool { return row.Number == r.startRow })
+		r.list.Warnings = append(r.list.Warnings,
+			fmt.Sprintf("prices without a date begin on %s, as row %d says", r.start.Format(time.DateOnly), r.startRow))
 	}
 	r.list.Warnings = append(r.list.Warnings, spreadsheet.UnreadRows(r.notes)...)
 	r.list.addTimelines(entries, prefixes)
@@ -154,13 +165,11 @@ func (r *reader) prepare() (err error) {
 		if c.uses(at) || c.ignored[at] {
 			continue
 		}
-		name := spreadsheet.ColumnName(c.head, at)
-		if mayChangePrices(c.head.Cell(at)) {
-			return fmt.Errorf("the column %q may change the prices, and is not understood; "+
-				"say what it is with --column FIELD=%d, or leave it out with --ignore-column %[2]d", name, at+1)
+		if err := r.checkUnreadColumn(at); err != nil {
+			return err
 		}
 		r.unread = append(r.unread, at)
-		r.list.Warnings = append(r.list.Warnings, fmt.Sprintf("the column %q is not read", name))
+		r.list.Warnings = append(r.list.Warnings, fmt.Sprintf("the column %q is not read", spreadsheet.ColumnName(c.head, at)))
 	}
 	r.numbers = spreadsheet.NumbersOf(r.table, c.at(PerMinute), c.at(Connect))
 	r.numbers.Strict = true
@@ -171,8 +180,6 @@ func (r *reader) prepare() (err error) {
 		order = spreadsheet.MonthFirst
 	}
 	r.dates = spreadsheet.DatesOf(r.table, order, c.at(From), c.at(Until))
-	if err := r.findUnits(); err != nil {
-		return err
-	}
-	return r.checkCurrencies()
+	r.findStart()
+	return cmp.Or(r.checkCurrencies(), r.findUnits(), r.checkAreas())
 }

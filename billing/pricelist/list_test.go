@@ -123,7 +123,8 @@ func TestPrefixes(t *testing.T) {
 		"33, 353, 49": "33 353 49", "+61 38, +39": "6138 39", "49151, 43664": "49151 43664", "+49 160 - +49 161": "49160 49161",
 		"61 38,39": full, "6138,39": full, "44 20, 1212": full, "49/30": full, "49, 151": full, "7 495, 712": full,
 		"4,915": one, "491,511": one, "49151 49152": one, "49.00": "without a point",
-		"+44-7": noRange, "44-77": noRange, "1-242": noRange, "1242-357": noRange, "4490-4510": noRange, "+49 151-2": noRange,
+		"1-876": "1876", "+1 - 242": "1242", "1-809, 1-829": "1809 1829", "1-809, 829": full, "1-7": noRange, "1-876-879": "digits",
+		"+44-7": noRange, "44-77": noRange, "1242-357": noRange, "4490-4510": noRange, "+49 151-2": noRange,
 	} {
 		got, err := prefixesIn(cell, "")
 		if err == nil && strings.Join(slices.Collect(got.all), " ") != want || err != nil && !strings.Contains(err.Error(), want) {

@@ -62,7 +62,7 @@ func (r *reader) entry(row spreadsheet.Row) (entry, *Problem) {
 		return e, &Problem{row.Number, r.columns.code(row), err.Error()}
 	}
 	e.origin = !slices.Contains(anyOrigin, strings.ToLower(row.Cell(r.columns.at(Origin))))
-	for _, read := range []func(spreadsheet.Row, *entry) (string, error){r.status, r.amounts, r.intervals, r.period} {
+	for _, read := range []func(spreadsheet.Row, *entry) (string, error){r.status, r.amounts, r.remarks, r.intervals, r.period} {
 		if text, err := read(row, &e); err != nil {
 			return e, &Problem{row.Number, text, err.Error()}
 		}
@@ -228,6 +228,9 @@ const never = 2099
 
 // period reads from when until when a row holds. An end without a time of day includes that day.
 func (r *reader) period(row spreadsheet.Row, e *entry) (string, error) {
+	if row.Cell(r.columns.at(From)) == "" {
+		e.From, r.undated = r.start, true
+	}
 	for _, f := range []Field{From, Until} {
 		text := row.Cell(r.columns.at(f))
 		if text == "" || f == Until && text == "-" {

@@ -19,21 +19,25 @@ type unit struct {
 }
 
 var (
-	centWords = regexp.MustCompile(`(?:^|\PL)(?:(?:euro|us)?cents?|cts?|centimes|pence|rappen|rp)(?:\PL|$)|¢|(?:^|[ (\[])[cp](?:/|pm\b|\))`)
-	perTime   = regexp.MustCompile(`(?:/|\b(?:per|pro|je|par|por)\b) ?(\d{1,4})? ?` +
+	centWords = regexp.MustCompile(`(?:^|\PL)(?:(?:euro|us)?cents?|usc|cts?|centimes|centavos|pence|penny|ppm|rappen|rp|[øö]re|groszy?)` +
+		`(?:\PL|$)|¢|(?:^|[ (\[])[cp](?:[/)\]]|pm\b)`)
+	perTime = regexp.MustCompile(`(?:/|\b(?:per|pro|je|par|por)\b) ?(\d{1,4})? ?` +
 		`(?:(s|secs?|seconds?|sek|sekunden?)|(h|hr|hour|std|stunde)|m|mins?|minutes?|minuten)\b`)
-	otherBasis  = regexp.MustCompile(`(?:\b|\d)(?:secs?|seconds?)\b|sekunde|\b(?:per|pro|je|mills?|thousandths?)\b|/ ?\d|\b1000?\b`)
+	otherBasis = regexp.MustCompile(`(?:\b|\d)(?:secs?|seconds?)\b|sekunde|\b(?:per|pro|je|mills?|thousandths?)\b|/ ?\d|\b1000?\b|` +
+		`\d ?(?:s|sek|h)\b|\bhour\b|(?:[2-9]|\d\d) ?min`)
 	minuteWords = regexp.MustCompile(`[(\[]mins?\.?[)\]]|\bin min|\bminute[sn]?\b`)
-	// currencyWords are codes that are no words in a heading, as ALL and TOP are.
-	currencyWords = regexp.MustCompile(`[$€£¥₹]|` +
-		`(?i:\b(?:usd|eur|gbp|chf|cad|aud|nzd|jpy|cny|inr|sek|nok|dkk|pln|czk|huf|zar|brl|mxn|sgd|hkd)\b)`)
+	// billingWords tell "billed per second" from a price of a second.
+	billingWords = regexp.MustCompile(`(?i)\b(?:bill|increment|interval|round|takt|abrechn|abgerechn)`)
 )
 
 // spaced returns a heading in lower case, with spaces for underscores.
 func spaced(heading string) string { return strings.ReplaceAll(strings.ToLower(heading), "_", " ") }
 
+// caseMatters rewrites the units that lower case would confuse: SEK is not the German second, and GBp are not pounds.
+var caseMatters = strings.NewReplacer("SEK", "", "GBp", "pence")
+
 func unitOf(heading string) unit {
-	text := spaced(strings.ReplaceAll(heading, "SEK", "")) // the currency, and not the German second
+	text := spaced(caseMatters.Replace(heading))
 	u := unit{cents: centWords.MatchString(text)}
 	if parts := perTime.FindStringSubmatch(text); parts != nil {
 		n, _ := strconv.ParseInt(parts[1], 10, 64)
@@ -76,7 +80,7 @@ func (r *reader) findUnits() error {
 		r.list.Warnings = append(r.list.Warnings, fmt.Sprintf("the prices are read as those of %d s, and converted to a minute", s))
 	}
 	r.setup.cents = unitOf(fee).cents
-	if r.price.cents && r.columns.at(Connect) >= 0 && !r.setup.cents && !currencyWords.MatchString(spaced(fee)) {
+	if r.price.cents && r.columns.at(Connect) >= 0 && !r.setup.cents && len(currenciesIn(fee, true)) == 0 {
 		if stated == "" {
 			return fmt.Errorf("the prices are in cents, and the column %q does not say whether it is; "+
 				"add the unit to its heading, or give --unit cents/min for both", fee)
@@ -86,58 +90,23 @@ func (r *reader) findUnits() error {
 	return nil
 }
 
-// checkCurrencies refuses a list in another currency than it is wanted for.
-func (r *reader) checkCurrencies() error {
-	stated, _, _ := strings.Cut(r.options.Unit, "/")
-	for _, text := range []string{cmp.Or(stated, r.columns.heading(PerMinute)), r.columns.heading(Connect)} {
-		if other := r.otherCurrency(text); other != "" {
-			return r.wrongCurrency(fmt.Sprintf("%q", text), other)
-		}
-	}
-	at := r.columns.at(Currency)
-	for _, row := range r.table.Rows {
-		if is := row.Cell(at); is != "" && !r.isNote(row) && !r.isCurrency(strings.ToUpper(is)) {
-			return r.wrongCurrency(fmt.Sprint("row ", row.Number), is)
-		}
-	}
-	return nil
-}
-
-func (r *reader) isCurrency(written string) bool {
-	if strings.HasPrefix(written, "EURO") {
-		written = "EUR"
-	}
-	return r.options.Currency == "" || spreadsheet.MayBeCurrency(written, r.options.Currency)
-}
-
-// otherCurrency returns a currency that a text names, unless it names the wanted one too.
-func (r *reader) otherCurrency(text string) (other string) {
-	for _, word := range currencyWords.FindAllString(strings.ReplaceAll(text, "_", " "), -1) {
-		if word == "sek" || word == "Sek" {
-			continue
-		}
-		if other = strings.ToUpper(word); r.isCurrency(other) {
-			return ""
-		}
-	}
-	return other
-}
-
-func (r *reader) wrongCurrency(where, is string) error {
-	return fmt.Errorf("%s is in %.20s, and the tariff in %s; use a tariff in the currency of the list", where, is, r.options.Currency)
+func (r *reader) isOtherTime(u unit) bool {
+	return u.seconds != 0 && u.seconds != cmp.Or(r.price.seconds, 60)
 }
 
 // checkNotes refuses a list whose title or notes name another unit than its prices are read in.
 func (r *reader) checkNotes() error {
-	if r.options.Unit != "" {
-		return nil
-	}
 	for _, row := range r.notes {
 		for at := range row.Cells {
 			text := row.Cell(at)
 			u, belowHeading := unitOf(text), at == r.columns.at(PerMinute) && row.Number > r.list.Header
-			otherTime := belowHeading && (u.unclear || u.seconds != 0 && u.seconds != cmp.Or(r.price.seconds, 60))
-			if u.cents && !r.price.cents || otherTime || r.otherCurrency(text) != "" {
+			otherUnit := u.cents && !r.price.cents || belowHeading && (u.unclear || r.isOtherTime(u)) || r.isOtherUnit(text)
+			if other := r.otherCurrency(text, false); other != "" && !r.statesCurrency() {
+				return fmt.Errorf("row %d says %.80q, so the prices may be in %s, and the tariff is in %s; "+
+					"use a tariff in the currency of the list, or say its unit with --unit, such as %[4]s/min",
+					row.Number, text, other, r.options.Currency)
+			}
+			if otherUnit && r.options.Unit == "" {
 				return fmt.Errorf("row %d says %.80q, which may be the unit of the prices; say their unit with --unit, such as cents/min or %s/min",
 					row.Number, text, cmp.Or(r.options.Currency, "USD"))
 			}

@@ -90,7 +90,7 @@ func (o importFlags) options(currency string) (pricelist.Options, error) {
 		columns[field] = column
 	}
 	return pricelist.Options{Columns: columns, Ignore: o.ignore, DayFirst: o.days == "day-first", MonthFirst: o.days == "month-first",
-		Zone: zone, Sheet: o.sheet, Currency: currency, Unit: o.unit}, nil
+		Zone: zone, Sheet: o.sheet, Currency: currency, Unit: o.unit, HasFrom: o.from != ""}, nil
 }
 
 func importList(t task, o importFlags) error {
