@@ -109,7 +109,7 @@ func (c *call) admit(ctx context.Context, in *signaling.Invite) (store.AccessNum
 		c.broken(in, "number", err)
 		return number, false
 	}
-	c.asserted = isAsserted(action, trusted, user)
+	c.asserted, c.user = isAsserted(action, trusted, user), user
 	c.step("number", ok, string(number.Application))
 	return number, true
 }

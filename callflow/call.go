@@ -64,6 +64,7 @@ type call struct {
 	recalled   latch                        // of a call that is made: it is to ring no more
 	trusted    bool                         // it comes from a network that is trusted, such as a carrier
 	asserted   bool                         // that network vouches for the caller's number: see isAsserted
+	user       string                       // the SIP user whose password the caller has given; empty: none
 	guesser    screening.Guesser            // for whom wrong codes count
 	hops       int                          // Max-Forwards for a call on its behalf
 	term       uint64                       // how often the call has been taken over; hosting.mu

@@ -30,7 +30,8 @@ func (c *call) callBack() {
 		number = from.String()
 	}
 	had := c.has
-	in := Invitation{Room: *c.room, Role: had.Role, Number: number, By: "call " + string(c.row.ID) + ", which was lost", Back: &had}
+	in := Invitation{Room: *c.room, Role: had.Role, Number: number, By: "call " + string(c.row.ID) + ", which was lost", Back: &had,
+		Withheld: c.row.Withheld}
 	e := c.engine
 	e.gone.Add(1)
 	go func() {

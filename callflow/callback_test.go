@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -137,6 +139,48 @@ func TestRoomCallsBackAssertedNumbersOnly(t *testing.T) {
 			if called := len(h.rang) > 0; called != asserted {
 				t.Errorf("called back: %v", called)
 			}
+		})
+	}
+}
+
+// A withheld number stays so when its caller is called back, also if another node makes that call.
+func TestCallBackKeepsNumberWithheld(t *testing.T) {
+	t.Parallel()
+	for _, node := range []string{"a", "c"} {
+		t.Run(node, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, money.Unit)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			h := p.handset(0, 0)
+			p.phone = h.sip.Addrs()[0].Addr.String()
+			if node == "c" {
+				p.dead = loopback.Address(loopback.Ports(t, 1)) // nobody answers there
+			}
+			p.must(h.callAs(ctx, personNumber, testNumber, h))
+			h.sendKeys(testCode + "#")
+			p.entered("a", 1)
+			lost := p.onlyCall("a")
+			p.must(lost.inTurn(func() error {
+				lost.room = new(*lost.room)
+				lost.room.CallBack, lost.row.Withheld = true, true
+				lost.Gone(0, "the test has lost it")
+				return nil
+			}))
+			<-h.rang
+			<-h.ended
+			h.lift()
+			var back []*call
+			p.eventually("the call is answered", func() bool {
+				back = p.nodes[node].engine.matching(control.Filter{})
+				return len(back) == 1 && back[0] != lost && back[0].live.Load().Status == control.Answered
+			})
+			p.must(back[0].inTurn(func() error {
+				if name, v := back[0].seatName(), back[0].view(); name != anonymousUser || v.To != anonymousUser || v.From != testNumber {
+					t.Errorf("it is %q in the conference, and the call is from %q to %q", name, v.From, v.To)
+				}
+				return nil
+			}))
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -100,14 +101,32 @@ func withheld(privacy []string, from signaling.Party) bool {
 
 // publicName is what other callers know the caller by.
 func (c *call) publicName() string {
+	if c.row.Withheld {
+		return anonymousUser
+	}
 	if c.invitation != nil && (c.invitation.phone != nil || c.room.Made && c.invitation.Contact != "") {
 		return c.row.To
 	}
 	if c.invitation != nil {
 		return c.engine.config.Country.Read("+" + c.row.To).String()
 	}
-	if c.row.Withheld {
-		return anonymousUser
-	}
 	return c.row.From
+}
+
+// seatName is the caller's name in its conference. In a pair it is also the caller ID of the call to the other telephone.
+func (c *call) seatName() string {
+	if c.room.Pair && c.invitation == nil {
+		return c.passedOn(c.publicName())
+	}
+	return c.publicName()
+}
+
+// passedOn is the caller ID that SIP telephones and addresses get for an incoming call from a caller. They may trust this
+// node, so a number that is only claimed is replaced: by the authenticated user's name, or else by the called number.
+func (c *call) passedOn(caller string) string {
+	isNumber := c.engine.config.Country.Read(caller).Known() || numberIn(signaling.Contact{User: caller}) != ""
+	if c.asserted || !isNumber {
+		return caller
+	}
+	return cmp.Or(c.user, c.number.Number)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -39,6 +40,8 @@ type Trunks interface {
 	Ways(ctx context.Context, number string) ([]routing.Way, error)
 	// Shown is the number that a room's calls show; empty: none.
 	Shown(ctx context.Context, r store.Room, a store.Account) (string, error)
+	// IsCarrier reports whether a SIP URI leads to a carrier.
+	IsCarrier(ctx context.Context, to signaling.Contact) (bool, error)
 }
 
 // Invitation asks to call somebody into a room's conference.
@@ -64,6 +67,8 @@ type Invitation struct {
 	// Shown is the number that the call shows, in the place of the usual one; empty: that is shown.
 	Shown    string    `json:"-"`
 	Steering *Steering `json:"-"` // nil: no program has asked
+	// Withheld hides Number from other participants and from programs. It reaches other nodes in the call's row.
+	Withheld bool `json:"-"`
 
 	tried []string           // sites from which no carrier takes the call
 	phone *registrar.Binding // that is called for the user who is Contact; nil: it is a URI
@@ -92,6 +97,7 @@ func (e *Engine) Invite(ctx context.Context, in Invitation) (store.CallID, error
 		return "", fmt.Errorf("call %s: %w", number, err)
 	}
 	c := makeCall(e, store.Call{ID: in.callID(), CustomerID: in.Room.CustomerID, Direction: "out", From: cmp.Or(in.Shown, shown), To: number, Node: e.config.Place, StartedAt: e.config.Clock.Now().UTC()})
+	c.row.Withheld = in.Withheld
 	c.room, c.role, c.invitation, c.talk = &in.Room, cmp.Or(in.Role, in.Room.GuestRole), &in, talkWith(in.Room)
 	c.steerBy(in.Steering)
 	if err := c.invite(ctx); err != nil {

@@ -113,15 +113,21 @@ func (c *call) toContact(uri string) signaling.DialRequest {
 // calls the number that the first one is.
 func (c *call) redirected(trusted *routing.Redirects, contacts []signaling.Contact) (uri string) {
 	c.row.Cause = store.CauseError
+	ctx, cancel := c.engine.forStore(context.Background())
+	defer cancel()
 	for _, to := range contacts {
 		err := trusted.Follow(to.URI, to.Host)
+		if err == nil {
+			err = c.engine.mayCallFree(ctx, to)
+		}
 		if err == nil {
 			c.step("redirect", ok, to.URI)
 			return to.URI
 		}
 		c.step("redirect", refused, to.URI+": "+err.Error())
 		c.log().Warn("a telephone has redirected a call, which was not followed", "to", readable(to.URI), "reason", err)
-		if errors.Is(err, routing.ErrUntrusted) && c.room.Forward.Elsewhere && c.callElsewhere(to.User) {
+		payable := errors.Is(err, routing.ErrUntrusted) || errors.Is(err, errNumberAtCarrier)
+		if payable && c.room.Forward.Elsewhere && c.callElsewhere(to.User) {
 			return ""
 		}
 	}

@@ -41,10 +41,11 @@ type handset struct {
 	keys     []int16 // still to be sent
 	heard    tone.Sound
 	version  uint64
-	refuses  int  // status of its answers to re-INVITEs; 0: it takes them
-	stubborn bool // it answers them, and its RTP goes to where it went
-	gone     bool // it sends neither RTP nor RTCP
-	offers   int  // that came
+	refuses  int    // status of its answers to re-INVITEs; 0: it takes them
+	stubborn bool   // it answers them, and its RTP goes to where it went
+	gone     bool   // it sends neither RTP nor RTCP
+	offers   int    // that came
+	caller   string // in the From of the last call to it
 	sdpAddr  netip.AddrPort
 }
 
@@ -78,6 +79,7 @@ func (h *handset) ServeInvite(ctx context.Context, in *signaling.Invite) {
 		_ = in.Reject(signaling.Rejection{Status: 302, Headers: []signaling.Header{{Name: "Contact", Value: "<" + h.elsewhere + ">"}}})
 		return
 	}
+	h.set(func() { h.caller = in.From().User })
 	_ = in.Ringing()
 	h.rang <- true
 	select {

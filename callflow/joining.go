@@ -195,7 +195,7 @@ func (c *call) enterAt(where sites.Assignment) (step string, err error) {
 	if err != nil {
 		return "account", err
 	}
-	a := conference.Admission{Room: *c.room, Role: c.role, Caller: c.publicName(), Language: c.number.Language, Chosen: c.number.Chosen, AccountLimit: account.MaxParticipants,
+	a := conference.Admission{Room: *c.room, Role: c.role, Caller: c.seatName(), Language: c.number.Language, Chosen: c.number.Chosen, AccountLimit: account.MaxParticipants,
 		Participant: store.NewParticipantID(), // the stay of the last attempt may have a record
 		Kind:        where.Kind, Epoch: where.Epoch, Run: where.Run, Alone: where.Alone}
 	if c.stay != nil {

@@ -39,6 +39,7 @@ type keptCall struct {
 	Absentee *absentee          `json:",omitempty"` // it is no call, but a place in a queue
 	Stranger bool               `json:",omitempty"` // it has been in local conferences alone
 	Asserted bool               `json:",omitempty"` // the caller's number may be called back
+	User     string             `json:",omitempty"` // the SIP user whose password the caller has given
 	// Times of day do not tell how long the call has lasted: the clocks of two nodes differ, and any
 	// may be set. So a node counts from when its process began, which the others know.
 	Run      int64         // which process kept it
@@ -96,7 +97,7 @@ func (c *call) asData() keptCall {
 	now := c.now()
 	k := keptCall{State: c.leg.State(), Run: c.engine.config.Incarnation, Uptime: c.engine.uptime(now), Answered: now.Sub(c.answeredAt),
 		Call: c.row, Steps: c.seq, Number: c.number, Hops: c.hops, Where: c.where, Standing: c.latest(), Stranger: c.stranger, Phone: c.phone}
-	if k.Asserted = c.asserted; c.room.ID != "" {
+	if k.Asserted, k.User = c.asserted, c.user; c.room.ID != "" {
 		k.Found = &store.CodeMatch{Room: *c.room, Role: c.role}
 	} else {
 		k.Guesser = &c.guesser

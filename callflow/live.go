@@ -24,7 +24,9 @@ func (c *call) view() *control.Call {
 	v := &control.Call{ID: c.row.ID, Known: c.row.ID, Customer: cmp.Or(c.row.CustomerID, c.room.CustomerID, c.number.CustomerID),
 		Account: cmp.Or(c.room.AccountID, c.number.Forwarding.AccountID), Direction: c.row.Direction, From: c.row.From, To: c.row.To, Name: c.callerName,
 		SIPCallID: c.row.SIPCallID, Status: control.Ringing, SIPStatus: c.row.SIPStatus, StartedAt: c.row.StartedAt, AnsweredAt: c.row.AnsweredAt.UTC(), Node: c.row.Node}
-	if c.row.Withheld {
+	if c.row.Withheld && c.row.Direction == "out" {
+		v.To = anonymousUser
+	} else if c.row.Withheld {
 		v.From, v.Name = anonymousUser, ""
 	}
 	if !c.row.EndedAt.IsZero() {

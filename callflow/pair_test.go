@@ -10,8 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jonboulle/clockwork"
+
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/routing"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -71,6 +75,10 @@ func (p from) Ways(_ context.Context, number string) ([]routing.Way, error) {
 		address = p.dead
 	}
 	return []routing.Way{{Carrier: store.Carrier{ID: "phone", Name: "phone", Address: address, Transport: "udp"}}}, nil
+}
+
+func (p from) IsCarrier(ctx context.Context, to signaling.Contact) (bool, error) {
+	return trunk.NewBook(p.store, clockwork.NewRealClock()).IsCarrier(ctx, to)
 }
 
 // Elsewhere is another node, as if it were at another site.

@@ -119,6 +119,6 @@ func (c *call) part() {
 func (c *call) returning(where sites.Assignment) conference.Admission {
 	st := c.latest()
 	st.Bridged = c.where.Kind == store.KindLocal && where.Kind == store.KindMain
-	return conference.Admission{Room: *c.room, Role: st.Role, Participant: c.stay.Participant.ID, Caller: c.publicName(), Language: c.number.Language, Chosen: c.number.Chosen,
+	return conference.Admission{Room: *c.room, Role: st.Role, Participant: c.stay.Participant.ID, Caller: c.seatName(), Language: c.number.Language, Chosen: c.number.Chosen,
 		Kind: where.Kind, Epoch: where.Epoch, Run: where.Run, Alone: where.Alone, Standing: &st, Newcomer: c.stranger && st.Bridged, From: c.mixed}
 }

@@ -31,9 +31,9 @@ func (d *driver) Ring(r program.Ring) (store.CallID, error) {
 	in := Invitation{Room: r.Room, By: "call " + string(me.ID), Over: r.Over, Steering: &Steering{Known: store.NewCallID(), Parent: me.Known, Application: me.Application, Program: r.Confirm}}
 	in.Room.Forward.Hops, in.Room.Language = cmp.Or(d.c.hops, allHops), d.c.number.Language
 	in.tell(func(cause store.ReleaseCause) { r.Told(in.Steering.Known, cause) })
-	own, other := me.To, me.From
+	own, other := me.To, d.c.passedOn(me.From)
 	if me.Direction == "out" {
-		own, other = other, own
+		own, other = me.From, me.To
 	}
 	if in.Shown = e.ownNumber(ctx, cmp.Or(r.Shown, own), r.Room); in.Shown == "" && r.Shown != "" && r.To.Type == "phone" {
 		d.Note("dial", "callerId is not shown: it is no number of the customer")
@@ -102,6 +102,9 @@ func (e *Engine) ringerOf(ctx context.Context, in *Invitation, to verb.Target, c
 		return user.Username, func(ctx context.Context) { e.ringUser(ctx, *in, caller, user) }, nil
 	}
 	contact, err := trustedContact(to.SIPURI, trusted)
+	if err == nil {
+		err = e.mayCallFree(ctx, contact)
+	}
 	if err != nil {
 		return "", nil, err
 	}

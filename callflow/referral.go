@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/billing"
@@ -110,8 +111,9 @@ func numberIn(c signaling.Contact) string {
 		}
 		return r
 	}, user)
-	long := len(digits) > longestExtension && strings.Trim(digits, "0123456789") == ""
-	if long || strings.HasPrefix(digits, "+") {
+	leading := len(digits) - len(strings.TrimLeft(digits, "0123456789")) // pauses and further keys may follow
+	marked := slices.Contains(strings.Split(strings.ToLower(c.URI), ";")[1:], "user=phone")
+	if marked || leading > longestExtension || strings.HasPrefix(digits, "+") {
 		return user
 	}
 	return ""

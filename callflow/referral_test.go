@@ -78,4 +78,11 @@ func TestNumberInURI(t *testing.T) {
 			t.Errorf("%s: %q, want %q", user, got, want)
 		}
 	}
+	for uri, want := range map[string]string{"sip:49891234560p1@host": "49891234560p1", "sip:11880@host;user=phone": "11880",
+		"sip:11880@host;User=Phone;transport=tcp": "11880", "sip:11880@host;user=ip": "", "sip:123456p1@host": ""} {
+		contact, err := signaling.ReadContact(uri)
+		if got := numberIn(contact); err != nil || got != want {
+			t.Errorf("%s: %q, %v; want %q", uri, got, err, want)
+		}
+	}
 }

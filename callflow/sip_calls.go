@@ -2,10 +2,12 @@ package callflow
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
@@ -20,6 +22,20 @@ import (
 const maxSIPCalls = 1000
 
 var errSIPCalls = fmt.Errorf("%w: the account has %d calls to SIP users and addresses here, which is the limit", ErrNodeBusy, maxSIPCalls)
+
+var errNumberAtCarrier = errors.New("it is a telephone number at a carrier; use a target of type phone")
+
+// mayCallFree refuses a telephone number at a carrier, which would charge us for a call that no account pays for.
+func (e *Engine) mayCallFree(ctx context.Context, to signaling.Contact) error {
+	if numberIn(to) == "" {
+		return nil
+	}
+	atCarrier, err := e.config.Trunks.IsCarrier(ctx, to)
+	if atCarrier {
+		return fmt.Errorf("%w SIP URI %.64q: %w", store.ErrInvalid, to.URI, errNumberAtCarrier)
+	}
+	return err
+}
 
 func newSIPCalls() *quota.Pool[store.AccountID] {
 	return quota.NewPool[store.AccountID](math.MaxInt, maxSIPCalls)

@@ -75,3 +75,70 @@ func TestDialledSIPCallsAreBounded(t *testing.T) {
 		t.Errorf("%d calls are still counted", pool.Used())
 	}
 }
+
+// A number at a carrier is not called as a SIP address, directly or after a redirect. One at the customer's PBX is.
+func TestNumbersAtCarriersAreNoSIPTargets(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 0)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	app := p.scripted(store.Program{Script: `hooks: {/: [{verb: pause, length: 100}]}`, Trusted: []string{"127.0.0.1"}})
+	carrier, pbx := p.handset(0, 0), p.handset(1, 0)
+	pbx.elsewhere = carrier.uri(personNumber)
+	p.must(p.store.PutCarrier(ctx, store.Carrier{ID: store.NewCarrierID(), Name: "carrier", Transport: "udp",
+		Address: carrier.sip.Addrs()[0].Addr.String()}))
+	call := func(h *handset) error {
+		to := verb.Target{Type: "sip", SIPURI: h.uri(personNumber)}
+		_, err := p.nodes["a"].engine.Make(ctx, control.Order{Account: p.editAccount(store.AccountEdit{}), Application: app.ID, To: to},
+			func() (control.Outcome, error) { return control.Outcome{}, nil })
+		return err
+	}
+	if err := call(carrier); !errors.Is(err, errNumberAtCarrier) || !errors.Is(err, store.ErrInvalid) {
+		t.Fatalf("a number at the carrier: %v", err)
+	}
+	p.must(call(pbx))
+	p.eventually("the redirect is refused", func() bool { return p.traced("a telephone number at a carrier") })
+	p.nothingLeft()
+	if len(carrier.rang) > 0 {
+		t.Error("the carrier was called")
+	}
+}
+
+// SIP targets and forwarding targets get the caller's number only if a trusted network has given it.
+func TestClaimedNumbersAreNotPassedOn(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		called, want string
+		claimed      bool
+	}{
+		"dialled, asserted":   {called: scriptNumber, want: personNumber},
+		"dialled, claimed":    {called: scriptNumber, want: scriptNumber, claimed: true},
+		"forwarded, asserted": {called: accountNumber, want: personNumber},
+		"forwarded, claimed":  {called: accountNumber, want: accountNumber, claimed: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p, caller, desk := forwarding(t, nil, false)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			p.scripted(store.Program{Script: `hooks: {/: [{verb: dial, target: [{type: sip, sipUri: "` + desk.uri("desk") + `"}]}]}`,
+				Trusted: []string{"127.0.0.1"}})
+			if c.claimed {
+				p.trustEverybody()
+			}
+			answered := make(chan error, 1)
+			go func() { answered <- caller.callAs(ctx, personNumber, c.called, caller) }()
+			<-desk.rang
+			desk.lift()
+			p.must(<-answered)
+			if desk.caller != c.want {
+				t.Errorf("the call is from %q, want %q", desk.caller, c.want)
+			}
+		})
+	}
+	withPassword := &call{user: "bob"}
+	withPassword.engine = &Engine{}
+	if got := withPassword.passedOn(personNumber); got != "bob" {
+		t.Errorf("a SIP user's call is from %q", got)
+	}
+}

@@ -254,7 +254,7 @@ func (e *Engine) revive(k keptCall) *call {
 	if kept := e.keptAt(k); !kept.IsZero() {
 		c.answeredAt = kept.Add(-k.Answered)
 	}
-	c.where, c.stranger, c.asserted = k.Where, k.Stranger, k.Asserted
+	c.where, c.stranger, c.asserted, c.user = k.Where, k.Stranger, k.Asserted, k.User
 	c.row.Node = e.config.Place
 	if k.Call.SIPCallID == "" { // somebody was called
 		c.messages.Follow(k.State.Dialog.CallID, ladder.Peer{Kind: ladder.Telephone})

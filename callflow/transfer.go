@@ -129,7 +129,7 @@ func (c *call) goTo(room store.Room) {
 func (c *call) transferTo(to signaling.Contact) (t conference.Transfer, err error) {
 	ctx, cancel := c.within()
 	defer cancel()
-	if routing.Redirected("", c.room.Forward.Trusted).Follow(to.URI, to.Host) == nil {
+	if routing.Redirected("", c.room.Forward.Trusted).Follow(to.URI, to.Host) == nil && c.engine.mayCallFree(ctx, to) == nil {
 		return conference.Transfer{Contact: to.URI}, c.engine.config.Billing.MayCallFree(ctx, c.room.AccountID)
 	}
 	t.Number, err = c.mayCall(ctx, to.User)

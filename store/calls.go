@@ -171,7 +171,7 @@ type Call struct {
 	CustomerID CustomerID // of the room joined; empty until known
 	Direction  string     // "in" or "out"
 	From, To   string     // who called whom: numbers, or user names
-	Withheld   bool       `json:",omitzero"` // other callers are not told From; not kept
+	Withheld   bool       `json:",omitzero"` // other callers are not told From, or To of an outgoing call; not kept
 	Source     string     // address and port
 	Transport  string
 	Node       Place

@@ -6,19 +6,21 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // catalogue has one carrier, and the routes that it is given.
 type catalogue struct {
 	Store
+	address string // of the carrier
 	routes  []store.Route
 	numbers []store.AccessNumber
 }
 
 func (c *catalogue) ListRoutes(context.Context) ([]store.Route, error) { return c.routes, nil }
 func (c *catalogue) ListCarriers(context.Context, store.Page) ([]store.Carrier, error) {
-	return []store.Carrier{{ID: "a", Name: "a"}}, nil
+	return []store.Carrier{{ID: "a", Name: "a", Address: c.address, Transport: "udp"}}, nil
 }
 func (c *catalogue) ListAccessNumbers(context.Context, store.Scope, store.Page) ([]store.AccessNumber, error) {
 	return c.numbers, nil
@@ -58,5 +60,30 @@ func TestANewRouteIsFound(t *testing.T) {
 			t.Errorf("%d ways, %v; want %d", len(ways), err, want)
 		}
 		c.routes = []store.Route{{ID: "r", CarrierID: "a", Weight: 1}}
+	}
+}
+
+func TestCarriersAreKnownByAddress(t *testing.T) {
+	for _, c := range []struct {
+		carrier, uri string
+		want         bool
+	}{
+		{"192.0.2.1", "sip:1@192.0.2.1", true},
+		{"192.0.2.1:5070", "sips:1@192.0.2.1:5061", true},
+		{"192.0.2.1", "sip:1@192.0.2.2;maddr=192.0.2.1", true},
+		{"192.0.2.1", "sip:1@192.0.2.2", false},
+		{"2001:db8::1", "sip:1@[2001:db8:0::1]", true},
+		{"localhost:5070", "sip:1@LOCALHOST:5070", true},
+		{"127.0.0.1:5070", "sip:1@localhost:5070", true},
+		{"127.0.0.1:5070", "sip:1@127.0.0.1:5080", false},
+	} {
+		to, err := signaling.ReadContact(c.uri)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := NewBook(&catalogue{address: c.carrier}, clockwork.NewFakeClock())
+		if got, err := b.IsCarrier(t.Context(), to); err != nil || got != c.want {
+			t.Errorf("%+v: %v, %v", c, got, err)
+		}
 	}
 }
