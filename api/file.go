@@ -91,8 +91,8 @@ func fileTooLarge(most int) huma.StatusError {
 }
 
 // parse runs a parser in a child process, as the caller's customer.
-func parse[Options, Result any](ctx context.Context, s *server, task isolate.Task[Options, Result], o Options, file []byte) (Result, error) {
-	result, err := task.Run(ctx, s.Workers, string(callerOf(ctx).scope.CustomerID), o, file)
+func parse[O, Result any](ctx context.Context, s *server, task isolate.Task[O, Result], options O, file []byte) (Result, error) {
+	result, err := task.Run(ctx, s.Workers, string(callerOf(ctx).scope.CustomerID), options, file)
 	return result, parserProblem(err)
 }
 

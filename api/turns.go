@@ -73,8 +73,8 @@ func (l lane) wait(ctx context.Context) (done func(), refusal huma.StatusError) 
 	done, err := l.turns.Wait(ctx, callerOf(ctx).scope.CustomerID)
 	switch {
 	case errors.Is(err, quota.ErrShare):
-		return nil, problem(http.StatusTooManyRequests, "%d of your %s are waiting at this node, which is the limit; send them one after the other",
-			l.limits.WaitingEach, l.kind)
+		return nil, problem(http.StatusTooManyRequests,
+			"%d of your %s are waiting at this node, which is the limit; send them one after the other", l.limits.WaitingEach, l.kind)
 	case err != nil:
 		return nil, problem(http.StatusServiceUnavailable, "the request has waited for %v behind other %s; try again later", turnTime, l.kind)
 	}

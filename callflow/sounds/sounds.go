@@ -105,7 +105,9 @@ func download(client *http.Client, req *http.Request) (io.ReadCloser, int64, err
 }
 
 // get returns a cached sound, or loads it: once for all who want it now. It is cached for the time that it lasts; 0 is for good.
-func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name string, lasts time.Duration, open source) (prompt.Recording, error) {
+func (l *Library) get(ctx context.Context, customer store.CustomerID, key, name string, lasts time.Duration, open source) (
+	prompt.Recording, error,
+) {
 	if sound, has := l.cache.find(key, l.config.Clock.Now()); has {
 		return sound, nil
 	}
