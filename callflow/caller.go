@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
@@ -116,16 +117,21 @@ func (c *call) publicName() string {
 // seatName is the caller's name in its conference. In a pair it is also the caller ID of the call to the other telephone.
 func (c *call) seatName() string {
 	if c.room.Pair && c.invitation == nil {
-		return c.passedOn(c.publicName())
+		return c.passedOn(c.publicName(), c.room.CustomerID)
 	}
 	return c.publicName()
 }
 
-// passedOn is the caller ID that SIP telephones and addresses get for an incoming call from a caller. They may trust this
-// node, so a number that is only claimed is replaced: by the authenticated user's name, or else by the called number.
-func (c *call) passedOn(caller string) string {
-	isNumber := c.engine.config.Country.Read(caller).Known() || numberIn(signaling.Contact{User: caller}) != ""
-	if c.asserted || !isNumber {
+// passedOn is the caller ID that a customer's SIP telephones and addresses get for an incoming call. A caller may claim any number.
+// If that is an access number here, and not this customer's, the authenticated user's name or else the called number replaces it.
+func (c *call) passedOn(caller string, customer store.CustomerID) string {
+	if c.asserted || !strings.ContainsAny(caller, "0123456789") {
+		return caller
+	}
+	ctx, cancel := c.within()
+	defer cancel()
+	number, err := c.engine.config.Billing.AuthorizeNumber(ctx, c.engine.config.Country.Read(caller))
+	if errors.Is(err, billing.ErrUnknownNumber) || err == nil && number.CustomerID == customer {
 		return caller
 	}
 	return cmp.Or(c.user, c.number.Number)

@@ -31,7 +31,7 @@ func (d *driver) Ring(r program.Ring) (store.CallID, error) {
 	in := Invitation{Room: r.Room, By: "call " + string(me.ID), Over: r.Over, Steering: &Steering{Known: store.NewCallID(), Parent: me.Known, Application: me.Application, Program: r.Confirm}}
 	in.Room.Forward.Hops, in.Room.Language = cmp.Or(d.c.hops, allHops), d.c.number.Language
 	in.tell(func(cause store.ReleaseCause) { r.Told(in.Steering.Known, cause) })
-	own, other := me.To, d.c.passedOn(me.From)
+	own, other := me.To, d.c.passedOn(me.From, r.Room.CustomerID)
 	if me.Direction == "out" {
 		own, other = me.From, me.To
 	}

@@ -104,17 +104,17 @@ func TestNumbersAtCarriersAreNoSIPTargets(t *testing.T) {
 	}
 }
 
-// SIP targets and forwarding targets get the caller's number only if a trusted network has given it.
+// SIP targets and forwarding targets are not shown a foreign access number that a caller only claims.
 func TestClaimedNumbersAreNotPassedOn(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		called, want string
-		claimed      bool
+		from, called, want string
+		claimed            bool
 	}{
-		"dialled, asserted":   {called: scriptNumber, want: personNumber},
-		"dialled, claimed":    {called: scriptNumber, want: scriptNumber, claimed: true},
-		"forwarded, asserted": {called: accountNumber, want: personNumber},
-		"forwarded, claimed":  {called: accountNumber, want: accountNumber, claimed: true},
+		"dialled, asserted":         {from: testNumber, called: scriptNumber, want: testNumber},
+		"dialled, claimed":          {from: testNumber, called: scriptNumber, want: scriptNumber, claimed: true},
+		"forwarded, claimed":        {from: testNumber, called: accountNumber, want: accountNumber, claimed: true},
+		"forwarded, outside number": {from: personNumber, called: accountNumber, want: personNumber, claimed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -127,7 +127,7 @@ func TestClaimedNumbersAreNotPassedOn(t *testing.T) {
 				p.trustEverybody()
 			}
 			answered := make(chan error, 1)
-			go func() { answered <- caller.callAs(ctx, personNumber, c.called, caller) }()
+			go func() { answered <- caller.callAs(ctx, c.from, c.called, caller) }()
 			<-desk.rang
 			desk.lift()
 			p.must(<-answered)
@@ -136,9 +136,14 @@ func TestClaimedNumbersAreNotPassedOn(t *testing.T) {
 			}
 		})
 	}
-	withPassword := &call{user: "bob"}
-	withPassword.engine = &Engine{}
-	if got := withPassword.passedOn(personNumber); got != "bob" {
-		t.Errorf("a SIP user's call is from %q", got)
+}
+
+func TestTrustIsForTheHostThatIsCalled(t *testing.T) {
+	trusted := []string{"pbx.example.com"}
+	if _, err := trustedContact("sip:desk@pbx.example.com;transport=tcp", trusted); err != nil {
+		t.Error(err)
+	}
+	if _, err := trustedContact("sip:desk@pbx.example.com;MADDR=192.0.2.1", trusted); err == nil {
+		t.Error("maddr leads to a host that is not trusted")
 	}
 }

@@ -9,8 +9,9 @@ import (
 
 // Contact is where a call is redirected or transferred to.
 type Contact struct {
-	URI        string
-	User, Host string // of it
+	URI  string
+	User string
+	Host string // that a request would go to
 	// Replaces is the call whose place this one is to take; nil: none.
 	Replaces *Replaced
 	// Leaves: it is no call that is wanted, but the end of one (Refer-To with method=BYE).
@@ -47,7 +48,7 @@ func Redirects(err error) (contacts []Contact) {
 			q = 1
 		}
 		wanted[a.spec] = q
-		contacts = append(contacts, Contact{URI: a.spec, User: a.uri.User, Host: a.uri.Host})
+		contacts = append(contacts, Contact{URI: a.spec, User: a.uri.User, Host: destination(&a.uri)})
 	}
 	slices.SortStableFunc(contacts, func(a, b Contact) int { return cmp.Compare(wanted[b.URI], wanted[a.URI]) })
 	return contacts
@@ -59,5 +60,5 @@ func ReadContact(uri string) (Contact, error) {
 	if err == nil {
 		_, err = hopOf(&a.uri)
 	}
-	return Contact{URI: a.spec, User: a.uri.User, Host: a.uri.Host}, err
+	return Contact{URI: a.spec, User: a.uri.User, Host: destination(&a.uri)}, err
 }

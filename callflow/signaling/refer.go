@@ -56,7 +56,7 @@ func (d *Dialog) refer(t *serverTx) (status int, extra []Header) {
 	status = 500
 	func() {
 		defer d.endpoint.recovered("dialog handler")
-		status = h.Refer(Contact{URI: to.spec, User: uriUser(&to.uri), Host: to.uri.Host, Replaces: replaces, Leaves: leaves, asked: d})
+		status = h.Refer(Contact{URI: to.spec, User: uriUser(&to.uri), Host: destination(&to.uri), Replaces: replaces, Leaves: leaves, asked: d})
 	}()
 	return status, []Header{{"Contact", d.State().LocalContact}}
 }

@@ -37,13 +37,10 @@ func hopOf(u *sip.Uri) (hop, error) {
 	if !isSIP(u.Scheme) {
 		return hop{}, fmt.Errorf("URI scheme %q cannot be called; use sip or sips", u.Scheme)
 	}
-	h := hop{network: "UDP", host: strings.Trim(u.Host, "[]"), port: u.Port}
+	h := hop{network: "UDP", host: strings.Trim(destination(u), "[]"), port: u.Port}
 	for _, p := range u.UriParams {
-		switch strings.ToLower(p.K) {
-		case "transport":
+		if strings.EqualFold(p.K, "transport") {
 			h.network = strings.ToUpper(p.V)
-		case "maddr":
-			h.host = strings.Trim(p.V, "[]")
 		}
 	}
 	if h.network != "UDP" && h.network != "TCP" && h.network != "TLS" {
@@ -53,6 +50,17 @@ func hopOf(u *sip.Uri) (hop, error) {
 		h.network = "TLS"
 	}
 	return h, nil
+}
+
+// destination is the host of a URI, or its maddr parameter, which overrules that (RFC 3261 section 19.1.1).
+func destination(u *sip.Uri) string {
+	host := u.Host
+	for _, p := range u.UriParams {
+		if strings.EqualFold(p.K, "maddr") {
+			host = p.V
+		}
+	}
+	return host
 }
 
 func isSIP(scheme string) bool { return scheme == "sip" || scheme == "sips" }
