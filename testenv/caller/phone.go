@@ -45,6 +45,9 @@ type Phone struct {
 
 // Open opens the socket. Close closes it.
 func Open(o Options) (*Phone, error) {
+	if o.Log == nil {
+		o.Log = hclog.NewNullLogger()
+	}
 	if o.Listen == nil {
 		o.Listen = func(local netip.AddrPort) (*net.UDPConn, error) {
 			return net.ListenUDP("udp4", net.UDPAddrFromAddrPort(local))
