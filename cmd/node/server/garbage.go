@@ -4,6 +4,8 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+
+	"golang.org/x/sys/unix"
 )
 
 // garbage is how much garbage there may be before it is collected, in percent of the memory in
@@ -23,6 +25,8 @@ func collectEarly() (undo func()) {
 	}
 	before := debug.SetGCPercent(garbage)
 	ballast := make([]byte, leastGarbage*100/garbage) // in use, and never touched: it takes no memory
+	// Go clears all of it if some of its addresses were in use before. If this fails, it only takes that memory.
+	_ = unix.Madvise(ballast, unix.MADV_DONTNEED)
 	return func() {
 		runtime.KeepAlive(ballast)
 		debug.SetGCPercent(before)
