@@ -57,7 +57,7 @@ func asyncAPI() map[string]any {
 	return object{
 		"asyncapi": "3.0.0", "defaultContentType": "application/json",
 		"info": object{"title": "Conclave events", "version": version.Number(), "license": object{"name": "Apache-2.0"},
-			"description": "Events of calls, conferences, queues and balances. " +
+			"description": "Events of calls, conferences, queues, balances and presence. " +
 				"Open the WebSocket on any node, with an API token in Authorization: Bearer. The events of each site arrive in order."},
 		"channels": object{"events": object{"address": prefix + "/events", "messages": messages,
 			"bindings": object{"ws": object{"method": "GET", "query": object{"type": "object", "properties": query}}}}},

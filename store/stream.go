@@ -20,6 +20,7 @@ const (
 	EventQueueEntered       EventType = "queue.entered"
 	EventQueueLeft          EventType = "queue.left"
 	EventBalanceChanged     EventType = "balance.changed"
+	EventPresenceChanged    EventType = "presence.changed"
 	// Webhooks are not told of speakers: there are too many.
 	EventSpeakerStarted EventType = "speaker.started"
 	EventSpeakerStopped EventType = "speaker.stopped"
@@ -29,7 +30,7 @@ const (
 func StreamTypes() []EventType {
 	return []EventType{EventCallStarted, EventCallAnswered, EventCallJoined, EventCallEnded, EventApplicationError, EventConferenceStarted, EventConferenceChanged,
 		EventConferenceEnded, EventParticipantJoined, EventParticipantChanged, EventParticipantLeft, EventRecordingStarted, EventRecordingStopped, EventQueueEntered,
-		EventQueueLeft, EventBalanceChanged}
+		EventQueueLeft, EventBalanceChanged, EventPresenceChanged}
 }
 
 // Streamed says whether it is one of them.

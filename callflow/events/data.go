@@ -35,6 +35,7 @@ func Kinds() []Kind {
 		{store.EventQueueEntered, "A caller has entered a queue.", Queue{}},
 		{store.EventQueueLeft, "A caller has left a queue.", Queue{}},
 		{store.EventBalanceChanged, "A call was charged, or money was added or taken.", Balance{}},
+		{store.EventPresenceChanged, "A SIP user's status or note has changed.", Presence{}},
 	}
 }
 
@@ -98,6 +99,16 @@ type Balance struct {
 	CallID     store.CallID     `json:"callId,omitempty" doc:"The call that was charged"`
 	EntryID    store.EntryID    `json:"entryId,omitempty" doc:"The ledger entry, unless a call was charged; the same for a repeated request"`
 	Balance    *money.Amount    `json:"balance,omitempty" doc:"After that entry. Absent for a charge, which is reported before it is stored"`
+}
+
+// Presence is a SIP user's presence after a change.
+type Presence struct {
+	CustomerID store.CustomerID `json:"customerId"`
+	AccountID  store.AccountID  `json:"accountId"`
+	Username   string           `json:"username"`
+	Extension  string           `json:"extension,omitempty"`
+	Status     string           `json:"status" enum:"offline,available,away,busy,on-the-phone,do-not-disturb"`
+	Note       string           `json:"note,omitempty" doc:"The text that the user's phone has published"`
 }
 
 // Lost tells that events of a site cannot be had.
