@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"net/netip"
 	"strings"
 	"time"
@@ -138,6 +139,8 @@ type AccessNumber struct {
 	EarlyMedia    bool          `json:",omitzero"`
 	Forwarding    Forwarding    `json:",omitzero"` // of ApplicationForward
 	ApplicationID ApplicationID `json:",omitzero"` // of ApplicationProgram
+	// Feature is set by the dial plan for a feature code, and is not stored. Forwarding.AccountID is then the dialling account.
+	Feature FeatureCall `json:",omitzero"`
 }
 
 // RuleAction is how a call-handling rule authorizes the calls it matches.
@@ -179,7 +182,22 @@ type SIPUser struct {
 	// Number is the caller ID of the user's outside calls, written like AccessNumber.Number; empty selects the account's. It
 	// belongs to the user's customer when it is set. Numbers and users can change hands, so check that again before presenting it.
 	Number string `json:",omitzero"`
+
+	// ID outlasts a change of name, and is not reused. It is empty for users of earlier releases; see Key.
+	ID UserID `json:",omitzero"`
+	// Extension is the user's short number within the customer, or empty. The store sets ExtensionOwner to that customer.
+	Extension      string     `json:",omitzero"`
+	ExtensionOwner CustomerID `json:",omitzero"`
+	// PickupGroup names the colleagues whose calls the user can pick up by the group code. The empty name is a group too.
+	PickupGroup string `json:",omitzero"`
+	// VoiceMail says whether unanswered calls go to the user's mailbox. Its default is Office.VoiceMail.
+	VoiceMail Switch `json:",omitzero"`
+	// Email is the address of the person whose phone this is, or empty.
+	Email string `json:",omitzero"`
 }
+
+// Key names the user's mailbox and other state within its customer.
+func (u SIPUser) Key() string { return cmp.Or(string(u.ID), u.Username) }
 
 // MaxDisplayName is the limit of SIPUser.Name in characters. It keeps an INVITE within a UDP datagram.
 const MaxDisplayName = 64

@@ -27,6 +27,8 @@ type (
 	RouteID        string // to a carrier
 	PromptID       string // a customer's own recording
 	PersonID       string // who signs in to the portal
+	UserID         string // a SIP user
+	GroupID        string // a ring group or a queue
 )
 
 // newID returns a fresh UUIDv7. It panics only if the system has no randomness.
@@ -53,4 +55,6 @@ func NewTrailID() TrailID               { return TrailID(newID()) }
 func NewCarrierID() CarrierID           { return CarrierID(newID()) }
 func NewRouteID() RouteID               { return RouteID(newID()) }
 func NewPromptID() PromptID             { return PromptID(newID()) }
+func NewUserID() UserID                 { return UserID(newID()) }
+func NewGroupID() GroupID               { return GroupID(newID()) }
 func NewPersonID() PersonID             { return PersonID(newID()) }

@@ -15,6 +15,8 @@ type Store interface {
 	Carriers
 	Callbacks
 	Applications
+	Offices
+	OfficeRecords
 	People
 	Prompts
 	Rooms

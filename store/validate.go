@@ -324,7 +324,14 @@ func (u SIPUser) Validate() error {
 	if utf8.RuneCountInString(u.Name) > MaxDisplayName {
 		return invalid("display name", u.Name, fmt.Sprintf("write at most %d characters", MaxDisplayName))
 	}
+	if u.VoiceMail != SwitchDefault && u.VoiceMail != SwitchOn && u.VoiceMail != SwitchOff {
+		return invalid("voice mail", u.VoiceMail, "write on, off, or nothing for the customer's setting")
+	}
+	if len(u.PickupGroup) > MaxDisplayName || len(u.Email) > maxName {
+		return invalid("SIP user", u.Username, fmt.Sprintf("a pickup group has at most %d bytes, and an e-mail address %d", MaxDisplayName, maxName))
+	}
 	return first(
+		validateExtension(u.Extension),
 		digits("number of the SIP user", u.Number),
 		identified("account of the SIP user", u.AccountID),
 		needed("SIP user name", u.Username),

@@ -16,6 +16,11 @@ import (
 type Reads interface {
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
+	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
+	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
+	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
+	Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error)
+	ListGroups(ctx context.Context, s store.Scope, p store.Page) ([]store.Group, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
 	PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error)

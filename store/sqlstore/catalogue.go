@@ -220,10 +220,12 @@ func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
 	})
 }
 
-const userColumns = "realm, username, account_id, ha1_md5, ha1_sha256, calls_out, name, number"
+const userColumns = "realm, username, account_id, ha1_md5, ha1_sha256, calls_out, name, number, " +
+	"id, extension, extension_owner, pickup_group, voice_mail, email"
 
 func scanUser(r scanner) (u store.SIPUser, err error) {
-	err = r.Scan(&u.Realm, &u.Username, &u.AccountID, &u.HA1MD5, &u.HA1SHA256, &u.CallsOut, &u.Name, &u.Number)
+	err = r.Scan(&u.Realm, &u.Username, &u.AccountID, &u.HA1MD5, &u.HA1SHA256, &u.CallsOut, &u.Name, &u.Number,
+		&u.ID, &u.Extension, &u.ExtensionOwner, &u.PickupGroup, &u.VoiceMail, &u.Email)
 	return u, err
 }
 

@@ -24,6 +24,8 @@ const (
 	rooms         entity = "room"     // with its codes
 	accessNumbers entity = "access_number"
 	applications  entity = "application"
+	offices       entity = "office" // of a customer
+	groups        entity = "call_group"
 	callRules     entity = "call_rule"
 	apiTokens     entity = "api_token"
 	prompts       entity = "customer_prompt"

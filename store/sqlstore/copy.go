@@ -73,6 +73,8 @@ var parts = []part{
 	{rooms, "room_code", "code_space, code, room_id, host", []string{"room_id"}},
 	{applications, "application", applicationColumns, []string{"id"}},
 	{accessNumbers, "access_number", numberColumns, []string{"id"}},
+	{offices, "office", officeColumns, []string{"customer_id"}},
+	{groups, "call_group", groupColumns, []string{"id"}},
 	{callRules, "call_rule", ruleColumns, []string{"id"}},
 	{apiTokens, "api_token", tokenColumns, []string{"id"}},
 	{carriers, "carrier", carrierColumns, []string{"id"}},

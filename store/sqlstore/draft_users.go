@@ -10,16 +10,26 @@ import (
 
 // userDraft is the part of a draft for SIP users.
 type userDraft struct {
-	d     *draft
-	users *table[store.SIPUser]
+	d                 *draft
+	users             *table[store.SIPUser]
+	byExtension       *index[store.SIPUser]
+	groupsByExtension *index[store.Group]
 }
 
 func newUserDraft(d *draft) *userDraft {
 	t := newTable(d, sipUsers, userColumns, scanUser, "realm, username", func(u store.SIPUser) key { return key{u.Realm, u.Username} })
 	t.values = func(u store.SIPUser) []any {
-		return []any{u.Realm, u.Username, u.AccountID, u.HA1MD5, u.HA1SHA256, flag(u.CallsOut), u.Name, u.Number}
+		return []any{u.Realm, u.Username, u.AccountID, u.HA1MD5, u.HA1SHA256, flag(u.CallsOut), u.Name, u.Number,
+			u.ID, u.Extension, u.ExtensionOwner, u.PickupGroup, u.VoiceMail, u.Email}
 	}
-	return &userDraft{d, t}
+	t.unique = func(u store.SIPUser) string { return string(u.ExtensionOwner) + u.Extension }
+	const filter = "extension <> ''"
+	g := newTable(d, groups, groupColumns, scanGroup, "id", func(g store.Group) key { return keyOf(g.ID) })
+	return &userDraft{
+		d: d, users: t,
+		byExtension:       t.index("extension_owner, extension", filter, func(u store.SIPUser) key { return key{string(u.ExtensionOwner), u.Extension} }),
+		groupsByExtension: g.index("customer_id, extension", filter, func(g store.Group) key { return key{string(g.CustomerID), g.Extension} }),
+	}
 }
 
 func (p *userDraft) SIPUser(_ context.Context, realm, username string) (store.SIPUser, error) {
@@ -39,7 +49,7 @@ func (p *userDraft) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 	if found {
 		before = old
 	}
-	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u)); err != nil {
+	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.claimExtension(old, &u)); err != nil {
 		return failed(err, "put SIP user %q", u.Username)
 	}
 	p.users.put(u)
@@ -53,7 +63,7 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	}
 	old, found := p.users.get(key{u.Realm, username})
 	_, taken := p.users.get(key{u.Realm, u.Username})
-	err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u))
+	err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.claimExtension(old, &u))
 	switch {
 	case err != nil:
 	case !found:
@@ -67,6 +77,29 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	p.users.set(key{u.Realm, username}, nil)
 	p.users.put(u)
 	p.d.record(ctx, old, u, sipUsers, username, u.Username)
+	return nil
+}
+
+// claimExtension sets the owner of a user's extension, unless another user or a group of that customer has it.
+func (p *userDraft) claimExtension(old store.SIPUser, u *store.SIPUser) error {
+	if u.ExtensionOwner = ""; u.Extension == "" {
+		return nil
+	}
+	account, found := p.d.accounts.get(keyOf(u.AccountID))
+	if !found {
+		return nil // needAccount reports it
+	}
+	u.ExtensionOwner = account.CustomerID
+	k := key{string(account.CustomerID), u.Extension}
+	group, taken := firstOf(p.groupsByExtension.rows(k))
+	for other := range p.byExtension.rows(k) {
+		if other.Address() != old.Address() {
+			return errExtensionTaken(u.Extension, "SIP user", other.Username)
+		}
+	}
+	if taken {
+		return errExtensionTaken(u.Extension, "group", group.Name)
+	}
 	return nil
 }
 

@@ -32,6 +32,7 @@ var usesOf = map[entity][]use{
 		{"callback", "callbacks", "number", "callback_phone WHERE account_id = $1"},
 		{"callback", "callbacks", "number", "customer_callback_phone WHERE account_id = $1"},
 		{"application", "applications", "name", "application WHERE account_id = $1"},
+		{"group", "groups", "name", "call_group WHERE account_id = $1"},
 	},
 	applications: {
 		{"access number", "access numbers", "number", "access_number WHERE application_id = $1"},

@@ -1,0 +1,87 @@
+package store
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Group is a ring group or a queue of a customer. The JSON of GroupSettings is the stored format.
+type Group struct {
+	ID         GroupID
+	CustomerID CustomerID
+	AccountID  AccountID // pays as for calls to a user
+	// Name and Extension can be dialled, and are unique within the customer. Extension may be empty.
+	Name, Extension string
+	GroupSettings
+	CreatedAt time.Time
+}
+
+// GroupSettings say how a group takes calls. A duration of 0 selects its default.
+type GroupSettings struct {
+	Kind     GroupKind
+	Strategy Strategy
+	// Members are the names of SIP users, in the order in which they ring.
+	Members []string `json:",omitempty"`
+	// RingTime is how long the members ring, together or each.
+	RingTime time.Duration `json:",omitzero"`
+	// Fallback is dialled for a call that no member takes. Empty ends such a call.
+	Fallback string `json:",omitempty"`
+
+	// The following fields are for queues.
+
+	MaxWait    time.Duration `json:",omitzero"`
+	MaxWaiting int           `json:",omitzero"` // callers; 0 is the default
+	// WrapUp is how long an agent gets no call after one has ended.
+	WrapUp time.Duration `json:",omitzero"`
+}
+
+// GroupKind tells ring groups from queues.
+type GroupKind string
+
+const (
+	GroupRing  GroupKind = "ring"  // the caller hears ringing, and all members take calls
+	GroupQueue GroupKind = "queue" // the caller waits in line for a member who has logged in
+)
+
+// Strategy selects the members who ring.
+type Strategy string
+
+const (
+	RingAll         Strategy = "all"
+	RingInOrder     Strategy = "order"
+	RingLongestIdle Strategy = "longest-idle"
+)
+
+// Limits of a group.
+const (
+	MaxGroupMembers = 200
+	MaxQueueWait    = 2 * time.Hour
+	MaxQueueWaiting = 1000
+	MaxWrapUp       = 10 * time.Minute
+)
+
+func (g Group) Validate() error {
+	switch {
+	case g.Kind != GroupRing && g.Kind != GroupQueue:
+		return invalid("kind of group", g.Kind, "write ring or queue")
+	case !slices.Contains([]Strategy{RingAll, RingInOrder, RingLongestIdle}, g.Strategy):
+		return invalid("strategy", g.Strategy, "write all, order or longest-idle")
+	case len(g.Members) > MaxGroupMembers:
+		return invalid("number of members", len(g.Members), fmt.Sprintf("a group has at most %d", MaxGroupMembers))
+	case g.MaxWaiting < 0 || g.MaxWaiting > MaxQueueWaiting:
+		return invalid("limit of waiting callers", g.MaxWaiting, fmt.Sprintf("write a number up to %d", MaxQueueWaiting))
+	case len(g.Name) > MaxDisplayName || strings.Trim(g.Name, "0123456789+*#") == "":
+		return invalid("group name", g.Name, fmt.Sprintf("write up to %d characters, with at least one letter", MaxDisplayName))
+	}
+	if g.Fallback != "" {
+		if err := ValidateDestination("fallback", g.Fallback); err != nil {
+			return err
+		}
+	}
+	return first(identified("group id", g.ID), identified("customer of the group", g.CustomerID),
+		identified("account of the group", g.AccountID), clean("group name", g.Name), validateExtension(g.Extension),
+		optionalSeconds("ring time", g.RingTime, MaxRingTime), optionalSeconds("longest wait", g.MaxWait, MaxQueueWait),
+		optionalSeconds("wrap-up time", g.WrapUp, MaxWrapUp))
+}

@@ -1,0 +1,35 @@
+package replica
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+func (r *Reader) SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error) {
+	return read(ctx, r, users, func(ctx context.Context, s Reads) (store.SIPUser, error) {
+		return s.SIPUserByExtension(ctx, c, extension)
+	})
+}
+
+func (r *Reader) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([]store.SIPUser, error) {
+	return read(ctx, r, anyOf[[]store.SIPUser]("sip_user"), func(ctx context.Context, s Reads) ([]store.SIPUser, error) {
+		return s.SIPUsersOf(ctx, sc, p)
+	})
+}
+
+func (r *Reader) Office(ctx context.Context, c store.CustomerID) (store.Office, error) {
+	return read(ctx, r, anyOf[store.Office]("office"), func(ctx context.Context, s Reads) (store.Office, error) { return s.Office(ctx, c) })
+}
+
+func (r *Reader) Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error) {
+	return read(ctx, r, anyOf[store.Group]("call_group"), func(ctx context.Context, s Reads) (store.Group, error) {
+		return s.Group(ctx, c, key)
+	})
+}
+
+func (r *Reader) ListGroups(ctx context.Context, sc store.Scope, p store.Page) ([]store.Group, error) {
+	return read(ctx, r, anyOf[[]store.Group]("call_group"), func(ctx context.Context, s Reads) ([]store.Group, error) {
+		return s.ListGroups(ctx, sc, p)
+	})
+}

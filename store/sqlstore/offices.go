@@ -1,0 +1,67 @@
+package sqlstore
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	officeColumns = "customer_id, settings"
+	officeQuery   = "SELECT " + officeColumns + " FROM office WHERE customer_id = $1"
+)
+
+func scanOffice(r scanner) (o store.Office, err error) {
+	err = r.Scan(&o.CustomerID, asJSON{&o})
+	return o, err
+}
+
+func (s *Store) Office(ctx context.Context, c store.CustomerID) (store.Office, error) {
+	return find(ctx, s, "office of customer "+string(c), scanOffice, officeQuery, c)
+}
+
+func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*store.Office) error) (o store.Office, err error) {
+	err = s.transact(ctx, "edit the office settings", func(q tx) error {
+		if err := there(ctx, q, customers, c); err != nil {
+			return err
+		}
+		stored, err := rows(ctx, q, scanOffice, officeQuery, c)
+		if err != nil {
+			return err
+		}
+		old := append(stored, store.Office{CustomerID: c})[0]
+		o = old.Clone()
+		if err := edit(&o); err != nil {
+			return err
+		}
+		if err := o.Validate(); err != nil {
+			return err
+		}
+		settings, err := jsonOf(o, false)
+		if err != nil {
+			return err
+		}
+		upsert := "ON CONFLICT (customer_id) DO UPDATE SET settings = excluded.settings"
+		if _, err := insert(ctx, q, string(offices), officeColumns, upsert, c, settings); err != nil {
+			return err
+		}
+		if err := enter(ctx, q, old, o); err != nil {
+			return err
+		}
+		return changed(ctx, q, offices, c)
+	})
+	return o, err
+}
+
+// extensionQuery checks the account too, because a node of an earlier release may have moved the user to another customer.
+const extensionQuery = "SELECT " + userColumns + ` FROM sip_user WHERE extension_owner = $1 AND extension = $2 AND extension <> ''
+	AND account_id IN (SELECT id FROM account WHERE customer_id = $1)`
+
+func (s *Store) SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error) {
+	return find(ctx, s, fmt.Sprintf("extension %q", extension), scanUser, extensionQuery, c, extension)
+}
+
+func errExtensionTaken(extension, kind, name string) error {
+	return fmt.Errorf("%w: the %s %s has the extension %s; choose another", store.ErrConflict, kind, name, extension)
+}
