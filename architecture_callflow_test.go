@@ -30,7 +30,7 @@ var sizes = map[string]struct{ files, lines int }{
 
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{
-	{`^callflow($|/)`, `^callflow/app/`, "only cmd/node/server knows the applications, and they do not know one another"},
+	{`^callflow($|/)`, `^callflow/app/`, "only cmd/node knows the applications, and they do not know one another"},
 	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|program|browser|transfer)$)`,
 		"a call knows no conference, customer application or browser"},
 	{`^callflow/app/`, `^(callflow$|callflow/(signaling|leg)$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,

@@ -9,6 +9,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -43,6 +44,8 @@ type Config struct {
 	Refuses func() (reason string)
 	// OlderNodes reports whether nodes without the dial plan are alive. It may be nil.
 	OlderNodes func() bool
+	// LacksOffice reports whether nodes without the office features are alive. It may be nil.
+	LacksOffice func() bool
 	// MediaTimeout releases a call whose RTP has stopped for this long without hold.
 	MediaTimeout time.Duration
 	// StoreTimeout is the timeout of one database query, after which the replica answers.
@@ -80,9 +83,11 @@ type Replication struct {
 // Node is the environment that the calls of one node share. Any goroutine may use it.
 type Node struct {
 	Config
-	Calls  Table
-	Tasks  Tasks
-	Grades mediastats.Histogram // of finished stays
+	Calls Table
+	Tasks Tasks
+	// Activity has the calls of SIP users at all nodes.
+	Activity *activity.Board
+	Grades   mediastats.Histogram // of finished stays
 
 	traces    traceWriter
 	failovers failoverCounts
@@ -90,7 +95,7 @@ type Node struct {
 
 // NewNode returns a node without calls. Call Run.
 func NewNode(c Config) *Node {
-	n := &Node{Config: c}
+	n := &Node{Config: c, Activity: activity.NewBoard(c.Place, c.Clock)}
 	n.Tasks.logger = c.Logger
 	n.Calls.calls, n.Calls.tasks, n.Calls.limit = map[store.CallID]*Call{}, &n.Tasks, c.MaxCalls
 	n.traces.node, n.traces.outbox = n, outbox.New(maxPendingTraces, c.Logger)
@@ -140,6 +145,9 @@ func (n *Node) Refusal() string {
 
 // Upgraded reports whether all live nodes have the dial plan and the other call features of gossip level 8.
 func (n *Node) Upgraded() bool { return n.OlderNodes == nil || !n.OlderNodes() }
+
+// HasOffice reports whether all live nodes have the office features of gossip level 9.
+func (n *Node) HasOffice() bool { return n.Upgraded() && (n.LacksOffice == nil || !n.LacksOffice()) }
 
 // StoreContext bounds one step of call setup that queries the database. A step makes up to ten queries, and a slow database
 // may use the whole timeout for each. The replica needs time after that, or the caller would be refused needlessly.

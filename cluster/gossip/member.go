@@ -43,7 +43,8 @@ type Addresses struct {
 //	6  callback phones without a grant, blocked and removed rates
 //	7  SIP over TLS and SRTP between nodes, encrypted calls and events in the Raft log; recordings in copies and buckets
 //	8  the dial plan, and calls that depend on it
-const Level = 8
+//	9  the office phone system
+const Level = 9
 
 // Load describes how busy a node is.
 type Load struct {

@@ -11,6 +11,7 @@ const (
 	levelRateStates   = 6 // and callback phones without a grant
 	levelNodeTLS      = 7 // and encrypted call state in the Raft log
 	levelDialPlan     = 8
+	levelOffice       = 9
 )
 
 // Features gates features during a rolling upgrade. Each method returns an error until all live nodes support one.
@@ -36,3 +37,6 @@ func (f Features) RateStates() error { return f.view.Supports(levelRateStates) }
 
 // DialPlan gates the calls and the call state that came with the dial plan.
 func (f Features) DialPlan() error { return f.view.Supports(levelDialPlan) }
+
+// OfficeFeatures gates extensions, groups, feature codes and all that goes with them.
+func (f Features) OfficeFeatures() error { return f.view.Supports(levelOffice) }

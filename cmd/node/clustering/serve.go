@@ -101,6 +101,11 @@ func (c *Cluster) registrars() peers.Registrars {
 	return peers.Registrars{Topology: c.Map, Client: c.client, Role: c.config.role, Clock: c.clock, Logger: c.logger}
 }
 
+// Office connects the office features to the other nodes.
+func (c *Cluster) Office() *peers.Office {
+	return &peers.Office{Topology: c.Map, Client: c.client, Server: c.server, Clock: c.clock}
+}
+
 // GoingOn returns a test for calls that a node of the site has, or is about to take over (billing.GoingOn).
 func (c *Cluster) GoingOn(ctx context.Context) (func(store.CallID) bool, error) {
 	return c.failover().ActiveCalls(ctx)

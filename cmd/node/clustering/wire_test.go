@@ -53,6 +53,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
 	c.CallUsage().Serve(nil)
+	c.Office().ServeFeeds(nil, nil)
 
 	types := map[string]reflect.Type{}
 	for method, s := range c.server.Signatures() {

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/cmd/node/office"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -39,6 +40,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
 		CallsOut: n.cluster.CallsOut, Modern: n.cluster.Modern, OlderNodes: func() bool { return n.cluster.DialPlan() != nil },
+		LacksOffice: func() bool { return n.cluster.OfficeFeatures() != nil },
 		Replication: call.Replication{
 			Custody: n.cluster.Custody(), Began: n.cluster.Began, Leaderless: func() bool { return n.cluster.Raft().Leader == "" },
 		},
@@ -67,6 +69,16 @@ func (n *Node) registerApplications(s settings) {
 	core.Register(store.ApplicationForward, bridge.New(n.reader))
 	core.Register(store.ApplicationCallback, n.callbacks)
 	core.Register(store.ApplicationProgram, n.control)
+}
+
+// openOffice gives the call core the office phone system.
+func (n *Node) openOffice() (err error) {
+	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, DataDir: n.config.DataDir}
+	if n.cluster != nil {
+		c.Peers = n.cluster.Office()
+	}
+	n.office, err = office.New(c)
+	return err
 }
 
 // callServices is what the RPC server needs of the call core.

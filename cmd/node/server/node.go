@@ -39,6 +39,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/cmd/node/office"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
@@ -99,6 +100,7 @@ type Node struct {
 	mail       *mail.Mailer
 	provider   *openid.Provider
 	calls      *callflow.Engine
+	office     *office.System
 	callbacks  *callback.Application
 	control    *programapp.Application
 	tests      *trial.Caller
@@ -231,6 +233,9 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	n.messages = ladder.NewBook(n.run.Node, n.clock)
 	n.calls = callflow.New(n.callConfig(s, locator, prompts, challenger))
 	n.registerApplications(s)
+	if err := n.openOffice(); err != nil {
+		return err
+	}
 	legs := leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media, Clock: n.clock, Logger: n.logger}
 	n.tests = &trial.Caller{Legs: legs, Desk: n.desk, Place: n.run.Place,
 		Prompts: prompts, Traces: n.journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}
@@ -433,6 +438,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	return runParts(ctx, append(parts,
 		part{name: "SIP", run: n.sip.Run},
+		part{name: "office", run: n.office.Run},
 		part{name: "carriers", run: n.desk.Run},
 		part{name: "calls", run: n.calls.Run, before: n.stepAside},
 		part{name: "report", run: n.report},
@@ -472,6 +478,11 @@ func (n *Node) close() {
 	}
 	if n.copies != nil {
 		n.copies.close()
+	}
+	if n.office != nil {
+		if err := n.office.Close(); err != nil {
+			n.logger.Warn("cannot close the office state", "error", err)
+		}
 	}
 	n.closeData()
 }

@@ -1,0 +1,238 @@
+package activity
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/feed"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Lease is how long the dialogs of a silent node are kept. It is longer than a failover takes, so that lamps do not flicker.
+const Lease = 10 * time.Second
+
+// dialogsPerPage and maxText keep a page within the size limit of an RPC, whatever phones send.
+const dialogsPerPage, maxText = 100, 256
+
+// Board has the dialogs of all reachable nodes. Any goroutine may use it.
+type Board struct {
+	place store.Place
+	clock clockwork.Clock
+	own   *feed.Log[store.CallID]
+
+	mu       sync.RWMutex
+	calls    map[store.CallID]Dialog
+	parties  map[store.CustomerID]map[string][]store.CallID
+	nodes    map[store.Place]*source
+	watchers []func(Party)
+}
+
+// source is the dialogs that one node has published.
+type source struct {
+	dialogs map[store.CallID]Dialog
+	heard   time.Time
+	stale   map[store.CallID]bool // from before a snapshot that is still being read
+}
+
+// NewBoard returns the board of a node. In a cluster, call Expire about once a second.
+func NewBoard(node store.Place, clock clockwork.Clock) *Board {
+	b := &Board{
+		place: node, clock: clock, own: feed.NewLog[store.CallID](clock), calls: map[store.CallID]Dialog{},
+		parties: map[store.CustomerID]map[string][]store.CallID{}, nodes: map[store.Place]*source{},
+	}
+	b.sourceOf(node)
+	return b
+}
+
+// Watch has f called after a party's dialogs have changed. It runs on the goroutine of the change, and must not block.
+func (b *Board) Watch(f func(Party)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.watchers = append(b.watchers, f)
+}
+
+// Set publishes a call of this node, or its new state.
+func (b *Board) Set(d Dialog) {
+	d.Node = b.place
+	for _, text := range []*string{&d.SIPCallID, &d.LocalTag, &d.RemoteTag, &d.Remote, &d.RemoteName} {
+		if len(*text) > maxText {
+			*text = strings.ToValidUTF8((*text)[:maxText], "")
+		}
+	}
+	b.change(func(c *changes) {
+		if own := b.nodes[b.place]; own.dialogs[d.Call] != d {
+			b.put(own, d, c)
+			b.own.Touch(d.Call)
+		}
+	})
+}
+
+// Remove withdraws a call of this node, if it was published.
+func (b *Board) Remove(id store.CallID) {
+	b.change(func(c *changes) {
+		own := b.nodes[b.place]
+		if _, published := own.dialogs[id]; published {
+			b.drop(own, id, c)
+			b.own.Delete(id)
+		}
+	})
+}
+
+// Of returns a party's dialogs, the oldest first.
+func (b *Board) Of(p Party) []Dialog {
+	b.mu.RLock()
+	defer b.mu.RUnlock()
+	return b.dialogs(b.parties[p.Customer][p.Name])
+}
+
+// OfCustomer returns the dialogs of all of a customer's parties, the oldest first.
+func (b *Board) OfCustomer(c store.CustomerID) []Dialog {
+	b.mu.RLock()
+	defer b.mu.RUnlock()
+	var ids []store.CallID
+	for _, calls := range b.parties[c] {
+		ids = append(ids, calls...)
+	}
+	return b.dialogs(ids)
+}
+
+func (b *Board) dialogs(ids []store.CallID) (list []Dialog) {
+	for _, id := range ids {
+		list = append(list, b.calls[id])
+	}
+	slices.SortFunc(list, func(x, y Dialog) int { return cmp.Or(x.Since.Compare(y.Since), cmp.Compare(x.Call, y.Call)) })
+	return list
+}
+
+// Changes returns this node's dialogs that have changed after a cursor, as feed.Log.Next does. An ended one has no party.
+func (b *Board) Changes(ctx context.Context, after feed.Cursor) feed.Page[Dialog] {
+	ids := b.own.Next(ctx, after, dialogsPerPage)
+	b.mu.RLock()
+	defer b.mu.RUnlock()
+	return feed.Map(ids, func(id store.CallID) (Dialog, bool) {
+		d := b.nodes[b.place].dialogs[id]
+		d.Call = id
+		return d, true
+	})
+}
+
+// Learn applies a page of another node's Changes, and renews that node's lease. It returns false if the lease has ended; the node must
+// then be followed from the beginning.
+func (b *Board) Learn(node store.Place, page feed.Page[Dialog]) (applied bool) {
+	b.change(func(c *changes) {
+		if applied = page.Restart || b.nodes[node] != nil; !applied {
+			return
+		}
+		s := b.sourceOf(node)
+		if s.heard = b.clock.Now(); page.Restart {
+			s.stale = map[store.CallID]bool{}
+			for id := range s.dialogs {
+				s.stale[id] = true
+			}
+		}
+		for _, d := range page.Items {
+			delete(s.stale, d.Call)
+			if d.Node = node; d.Party == (Party{}) {
+				b.drop(s, d.Call, c)
+			} else {
+				b.put(s, d, c)
+			}
+		}
+		if !page.More {
+			for id := range s.stale {
+				b.drop(s, id, c)
+			}
+			s.stale = nil
+		}
+	})
+	return applied
+}
+
+// Expire drops the dialogs of the nodes whose lease has ended.
+func (b *Board) Expire() {
+	b.change(func(c *changes) {
+		for node, s := range b.nodes {
+			if node == b.place || b.clock.Since(s.heard) < Lease {
+				continue
+			}
+			for id := range s.dialogs {
+				b.drop(s, id, c)
+			}
+			delete(b.nodes, node)
+		}
+	})
+}
+
+// changes are the parties whose watchers are to be told.
+type changes []Party
+
+// change runs f under the lock, and then tells the watchers.
+func (b *Board) change(f func(*changes)) {
+	var c changes
+	b.mu.Lock()
+	f(&c)
+	watchers := b.watchers
+	b.mu.Unlock()
+	for _, p := range slices.Compact(c) {
+		for _, watch := range watchers {
+			watch(p)
+		}
+	}
+}
+
+func (b *Board) sourceOf(node store.Place) *source {
+	if b.nodes[node] == nil {
+		b.nodes[node] = &source{dialogs: map[store.CallID]Dialog{}}
+	}
+	return b.nodes[node]
+}
+
+// put shows a dialog. After a failover two nodes have published it, and the later report counts.
+func (b *Board) put(s *source, d Dialog, c *changes) {
+	if s.dialogs[d.Call] = d; b.calls[d.Call] == d {
+		return
+	}
+	b.hide(d.Call, c)
+	if b.parties[d.Customer] == nil {
+		b.parties[d.Customer] = map[string][]store.CallID{}
+	}
+	b.calls[d.Call] = d
+	b.parties[d.Customer][d.Name] = append(b.parties[d.Customer][d.Name], d.Call)
+	*c = append(*c, d.Party)
+}
+
+// drop removes a node's report of a dialog. The report of another node that still answers takes its place.
+func (b *Board) drop(s *source, id store.CallID, c *changes) {
+	d, had := s.dialogs[id]
+	if delete(s.dialogs, id); !had || b.calls[id].Node != d.Node {
+		return
+	}
+	b.hide(id, c)
+	for node, other := range b.nodes {
+		if d, has := other.dialogs[id]; has && (node == b.place || b.clock.Since(other.heard) < 2*feed.Wait) {
+			b.put(other, d, c)
+		}
+	}
+}
+
+func (b *Board) hide(id store.CallID, c *changes) {
+	d, shown := b.calls[id]
+	if !shown {
+		return
+	}
+	delete(b.calls, id)
+	names := b.parties[d.Customer]
+	if names[d.Name] = slices.DeleteFunc(names[d.Name], func(other store.CallID) bool { return other == id }); len(names[d.Name]) == 0 {
+		delete(names, d.Name)
+	}
+	if len(names) == 0 {
+		delete(b.parties, d.Customer)
+	}
+	*c = append(*c, d.Party)
+}

@@ -1,0 +1,332 @@
+package officestate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/feed"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// MaxValue is the limit of a record's JSON in bytes.
+	MaxValue = 8 << 10
+	// MaxCustomerBytes and MaxBytes limit the memory of one customer's records and of all.
+	MaxCustomerBytes = 64 << 20
+	MaxBytes         = 1 << 30
+	// recordOverhead estimates the memory of a record besides its texts.
+	recordOverhead = 400
+
+	// A page stays within the size limit of an RPC even if escaping doubles it.
+	recordsPerPage, bytesPerPage = 500, 400 << 10
+
+	// A deletion is remembered for so long that a node which was away cannot bring the record back.
+	durableTombstone  = 35 * 24 * time.Hour
+	volatileTombstone = 24 * time.Hour
+)
+
+// Refusals of a write.
+var (
+	ErrFull     = errors.New("the office state has reached its size limit; delete old messages")
+	ErrTooLarge = fmt.Errorf("%w record: it is larger than %d bytes", store.ErrInvalid, MaxValue)
+)
+
+// Record is a value with its key. Its field names are the format between nodes and on disk.
+type Record struct {
+	store.OfficeRecord
+	Reach Reach
+}
+
+func (r Record) deleted() bool { return r.Value == "" }
+
+func (r Record) expired(now time.Time) bool { return !r.Expires.IsZero() && !now.Before(r.Expires) }
+
+// replaces reports whether r wins over an earlier write. All nodes agree even if the versions are equal.
+func (r Record) replaces(old Record) bool {
+	return cmp.Or(cmp.Compare(r.Version, old.Version), cmp.Compare(r.Value, old.Value)) > 0
+}
+
+func (r Record) size() int {
+	if r.Kind == "" {
+		return 0
+	}
+	return len(r.Owner) + len(r.ID) + len(r.Value) + recordOverhead
+}
+
+// Config is what a State depends on.
+type Config struct {
+	// File keeps the durable records. Empty keeps them in memory only.
+	File string
+	// Database may be nil.
+	Database store.OfficeRecords
+	Clock    clockwork.Clock
+	Logger   hclog.Logger
+}
+
+// State is a node's copy of all records. Any goroutine may use it.
+type State struct {
+	clock    clockwork.Clock
+	logger   hclog.Logger
+	log      *feed.Log[store.OfficeKey]
+	file     *file
+	database *database
+
+	mu       sync.RWMutex
+	shelves  map[shelf]map[string]map[string]Record // by owner and id
+	expiries expiries
+	bytes    map[store.CustomerID]int
+	allBytes int
+	watchers map[string][]func(Key)
+}
+
+// shelf is one customer's part of a table.
+type shelf struct {
+	kind     string
+	customer store.CustomerID
+}
+
+// Open reads the node's file. Call Run, and Close in the end.
+func Open(c Config) (*State, error) {
+	s := &State{
+		clock: c.Clock, logger: c.Logger, log: feed.NewLog[store.OfficeKey](c.Clock),
+		shelves: map[shelf]map[string]map[string]Record{}, bytes: map[store.CustomerID]int{}, watchers: map[string][]func(Key){},
+	}
+	s.database = newDatabase(s, c.Database)
+	var records []Record
+	var err error
+	if s.file, records, err = openFile(c.File, c.Logger); err != nil {
+		return nil, err
+	}
+	s.apply(records)
+	return s, nil
+}
+
+// Close closes the file.
+func (s *State) Close() error { return s.file.close() }
+
+// Run expires records, and keeps the database's copy current, until ctx is done.
+func (s *State) Run(ctx context.Context) error {
+	var saving sync.WaitGroup
+	defer saving.Wait()
+	saving.Go(func() { s.database.run(ctx) })
+	tick := s.clock.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.Chan():
+			s.expire()
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// stored returns a record even if it is deleted or has expired, or the zero value. The lock is held.
+func (s *State) stored(k store.OfficeKey) Record {
+	return s.shelves[shelf{k.Kind, k.Customer}][k.Owner][k.ID]
+}
+
+func (s *State) get(k store.OfficeKey) (Record, bool) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	r := s.stored(k)
+	return r, !r.deleted() && !r.expired(s.clock.Now())
+}
+
+func (s *State) list(kind string, customer store.CustomerID, owner string) (list []Record) {
+	now := s.clock.Now()
+	add := func(records map[string]Record) {
+		for _, r := range records {
+			if !r.deleted() && !r.expired(now) {
+				list = append(list, r)
+			}
+		}
+	}
+	addShelf := func(owners map[string]map[string]Record) {
+		for _, records := range owners {
+			add(records)
+		}
+	}
+	s.mu.RLock()
+	switch {
+	case customer == "":
+		for sh, owners := range s.shelves {
+			if sh.kind == kind {
+				addShelf(owners)
+			}
+		}
+	case owner == "":
+		addShelf(s.shelves[shelf{kind, customer}])
+	default:
+		add(s.shelves[shelf{kind, customer}][owner])
+	}
+	s.mu.RUnlock()
+	slices.SortFunc(list, func(a, b Record) int {
+		return cmp.Or(cmp.Compare(a.Customer, b.Customer), cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.ID, b.ID))
+	})
+	return list
+}
+
+func (s *State) watch(kind string, f func(Key)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.watchers[kind] = append(s.watchers[kind], f)
+}
+
+// DeleteOwner deletes an owner's records in all tables.
+func (s *State) DeleteOwner(customer store.CustomerID, owner string) error {
+	var records []Record
+	s.mu.RLock()
+	for sh, owners := range s.shelves {
+		for _, r := range owners[owner] {
+			if sh.customer == customer && !r.deleted() {
+				r.Value = ""
+				records = append(records, r)
+			}
+		}
+	}
+	s.mu.RUnlock()
+	return s.write(records...)
+}
+
+// write gives this node's changes their versions, and stores them.
+func (s *State) write(records ...Record) error {
+	s.mu.Lock()
+	var err error
+	for i := range records {
+		if err = s.stamp(&records[i]); err != nil {
+			records = records[:i]
+			break
+		}
+		s.put(records[i])
+	}
+	s.mu.Unlock()
+	s.database.queue(records)
+	s.tell(records)
+	return cmp.Or(err, s.file.save(records))
+}
+
+// stamp checks a change of this node, and makes it win over the stored record. The lock is held.
+func (s *State) stamp(r *Record) error {
+	now, old := s.clock.Now(), s.stored(r.OfficeKey)
+	r.Version = max(now.UnixMicro(), old.Version+1)
+	growth := r.size() - old.size()
+	switch {
+	case r.deleted() && r.Reach == Durable:
+		r.Expires = now.Add(durableTombstone).UTC()
+	case r.deleted():
+		if r.Expires = now.Add(volatileTombstone).UTC(); !old.Expires.IsZero() && old.Expires.Before(r.Expires) {
+			r.Expires = old.Expires
+		}
+	case len(r.Owner)+len(r.ID)+len(r.Value) > MaxValue:
+		return ErrTooLarge
+	case growth > 0 && (s.bytes[r.Customer]+growth > MaxCustomerBytes || s.allBytes+growth > MaxBytes):
+		return ErrFull
+	}
+	return nil
+}
+
+// Changes returns the records that have changed after a cursor, as feed.Log.Next does. They include those that this node has learned,
+// so a change outlives its node.
+func (s *State) Changes(ctx context.Context, after feed.Cursor, sameSite bool) feed.Page[Record] {
+	for limit := recordsPerPage; ; limit /= 2 {
+		keys, bytes := s.log.Next(ctx, after, limit), 0
+		s.mu.RLock()
+		page := feed.Map(keys, func(k store.OfficeKey) (Record, bool) {
+			r := s.stored(k)
+			bytes += r.size()
+			return r, r.Kind != "" && (sameSite || r.Reach != Site)
+		})
+		s.mu.RUnlock()
+		if bytes <= bytesPerPage {
+			return page
+		}
+	}
+}
+
+// Learn takes the records of another node or of the database that are newer than this node's.
+func (s *State) Learn(records []Record) {
+	if err := s.file.save(s.apply(records)); err != nil {
+		s.logger.Error("saving the office state to the disk failed", "error", err)
+	}
+}
+
+// apply returns the records that were newer.
+func (s *State) apply(records []Record) (newer []Record) {
+	now := s.clock.Now()
+	s.mu.Lock()
+	for _, r := range records {
+		// An expired record still replaces an older one that would live longer.
+		if old := s.stored(r.OfficeKey); r.replaces(old) && (old.Kind != "" || !r.expired(now)) {
+			s.put(r)
+			newer = append(newer, r)
+		}
+	}
+	s.mu.Unlock()
+	s.tell(newer)
+	return newer
+}
+
+// put stores a record. The lock is held.
+func (s *State) put(r Record) {
+	sh := shelf{r.Kind, r.Customer}
+	if s.shelves[sh] == nil {
+		s.shelves[sh] = map[string]map[string]Record{}
+	}
+	if s.shelves[sh][r.Owner] == nil {
+		s.shelves[sh][r.Owner] = map[string]Record{}
+	}
+	s.account(r.Customer, r.size()-s.stored(r.OfficeKey).size())
+	s.shelves[sh][r.Owner][r.ID] = r
+	s.expiries.set(r.OfficeKey, r.Expires)
+	s.log.Touch(r.OfficeKey)
+}
+
+func (s *State) account(c store.CustomerID, growth int) {
+	s.allBytes += growth
+	if s.bytes[c] += growth; s.bytes[c] == 0 {
+		delete(s.bytes, c)
+	}
+}
+
+// expire removes the records whose time has come. Each node does that by itself.
+func (s *State) expire() {
+	var gone []Record
+	s.mu.Lock()
+	for _, k := range s.expiries.due(s.clock.Now()) {
+		r, sh := s.stored(k), shelf{k.Kind, k.Customer}
+		gone = append(gone, r)
+		s.account(k.Customer, -r.size())
+		s.log.Forget(k)
+		if delete(s.shelves[sh][k.Owner], k.ID); len(s.shelves[sh][k.Owner]) == 0 {
+			delete(s.shelves[sh], k.Owner)
+		}
+		if len(s.shelves[sh]) == 0 {
+			delete(s.shelves, sh)
+		}
+	}
+	s.mu.Unlock()
+	if err := s.file.remove(gone); err != nil {
+		s.logger.Error("pruning the office state on the disk failed", "error", err)
+	}
+	s.tell(slices.DeleteFunc(gone, Record.deleted))
+}
+
+func (s *State) tell(records []Record) {
+	for _, r := range records {
+		s.mu.RLock()
+		watchers := s.watchers[r.Kind]
+		s.mu.RUnlock()
+		for _, watch := range watchers {
+			watch(Key{r.Customer, r.Owner, r.ID})
+		}
+	}
+}

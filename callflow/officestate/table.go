@@ -1,0 +1,107 @@
+package officestate
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Reach says where the records of a table are kept.
+type Reach uint8
+
+const (
+	// Site records are in the memory of the nodes of one site.
+	Site Reach = iota
+	// Cluster records are in the memory of all nodes.
+	Cluster
+	// Durable records are also on each node's disk and in the database.
+	Durable
+)
+
+// Key names a record within its table. Owner groups records, usually by store.SIPUser.Key. ID may be empty.
+type Key struct {
+	Customer  store.CustomerID
+	Owner, ID string
+}
+
+// UserKey returns the key of a user's record.
+func UserKey(customer store.CustomerID, u store.SIPUser, id string) Key {
+	return Key{customer, u.Key(), id}
+}
+
+// Entry is a record of a table.
+type Entry[T any] struct {
+	Key
+	Value   T
+	Expires time.Time
+}
+
+// Table has the records of one kind. The JSON of T is the format between nodes and on disk. Any goroutine may use it.
+type Table[T any] struct {
+	state *State
+	kind  string
+	reach Reach
+}
+
+// NewTable returns the table of a kind, whose name must never change. There may be several values for one kind.
+func NewTable[T any](s *State, kind string, reach Reach) Table[T] { return Table[T]{s, kind, reach} }
+
+func (t Table[T]) key(k Key) store.OfficeKey {
+	return store.OfficeKey{Kind: t.kind, Customer: k.Customer, Owner: k.Owner, ID: k.ID}
+}
+
+// Get reads a record from memory.
+func (t Table[T]) Get(k Key) (value T, found bool) {
+	r, found := t.state.get(t.key(k))
+	return value, found && t.decode(r, &value)
+}
+
+// List returns an owner's records, ordered by owner and id. An empty owner selects all of the customer's, and an empty customer the
+// whole table.
+func (t Table[T]) List(customer store.CustomerID, owner string) (entries []Entry[T]) {
+	for _, r := range t.state.list(t.kind, customer, owner) {
+		e := Entry[T]{Key: Key{r.Customer, r.Owner, r.ID}, Expires: r.Expires}
+		if t.decode(r, &e.Value) {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+func (t Table[T]) decode(r Record, into *T) bool {
+	err := json.Unmarshal([]byte(r.Value), into)
+	if err != nil {
+		t.state.logger.Error("decoding a record of the office state failed", "kind", r.Kind, "error", err)
+	}
+	return err == nil
+}
+
+// Put writes a record, which is deleted at a time unless that is zero. It waits for the local disk if the table is durable, and never
+// for the network. Its errors are ErrFull, ErrTooLarge and those of the disk.
+func (t Table[T]) Put(k Key, value T, expires time.Time) error {
+	text, err := json.Marshal(value)
+	if err == nil {
+		err = t.state.write(Record{store.OfficeRecord{OfficeKey: t.key(k), Value: string(text), Expires: expires.UTC()}, t.reach})
+	}
+	if err != nil {
+		return fmt.Errorf("save %s: %w", t.kind, err)
+	}
+	return nil
+}
+
+// Delete removes a record, if there is one.
+func (t Table[T]) Delete(k Key) error {
+	if _, found := t.state.get(t.key(k)); !found {
+		return nil
+	}
+	if err := t.state.write(Record{store.OfficeRecord{OfficeKey: t.key(k)}, t.reach}); err != nil {
+		return fmt.Errorf("delete %s: %w", t.kind, err)
+	}
+	return nil
+}
+
+// Watch has f called after a record was written, deleted or has expired, at any node. It runs on the goroutine of the change, and must
+// not block.
+func (t Table[T]) Watch(f func(Key)) { t.state.watch(t.kind, f) }

@@ -1,0 +1,73 @@
+package office
+
+import (
+	"context"
+	"path/filepath"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/store/replica"
+	"github.com/conclave-voice/conclave/store/sqlstore"
+)
+
+// stateFile is in the node's data directory.
+const stateFile = "office.db"
+
+// Config is the parts of a node that the features use.
+type Config struct {
+	Core    *callflow.Engine
+	Reader  *replica.Reader
+	Store   *sqlstore.Store
+	DataDir string
+	// Peers is nil outside a cluster.
+	Peers *peers.Office
+}
+
+// System is the phone system of a node.
+type System struct {
+	State    *officestate.State
+	Activity *activity.Board
+
+	config Config
+	tasks  []func(context.Context) error
+}
+
+// New builds the features, and registers them with the call core. Call Run, and Close in the end.
+func New(c Config) (*System, error) {
+	node := c.Core.Node
+	state, err := officestate.Open(officestate.Config{
+		File: filepath.Join(c.DataDir, stateFile), Database: c.Store, Clock: node.Clock, Logger: node.Logger.ResetNamed("office"),
+	})
+	if err != nil {
+		return nil, err
+	}
+	s := &System{State: state, Activity: node.Activity, config: c}
+	s.background(state.Run)
+	if c.Peers != nil {
+		c.Peers.ServeFeeds(s.Activity, state)
+		s.background(func(ctx context.Context) error { return c.Peers.FollowFeeds(ctx, s.Activity, state) })
+	}
+	return s, nil
+}
+
+// background adds a task to Run. It must return when its context is done.
+func (s *System) background(task func(context.Context) error) { s.tasks = append(s.tasks, task) }
+
+// Run does the features' background work until ctx is done, or one of them fails.
+func (s *System) Run(ctx context.Context) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for _, task := range s.tasks {
+		group.Go(func() error {
+			return contain.Do("office", s.config.Core.Node.Logger, func() error { return task(ctx) })
+		})
+	}
+	return group.Wait()
+}
+
+// Close closes the files.
+func (s *System) Close() error { return s.State.Close() }
