@@ -12,7 +12,7 @@ import (
 )
 
 // maxExtension is how many digits a name may have without counting as a telephone number.
-const maxExtension = 6
+const maxExtension = store.MaxExtension
 
 // Address is a parsed SIP URI.
 type Address struct {

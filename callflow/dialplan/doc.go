@@ -7,9 +7,11 @@
 //  2. one of our own numbers, which never goes to a carrier
 //  3. a service code, such as *43
 //  4. a room of the account, by its id
-//  5. a SIP user of the customer
-//  6. the application that takes the calls of the account's phones
-//  7. an outside number, with its carriers
+//  5. a SIP user or a group of the customer, by name or extension
+//  6. a feature code that the customer has chosen
+//  7. the application that takes the calls of the account's phones
+//  8. a feature's default code, such as *97
+//  9. an outside number, with its carriers
 //
 // The [Origin] and the form of the [Destination] leave some of these out. Money and limits are not the dial plan's concern: package
 // gate checks them.

@@ -32,14 +32,17 @@ type Request struct {
 	User *store.SIPUser
 	// Trusted are the hosts that SIP URIs may lead to, as in store.Forwarding.
 	Trusted []string
+	// Office is the customer's phone system. Without one there are no extensions, groups or feature codes.
+	Office Office
 }
 
 // Destination is what was dialled.
 type Destination struct {
-	form   form
-	text   string
-	called *telephone.Number
-	room   store.RoomID
+	form    form
+	text    string
+	called  *telephone.Number
+	room    store.RoomID
+	feature store.Feature
 }
 
 type form uint8
@@ -50,6 +53,7 @@ const (
 	uri
 	dialled
 	admitted
+	feature
 )
 
 // Number is a telephone number as a person or a program writes it. It may also be the name of a SIP user, unless that reads as a

@@ -49,6 +49,8 @@ func Resolve(r Request, f Facts) (Target, error) {
 		return p.uri(to.text)
 	case to.form == admitted:
 		return p.admitted(to.room, to.text)
+	case to.form == feature:
+		return p.feature(strings.TrimSpace(string(to.feature)+" "+to.text), store.FeatureCall{Feature: to.feature, Argument: to.text})
 	case to.called != nil:
 		return p.dialled(to.text, *to.called)
 	case !to.hasScheme():
@@ -110,7 +112,8 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	if t, err := p.user(name); err == nil {
 		return t, nil
 	}
-	if p.Origin == FromPhone {
+	call, custom, isCode := p.code(name)
+	if p.Origin == FromPhone && !(isCode && custom) {
 		if app, found := p.facts.PhonesApplication(p.Account); found {
 			anything := store.AccessNumber{Number: name, Application: store.ApplicationProgram, ApplicationID: app, CustomerID: p.Customer}
 			return Target{Kind: Service, Name: name, AccessNumber: anything}, nil
@@ -119,6 +122,8 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	switch {
 	case p.facts.Country().Emergency(name):
 		return Target{}, ErrEmergency
+	case isCode:
+		return p.feature(name, call)
 	case !number.Known() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"):
 		return Target{}, unknown(name)
 	}
@@ -192,12 +197,15 @@ func (p plan) host(a Address) (Target, error) {
 	return Target{Kind: SIPHost, Name: a.URI, URI: a.URI}, nil
 }
 
+// user resolves a user name, an extension or a group.
 func (p plan) user(name string) (Target, error) {
-	u, customer := p.facts.User(name)
-	if customer == "" || customer != p.Customer {
-		return Target{}, fmt.Errorf("%w SIP user %.64q: %w", store.ErrInvalid, name, ErrUnknown)
+	if u, customer := p.facts.User(name); customer != "" && customer == p.Customer {
+		return Target{Kind: SIPUser, Name: u.Username, User: u}, nil
 	}
-	return Target{Kind: SIPUser, Name: u.Username, User: u}, nil
+	if t, found := p.member(name); found {
+		return t, nil
+	}
+	return Target{}, fmt.Errorf("%w SIP user %.64q: %w", store.ErrInvalid, name, ErrUnknown)
 }
 
 func (p plan) ownNumber(n telephone.Number) (Target, error) {

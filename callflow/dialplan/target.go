@@ -11,8 +11,9 @@ import (
 type Kind string
 
 const (
-	Service   Kind = "service"    // a service code, or the application for an account's phones
+	Service   Kind = "service"    // a service or feature code, or the application for an account's phones
 	SIPUser   Kind = "user"       // the registered phones of a user
+	Group     Kind = "group"      // a ring group or a queue
 	OwnNumber Kind = "own-number" // an access number
 	OwnRoom   Kind = "room"
 	SIPHost   Kind = "sip-host"
@@ -29,6 +30,7 @@ type Target struct {
 	AccessNumber store.AccessNumber
 	Room         store.Room
 	User         store.SIPUser
+	Group        store.Group
 	// URI is that of a SIPHost. For a referral it is also set if the URI names a number.
 	URI    string
 	Routes []routing.Way // of a Carrier
@@ -52,6 +54,8 @@ func (t Target) String() string {
 		return fmt.Sprintf("%s goes to the application %q", t.Name, t.AccessNumber.Application)
 	case SIPUser:
 		return "the phones of the SIP user " + t.Name + " ring"
+	case Group:
+		return "the call goes to the group " + t.Name
 	case OwnNumber:
 		return fmt.Sprintf("%s is one of our own numbers (%s), and no carrier is used", t.Name, t.AccessNumber.Application)
 	case OwnRoom:

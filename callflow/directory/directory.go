@@ -10,6 +10,7 @@ import (
 
 // Catalogue is the stored data that call setup reads.
 type Catalogue interface {
+	Offices
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)

@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -57,14 +56,12 @@ func (g Gate) Authorize(ctx context.Context, r Request) (*Permit, error) {
 		p.stay, err = g.Billing.AuthorizeCall(ctx, r.Stay, r.Label, r.TwoParty)
 	case dialplan.OwnNumber, dialplan.OwnRoom:
 		p.stay, err = g.Billing.AuthorizeInside(ctx, r.Stay, r.Label, r.TwoParty)
-	case dialplan.SIPUser, dialplan.SIPHost:
+	default:
 		if r.Covered {
 			err = g.Billing.MayCallFree(ctx, r.Stay.AccountID)
 		} else if r.Stay.CalledOut = r.Counted; !fault.Planted(fault.SIPCallsUnchecked) {
 			p.stay, err = g.Billing.AuthorizeFree(ctx, r.Stay, r.Label)
 		}
-	default:
-		err = fmt.Errorf("%w: only a phone can dial %s", store.ErrInvalid, r.Target.Name)
 	}
 	if err != nil {
 		return nil, err

@@ -16,6 +16,9 @@ import (
 
 // Resolve runs the dial plan on the node's catalogue.
 func (d *Dialer) Resolve(ctx context.Context, r dialplan.Request) (dialplan.Target, error) {
+	if r.Customer != "" && d.node.HasOffice() {
+		r.Office = officeFacts{ctx, d, r.Customer}
+	}
 	return dialplan.Resolve(r, facts{ctx, d})
 }
 
@@ -67,4 +70,22 @@ func (f facts) Parse(uri string) (dialplan.Address, error) {
 
 func (f facts) AtCarrier(a dialplan.Address) (bool, error) {
 	return f.config.Trunks.IsCarrier(f.ctx, signaling.Contact{URI: a.URI, User: a.User, Host: a.Host})
+}
+
+// officeFacts is the dialplan.Office of one request.
+type officeFacts struct {
+	ctx context.Context
+	*Dialer
+	customer store.CustomerID
+}
+
+func (f officeFacts) Settings() store.Office { return f.config.Directory.Settings(f.ctx, f.customer) }
+
+func (f officeFacts) Extension(digits string) (store.SIPUser, bool) {
+	return f.config.Directory.Extension(f.ctx, f.customer, digits)
+}
+
+func (f officeFacts) Group(key string) (store.Group, bool) {
+	g, err := f.config.Directory.Group(f.ctx, f.customer, key)
+	return g, err == nil
 }

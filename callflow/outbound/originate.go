@@ -80,7 +80,7 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 
 // available returns why this node cannot make a call now.
 func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
-	endpoint := target.Kind == dialplan.SIPUser || target.Kind == dialplan.SIPHost
+	endpoint := target.Kind == dialplan.SIPUser || target.Kind == dialplan.SIPHost || target.Kind == dialplan.Service
 	if why := d.node.Refusal(); why != "" && !(endpoint && in.covered) { // a caller who is admitted gets through
 		return fmt.Errorf("%w: %s", ErrNodeBusy, why)
 	}
@@ -99,7 +99,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	payer := identity.Payer{Customer: account.CustomerID, Chosen: d.OwnNumber(ctx, in.Shown, account.CustomerID)}
 	audience := identity.Carrier
 	switch target.Kind {
-	case dialplan.SIPUser:
+	case dialplan.SIPUser, dialplan.Group, dialplan.Service:
 		audience = identity.Phone
 	case dialplan.SIPHost:
 		audience = identity.Host

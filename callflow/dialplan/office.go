@@ -1,0 +1,61 @@
+package dialplan
+
+import (
+	"strings"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Office answers the dial plan's questions about the phone system of the requester's customer.
+type Office interface {
+	Settings() store.Office
+	Extension(digits string) (user store.SIPUser, found bool)
+	// Group takes an id, a name or an extension.
+	Group(key string) (group store.Group, found bool)
+}
+
+// Feature is a feature of the customer, whatever its code is.
+func Feature(f store.Feature, argument string) Destination {
+	return Destination{form: feature, text: argument, feature: f}
+}
+
+// member resolves an extension, or the name of a group.
+func (p plan) member(name string) (t Target, found bool) {
+	extension := isDigits(name) && len(name) <= maxExtension
+	if p.Office == nil || !extension && strings.Trim(name, "0123456789+*#-.() ") == "" {
+		return t, false
+	}
+	if extension {
+		if u, found := p.Office.Extension(name); found {
+			return Target{Kind: SIPUser, Name: u.Username, User: u}, true
+		}
+	}
+	g, found := p.Office.Group(name)
+	return Target{Kind: Group, Name: g.Name, Group: g}, found
+}
+
+// code returns the feature that a text selects, and whether the customer has chosen its code.
+func (p plan) code(text string) (call store.FeatureCall, custom, found bool) {
+	possible := strings.HasPrefix(text, "*") || strings.HasPrefix(text, "#") || isDigits(text) && len(text) <= maxExtension
+	if p.Office == nil || !possible {
+		return call, false, false
+	}
+	settings := p.Office.Settings()
+	call, found = settings.Match(text)
+	_, custom = settings.Code(call.Feature)
+	return call, custom, found
+}
+
+// feature resolves a feature that was dialled as name.
+func (p plan) feature(name string, call store.FeatureCall) (Target, error) {
+	c, known := call.Feature.Describe()
+	if !known || p.Office == nil || p.Origin != FromPhone && !c.Transferable {
+		return Target{}, unknown(name)
+	}
+	number := store.AccessNumber{
+		Number: name, Application: c.Application, CustomerID: p.Customer, Feature: call, Forwarding: store.Forwarding{AccountID: p.Account},
+	}
+	return Target{Kind: Service, Name: name, AccessNumber: number}, nil
+}
+
+func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }

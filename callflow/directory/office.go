@@ -1,0 +1,40 @@
+package directory
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Offices is the stored data of the customers' phone systems.
+type Offices interface {
+	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
+	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
+	Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error)
+}
+
+// Settings returns a customer's office settings, or the defaults if it has none or they cannot be read.
+func (d Directory) Settings(ctx context.Context, c store.CustomerID) store.Office {
+	o, err := d.Office(ctx, c)
+	if err != nil {
+		return store.Office{CustomerID: c}
+	}
+	return o
+}
+
+// Colleague returns a customer's user by name or extension. The users of other customers do not exist for it.
+func (d Directory) Colleague(ctx context.Context, c store.CustomerID, name string) (user store.SIPUser, found bool) {
+	if user, customer := d.User(ctx, name); customer != "" && customer == c {
+		return user, true
+	}
+	return d.Extension(ctx, c, name)
+}
+
+// Extension returns a customer's user by extension.
+func (d Directory) Extension(ctx context.Context, c store.CustomerID, digits string) (user store.SIPUser, found bool) {
+	user, err := d.SIPUserByExtension(ctx, c, digits)
+	if err != nil || user.Realm != d.Realm {
+		return store.SIPUser{}, false
+	}
+	return user, true
+}
