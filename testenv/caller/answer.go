@@ -3,20 +3,12 @@ package caller
 import (
 	"fmt"
 	"net/netip"
-	"slices"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
 
 	"github.com/conclave-voice/conclave/testenv/pcap"
 )
-
-// kept is an answer that is given again to the repetition of its request.
-type kept struct {
-	branch string
-	method sip.RequestMethod
-	text   string
-}
 
 // takeRequest answers a request of the node in this call. A repetition gets the same
 // answer; as no provisional response is ever sent, the node repeats an INVITE until it
@@ -28,15 +20,10 @@ func (c *Call) takeRequest(r *sip.Request, from netip.AddrPort) {
 		c.takeACK(r)
 		return
 	}
-	branch, _ := r.Via().Params.Get("branch")
-	if i := slices.IndexFunc(c.kept, func(k kept) bool { return k.branch == branch && k.method == r.Method }); i >= 0 {
-		c.phone.send(from, c.kept[i].text)
+	if c.takeRinging(r, from) {
 		return
 	}
-	text := c.answer(r).String()
-	c.kept = append(c.kept, kept{branch, r.Method, text})
-	c.kept = c.kept[max(0, len(c.kept)-maxKept):]
-	c.phone.send(from, text)
+	c.phone.send(from, c.kept.respond(r, c.answer))
 }
 
 // answer decides what to answer. mu is held.
@@ -57,13 +44,12 @@ func (c *Call) answer(r *sip.Request) *sip.Response {
 	case sip.INVITE, sip.UPDATE:
 		return c.answerOffer(r)
 	case sip.BYE:
-		reason := Released
-		if h := r.GetHeader("Reason"); h != nil {
-			reason += ", " + h.Value()
-		}
-		c.end(reason)
+		c.end(withReason(Released, r))
 		return response(r, 200, "OK", c.tag)
-	case sip.INFO, sip.OPTIONS, sip.NOTIFY, sip.MESSAGE:
+	case sip.NOTIFY:
+		c.takeProgress(r)
+		return response(r, 200, "OK", c.tag)
+	case sip.INFO, sip.OPTIONS, sip.MESSAGE:
 		return response(r, 200, "OK", c.tag)
 	}
 	return response(r, 405, "Method Not Allowed", c.tag)
@@ -76,8 +62,7 @@ func (c *Call) answerOffer(r *sip.Request) *sip.Response {
 		return response(r, 491, "Request Pending", c.tag)
 	}
 	res := response(r, 200, "OK", c.tag)
-	res.AppendHeader(&sip.ContactHeader{Address: sip.Uri{Scheme: "sip", User: c.dial.From,
-		Host: c.phone.local.Addr().String(), Port: int(c.phone.local.Port())}})
+	res.AppendHeader(&sip.ContactHeader{Address: c.contact})
 	body := ""
 	switch {
 	case len(r.Body()) > 0:
@@ -102,6 +87,9 @@ func (c *Call) answerOffer(r *sip.Request) *sip.Response {
 
 // takeACK takes the answer to our offer, if there was one. mu is held.
 func (c *Call) takeACK(r *sip.Request) {
+	if c.incoming != nil {
+		c.incoming.acknowledged()
+	}
 	if !c.offered || len(r.Body()) == 0 || !c.over.IsZero() {
 		return
 	}

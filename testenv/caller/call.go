@@ -9,8 +9,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/emiago/sipgo/sip"
 )
 
 // Dial is a call to be made.
@@ -31,29 +29,25 @@ type Dial struct {
 type Call struct {
 	phone *Phone
 	dial  Dial
-	id    string // Call-ID
-	tag   string // ours
-	slot  int    // of a frame in which it speaks
+	slot  int // of a frame in which it speaks
 	media *net.UDPConn
 	ended chan struct{}
 
-	mu        sync.Mutex
+	mu sync.Mutex
+	dialog
 	ear       *ear
 	voice     *Voice
 	answered  bool
 	remote    remote
-	remoteTag string
-	target    sip.Uri        // the node's Contact
-	next      netip.AddrPort // where requests are sent
-	cseq      uint32         // of our last request
-	theirs    uint32         // of the node's last request
-	version   int            // of our session description
-	direction string         // that our last one had
+	incoming  *incoming // nil if the phone has dialled
+	transfer  chan int  // gets the final status of a transfer; nil before the first
+	version   int       // of our session description
+	direction string    // that our last one had
 	held      bool
 	inviting  bool // a re-INVITE of ours is under way
 	offered   bool // the next ACK answers our offer
 	acks      []acknowledgement
-	kept      []kept // answers to the node's last requests
+	kept      responses // answers to the node's last requests
 	over      time.Time
 	reason    string
 }
@@ -61,6 +55,22 @@ type Call struct {
 // Call dials, and returns when the call has been answered. When ctx ends first, the
 // INVITE is cancelled. A refusal is a [*Refused].
 func (p *Phone) Call(ctx context.Context, d Dial) (*Call, error) {
+	c, err := p.newCall(d)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.add(c); err != nil {
+		c.media.Close()
+		return nil, err
+	}
+	if err := c.open(ctx); err != nil {
+		c.finish(err.Error())
+		return nil, err
+	}
+	return c, nil
+}
+
+func (p *Phone) newCall(d Dial) (*Call, error) {
 	voice := NewVoice(steady(d.Tone))
 	if err := voice.Press(d.Keys); err != nil {
 		return nil, err
@@ -72,18 +82,8 @@ func (p *Phone) Call(ctx context.Context, d Dial) (*Call, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a socket for RTP at %v: %w", p.options.Address, err)
 	}
-	c := &Call{phone: p, dial: d, id: sip.GenerateTagN(20), tag: sip.GenerateTagN(10), slot: rand.IntN(slots),
-		media: media, ended: make(chan struct{}), ear: newEar(nil), voice: voice, next: d.To,
-		target: sip.Uri{Scheme: "sip", User: d.Number, Host: d.To.Addr().String(), Port: int(d.To.Port())}}
-	if err := p.add(c); err != nil {
-		media.Close()
-		return nil, err
-	}
-	if err := c.open(ctx); err != nil {
-		c.finish(err.Error())
-		return nil, err
-	}
-	return c, nil
+	return &Call{phone: p, dial: d, dialog: newDialog(p.local, d.From, d.Number, d.To), slot: rand.IntN(slots),
+		media: media, ended: make(chan struct{}), ear: newEar(nil), voice: voice}, nil
 }
 
 // ID is the Call-ID.

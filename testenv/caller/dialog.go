@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
-	"github.com/icholy/digest"
 )
 
 // Refused is the final response of a node that did not take a request.
@@ -46,7 +45,7 @@ func (c *Call) open(ctx context.Context) error {
 		}
 		c.mu.Lock()
 		c.refuseACK(invite, res)
-		credentials, asked := c.authorize(res)
+		credentials, asked := authorize(invite, res, c.dial.User, c.dial.Password)
 		if try > 0 || !asked {
 			c.mu.Unlock()
 			return &Refused{"INVITE", res.StatusCode, res.Reason}
@@ -67,55 +66,6 @@ func (c *Call) cancel(invite *sip.Request) {
 	r.AppendHeader(&sip.CSeqHeader{SeqNo: invite.CSeq().SeqNo, MethodName: sip.CANCEL})
 	r.SetBody(nil)
 	c.phone.send(c.dial.To, r.String())
-}
-
-// authorize answers a challenge (RFC 3261 section 22): the first that we can.
-func (c *Call) authorize(res *sip.Response) (sip.Header, bool) {
-	ask, give := "WWW-Authenticate", "Authorization"
-	if res.StatusCode == sip.StatusProxyAuthRequired {
-		ask, give = "Proxy-Authenticate", "Proxy-Authorization"
-	}
-	for _, h := range res.GetHeaders(ask) {
-		challenge, err := digest.ParseChallenge(h.Value())
-		if err != nil || !digest.CanDigest(challenge) || c.dial.User == "" {
-			continue
-		}
-		credentials, err := digest.Digest(challenge, digest.Options{Method: "INVITE", URI: c.target.String(),
-			Username: c.dial.User, Password: c.dial.Password})
-		if err == nil {
-			return sip.NewHeader(give, credentials.String()), true
-		}
-	}
-	return nil, false
-}
-
-// newRequest is the next request of the dialog. mu is held.
-func (c *Call) newRequest(method sip.RequestMethod) *sip.Request {
-	if method != sip.ACK {
-		c.cseq++
-	}
-	local := c.phone.local
-	r := sip.NewRequest(method, c.target)
-	via := &sip.ViaHeader{ProtocolName: "SIP", ProtocolVersion: "2.0", Transport: "UDP", Host: local.Addr().String(), Port: int(local.Port()), Params: sip.NewParams()}
-	via.Params.Add("branch", sip.GenerateBranchN(16))
-	via.Params.Add("rport", "")
-	r.AppendHeader(via)
-	ours := sip.Uri{Scheme: "sip", User: c.dial.From, Host: local.Addr().String(), Port: int(local.Port())}
-	from := &sip.FromHeader{Address: ours, Params: sip.NewParams()}
-	from.Params.Add("tag", c.tag)
-	r.AppendHeader(from)
-	to := &sip.ToHeader{Address: sip.Uri{Scheme: "sip", User: c.dial.Number, Host: c.dial.To.Addr().String()}, Params: sip.NewParams()}
-	if c.remoteTag != "" {
-		to.Params.Add("tag", c.remoteTag)
-	}
-	r.AppendHeader(to)
-	id, hops := sip.CallIDHeader(c.id), sip.MaxForwardsHeader(70)
-	r.AppendHeader(&id)
-	r.AppendHeader(&sip.CSeqHeader{SeqNo: c.cseq, MethodName: method})
-	r.AppendHeader(&hops)
-	r.AppendHeader(&sip.ContactHeader{Address: ours})
-	r.SetBody(nil)
-	return r
 }
 
 // invite is an INVITE with an offer. mu is held.
@@ -181,23 +131,6 @@ func (c *Call) acknowledgeAgain(cseq uint32) {
 	if i := slices.IndexFunc(c.acks, func(a acknowledgement) bool { return a.cseq == cseq }); i >= 0 {
 		c.phone.send(c.acks[i].to, c.acks[i].text)
 	}
-}
-
-// follow sends what comes next to a Contact (RFC 3261 section 12.2.1.2): the node may
-// be another one than before. mu is held.
-func (c *Call) follow(contact *sip.ContactHeader) {
-	if contact == nil {
-		return
-	}
-	address, err := netip.ParseAddr(contact.Address.Host)
-	if err != nil {
-		return // there is no DNS here
-	}
-	port := uint16(contact.Address.Port)
-	if port == 0 {
-		port = 5060
-	}
-	c.target, c.next = contact.Address, netip.AddrPortFrom(address, port)
 }
 
 // HangUp sends a BYE and waits for the answer. The call has ended for us in any case.

@@ -10,8 +10,21 @@
 // another node. It ignores Record-Route, because there are no proxies. Audio is G.711 µ-law, and DTMF is sent as
 // telephone events.
 //
+// # Desk phones
+//
+// [Phone.Register] gives the phone a [Line] of a SIP user, which also takes calls and has busy lamps and a message lamp:
+//
+//	ann, err := phone.Register(ctx, caller.Account{Server: node, User: "ann", Password: "secret", Tone: 620})
+//	lamp, err := ann.Subscribe(ctx, caller.DialogEvent, "*701")
+//	call, err := ann.Ringing(ctx)
+//	err = call.Answer(ctx)
+//	err = call.Transfer(ctx, "*701")
+//	err = lamp.Await(ctx, caller.Lit)
+//
+// A line never refreshes its registration or a subscription by itself, so whatever works after a failover is the cluster's doing.
+//
 // # Queues
 //
 // At most four responses to a request are queued; more are dropped. A [Timeline] keeps its last 20,000 entries of each
-// kind.
+// kind, and a [Subscription] as many NOTIFYs. At most 16 incoming calls wait for [Line.Ringing]; further ones get 486.
 package caller

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -41,6 +40,8 @@ type Phone struct {
 	calls    map[string]*Call              // by Call-ID; an ended one stays a while, to answer repetitions
 	speakers map[string]*Call              // those of them whose audio is the phone's
 	waiting  map[string]chan *sip.Response // by the branch of a request
+	lines    map[string]*Line              // by user
+	watching map[string]*Subscription      // by Call-ID
 }
 
 // Open opens the socket. Close closes it.
@@ -65,7 +66,8 @@ func Open(o Options) (*Phone, error) {
 	}
 	_ = conn.SetReadBuffer(4 << 20) // as much as the system allows
 	p := &Phone{options: o, conn: conn, local: conn.LocalAddr().(*net.UDPAddr).AddrPort(),
-		calls: map[string]*Call{}, speakers: map[string]*Call{}, waiting: map[string]chan *sip.Response{}}
+		calls: map[string]*Call{}, speakers: map[string]*Call{}, waiting: map[string]chan *sip.Response{},
+		lines: map[string]*Line{}, watching: map[string]*Subscription{}}
 	ctx, stop := context.WithCancel(context.Background())
 	p.stop = stop
 	p.parts = new(errgroup.Group)
@@ -228,12 +230,23 @@ func (p *Phone) takeRequest(r *sip.Request, from netip.AddrPort) {
 		c.takeRequest(r, from)
 		return
 	}
-	switch r.Method {
-	case sip.ACK:
-	case sip.OPTIONS:
+	p.mu.Lock()
+	line, subscription := p.lines[r.Recipient.User], p.watching[r.CallID().Value()]
+	p.mu.Unlock()
+	switch {
+	case r.Method == sip.ACK:
+	case r.Method == sip.OPTIONS:
 		p.send(from, response(r, 200, "OK", "").String())
-	case sip.INVITE:
-		p.send(from, response(r, 486, "Busy Here", "").String()) // nobody rings this phone
+	case r.Method == sip.NOTIFY && subscription != nil:
+		subscription.takeNotify(r, from)
+	case r.To().Params.Has("tag"):
+		p.send(from, response(r, 481, "Call/Transaction Does Not Exist", "").String())
+	case r.Method == sip.INVITE && line != nil:
+		line.ring(r, from)
+	case r.Method == sip.INVITE:
+		p.send(from, response(r, 486, "Busy Here", "").String()) // nobody has registered
+	case line != nil && (r.Method == sip.NOTIFY || r.Method == sip.MESSAGE):
+		p.send(from, response(r, 200, "OK", "").String())
 	default:
 		p.send(from, response(r, 481, "Call/Transaction Does Not Exist", "").String())
 	}
@@ -245,6 +258,6 @@ func response(r *sip.Request, status int, reason, tag string) *sip.Response {
 	if tag != "" && res.To() != nil && !r.To().Params.Has("tag") {
 		res.To().Params.Add("tag", tag)
 	}
-	res.AppendHeader(sip.NewHeader("Allow", strings.Join([]string{"INVITE", "ACK", "CANCEL", "BYE", "OPTIONS", "INFO", "UPDATE"}, ", ")))
+	res.AppendHeader(sip.NewHeader("Allow", "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, NOTIFY"))
 	return res
 }

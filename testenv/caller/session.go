@@ -46,6 +46,9 @@ func understand(body []byte) (remote, error) {
 		return r, fmt.Errorf("the session description has no audio")
 	}
 	m := d.MediaDescriptions[at]
+	if slices.Contains(m.MediaName.Protos, "SAVP") || slices.Contains(m.MediaName.Protos, "SAVPF") {
+		return r, fmt.Errorf("the session description wants SRTP")
+	}
 	if !slices.Contains(m.MediaName.Formats, "0") {
 		return r, fmt.Errorf("the session description has no PCMU, only %v", m.MediaName.Formats)
 	}

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+	"github.com/icholy/digest"
 )
 
 // The timers of RFC 3261 section 17.1.1.1.
@@ -77,4 +79,66 @@ func (p *Phone) takeResponse(r *sip.Response) {
 	if c := p.find(r.CallID().Value()); c != nil && r.CSeq().MethodName == sip.INVITE && r.StatusCode >= 200 {
 		c.acknowledgeAgain(r.CSeq().SeqNo)
 	}
+}
+
+// authorized sends a request other than INVITE, and again with credentials if it is challenged. build returns each request with its
+// destination. A refusal is a [*Refused].
+func (p *Phone) authorized(ctx context.Context, user, password string, build func() (*sip.Request, netip.AddrPort)) (*sip.Response, error) {
+	r, to := build()
+	res, err := p.request(ctx, to, r)
+	if err != nil {
+		return nil, err
+	}
+	if credentials, challenged := authorize(r, res, user, password); challenged {
+		r, to = build()
+		r.AppendHeader(credentials)
+		if res, err = p.request(ctx, to, r); err != nil {
+			return nil, err
+		}
+	}
+	if res.StatusCode >= 300 {
+		return nil, &Refused{string(r.Method), res.StatusCode, res.Reason}
+	}
+	return res, nil
+}
+
+// authorize answers the first challenge that it can (RFC 3261 section 22).
+func authorize(r *sip.Request, res *sip.Response, user, password string) (sip.Header, bool) {
+	ask, give := "WWW-Authenticate", "Authorization"
+	if res.StatusCode == sip.StatusProxyAuthRequired {
+		ask, give = "Proxy-Authenticate", "Proxy-Authorization"
+	}
+	for _, h := range res.GetHeaders(ask) {
+		challenge, err := digest.ParseChallenge(h.Value())
+		if err != nil || !digest.CanDigest(challenge) || user == "" {
+			continue
+		}
+		credentials, err := digest.Digest(challenge,
+			digest.Options{Method: string(r.Method), URI: r.Recipient.String(), Username: user, Password: password})
+		if err == nil {
+			return sip.NewHeader(give, credentials.String()), true
+		}
+	}
+	return nil, false
+}
+
+// responses are those to a dialog's last requests, for their retransmissions.
+type responses []sentResponse
+
+type sentResponse struct {
+	branch string
+	method sip.RequestMethod
+	text   string
+}
+
+// respond returns the response to a request. It calls decide unless the request is a retransmission.
+func (s *responses) respond(r *sip.Request, decide func(*sip.Request) *sip.Response) string {
+	branch, _ := r.Via().Params.Get("branch")
+	if i := slices.IndexFunc(*s, func(k sentResponse) bool { return k.branch == branch && k.method == r.Method }); i >= 0 {
+		return (*s)[i].text
+	}
+	text := decide(r).String()
+	*s = append(*s, sentResponse{branch, r.Method, text})
+	*s = (*s)[max(0, len(*s)-maxKept):]
+	return text
 }

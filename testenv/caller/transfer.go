@@ -1,0 +1,61 @@
+package caller
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
+)
+
+// Transfer makes a blind transfer to a number (RFC 5589 section 6), and hangs up when the node reports success. After a [*Refused],
+// whether of the REFER or by the target, the call continues.
+func (c *Call) Transfer(ctx context.Context, number string) error {
+	outcome := make(chan int, 1)
+	_, err := c.phone.authorized(ctx, c.dial.User, c.dial.Password, func() (*sip.Request, netip.AddrPort) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.transfer = outcome
+		r, target := c.newRequest(sip.REFER), uri(number, c.next)
+		r.AppendHeader(sip.NewHeader("Refer-To", "<"+target.String()+">"))
+		return r, c.next
+	})
+	if err != nil {
+		return err
+	}
+	var status int
+	select {
+	case status = <-outcome:
+	case <-c.ended:
+		if len(outcome) == 0 {
+			reason, _ := c.Ended()
+			return fmt.Errorf("transfer to %s: the call has ended without a result: %s", number, reason)
+		}
+		status = <-outcome
+	case <-ctx.Done():
+		return fmt.Errorf("transfer to %s: %w", number, context.Cause(ctx))
+	}
+	if status >= 300 {
+		return &Refused{"REFER", status, "the transfer has failed"}
+	}
+	_ = c.HangUp(ctx) // the node's own BYE may cross it
+	return nil
+}
+
+// takeProgress reads the status line in a transfer's NOTIFY (RFC 3515 section 2.4.5). mu is held.
+func (c *Call) takeProgress(r *sip.Request) {
+	var status int
+	if _, err := fmt.Sscanf(string(r.Body()), "SIP/2.0 %d", &status); err != nil || !strings.HasPrefix(header(r, "Event"), "refer") {
+		return
+	}
+	c.ear.event(time.Now(), fmt.Sprint("the transfer's status is ", status))
+	if status < 200 {
+		return
+	}
+	select {
+	case c.transfer <- status:
+	default: // nobody waits
+	}
+}
