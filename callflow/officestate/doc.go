@@ -9,6 +9,7 @@
 //
 //	table.go      the typed view that features use
 //	state.go      the records in memory, and their replication
+//	expiries.go   the times at which they are removed
 //	file.go       the copy on the node's disk
 //	database.go   the copy in the database
 package officestate

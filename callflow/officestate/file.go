@@ -15,20 +15,22 @@ import (
 
 var bucket = []byte("records")
 
+var errOutdated = errors.New("the node has not run for too long")
+
 // file keeps the durable records on the node's disk. A nil file keeps nothing.
 type file struct{ db *bolt.DB }
 
-// openFile returns a file with its records. One that is no database is set aside, because other nodes and the store have copies.
-func openFile(path string, logger hclog.Logger) (*file, []Record, error) {
+// openFile returns a file with its records. Other nodes and the store have copies, so a file is set aside if it is no database, or so
+// old that it could bring deleted records back.
+func openFile(path string, now time.Time, logger hclog.Logger) (*file, []Record, error) {
 	if path == "" {
 		return nil, nil, nil
 	}
-	options := &bolt.Options{Timeout: time.Second}
-	db, err := bolt.Open(path, 0o600, options)
-	if errors.Is(err, bolterrors.ErrInvalid) || errors.Is(err, bolterrors.ErrChecksum) {
-		logger.Error("the file of the office state is damaged, and is replaced", "file", path, "error", err)
-		if err = os.Rename(path, path+".damaged"); err == nil {
-			db, err = bolt.Open(path, 0o600, options)
+	db, err := openBolt(path, now)
+	if errors.Is(err, errOutdated) || errors.Is(err, bolterrors.ErrInvalid) || errors.Is(err, bolterrors.ErrChecksum) {
+		logger.Warn("the file of the office state is unusable, and is replaced", "file", path, "error", err)
+		if err = os.Rename(path, path+".old"); err == nil {
+			db, err = openBolt(path, now)
 		}
 	}
 	if err != nil {
@@ -49,6 +51,21 @@ func openFile(path string, logger hclog.Logger) (*file, []Record, error) {
 		return nil, nil, errors.Join(fmt.Errorf("read the office state %s: %w; move the file away to start without it", path, err), db.Close())
 	}
 	return &file{db}, records, nil
+}
+
+func openBolt(path string, now time.Time) (*bolt.DB, error) {
+	if info, err := os.Stat(path); err == nil && info.Size() > 0 && now.Sub(info.ModTime()) > durableTombstone {
+		return nil, errOutdated
+	}
+	return bolt.Open(path, 0o600, &bolt.Options{Timeout: time.Second})
+}
+
+// touch marks the file as current.
+func (f *file) touch(now time.Time) error {
+	if f == nil {
+		return nil
+	}
+	return os.Chtimes(f.db.Path(), now, now)
 }
 
 func (f *file) close() error {

@@ -102,7 +102,7 @@ func Open(c Config) (*State, error) {
 	s.database = newDatabase(s, c.Database)
 	var records []Record
 	var err error
-	if s.file, records, err = openFile(c.File, c.Logger); err != nil {
+	if s.file, records, err = openFile(c.File, c.Clock.Now(), c.Logger); err != nil {
 		return nil, err
 	}
 	s.apply(records)
@@ -117,12 +117,17 @@ func (s *State) Run(ctx context.Context) error {
 	var saving sync.WaitGroup
 	defer saving.Wait()
 	saving.Go(func() { s.database.run(ctx) })
-	tick := s.clock.NewTicker(time.Second)
+	tick, hourly := s.clock.NewTicker(time.Second), s.clock.NewTicker(time.Hour)
 	defer tick.Stop()
+	defer hourly.Stop()
 	for {
 		select {
 		case <-tick.Chan():
 			s.expire()
+		case now := <-hourly.Chan():
+			if err := s.file.touch(now); err != nil {
+				s.logger.Error("touching the file of the office state failed", "error", err)
+			}
 		case <-ctx.Done():
 			return nil
 		}

@@ -26,6 +26,8 @@ const (
 	pollTimeout = feed.Wait + 2*time.Second
 	// followPause is the pause after a failed poll, and between two searches for new nodes.
 	followPause = 500 * time.Millisecond
+	// batchPause follows a poll that has brought changes. It bounds the RPCs between two nodes, however busy they are.
+	batchPause = 20 * time.Millisecond
 )
 
 // Office is the connection of the office features to the other nodes.
@@ -101,12 +103,15 @@ func follow[T any](ctx context.Context, o *Office, node certs.Identity, method s
 	for after := (feed.Cursor{}); ctx.Err() == nil; {
 		poll, cancel := context.WithTimeout(ctx, pollTimeout)
 		page, err := rpc.Call[feed.Cursor, feed.Page[T]](poll, o.Client, node, method, after)
-		if cancel(); err == nil {
-			after = learn(page)
-			continue
+		cancel()
+		pause := followPause // the node is unreachable, or of an earlier release
+		if err == nil {
+			if after, pause = learn(page), batchPause; page.More || len(page.Items) == 0 {
+				continue
+			}
 		}
-		select { // a node of an earlier release, or one that is unreachable
-		case <-o.Clock.After(followPause):
+		select {
+		case <-o.Clock.After(pause):
 		case <-ctx.Done():
 		}
 	}

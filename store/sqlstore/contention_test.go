@@ -78,7 +78,7 @@ func TestRemovalSeesALateReference(t *testing.T) {
 	if err := w.s.CreateAccount(t.Context(), spare, "test"); err != nil {
 		t.Fatal(err)
 	}
-	late := fmt.Sprintf("INSERT INTO sip_user (%s) VALUES ('realm', 'ann', '%s', '', '', 0, '', '')", userColumns, spare.ID)
+	late := fmt.Sprintf("INSERT INTO sip_user (realm, username, account_id, ha1_md5, ha1_sha256) VALUES ('realm', 'ann', '%s', '', '')", spare.ID)
 	if err := whileLocked(t, w.s, late, func() error { return w.s.DeleteAccount(t.Context(), spare.ID, t0) }); !errors.Is(err, store.ErrInUse) {
 		t.Error(err)
 	}
