@@ -149,6 +149,9 @@ func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 			c.Reject(in, rejection)
 			return false
 		}
+		if user, found := e.callingPhone(ctx, c, in); found {
+			c.ShowCaller(user, in)
+		}
 		return c.Accept(ctx, in, acceptance)
 	})
 	if established {

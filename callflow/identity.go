@@ -1,9 +1,11 @@
 package callflow
 
 import (
+	"context"
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/screening"
@@ -70,6 +72,22 @@ func (e *Engine) identifyRelayed(c *call.Call, in *signaling.Invite) {
 		diverted = identity.Diverted(diverted, by, identity.Reason(d.Reason))
 	}
 	p.Diversions = diverted.Diversions
+}
+
+// callingPhone returns the SIP user whose phone makes an admitted call. A phone that a trust rule admits may have sent no password, and
+// is then recognized by its registration. That lights the user's lamp, and grants nothing.
+func (e *Engine) callingPhone(ctx context.Context, c *call.Call, in *signaling.Invite) (user activity.Party, found bool) {
+	user = activity.Party{Customer: c.Party.Customer, Name: c.Party.User}
+	switch {
+	case in.Flow().Internal(): // it only carries the identity of a user
+		return user, false
+	case user.Name == "" && e.Registrar.IsPhoneOf(in.From().User, in.Flow()):
+		ctx, cancel := e.Node.StoreContext(ctx)
+		defer cancel()
+		u, customer := e.Directory.User(ctx, in.From().User)
+		user = activity.Party{Customer: customer, Name: u.Username}
+	}
+	return user, user.Name != "" && user.Customer != ""
 }
 
 // isAsserted reports whether a trusted network vouches for the caller's number. A rule that trusts every address names no network. A

@@ -66,6 +66,7 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 func (c *Call) MarkAnswered(detail string) {
 	c.answeredAt = c.Now()
 	c.Row.AnsweredAt, c.Row.SIPStatus = c.answeredAt, 200
+	c.updateActivity()
 	c.Step("answer", OK, detail)
 	c.Flush()
 	c.Failover.Save()

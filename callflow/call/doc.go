@@ -40,4 +40,5 @@
 //	audio.go, charge.go      prompts; money
 //	checkpoint.go            the saved state; failover.go resumes it, and ringing.go ends a call that was not answered
 //	live.go                  what the API and the event stream see of a call
+//	activity.go              what busy lamps, presence and pickup see of a SIP user's call
 package call

@@ -229,6 +229,7 @@ func (f *Failover) Resume(ctx context.Context, cp *Checkpoint) {
 		c.Leg.Begin(func() { f.ringing.terminate(&cp.Snapshot) }, c.Close)
 		return
 	}
+	c.restoreActivity(cp)
 	var attempted Latch
 	c.Leg.Begin(func() { f.resume(&cp.Snapshot, &attempted) }, c.Close)
 	select {

@@ -44,6 +44,7 @@ func (c legEvents) Held(on bool) {
 	if on {
 		detail = "held"
 	}
+	c.updateActivity()
 	c.Step("hold", OK, detail)
 	c.Emit(Held{on})
 }
@@ -131,6 +132,7 @@ func (c legEvents) Ended(end signaling.End, at time.Time) {
 	if c.state == ended {
 		return // our own BYE
 	}
+	c.withdrawActivity()
 	cause := store.CauseHangup
 	if end.By != signaling.ByPeer {
 		cause = store.CauseLost

@@ -35,12 +35,14 @@ func (c *Call) Release(cause store.ReleaseCause, prompts ...prompt.ID) {
 
 func (c *Call) hangUp() {
 	c.state = ended
+	c.withdrawActivity()
 	c.Charge.Settle(c.Now(), c.Row.Cause)
 	c.disconnect()
 }
 
 // Abort ends an outbound call that was not answered, with the cause in Row. Close must follow.
 func (c *Call) Abort() {
+	c.withdrawActivity()
 	if stay := c.Charge.Stay; stay != nil {
 		_ = c.Contain(func() { stay.Unanswered(c.Now(), c.Row.Cause) })
 	}
@@ -50,6 +52,7 @@ func (c *Call) Abort() {
 // Close frees the call's resources and completes its trace. Call it only for a call that has not begun.
 func (c *Call) Close() {
 	defer c.Node.Calls.remove(c) // even after a panic
+	c.withdrawActivity()
 	c.Leg.Stop()
 	c.broadcast(Closing{})
 	c.Leg.Close()

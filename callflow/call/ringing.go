@@ -56,8 +56,13 @@ type ringing struct {
 // dials makes dial save each INVITE that it sends.
 func (r *ringing) dials(dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, req signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
-		if r.call.Node.replicatesRinging() {
-			req.Pending = r.save
+		if also := req.Pending; r.call.Node.replicatesRinging() {
+			req.Pending = func(invite signaling.PendingInvite) {
+				if also != nil {
+					also(invite)
+				}
+				r.save(invite)
+			}
 		}
 		return dial(ctx, req, h)
 	}

@@ -81,6 +81,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	c.Row.Transport = strings.ToLower(phone.Flow.Network)
 	r := a.request(phone.URI)
 	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
+	c.ShowCallee(&r)
 	err := a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
 	if errors.Is(err, signaling.ErrTransport) && mayReconnect(ctx, r) {
 		r.Flow = nil

@@ -74,6 +74,14 @@ func (s *Service) Phones(ctx context.Context, users []store.SIPUser) map[string]
 	return found
 }
 
+// IsPhoneOf reports whether a request comes from a phone that has registered as a user at this site. A phone may open another
+// connection for a call, so only for UDP must the port be the same.
+func (s *Service) IsPhoneOf(user string, from signaling.Flow) bool {
+	return slices.ContainsFunc(s.Bindings.Of(user, s.node.Clock.Now()), func(b Binding) bool {
+		return b.Flow.Remote == from.Remote || from.Network != "UDP" && b.Flow.Remote.Addr() == from.Remote.Addr()
+	})
+}
+
 // NodeOf returns the node that must call a phone. Only that one gets through the phone's NAT.
 func (s *Service) NodeOf(b Binding) store.Place {
 	if s.sites == nil {

@@ -1,0 +1,108 @@
+package call
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+)
+
+// userDialog is the Part that keeps the call of a SIP user on Node.Activity. The call updates it directly, because another part may
+// consume an event.
+type userDialog struct {
+	NopPart
+	call      *Call
+	dialog    activity.Dialog
+	withdrawn bool
+}
+
+// savedActivity has what the rest of a checkpoint does not say of a userDialog. Its field names are the format between nodes.
+type savedActivity struct {
+	ActivityParty activity.Party `json:",omitzero"` // if it is not the call's Party
+	ShownName     string         `json:",omitempty"`
+}
+
+// ShowCaller publishes an inbound call as the call of a SIP user, until it ends. Call it before Accept.
+func (c *Call) ShowCaller(user activity.Party, in *signaling.Invite) {
+	u := c.attachUserDialog(user, "")
+	u.identify(in.DialogID())
+	u.publish()
+}
+
+// ShowCallee does the same for an outbound call to a phone of Party.User, from the moment that r is sent.
+func (c *Call) ShowCallee(r *signaling.DialRequest) {
+	u := c.attachUserDialog(c.user(), r.From.Display)
+	r.Pending = func(invite signaling.PendingInvite) {
+		u.identify(invite.DialogID())
+		u.publish()
+	}
+}
+
+func (c *Call) user() activity.Party {
+	return activity.Party{Customer: c.Party.Customer, Name: c.Party.User}
+}
+
+func (c *Call) attachUserDialog(user activity.Party, remoteName string) *userDialog {
+	_, remote := c.Numbers() // the phone's remote party is this side
+	u := &userDialog{call: c, dialog: activity.Dialog{
+		Party: user, Call: c.Row.ID, Called: c.Outgoing(), Remote: cmp.Or(remote, Anonymous), RemoteName: remoteName, Since: c.Row.StartedAt,
+	}}
+	c.Attach(u)
+	return u
+}
+
+// restoreActivity publishes an answered call that fails over to this node. It does not wait until the phone is reached, which may take
+// longer than the lost node's dialogs are kept.
+func (c *Call) restoreActivity(cp *Checkpoint) {
+	var saved savedActivity
+	if err := cp.Decode(&saved); err != nil || strings.EqualFold(c.Row.Transport, signaling.Internal) {
+		return
+	}
+	if user := cmp.Or(saved.ActivityParty, c.user()); user.Name != "" && user.Customer != "" {
+		u := c.attachUserDialog(user, saved.ShownName)
+		u.identify(cp.Dialog.DialogID())
+		u.dialog.Holds = cp.Held
+		u.publish()
+	}
+}
+
+// updateActivity publishes the answer or the hold of a SIP user's call.
+func (c *Call) updateActivity() {
+	u, found := Find[*userDialog](c)
+	if !found {
+		return
+	}
+	if d := c.Leg.Dialog(); d != nil {
+		u.identify(d.State().DialogID())
+	}
+	u.dialog.Holds = c.Answered() && c.Leg.OnHold()
+	u.publish()
+}
+
+// withdrawActivity removes a SIP user's call as soon as its end is certain. Settling its stay and a BYE may take seconds.
+func (c *Call) withdrawActivity() {
+	if u, found := Find[*userDialog](c); found && !u.withdrawn {
+		u.withdrawn = true
+		c.Node.Activity.Remove(c.Row.ID)
+	}
+}
+
+// identify turns our view of the SIP dialog into the phone's.
+func (u *userDialog) identify(id signaling.DialogID) {
+	u.dialog.SIPCallID, u.dialog.LocalTag, u.dialog.RemoteTag = id.CallID, id.RemoteTag, id.LocalTag
+}
+
+func (u *userDialog) publish() {
+	if u.dialog.Answered = u.call.Answered(); !u.withdrawn {
+		u.call.Node.Activity.Set(u.dialog)
+	}
+}
+
+func (u *userDialog) Save() any {
+	saved := savedActivity{ShownName: u.dialog.RemoteName}
+	if u.dialog.Party != u.call.user() {
+		saved.ActivityParty = u.dialog.Party
+	}
+	return saved
+}
