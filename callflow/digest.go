@@ -3,6 +3,7 @@ package callflow
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -117,7 +118,45 @@ func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]si
 	case e.modern() != nil:
 		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute, Warning: "registration needs all nodes upgraded"}
 	}
-	return e.Registrar.Register(r, user)
+	account, err := e.accountOf(ctx, user)
+	if err != nil {
+		return nil, &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter}
+	}
+	return e.Registrar.Register(r, user, account.CustomerID)
+}
+
+// accountOf reads a user's account, which may be newer than the replica.
+func (e *Engine) accountOf(ctx context.Context, user store.SIPUser) (account store.Account, err error) {
+	store.Confirm(ctx, func(ctx context.Context) (missing bool) {
+		account, err = e.Directory.Account(ctx, store.Scope{}, user.AccountID)
+		return errors.Is(err, store.ErrNotFound)
+	})
+	return account, err
+}
+
+// UserRequestHandler serves a request outside a dialog from an authenticated user.
+type UserRequestHandler func(ctx context.Context, r signaling.Request, from store.SIPUser, account store.Account) signaling.Response
+
+// Handle sets the handler of MESSAGE or PUBLISH, before the first request.
+func (e *Engine) Handle(method string, h UserRequestHandler) { e.methods[method] = h }
+
+// ServeRequest authenticates a MESSAGE or PUBLISH, and gives it to the method's handler.
+func (e *Engine) ServeRequest(ctx context.Context, r signaling.Request) signaling.Response {
+	lookup, cancel := e.Node.StoreContext(ctx)
+	defer cancel()
+	user, rejection := e.login(lookup, r.Origin, r.Method(), r.User())
+	if rejection != nil {
+		return signaling.Response(*rejection)
+	}
+	handle := e.methods[r.Method()]
+	if handle == nil || !e.Node.HasOffice() { // not 503, after which a phone would avoid this node
+		return signaling.Response{Status: 480, RetryAfter: time.Minute, Warning: r.Method() + " needs all nodes upgraded"}
+	}
+	account, err := e.accountOf(lookup, user)
+	if err != nil {
+		return signaling.Response{Status: 503, RetryAfter: call.RetryAfter}
+	}
+	return handle(ctx, r, user, account)
 }
 
 // ServeSubscribe authenticates a SUBSCRIBE to a room's conference URI. For users of other accounts that URI does not exist.

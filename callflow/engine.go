@@ -46,13 +46,15 @@ type Engine struct {
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
 	apps          applications
+	methods       map[string]UserRequestHandler
 }
 
 var (
-	_ signaling.Handler   = (*Engine)(nil)
-	_ signaling.Registrar = (*Engine)(nil)
-	_ signaling.Usher     = (*Engine)(nil)
-	_ custody.Calls       = (*Engine)(nil)
+	_ signaling.Handler        = (*Engine)(nil)
+	_ signaling.Registrar      = (*Engine)(nil)
+	_ signaling.Usher          = (*Engine)(nil)
+	_ signaling.RequestHandler = (*Engine)(nil)
+	_ custody.Calls            = (*Engine)(nil)
 )
 
 // New returns an engine without applications. Register them, and then call Run.
@@ -62,6 +64,7 @@ func New(c Config) *Engine {
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
 		admission: c.Admission,
 		modern:    c.Cluster.Modern,
+		methods:   map[string]UserRequestHandler{},
 	}
 	if e.modern == nil {
 		e.modern = func() error { return nil }

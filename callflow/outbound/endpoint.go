@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -83,7 +82,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
 	c.ShowCallee(&r)
 	err := a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
-	if errors.Is(err, signaling.ErrTransport) && mayReconnect(ctx, r) {
+	if errors.Is(err, signaling.ErrTransport) && registrar.MayReconnect(ctx, r) {
 		r.Flow = nil
 		err = a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
 	}
@@ -103,14 +102,4 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	a.dialer.config.Registrar.Track(c, phone.User, phone.Flow)
 	a.endpointAnswered(ctx)
 	return true
-}
-
-// mayReconnect reports whether we may open a TCP connection to a phone whose own is gone. That is allowed only to the host from
-// which it has registered. Otherwise a user could make us call any host.
-func mayReconnect(ctx context.Context, r signaling.DialRequest) bool {
-	if r.Flow.Network != "TCP" || len(r.Path) > 0 {
-		return false
-	}
-	addrs, err := signaling.DialRequest{Target: r.Target}.Lookup(ctx)
-	return err == nil && !slices.ContainsFunc(addrs, func(a netip.AddrPort) bool { return a.Addr() != r.Flow.Remote.Addr() })
 }

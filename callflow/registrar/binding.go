@@ -16,6 +16,7 @@ type Binding struct {
 	User     string
 	Proof    string // see ProofOf
 	URI      string
+	Domain   string `json:",omitempty"` // see signaling.Register
 	Instance string `json:",omitempty"`
 	RegID    int    `json:",omitempty"`
 	Agent    string `json:",omitempty"`

@@ -23,10 +23,13 @@ type Sites interface {
 type Service struct {
 	// Bindings are those of this node's site.
 	Bindings Table
+	// Endpoint is for Send. It is set before the first request.
+	Endpoint *signaling.Endpoint
 
-	node  *call.Node
-	realm string
-	sites Sites
+	node     *call.Node
+	realm    string
+	sites    Sites
+	watchers []func(Registration)
 }
 
 // NewService returns the registrar of a node. sites is nil outside a cluster.
@@ -35,8 +38,11 @@ func NewService(node *call.Node, realm string, sites Sites) *Service {
 }
 
 // Register applies the REGISTER of an authenticated user, and returns all of the user's bindings.
-func (s *Service) Register(r *signaling.Register, user store.SIPUser) ([]signaling.Registered, *signaling.Rejection) {
+func (s *Service) Register(
+	r *signaling.Register, user store.SIPUser, customer store.CustomerID,
+) ([]signaling.Registered, *signaling.Rejection) {
 	now := s.node.Clock.Now().UTC()
+	before := s.Bindings.Of(user.Username, now)
 	r.Agent = call.Readable(r.Agent)
 	switch err := s.Bindings.Register(r, r.Flow(), user, s.node.Place, now); {
 	case errors.Is(err, ErrOvertaken):
@@ -46,8 +52,14 @@ func (s *Service) Register(r *signaling.Register, user store.SIPUser) ([]signali
 		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute}
 	}
 	s.node.Logger.Debug("registered", "user", user.Username, "source", r.Source(), "transport", r.Transport())
+	after := s.Bindings.Of(user.Username, now)
+	r.Answered = func() {
+		for _, watch := range s.watchers {
+			watch(registrationOf(user, customer, before, after))
+		}
+	}
 	var all []signaling.Registered
-	for _, b := range s.Bindings.Of(user.Username, now) {
+	for _, b := range after {
 		if b.Proof == ProofOf(user) {
 			all = append(all, signaling.Registered{URI: b.URI, Instance: b.Instance, RegID: b.RegID, Lasts: max(b.Until.Sub(now), time.Second)})
 		}

@@ -58,7 +58,7 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 	}
 	for _, c := range r.Contacts {
 		b := Binding{User: u.Username, Proof: ProofOf(u), URI: c.URI, Instance: c.Instance, RegID: c.RegID, Agent: r.Agent,
-			Node: node, Flow: flow, Path: r.Path, CallID: r.CallID, CSeq: r.CSeq}
+			Node: node, Flow: flow, Path: r.Path, Domain: r.Domain, CallID: r.CallID, CSeq: r.CSeq}
 		if c.Lasts > 0 {
 			b.Until = now.Add(c.Lasts)
 		}

@@ -20,15 +20,14 @@ const (
 )
 
 var (
-	allowHeader     = Header{"Allow", allowed}
+	allowHeader     = Header{"Allow", allowed} // within a dialog (RFC 3261 section 13.2.1)
+	allowAllHeader  = Header{"Allow", allowed + ", REGISTER, MESSAGE, PUBLISH"}
 	acceptHeader    = Header{"Accept", accepted}
 	supportedHeader = Header{"Supported", supported}
 
-	handled = []string{"INVITE", "ACK", "BYE", "CANCEL", "OPTIONS", "INFO", "UPDATE", "PRACK", "REFER", "SUBSCRIBE", "NOTIFY", "REGISTER"}
+	handled = strings.Split(allowAllHeader.Value, ", ")
 	// ofRegistrars are the extensions that a REGISTER may demand.
 	ofRegistrars = []string{"path", "outbound"}
-	// known methods that we do not take get 405, others 501 (RFC 3261 sections 21.4.6, 21.5.2).
-	known = []string{"MESSAGE", "PUBLISH"}
 )
 
 // request is a message that has passed the checks.
@@ -139,13 +138,10 @@ func checkLength(r *request) *refusal {
 }
 
 func checkMethod(r *request) *refusal {
-	switch {
-	case slices.Contains(handled, r.method):
+	if slices.Contains(handled, r.method) {
 		return nil
-	case slices.Contains(known, r.method):
-		return &refusal{status: 405, extra: []Header{allowHeader}}
 	}
-	return &refusal{status: 501, extra: []Header{allowHeader}}
+	return &refusal{status: 501, extra: []Header{allowAllHeader}}
 }
 
 func checkTarget(r *request) *refusal {

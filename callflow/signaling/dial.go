@@ -171,7 +171,7 @@ func (l *leg) call(ctx context.Context, h DialogHandler) (*Dialog, []byte, error
 	return l.answered(ctx, res, cseq)
 }
 
-// open is the flow for the INVITE.
+// open returns the flow for the first request.
 func (l *leg) open(ctx context.Context) (flow, error) {
 	if f := l.request.Flow; f != nil {
 		return l.endpoint.transport.find(*f)

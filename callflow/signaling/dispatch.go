@@ -96,6 +96,8 @@ func (e *Endpoint) onRequest(r *request) {
 		e.onCancel(t)
 	case r.method == "REGISTER": // some telephones repeat our tag
 		e.onRegister(t)
+	case r.method == "MESSAGE" || r.method == "PUBLISH":
+		e.onOutOfDialog(t)
 	case r.inDialog():
 		e.onInDialog(t)
 	case r.method == "INVITE":
@@ -172,7 +174,8 @@ func (e *Endpoint) onOptions(t *serverTx) {
 
 // capabilities are what OPTIONS asks for (RFC 3261 section 11.2).
 func (e *Endpoint) capabilities() []Header {
-	return []Header{allowHeader, acceptHeader, {"Accept-Encoding", "identity"}, {"Accept-Language", "en"}, servesHeader, allowEvents}
+	accept := Header{"Accept", accepted + ", text/plain, message/cpim, application/pidf+xml"}
+	return []Header{allowAllHeader, accept, {"Accept-Encoding", "identity"}, {"Accept-Language", "en"}, servesHeader, allowEvents}
 }
 
 func (e *Endpoint) onInvite(t *serverTx) {

@@ -23,12 +23,15 @@ type Registrar interface {
 type Register struct {
 	Origin
 	User     string // whose telephone it is, without escapes
+	Domain   string // the host of its address of record, with the port if that has one; empty if it is too long
 	Contacts []Registered
 	All      bool // every contact of the user is to be removed
 	CallID   string
 	CSeq     uint32
 	Path     []string // proxies in between (RFC 3327)
 	Agent    string   // what the telephone calls itself
+	// Answered, if the Registrar sets it, is called once the 200 has been sent. A phone may refuse requests that arrive earlier.
+	Answered func()
 }
 
 // Registered is one telephone.
@@ -53,6 +56,7 @@ const (
 	maxContacts = 16
 	maxContact  = 512 // bytes, also of an instance and of all proxies together
 	maxAgent    = 128
+	maxDomain   = 128
 )
 
 // onRegister has the registrar decide, on a goroutine of its own.
@@ -79,6 +83,9 @@ func (e *Endpoint) onRegister(t *serverTx) {
 		}
 		t.once = false // it has shown its password, and a copy would be challenged anew
 		t.reject(200, "", r.answer(all)...)
+		if r.Answered != nil {
+			r.Answered()
+		}
 	})
 }
 
@@ -107,6 +114,9 @@ func readRegister(t *serverTx) (*Register, *refusal) {
 	agent := t.get("user-agent")
 	r := &Register{Origin: Origin{t}, User: strings.Clone(user), CallID: strings.Clone(t.callID), CSeq: t.cseq, Path: cloned(t.list("path")),
 		Agent: strings.Clone(agent[:min(len(agent), maxAgent)])}
+	if domain := t.to.uri.HostPort(); len(domain) <= maxDomain {
+		r.Domain = strings.Clone(strings.TrimSuffix(domain, ":0"))
+	}
 	contacts := t.list("contact")
 	if len(contacts) > maxContacts || len(strings.Join(r.Path, ""))+len(r.CallID) > maxContact {
 		return nil, badRequest("Too Many Contacts Or Proxies")
@@ -172,7 +182,7 @@ func (r *Register) answer(all []Registered) (headers []Header) {
 	if slices.ContainsFunc(r.Contacts, r.outbound) {
 		headers = append(headers, Header{"Require", "outbound"}, Header{"Flow-Timer", inSeconds(natRegistration)})
 	}
-	return headers
+	return append(headers, allowAllHeader)
 }
 
 func inSeconds(d time.Duration) string { return strconv.Itoa(int(d.Round(time.Second) / time.Second)) }

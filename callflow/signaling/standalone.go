@@ -49,11 +49,12 @@ func (e *Endpoint) ProbeVia(ctx context.Context, request DialRequest) error {
 
 // standalone is a dialog that has no call, to send requests to one server by.
 func (e *Endpoint) standalone(ctx context.Context, r DialRequest, target sip.Uri, to candidate) (*Dialog, error) {
-	f, err := e.transport.flowTo(ctx, to.hop, to.peer, nil)
+	l := &leg{endpoint: e, request: r, target: target, hop: to.hop, peer: to.peer}
+	f, err := l.open(ctx)
 	if err != nil {
 		return nil, err
 	}
-	l := &leg{endpoint: e, request: r, target: target, hop: to.hop, peer: to.peer, dialog: newDialog(e, nil, f)}
+	l.dialog = newDialog(e, nil, f)
 	l.init(f)
 	return l.dialog, nil
 }

@@ -41,7 +41,7 @@ func newCounters() *counters {
 }
 
 func label(method string) string {
-	if slices.Contains(handled, method) || slices.Contains(known, method) {
+	if slices.Contains(handled, method) {
 		return method
 	}
 	return "other"

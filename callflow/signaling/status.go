@@ -59,8 +59,8 @@ func retryAfter(d time.Duration) Header {
 // none, or another, for the code.
 var reasonPhrases = map[int]string{
 	100: "Trying", 180: "Ringing", 183: "Session Progress", 302: "Moved Temporarily",
-	408: "Request Timeout", 414: "Request-URI Too Long", 416: "Unsupported URI Scheme", 420: "Bad Extension",
-	421: "Extension Required", 422: "Session Interval Too Small", 423: "Interval Too Brief",
+	408: "Request Timeout", 412: "Conditional Request Failed", 414: "Request-URI Too Long", 416: "Unsupported URI Scheme",
+	420: "Bad Extension", 421: "Extension Required", 422: "Session Interval Too Small", 423: "Interval Too Brief",
 	480: "Temporarily Unavailable", 481: "Call/Transaction Does Not Exist", 482: "Loop Detected",
 	483: "Too Many Hops", 484: "Address Incomplete", 486: "Busy Here", 487: "Request Terminated",
 	488: "Not Acceptable Here", 489: "Bad Event", 491: "Request Pending", 500: "Server Internal Error", 505: "Version Not Supported",

@@ -335,6 +335,7 @@ func (n *Node) bind(ctx context.Context, s settings) error {
 	if err != nil {
 		return inUse("--sip", n.config.SIP, err)
 	}
+	n.calls.Registrar.Endpoint = n.sip
 	if n.web, err = net.Listen("tcp", n.config.HTTP); err != nil {
 		return inUse("--http", n.config.HTTP, err)
 	}
