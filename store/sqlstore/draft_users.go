@@ -23,6 +23,10 @@ func newUserDraft(d *draft) *userDraft {
 			u.ID, u.Extension, u.ExtensionOwner, u.PickupGroup, u.VoiceMail, u.Email}
 	}
 	t.unique = func(u store.SIPUser) string { return string(u.ExtensionOwner) + u.Extension }
+	t.vacate = func(u store.SIPUser) store.SIPUser {
+		u.Extension, u.ExtensionOwner = "", ""
+		return u
+	}
 	const filter = "extension <> ''"
 	g := newTable(d, groups, groupColumns, scanGroup, "id", func(g store.Group) key { return keyOf(g.ID) })
 	return &userDraft{

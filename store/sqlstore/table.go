@@ -32,6 +32,8 @@ type table[T any] struct {
 	compared []string
 	// unique is a value that no two rows may have besides their key; nil: there is none.
 	unique func(T) string
+	// vacate returns a row without its unique value, if rows may lack one. Rows of such a table can swap their values.
+	vacate func(T) T
 
 	stored  map[key]*T // as they were read
 	written map[key]*T // in this pass; nil: deleted

@@ -13,6 +13,7 @@ type rowUpdate struct{ before, after []any }
 func (t *table[T]) write(p *pipeline) {
 	var added [][]any
 	var locked []key
+	var vacated []rowUpdate
 	// The rows of one statement are updated in any order, so a row that takes a name follows the one that frees it in
 	// a later batch.
 	batches := [][]rowUpdate{nil}
@@ -25,10 +26,14 @@ func (t *table[T]) write(p *pipeline) {
 			}
 			continue
 		}
+		if t.vacate != nil && t.unique(*old) != "" && (row == nil || t.unique(*old) != t.unique(*row)) {
+			free := t.vacate(*old)
+			vacated, old = append(vacated, rowUpdate{clean(t.values(*old)), clean(t.values(free))}), &free
+		}
 		if row == nil {
 			row = old // to be checked before remove deletes it
 		}
-		if t.unique != nil && t.unique(*old) != t.unique(*row) {
+		if t.unique != nil && t.vacate == nil && t.unique(*old) != t.unique(*row) {
 			if freedIn[t.unique(*row)] == len(batches) {
 				batches = append(batches, nil)
 			}
@@ -38,11 +43,12 @@ func (t *table[T]) write(p *pipeline) {
 		locked, *last = append(locked, id), append(*last, rowUpdate{clean(t.values(*old)), clean(t.values(*row))})
 	}
 	// Updates lock rows that calls need, so they come last, unless a new row may take a name that one of them frees.
-	if len(freedIn) == 0 {
+	if len(freedIn)+len(vacated) == 0 {
 		p.insert(string(t.name), t.columns, "", added)
 		added = nil
 	}
 	t.lock(p, locked)
+	t.update(p, vacated)
 	for _, batch := range batches {
 		t.update(p, batch)
 	}

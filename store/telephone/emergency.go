@@ -29,3 +29,8 @@ func (c Country) Emergency(dialled string) bool {
 	}
 	return false
 }
+
+// LocalEmergency reports whether digits are exactly an emergency number of this country.
+func (c Country) LocalEmergency(digits string) bool {
+	return c.region != "" && strings.Trim(digits, "0123456789") == "" && phonenumbers.IsEmergencyNumber(digits, c.region)
+}
