@@ -52,16 +52,35 @@ type Invitation struct {
 	Withheld bool `json:"-"`
 	// Parallel is set if other calls ring for the same party, who then does not hear this one's early media.
 	Parallel bool `json:"-"`
+	// Delivery says whether a called user's forwarding, do not disturb and mailbox apply.
+	Delivery Delivery `json:"-"`
 
 	// Steering is the call-control state of a call that a customer application makes, or nil. It names the call's id.
 	Steering *program.Steering `json:"-"`
 
-	id          store.CallID
-	shown       identity.Presentation
-	covered     bool     // as in gate.Request
-	redirectors []string // the users that have redirected the call
-	triedSites  []string
-	forked      forkedCall
+	id      store.CallID
+	shown   identity.Presentation
+	covered bool // as in gate.Request
+	passed  history
+	forked  forkedCall
+}
+
+// Delivery is the way in which a call reaches a SIP user.
+type Delivery uint8
+
+const (
+	// DeliverAsSet follows the user's settings.
+	DeliverAsSet Delivery = iota
+	// DeliverToMember rings only the user's own phones, and none during do not disturb. So one member cannot take a group's call away.
+	DeliverToMember
+	// DeliverBack rings only the user's own phones, even during do not disturb. It returns a call that the user has parked or transferred.
+	DeliverBack
+)
+
+// history is where a call has been before.
+type history struct {
+	users []string // that have redirected or forwarded it
+	sites []string // that could not make it
 }
 
 // forkedCall is what one call of a fork has. It is the zero value for any other call.
@@ -102,7 +121,7 @@ func (in *Invitation) cancelReason() signaling.Reason {
 }
 
 func (in *Invitation) newCallID() store.CallID {
-	if in.Steering != nil && len(in.redirectors) == 0 {
+	if in.Steering != nil && len(in.passed.users) == 0 {
 		return in.Steering.Known
 	}
 	return store.NewCallID()
@@ -113,7 +132,7 @@ const initialHops = 70
 
 // hops returns the call's Max-Forwards.
 func (in *Invitation) hops() int {
-	return cmp.Or(in.Room.Forward.Hops, initialHops) - len(in.redirectors)
+	return cmp.Or(in.Room.Forward.Hops, initialHops) - len(in.passed.users)
 }
 
 // Saved is an outbound call's share of its checkpoint. Its field names are the format between nodes.

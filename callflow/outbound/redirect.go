@@ -22,14 +22,14 @@ const maxRedirects = 5
 func (in Invitation) redirected(to dialplan.Destination, by, reason string) Invitation {
 	in.Origin, in.To, in.User, in.Contact, in.forked.phone = dialplan.FromRedirect, to, "", "", nil
 	in.Caller = identity.Diverted(in.Caller, by, cmp.Or(reason, identity.Deflection))
-	in.redirectors = append(slices.Clone(in.redirectors), by)
+	in.passed.users = append(slices.Clone(in.passed.users), by)
 	return in
 }
 
 // hasPassed reports whether a target is a user or a forwarded number that has passed the call on already.
 func (in Invitation) hasPassed(t dialplan.Target) bool {
 	if t.Kind == dialplan.SIPUser {
-		return slices.Contains(in.redirectors, t.Name)
+		return slices.Contains(in.passed.users, t.Name)
 	}
 	// A number without a fixed target, such as a menu, may send the call elsewhere the second time.
 	return t.AccessNumber.Forwarding.Contact != "" && slices.ContainsFunc(in.Caller.Diversions, func(d store.Diversion) bool {
@@ -68,7 +68,7 @@ func (d *Dialer) followPhone(in Invitation, user store.SIPUser, r Rung) (followi
 		case err != nil:
 		case next.hasPassed(target):
 			err = routing.ErrCircle
-		case len(next.redirectors) > maxRedirects:
+		case len(next.passed.users) > maxRedirects:
 			err = routing.ErrTooMany
 		default:
 			if _, err = d.Invite(ctx, next); err == nil {

@@ -119,12 +119,12 @@ func (a *attempt) reroute() bool {
 	if others == nil {
 		return false
 	}
-	in.triedSites = append(in.triedSites, a.call.Node.Place.Site)
+	in.passed.sites = append(in.passed.sites, a.call.Node.Place.Site)
 	for _, node := range others.Elsewhere() {
-		if a.call.Charge.Stay == nil || slices.Contains(in.triedSites, node.Site) {
+		if a.call.Charge.Stay == nil || slices.Contains(in.passed.sites, node.Site) {
 			continue
 		}
-		in.triedSites = append(in.triedSites, node.Site)
+		in.passed.sites = append(in.passed.sites, node.Site)
 		if a.rerouteTo(node, "no carrier takes the call from here") {
 			return true
 		}
@@ -139,7 +139,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 	r := Reroute{
 		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, Steering: in.Steering, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
-		Stay: c.Charge.Stay.State(now), Tried: in.triedSites, Asked: in.Told != nil, Joins: true, Parallel: in.Parallel,
+		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.Told != nil, Joins: true, Parallel: in.Parallel,
 	}
 	r.Room.Forward.Hops = in.hops()
 	if told, joined := in.Told, in.Joined; r.Asked {
@@ -187,7 +187,8 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	in := &Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Inviter: spokenname.Decode(r.Inviter), InviterNumber: r.InviterNumber, Parallel: r.Parallel,
-		Back: r.Back, Steering: r.Steering, triedSites: r.Tried, shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From},
+		Back: r.Back, Steering: r.Steering, passed: history{sites: r.Tried},
+		shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From},
 	}
 	if r.Shown != nil {
 		in.shown = *r.Shown

@@ -32,7 +32,7 @@ func (d *Dialer) callTarget(want conference.CallOut) {
 	in := TransferInvitation(want.Room, t.Attempt)
 	in.Over, in.Told = want.Over, func(e store.Ending) { t.Failed(e, "") }
 	if t.Recall {
-		in.To = dialplan.User(t.User)
+		in.To, in.Delivery = dialplan.User(t.User), DeliverBack
 	}
 	if t.Transferee.User == t.User { // a user gains no right by calling itself
 		in.User = t.User

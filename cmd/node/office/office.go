@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/contain"
@@ -32,6 +33,8 @@ type Config struct {
 type System struct {
 	State    *officestate.State
 	Activity *activity.Board
+	// Forwarding has the users' call forwarding and do not disturb.
+	Forwarding *forwarding.Settings
 
 	config Config
 	tasks  []func(context.Context) error
@@ -47,6 +50,7 @@ func New(c Config) (*System, error) {
 		return nil, err
 	}
 	s := &System{State: state, Activity: node.Activity, config: c}
+	s.Forwarding = forwarding.New(state)
 	s.background(state.Run)
 	if c.Peers != nil {
 		c.Peers.ServeFeeds(s.Activity, state)

@@ -1,0 +1,82 @@
+package forwarding
+
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Condition says when a call is forwarded. Its values name stored records.
+type Condition string
+
+const (
+	Always       Condition = "always"
+	Busy         Condition = "busy" // also when the call is declined, or do not disturb is on
+	NoAnswer     Condition = "no-answer"
+	Unregistered Condition = "unregistered" // also when no registered phone can be reached
+)
+
+// Rule is a user's forwarding for one condition. Its field names are the stored format.
+type Rule struct {
+	// To is dialled as the user would dial it. It stays when the rule is turned off, so that a code can turn it on again.
+	To string
+	On bool `json:",omitzero"`
+}
+
+// Settings is a view of the settings of all users. Any goroutine may use it.
+type Settings struct {
+	rules        officestate.Table[Rule] // a record for each condition, so that concurrent changes at two sites both last
+	doNotDisturb officestate.Table[bool]
+}
+
+// New returns the settings in a node's office state.
+func New(state *officestate.State) *Settings {
+	return &Settings{
+		rules:        officestate.NewTable[Rule](state, "forwarding", officestate.Durable),
+		doNotDisturb: officestate.NewTable[bool](state, "do-not-disturb", officestate.Durable),
+	}
+}
+
+// Rule returns a user's rule, which is the zero value if it has never been set.
+func (s *Settings) Rule(customer store.CustomerID, user store.SIPUser, c Condition) Rule {
+	r, _ := s.rules.Get(officestate.UserKey(customer, user, string(c)))
+	return r
+}
+
+// Destination returns where a user's calls are forwarded under a condition, or "".
+func (s *Settings) Destination(customer store.CustomerID, user store.SIPUser, c Condition) string {
+	if r := s.Rule(customer, user, c); r.On {
+		return r.To
+	}
+	return ""
+}
+
+// Forward turns a forwarding on, or off if the destination is empty.
+func (s *Settings) Forward(customer store.CustomerID, user store.SIPUser, c Condition, to string) error {
+	r := Rule{To: to, On: true}
+	if to == "" {
+		r = Rule{To: s.Rule(customer, user, c).To}
+	} else if err := store.ValidateDestination("destination of the forwarding", to); err != nil {
+		return err
+	}
+	return s.rules.Put(officestate.UserKey(customer, user, string(c)), r, time.Time{})
+}
+
+// DoNotDisturb reports whether a user's phones must not ring.
+func (s *Settings) DoNotDisturb(customer store.CustomerID, user store.SIPUser) bool {
+	on, _ := s.doNotDisturb.Get(officestate.UserKey(customer, user, ""))
+	return on
+}
+
+// SetDoNotDisturb turns do not disturb on or off. Off is written too, so that it wins over an earlier change at a site that is cut off.
+func (s *Settings) SetDoNotDisturb(customer store.CustomerID, user store.SIPUser, on bool) error {
+	return s.doNotDisturb.Put(officestate.UserKey(customer, user, ""), on, time.Time{})
+}
+
+// Watch has f called after a setting of a user has changed at any node. userKey is a store.SIPUser.Key. f must not block.
+func (s *Settings) Watch(f func(customer store.CustomerID, userKey string)) {
+	changed := func(k officestate.Key) { f(k.Customer, k.Owner) }
+	s.rules.Watch(changed)
+	s.doNotDisturb.Watch(changed)
+}
