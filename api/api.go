@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
+	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/isolate"
@@ -74,6 +75,10 @@ type Config struct {
 	Phones Phones
 	// UngrantedCallbacks returns an error until all nodes support callback telephones without a grant. It may be nil.
 	UngrantedCallbacks func() error
+	// OfficeFeatures returns an error until all nodes support the office phone system. It may be nil.
+	OfficeFeatures func() error
+	// OfficeState has the settings and messages that phones change.
+	OfficeState *officestate.State
 	// LinkKeys sign links to rooms.
 	LinkKeys joinlink.Keys
 	// TestCalls places test calls through carriers.
@@ -144,6 +149,7 @@ func New(c Config) http.Handler {
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
+		s.offices,
 		s.applications, s.liveCalls, s.events,
 	} {
 		resource()

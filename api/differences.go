@@ -96,8 +96,11 @@ func (o *order) picture(v any) picture {
 	case store.SIPUser:
 		p := named("sip-user", v.Username+"@"+v.Realm, v.Username, "", nil)
 		p.fields = map[string]string{"accountId": string(v.AccountID), "password": v.HA1MD5, "callsOut": fmt.Sprint(v.CallsOut),
-			"name": v.Name, "number": v.Number}
+			"name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
+			"voiceMail": string(v.VoiceMail), "email": v.Email}
 		return p
+	case store.Office:
+		return picture{object: o.object, owner: v.CustomerID, fields: officeFields(v)}
 	case store.Person:
 		p := named("person", string(v.ID), v.Name, v.CustomerID, personView(v))
 		delete(p.fields, "hasPassword")

@@ -23,6 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/routing"
@@ -144,6 +145,8 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 		Cluster: NewAlone(func() v1.Node { return v1.Node{Site: "here", Node: "n1"} }, func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }), Realm: "conclave",
 		LinkKeys: func() [][]byte { return [][]byte{[]byte("what the nodes share")} },
 		Open:     open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
+	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
+	f.must(err)
 	f.handler = New(f.config)
 	f.server = httptest.NewServer(f.handler)
 	t.Cleanup(f.server.Close)

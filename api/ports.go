@@ -21,6 +21,7 @@ type Store interface {
 	store.Carriers
 	store.Callbacks
 	store.Applications
+	store.Offices
 	store.People
 	store.Prompts
 	store.Rooms

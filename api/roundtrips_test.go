@@ -17,8 +17,11 @@ var onPostgreSQL = postgres.Template{Prepare: sqltest.Migrate}
 // counted is a fixture on PostgreSQL. roundTrips counts those of a request, without the one for its token, which a far
 // node finds in its replica.
 func counted(t *testing.T) (f *fixture, roundTrips func(request func()) int) {
-	proxy := postgres.NewProxy(t, onPostgreSQL.Copy(t))
-	return fixtureOn(t, sqltest.Open(t, proxy.DSN()), false), func(request func()) int {
+	dsn := onPostgreSQL.Copy(t)
+	proxy := postgres.NewProxy(t, dsn)
+	f = fixtureOn(t, sqltest.Open(t, proxy.DSN()), false)
+	f.reconfigure(func(c *Config) { c.Copy = sqltest.Open(t, dsn) }) // a replica is local
+	return f, func(request func()) int {
 		before := proxy.RoundTrips()
 		request()
 		return proxy.RoundTrips() - before - 1

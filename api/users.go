@@ -23,15 +23,15 @@ func (s *server) users() {
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}", id: "get-sip-user", tag: "Callers",
 		summary: "Show a SIP user", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getUser)
 	register(s, endpoint{method: http.MethodPut, path: "/sip-users/{username}", id: "put-sip-user", tag: "Callers",
-		summary: "Add a SIP user, or change its password or account", access: auth.Operator},
+		summary: "Add a SIP user, or change its password or account", access: auth.Operator, errors: []int{http.StatusConflict}},
 		drafted(s, (*server).putUser))
 	register(s, endpoint{method: http.MethodPatch, path: "/sip-users/{username}", id: "edit-sip-user", tag: "Callers",
-		summary: "Change a SIP user", doc: "A customer may change callsOut, name and number. Active calls are not affected.",
+		summary: "Change a SIP user", doc: "A customer may change all but username, account and password. Active calls are not affected.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		drafted(s, (*server).editUser))
 	register(s, endpoint{method: http.MethodDelete, path: "/sip-users/{username}", id: "remove-sip-user", tag: "Callers",
-		summary: "Remove a SIP user", doc: "Its registered phones no longer ring. Active calls are not affected.", access: auth.Operator,
-		errors: []int{http.StatusNotFound}}, s.removeUser)
+		summary: "Remove a SIP user", doc: "Its phones no longer ring, and its settings and messages are deleted. Active calls are not affected.",
+		access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeUser)
 }
 
 // InUser is a SIP user in a path.
@@ -46,7 +46,8 @@ type InRealm struct {
 
 func userView(u store.SIPUser) v1.SIPUser {
 	return v1.SIPUser{Username: u.Username, Realm: u.Realm, AccountID: string(u.AccountID),
-		CallsOut: u.CallsOut, Name: u.Name, Number: u.Number}
+		CallsOut: u.CallsOut, Name: u.Name, Number: u.Number,
+		Extension: u.Extension, PickupGroup: u.PickupGroup, VoiceMail: string(u.VoiceMail), Email: u.Email}
 }
 
 // Phones finds the registered telephones of users, by their names; a registrar.Service.
@@ -141,7 +142,7 @@ func (s *server) putUser(ctx context.Context, in *struct {
 	b, realm := in.Body, cmp.Or(in.Body.Realm, s.Realm)
 	u, err := s.Store.SIPUser(ctx, realm, in.Username)
 	if errors.Is(err, store.ErrNotFound) {
-		u, err = store.SIPUser{Username: in.Username, Realm: realm, CallsOut: true}, nil
+		u, err = store.SIPUser{ID: store.NewUserID(), Username: in.Username, Realm: realm, CallsOut: true}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -154,6 +155,9 @@ func (s *server) putUser(ctx context.Context, in *struct {
 		return nil, err
 	}
 	u.AccountID = a.ID
+	if err := setOffice(ctx, s, &u, b.SIPUserOffice); err != nil {
+		return nil, err
+	}
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, b.Password)
 	if err := s.Store.PutSIPUser(ctx, u); err != nil {
 		return nil, err
@@ -186,6 +190,9 @@ func (s *server) editUser(ctx context.Context, in *struct {
 		}
 		u.AccountID = a.ID
 	}
+	if err := setOffice(ctx, s, &u, b.SIPUserOffice); err != nil {
+		return nil, err
+	}
 	switch {
 	case b.Password != nil:
 		u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, *b.Password)
@@ -196,6 +203,7 @@ func (s *server) editUser(ctx context.Context, in *struct {
 	if u.Username == old.Username {
 		err = s.Store.PutSIPUser(ctx, u)
 	} else {
+		u.ID = store.UserID(old.Key()) // the state of a user without an id is stored under its first name
 		err = s.Store.RenameSIPUser(ctx, old.Username, u)
 	}
 	if err != nil {
@@ -208,5 +216,14 @@ func (s *server) removeUser(ctx context.Context, in *struct {
 	InUser
 	InRealm
 }) (*empty, error) {
-	return &empty{}, s.Store.DeleteSIPUser(ctx, cmp.Or(in.Realm, s.Realm), in.Username)
+	realm := cmp.Or(in.Realm, s.Realm)
+	u, customer, lookup := replicatedUser(ctx, s.Copy, realm, in.Username)
+	if lookup != nil && !errors.Is(lookup, store.ErrNotFound) {
+		return nil, lookup
+	}
+	// A user that the replica lacks is too new to have any state. Users of other realms have none, but may have the same key.
+	if err := s.Store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookup != nil || realm != s.Realm {
+		return &empty{}, err
+	}
+	return &empty{}, s.OfficeState.DeleteOwner(customer, u.Key())
 }

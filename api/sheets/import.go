@@ -97,7 +97,12 @@ func (im Importer) apply(ctx context.Context, p *plan, dryRun bool) error {
 			requests[i] = append(requests[i], step.verify)
 		}
 	}
+	releases := im.releases(p)
 	err := im.Target.Draft(ctx, func(ctx context.Context, d Draft) (fatal error) {
+		for _, release := range releases {
+			_, err := im.classify(release(ctx, d)) // the row's own request meets the same rejection
+			fatal = cmp.Or(fatal, err)
+		}
 		for i, step := range p.steps {
 			err := ctx.Err()
 			if err != nil {
@@ -120,6 +125,25 @@ func (im Importer) apply(ctx context.Context, p *plan, dryRun bool) error {
 		return nil
 	}
 	return err
+}
+
+// releases returns the requests that clear the kind's swappable field in each object whose value another row takes.
+func (im Importer) releases(p *plan) (list []request) {
+	field, taken := im.Kind.swappable, map[string]bool{}
+	for _, step := range p.steps {
+		if value, _ := step.body[field].(string); value != "" {
+			taken[value] = true
+		}
+	}
+	for _, step := range p.steps {
+		if _, changes := step.body[field]; !changes || !step.exists() || step.invalid != nil {
+			continue
+		}
+		if old, _ := objectOf(step.stored)[field].(string); taken[old] {
+			list = append(list, newRequest(Draft.Update, im.Update, step.key, object{field: ""}))
+		}
+	}
+	return list
 }
 
 // request is an operation with its arguments. It may run more than once.

@@ -9,6 +9,8 @@ type Kind struct {
 	columns  []column // the first one is the object's name
 	// replaced are the nested objects of a request that the API replaces whole. A row that changes one field sends the others too.
 	replaced []string
+	// swappable is a unique and optional field of the request, whose values the rows of one file may swap.
+	swappable string
 	// adjust applies the kind's own rules to a row whose request is prepared. It may be nil.
 	adjust func(p *plan, s *step, current object) error
 }
@@ -70,7 +72,7 @@ var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forw
 }}
 
 // SIPUsers is the spreadsheet of SIP users.
-var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", columns: []column{
+var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", columns: []column{
 	{"username", "username", "username", textCell},
 	{"realm", "realm", "realm", textCell},
 	{"account", "accountId", "account", referenceCell},
@@ -78,4 +80,8 @@ var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", columns: []column{
 	{"calls out", "callsOut", "callsOut", flagCell},
 	{"name", "name", "name", textCell},
 	{"number", "number", "number", phoneCell},
+	{"extension", "extension", "extension", textCell},
+	{"pickup group", "pickupGroup", "pickupGroup", textCell},
+	{"voice mail", "voiceMail", "voiceMail", wordCell},
+	{"e-mail", "email", "email", textCell},
 }}

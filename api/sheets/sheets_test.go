@@ -150,8 +150,8 @@ func TestExportShowsNamesAndNoPasswords(t *testing.T) {
 		{"username": "bob", "realm": "pbx"},
 	}}
 	for raw, want := range map[bool]string{
-		false: "username,realm,account,calls out,name,number\n'0042,,Sales,,,\nbob,pbx,,,,\n",
-		true:  "username,realm,account,calls out,name,number\n0042,,Sales,,,\nbob,pbx,,,,\n",
+		false: "username,realm,account,calls out,name,number,extension,pickup group,voice mail,e-mail\n'0042,,Sales,,,,,,,\nbob,pbx,,,,,,,,\n",
+		true:  "username,realm,account,calls out,name,number,extension,pickup group,voice mail,e-mail\n0042,,Sales,,,,,,,\nbob,pbx,,,,,,,,\n",
 	} {
 		export, err := NewExport(t.Context(), SIPUsers, source)
 		if err != nil {

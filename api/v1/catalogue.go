@@ -92,6 +92,10 @@ type SIPUser struct {
 	CallsOut    bool    `json:"callsOut" doc:"It may dial outside numbers, within its account's limits"`
 	Name        string  `json:"name,omitempty" doc:"Display name that called phones show" example:"Alice Smith"`
 	Number      string  `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's" example:"4989123452"`
+	Extension   string  `json:"extension,omitempty" doc:"The digits that its colleagues dial" example:"101"`
+	PickupGroup string  `json:"pickupGroup,omitempty" doc:"Users with the same value pick up one another's calls by the group code"`
+	VoiceMail   string  `json:"voiceMail,omitempty" enum:"on,off" doc:"Unanswered calls go to its mailbox. Absent: as the customer's"`
+	Email       string  `json:"email,omitempty" doc:"Address of the person who uses the phone"`
 	Phones      []Phone `json:"phones,omitempty" doc:"Registered phones at all reachable sites"`
 }
 
@@ -113,6 +117,7 @@ type SIPUserEdit struct {
 	CallsOut *bool   `json:"callsOut,omitempty" doc:"It may dial outside numbers, within its account's limits"`
 	Name     *string `json:"name,omitempty" maxLength:"64" doc:"Display name that called phones show; empty removes it" example:"Alice Smith"`
 	Number   *string `json:"number,omitempty" maxLength:"64" doc:"Caller ID of its outside calls: an access number of its customer. Empty: the account's" example:"+49 89 123452"`
+	SIPUserOffice
 }
 
 // PutSIPUser sets a user's account and password. Optional fields that are absent keep their values.
@@ -123,6 +128,7 @@ type PutSIPUser struct {
 	CallsOut *bool   `json:"callsOut,omitempty" doc:"It may dial outside numbers, within its account's limits. Default for a new user: true"`
 	Name     *string `json:"name,omitempty" maxLength:"64" doc:"Display name that called phones show; empty removes it" example:"Alice Smith"`
 	Number   *string `json:"number,omitempty" maxLength:"64" doc:"Caller ID of its outside calls: an access number of its customer. Empty: the account's" example:"+49 89 123452"`
+	SIPUserOffice
 }
 
 // Token lets a program use the API.

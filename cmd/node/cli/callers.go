@@ -100,15 +100,15 @@ func usersCommand() *cobra.Command {
 			list := &cobra.Command{Use: "list", Short: "List SIP users, and where their phones are registered", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
 					return table(t.printer, client.List[v1.SIPUser](t, t.node, "/sip-users", longPages()),
-						"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME",
+						"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION",
 						func(v v1.SIPUser) []any {
-							return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name}
+							return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension}
 						})
 				})}
 			one := thing[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
 			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
-				list, one.show(c), userCalls(c, one), putUser(c), editUser(c, one), one.removeForGood(c, "Its phones no longer receive calls. "+
-					"Active calls are not affected."))
+				list, one.show(c), userCalls(c, one), putUser(c), editUser(c, one), one.removeForGood(c, "Its phones no longer receive calls, "+
+					"and its settings and messages are deleted. Active calls are not affected."))
 		})
 }
 
@@ -156,6 +156,7 @@ func userCalls(c *connection, one thing[v1.SIPUser]) *cobra.Command {
 func putUser(c *connection) *cobra.Command {
 	var in v1.PutSIPUser
 	var calling callingFlags
+	var office userOfficeFlags
 	cmd := &cobra.Command{Use: "set USERNAME", Short: "Add a SIP user, or change its password or account", Args: cobra.ExactArgs(1),
 		Long: "Prompts for the password, or reads it from standard input. Only hashes of it are stored.\n" +
 			"A new user may dial outside numbers, unless --calls-out=false is given.\n" +
@@ -163,6 +164,7 @@ func putUser(c *connection) *cobra.Command {
 		Example: `  conclave users set bob --account conf1234 --name "Bob Miller"`,
 		RunE: c.run(func(t task) (err error) {
 			in.CallsOut, in.Name, in.Number = calling.given(t)
+			in.SIPUserOffice = office.given(t)
 			if in.Password, err = password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr()); err != nil {
 				return err
 			}
@@ -175,6 +177,7 @@ func putUser(c *connection) *cobra.Command {
 	cmd.Flags().StringVar(&in.Account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
 	cmd.Flags().StringVar(&in.Realm, "realm", "", "realm of digest authentication; default: the node's")
 	calling.addTo(cmd)
+	office.addTo(cmd)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }
@@ -183,6 +186,7 @@ func editUser(c *connection, one thing[v1.SIPUser]) *cobra.Command {
 	var username, account string
 	var newPassword bool
 	var calling callingFlags
+	var office userOfficeFlags
 	cmd := &cobra.Command{Use: "edit USERNAME", Short: "Change a SIP user", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. A new username requires the password, as in users set.",
 		Example: `  conclave users edit bob --calls-out --number "+49 89 123452"`,
@@ -193,6 +197,7 @@ func editUser(c *connection, one thing[v1.SIPUser]) *cobra.Command {
 			}
 			edit := v1.SIPUserEdit{Username: given(t, "username", &username), Account: given(t, "account", &account)}
 			edit.CallsOut, edit.Name, edit.Number = calling.given(t)
+			edit.SIPUserOffice = office.given(t)
 			if newPassword || edit.Username != nil {
 				text, err := password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr())
 				if err != nil {
@@ -210,6 +215,7 @@ func editUser(c *connection, one thing[v1.SIPUser]) *cobra.Command {
 	cmd.Flags().StringVar(&account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
 	cmd.Flags().BoolVar(&newPassword, "password", false, "prompt for a new password")
 	calling.addTo(cmd)
+	office.addTo(cmd)
 	return cmd
 }
 

@@ -5,6 +5,7 @@ import "github.com/spf13/cobra"
 // Commands are the groups of commands, for the program's root.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
+		officeCommand(),
 		roomsCommand(), conferencesCommand(), recordingsCommand(), accountsCommand(), xdrsCommand(), callsCommand(), callbacksCommand(), applicationsCommand(), queuesCommand(), eventsCommand(),
 		customersCommand(), tariffsCommand(), carriersCommand(), routesCommand(), productsCommand(), billingCommand(), numbersCommand(), rulesCommand(), usersCommand(), peopleCommand(), tokensCommand(), webhooksCommand(), auditCommand(), nodesCommand(), sitesCommand(), journalCommand(), codecsCommand(), promptsCommand(),
 	}

@@ -50,6 +50,8 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		UngrantedCallbacks: n.ungrantedCallbacks,
 		RateStates:         n.rateStates,
 		Trunking:           n.trunking,
+		OfficeFeatures:     n.officeFeatures,
+		OfficeState:        n.office.State,
 
 		Events:   n.events,
 		Webhooks: n.reach(),
@@ -118,6 +120,14 @@ func (n *Node) trunking() error {
 		return nil
 	}
 	return n.cluster.DialPlan()
+}
+
+// officeFeatures returns an error while a node of an earlier release is in the cluster.
+func (n *Node) officeFeatures() error {
+	if n.cluster == nil {
+		return nil
+	}
+	return n.cluster.OfficeFeatures()
 }
 
 // ungrantedCallbacks returns an error while a node of an earlier release is in the cluster.

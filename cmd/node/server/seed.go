@@ -143,7 +143,7 @@ func seedCallers(ctx context.Context, tx store.Store, realm string, account stor
 		}
 	}
 	md5, sha256 := screening.HA1(demoUser, realm, demoPassword)
-	if err := tx.PutSIPUser(ctx, store.SIPUser{Username: demoUser, Realm: realm, AccountID: account,
+	if err := tx.PutSIPUser(ctx, store.SIPUser{ID: store.NewUserID(), Username: demoUser, Realm: realm, AccountID: account,
 		HA1MD5: md5, HA1SHA256: sha256, CallsOut: true}); err != nil {
 		return fmt.Errorf("SIP user: %w", err)
 	}

@@ -1,0 +1,160 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+// offices has the handlers of a customer's office settings.
+type offices struct {
+	store        store.Offices
+	findCustomer func(ctx context.Context, idOrName string) (store.Customer, error)
+	country      telephone.Country
+	checkEnabled func() error
+}
+
+func (s *server) offices() {
+	h := offices{store: s.Store, findCustomer: s.customer, country: s.Country, checkEnabled: s.checkOffice}
+	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
+		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.get)
+	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}/office", id: "edit-office", tag: "Office",
+		summary: "Change a customer's office settings", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.edit)
+}
+
+// checkOffice refuses a change that nodes of an earlier release would ignore.
+func (c Config) checkOffice() error {
+	if c.OfficeFeatures == nil {
+		return nil
+	}
+	if err := c.OfficeFeatures(); err != nil {
+		return problem.New(http.StatusConflict, "the office features cannot be set up until the upgrade has finished: %s", err)
+	}
+	return nil
+}
+
+// checkNotEmergency refuses an extension or a code that users would dial in an emergency.
+func checkNotEmergency(country telephone.Country, field, digits string) error {
+	if country.LocalEmergency(digits) {
+		return problem.New(http.StatusUnprocessableEntity, "%s %q: it is an emergency number; choose another", field, digits)
+	}
+	return nil
+}
+
+var argumentNames = map[store.Argument]string{
+	store.ArgumentNone: "none", store.ArgumentSlot: "slot", store.ArgumentRequired: "required", store.ArgumentOptional: "optional",
+}
+
+func officeView(customerName string, o store.Office) v1.Office {
+	v := v1.Office{
+		CustomerID: string(o.CustomerID), CustomerName: customerName, VoiceMail: o.VoiceMail, SpeedDials: map[string]string{},
+		RingSeconds: int(cmp.Or(o.RingTime, store.DefaultRingTime).Seconds()),
+		ParkSeconds: int(cmp.Or(o.ParkTime, store.DefaultParkTime).Seconds()),
+	}
+	maps.Copy(v.SpeedDials, o.SpeedDials)
+	for _, c := range store.FeatureCodes {
+		code, custom := o.Code(c.Feature)
+		v.Codes = append(v.Codes, v1.FeatureCode{
+			Feature: string(c.Feature), Label: c.Label, Code: code, Default: c.Default, Custom: custom, Argument: argumentNames[c.Argument],
+		})
+	}
+	return v
+}
+
+// officeFields returns the settings as the audit trail shows them.
+func officeFields(o store.Office) map[string]string {
+	v := officeView("", o)
+	v.Codes = nil
+	fields := fieldsOf(v)
+	for feature, code := range o.Codes {
+		fields["codes."+string(feature)] = cmp.Or(code, v1.CodeOff)
+	}
+	return fields
+}
+
+func (h offices) get(ctx context.Context, in *InCustomer) (*reply[v1.Office], error) {
+	c, err := h.findCustomer(ctx, in.Customer)
+	if err != nil {
+		return nil, err
+	}
+	o, err := h.store.Office(ctx, c.ID)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return nil, err
+	}
+	o.CustomerID = c.ID
+	return &reply[v1.Office]{officeView(c.Name, o)}, nil
+}
+
+func (h offices) edit(ctx context.Context, in *struct {
+	InCustomer
+	Body v1.OfficeEdit
+}) (*reply[v1.Office], error) {
+	c, err := h.findCustomer(ctx, in.Customer)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.checkEnabled(); err != nil {
+		return nil, err
+	}
+	about(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
+	b := in.Body
+	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {
+		set(&o.VoiceMail, b.VoiceMail)
+		if b.RingSeconds != nil {
+			o.RingTime = time.Duration(*b.RingSeconds) * time.Second
+		}
+		if b.ParkSeconds != nil {
+			o.ParkTime = time.Duration(*b.ParkSeconds) * time.Second
+		}
+		setSpeedDials(o, b.SpeedDials)
+		return h.setCodes(o, b.Codes)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.Office]{officeView(c.Name, o)}, nil
+}
+
+func setSpeedDials(o *store.Office, changes map[string]string) {
+	if o.SpeedDials == nil {
+		o.SpeedDials = map[string]string{}
+	}
+	for digits, to := range changes {
+		if o.SpeedDials[digits] = strings.TrimSpace(to); o.SpeedDials[digits] == "" {
+			delete(o.SpeedDials, digits)
+		}
+	}
+}
+
+func (h offices) setCodes(o *store.Office, changes map[string]string) error {
+	if o.Codes == nil {
+		o.Codes = map[store.Feature]string{}
+	}
+	for _, name := range slices.Sorted(maps.Keys(changes)) {
+		feature, code := store.Feature(name), strings.TrimSpace(changes[name])
+		_, known := feature.Describe()
+		switch {
+		case code == v1.CodeDefault && known: // the store refuses an unknown feature, and lists the known ones
+			delete(o.Codes, feature)
+		case code == v1.CodeOff:
+			o.Codes[feature] = ""
+		default:
+			if err := checkNotEmergency(h.country, "code", code); err != nil {
+				return err
+			}
+			o.Codes[feature] = code
+		}
+	}
+	return nil
+}

@@ -1,0 +1,45 @@
+package v1
+
+// Office is a customer's settings of the phone system.
+type Office struct {
+	CustomerID   string            `json:"customerId"`
+	CustomerName string            `json:"customerName"`
+	VoiceMail    bool              `json:"voiceMail" doc:"Unanswered calls go to the mailbox, for users without a setting of their own"`
+	RingSeconds  int               `json:"ringSeconds" doc:"How long a user's phones ring before a call is forwarded or goes to the mailbox"`
+	ParkSeconds  int               `json:"parkSeconds" doc:"How long a call stays parked before it rings back"`
+	Codes        []FeatureCode     `json:"codes" doc:"All features, including those that are turned off"`
+	SpeedDials   map[string]string `json:"speedDials" doc:"The destinations that all users share, by their digits"`
+}
+
+// FeatureCode is the code that a phone dials for a feature.
+type FeatureCode struct {
+	Feature  string `json:"feature" example:"park"`
+	Label    string `json:"label" example:"Park a call, or retrieve it"`
+	Code     string `json:"code" doc:"Empty: the feature is turned off" example:"*70"`
+	Default  string `json:"default" example:"*70"`
+	Custom   bool   `json:"custom" doc:"The customer has chosen the code. Only such a code takes precedence over an application for phones"`
+	Argument string `json:"argument" enum:"none,slot,required,optional" doc:"What is dialled after the code"`
+}
+
+// The values of OfficeEdit.Codes that are no code.
+const (
+	CodeOff     = "off"
+	CodeDefault = "default"
+)
+
+// OfficeEdit changes what is given and leaves the rest, also within its maps.
+type OfficeEdit struct {
+	VoiceMail   *bool             `json:"voiceMail,omitempty" doc:"Unanswered calls go to the mailbox, for users without a setting of their own"`
+	RingSeconds *int              `json:"ringSeconds,omitempty" minimum:"0" maximum:"45" doc:"0: the default, 20"`
+	ParkSeconds *int              `json:"parkSeconds,omitempty" minimum:"0" maximum:"3600" doc:"0: the default, 120"`
+	Codes       map[string]string `json:"codes,omitempty" maxProperties:"100" doc:"By feature: a code, off, or default"`
+	SpeedDials  map[string]string `json:"speedDials,omitempty" maxProperties:"2000" doc:"Destinations by their digits; empty removes one"`
+}
+
+// SIPUserOffice changes a user's settings of the phone system. Fields that are absent keep their values.
+type SIPUserOffice struct {
+	Extension   *string `json:"extension,omitempty" maxLength:"64" doc:"Up to six digits, unique within the customer; empty removes it" example:"101"`
+	PickupGroup *string `json:"pickupGroup,omitempty" maxLength:"64" doc:"Users with the same value pick up one another's calls by the group code"`
+	VoiceMail   *string `json:"voiceMail,omitempty" enum:",default,on,off" doc:"Unanswered calls go to the mailbox. default or empty: as the customer's"`
+	Email       *string `json:"email,omitempty" maxLength:"320" doc:"Address of the person who uses the phone; empty removes it"`
+}
