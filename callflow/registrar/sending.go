@@ -54,3 +54,17 @@ func MayReconnect(ctx context.Context, r signaling.DialRequest) bool {
 	addrs, err := signaling.DialRequest{Target: r.Target}.Lookup(ctx)
 	return err == nil && !slices.ContainsFunc(addrs, func(a netip.AddrPort) bool { return a.Addr() != r.Flow.Remote.Addr() })
 }
+
+// Unreachable is the Status of a request that got no response.
+const Unreachable = 408
+
+// Status returns the SIP status for the result of Send. Any success is 200.
+func Status(err error) int {
+	if refused, is := errors.AsType[*signaling.StatusError](err); is {
+		return refused.Status
+	}
+	if err != nil {
+		return Unreachable
+	}
+	return 200
+}

@@ -1,0 +1,115 @@
+package messaging
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// MaxWaiting is the limit of a user's undelivered messages.
+	MaxWaiting = 100
+	// Retention is how long a message waits.
+	Retention = 7 * 24 * time.Hour
+	// maxCustomerBytes leaves most of a customer's office state to the other features.
+	maxCustomerBytes = officestate.MaxCustomerBytes / 4
+	// recordOverhead estimates the memory of a record besides its text.
+	recordOverhead = 700
+)
+
+var (
+	errInboxFull    = fmt.Errorf("the recipient already has %d undelivered messages", MaxWaiting)
+	errCustomerFull = fmt.Errorf("the customer's stored messages have reached the limit of %d MiB", maxCustomerBytes>>20)
+)
+
+// message is an instant message. Its field names are the stored format.
+type message struct {
+	content
+	From, To string    `json:",omitempty"` // user names
+	FromName string    `json:",omitempty"`
+	Date     time.Time `json:",omitzero"`
+}
+
+// isDelivered reports whether this is the empty record that replaces a delivered message. That expires with the message, so it is
+// remembered for no longer than needed, and counts toward the customer's limit.
+func (m message) isDelivered() bool { return m.To == "" }
+
+func (m message) request() registrar.Request {
+	return registrar.Request{
+		Method: "MESSAGE", From: signaling.Party{User: m.From, Display: m.FromName}, CallID: m.ID, Body: m.Body,
+		Headers: []signaling.Header{{Name: "Date", Value: m.Date.UTC().Format(http.TimeFormat)}},
+	}
+}
+
+func (m message) size() int { return recordOverhead + len(m.Body.Data)*4/3 } // in base64
+
+type stored = officestate.Entry[message]
+
+// inboxes has the stored messages of all users.
+type inboxes struct {
+	table  officestate.Table[message]
+	adding sync.Mutex // makes the check of the limits and the write one step
+
+	mu    sync.Mutex
+	sizes map[officestate.Key]int
+	bytes map[store.CustomerID]int
+}
+
+func newInboxes(state *officestate.State) *inboxes {
+	in := &inboxes{
+		table: officestate.NewTable[message](state, "message", officestate.Durable),
+		sizes: map[officestate.Key]int{}, bytes: map[store.CustomerID]int{},
+	}
+	in.table.Watch(in.measure)
+	for _, e := range in.table.List("", "") {
+		in.measure(e.Key)
+	}
+	return in
+}
+
+// measure follows the change of a record.
+func (in *inboxes) measure(k officestate.Key) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.bytes[k.Customer] -= in.sizes[k]
+	delete(in.sizes, k)
+	if m, found := in.table.Get(k); found {
+		in.sizes[k] = m.size()
+		in.bytes[k.Customer] += m.size()
+	}
+}
+
+func (in *inboxes) used(customer store.CustomerID) int {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.bytes[customer]
+}
+
+// waiting returns a user's undelivered messages, the oldest first.
+func (in *inboxes) waiting(customer store.CustomerID, user store.SIPUser) []stored {
+	return slices.DeleteFunc(in.table.List(customer, user.Key()), func(e stored) bool { return e.Value.isDelivered() })
+}
+
+// add stores a message. It returns when the message is on this node's disk.
+func (in *inboxes) add(customer store.CustomerID, to store.SIPUser, m message) error {
+	in.adding.Lock()
+	defer in.adding.Unlock()
+	switch {
+	case len(in.waiting(customer, to)) >= MaxWaiting:
+		return errInboxFull
+	case in.used(customer)+m.size() > maxCustomerBytes:
+		return errCustomerFull
+	}
+	id := fmt.Sprintf("%016x-%.8s", m.Date.UnixNano(), rand.Text()) // ids sort by time
+	return in.table.Put(officestate.UserKey(customer, to, id), m, m.Date.Add(Retention))
+}
+
+func (in *inboxes) markDelivered(e stored) error { return in.table.Put(e.Key, message{}, e.Expires) }
