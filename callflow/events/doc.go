@@ -1,4 +1,4 @@
-// Package events is the event stream of calls, conferences, queues and balances.
+// Package events is the event stream of calls, conferences, queues, balances and presence.
 //
 // A node publishes its events to the Raft log of its site, which numbers them. Every node of the site keeps the latest
 // events in memory, so a reader can resume at any node, even if the node that wrote an event has failed. A node with

@@ -54,6 +54,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.Leasing().Serve(nil)
 	c.CallUsage().Serve(nil)
 	c.Office().ServeFeeds(nil, nil)
+	c.Office().ServePhones(nil)
 
 	types := map[string]reflect.Type{}
 	for method, s := range c.server.Signatures() {

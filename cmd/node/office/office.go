@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/presence"
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -35,6 +36,7 @@ type System struct {
 	Activity *activity.Board
 	// Forwarding has the users' call forwarding and do not disturb.
 	Forwarding *forwarding.Settings
+	Presence   *presence.Service
 
 	config Config
 	tasks  []func(context.Context) error
@@ -56,6 +58,8 @@ func New(c Config) (*System, error) {
 		c.Peers.ServeFeeds(s.Activity, state)
 		s.background(func(ctx context.Context) error { return c.Peers.FollowFeeds(ctx, s.Activity, state) })
 	}
+	s.addPresence()
+	s.addMessages()
 	return s, nil
 }
 

@@ -1,0 +1,31 @@
+package office
+
+import (
+	"github.com/conclave-voice/conclave/callflow/messaging"
+	"github.com/conclave-voice/conclave/callflow/presence"
+)
+
+// addPresence serves PUBLISH and subscriptions to presence. It needs Forwarding.
+func (s *System) addPresence() {
+	core := s.config.Core
+	c := presence.Config{Node: core.Node, Directory: core.Directory, Registrar: core.Registrar, State: s.State, Settings: s.Forwarding}
+	if s.config.Peers != nil {
+		c.Cluster = s.config.Peers
+	}
+	s.Presence = presence.New(c)
+	core.Handle("PUBLISH", s.Presence.Publications.Serve)
+	s.background(s.Presence.Run)
+}
+
+// addMessages serves MESSAGE.
+func (s *System) addMessages() {
+	core := s.config.Core
+	c := messaging.Config{Node: core.Node, Directory: core.Directory, Registrar: core.Registrar, State: s.State}
+	if s.config.Peers != nil {
+		c.Peers = s.config.Peers
+		s.config.Peers.ServePhones(core.Registrar)
+	}
+	messages := messaging.New(c)
+	core.Handle("MESSAGE", messages.Serve)
+	s.background(messages.Run)
+}
