@@ -79,6 +79,8 @@ type Config struct {
 	OfficeFeatures func() error
 	// OfficeState has the settings and messages that phones change.
 	OfficeState *officestate.State
+	// Presence composes the presence of SIP users.
+	Presence Presence
 	// LinkKeys sign links to rooms.
 	LinkKeys joinlink.Keys
 	// TestCalls places test calls through carriers.
@@ -150,7 +152,7 @@ func New(c Config) http.Handler {
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		s.offices,
-		s.applications, s.liveCalls, s.events,
+		s.applications, s.liveCalls, s.events, s.presence,
 	} {
 		resource()
 	}

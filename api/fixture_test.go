@@ -147,6 +147,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 		Open:     open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
 	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
 	f.must(err)
+	f.config.Presence = &somePresence{}
 	f.handler = New(f.config)
 	f.server = httptest.NewServer(f.handler)
 	t.Cleanup(f.server.Close)

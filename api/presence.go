@@ -1,0 +1,99 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Presence composes the presence of SIP users. presence.Service implements it.
+type Presence interface {
+	// Ready returns an error until all nodes support presence.
+	Ready() error
+	Of(customer store.CustomerID, user store.SIPUser) presence.Presence
+}
+
+// presences has the handlers of presence. They read the replica and the node's memory, so they work without the database.
+type presences struct {
+	source  Presence
+	replica Copy
+	realm   string
+}
+
+func (s *server) presence() {
+	h := presences{source: s.Presence, replica: s.Copy, realm: s.Realm}
+	const doc = "It is composed from registrations, calls, do not disturb, and the state that phones publish. " +
+		"The event presence.changed reports changes."
+	errs := []int{http.StatusNotFound, http.StatusConflict}
+	register(s, endpoint{method: http.MethodGet, path: "/presence", id: "list-presence", tag: "Office",
+		summary: "List the presence of SIP users", doc: doc, access: auth.Reader, asks: true, errors: errs}, h.list)
+	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/presence", id: "get-presence", tag: "Office",
+		summary: "Show the presence of a SIP user", doc: doc, access: auth.Reader, asks: true, errors: errs}, h.get)
+}
+
+func (h presences) checkReady() error {
+	if err := h.source.Ready(); err != nil {
+		return problem.New(http.StatusConflict, "%s", err)
+	}
+	return nil
+}
+
+func (h presences) view(customer store.CustomerID, u store.SIPUser) v1.Presence {
+	p := h.source.Of(customer, u)
+	return v1.Presence{Username: u.Username, Extension: u.Extension, Name: u.Name, Status: string(p.Status), Note: p.Note}
+}
+
+func (h presences) get(ctx context.Context, in *InUser) (*reply[v1.Presence], error) {
+	if err := h.checkReady(); err != nil {
+		return nil, err
+	}
+	u, customer, err := replicatedUser(ctx, h.replica, h.realm, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.Presence]{h.view(customer, u)}, nil
+}
+
+func (h presences) list(ctx context.Context, in *struct {
+	Tenant
+	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
+	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
+}) (*reply[v1.Page[v1.Presence]], error) {
+	scope, err := in.scope(auth.CallerOf(ctx))
+	if err == nil {
+		err = h.checkReady()
+	}
+	if err != nil {
+		return nil, err
+	}
+	users, err := h.replica.SIPUsersOf(ctx, scope, store.Page{After: in.After, Limit: in.Limit})
+	if err != nil {
+		return nil, err
+	}
+	page, customers := v1.Page[v1.Presence]{Items: []v1.Presence{}}, map[store.AccountID]store.CustomerID{}
+	for _, u := range users {
+		if u.Realm != h.realm { // its phones cannot register
+			continue
+		}
+		if scope.CustomerID == "" && customers[u.AccountID] == "" {
+			account, err := h.replica.Account(ctx, scope, u.AccountID)
+			if err != nil && !errors.Is(err, store.ErrNotFound) {
+				return nil, fmt.Errorf("read the account of SIP user %q: %w", u.Username, err)
+			}
+			customers[u.AccountID] = account.CustomerID
+		}
+		page.Items = append(page.Items, h.view(cmp.Or(scope.CustomerID, customers[u.AccountID]), u))
+	}
+	if len(users) == in.Limit {
+		page.Next = users[len(users)-1].Address()
+	}
+	return &reply[v1.Page[v1.Presence]]{page}, nil
+}
