@@ -21,6 +21,7 @@ type userDialog struct {
 type savedActivity struct {
 	ActivityParty activity.Party `json:",omitzero"` // if it is not the call's Party
 	ShownName     string         `json:",omitempty"`
+	ShownNumber   string         `json:",omitempty"` // if it is not the one that was dialled
 }
 
 // ShowCaller publishes an inbound call as the call of a SIP user, until it ends. Call it before Accept.
@@ -52,6 +53,13 @@ func (c *Call) attachUserDialog(user activity.Party, remoteName string) *userDia
 	return u
 }
 
+// showFor replaces the number that a SIP user has dialled by the party that it reaches.
+func (to Connected) showFor(c *Call) {
+	if u, found := Find[*userDialog](c); found {
+		u.dialog.Remote, u.dialog.RemoteName = cmp.Or(to.Number, Anonymous), to.Name
+	}
+}
+
 // restoreActivity publishes an answered call that fails over to this node. It does not wait until the phone is reached, which may take
 // longer than the lost node's dialogs are kept.
 func (c *Call) restoreActivity(cp *Checkpoint) {
@@ -62,7 +70,7 @@ func (c *Call) restoreActivity(cp *Checkpoint) {
 	if user := cmp.Or(saved.ActivityParty, c.user()); user.Name != "" && user.Customer != "" {
 		u := c.attachUserDialog(user, saved.ShownName)
 		u.identify(cp.Dialog.DialogID())
-		u.dialog.Holds = cp.Held
+		u.dialog.Holds, u.dialog.Remote = cp.Held, cmp.Or(saved.ShownNumber, u.dialog.Remote)
 		u.publish()
 	}
 }
@@ -103,6 +111,9 @@ func (u *userDialog) Save() any {
 	saved := savedActivity{ShownName: u.dialog.RemoteName}
 	if u.dialog.Party != u.call.user() {
 		saved.ActivityParty = u.dialog.Party
+	}
+	if _, dialled := u.call.Numbers(); u.dialog.Remote != dialled {
+		saved.ShownNumber = u.dialog.Remote
 	}
 	return saved
 }

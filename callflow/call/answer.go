@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"net/url"
 	"strings"
 	"time"
 
@@ -42,6 +43,9 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 		in.LeadsToConference()
 	}
 	description, rejection := c.Negotiate(in)
+	if rejection == nil && a.Confirm != nil {
+		rejection = a.confirm(ctx, c, in)
+	}
 	if rejection != nil {
 		c.Reject(in, rejection)
 		return false
@@ -60,6 +64,17 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 	}
 	c.MarkAnswered(c.Leg.Agreement())
 	return true
+}
+
+func (a Acceptance) confirm(ctx context.Context, c *Call, in *signaling.Invite) *Rejection {
+	to, rejection := a.Confirm(ctx)
+	if rejection != nil {
+		return rejection
+	}
+	if to.showFor(c); to.Number != "" {
+		in.Assert(to.Name, "sip:"+url.PathEscape(to.Number)+"@"+to.Realm)
+	}
+	return nil
 }
 
 // MarkAnswered records that either side has answered.

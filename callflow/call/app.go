@@ -59,7 +59,13 @@ type Acceptance struct {
 	EarlyMedia bool
 	// Focus marks our Contact as a conference focus (RFC 4579).
 	Focus bool
+	// Confirm is for a step that cannot be undone, such as taking another call over. It runs when the media is agreed, just before the
+	// first response, and may Switch the application. It may be nil.
+	Confirm func(context.Context) (Connected, *Rejection)
 }
+
+// Connected is the party that a caller reaches, if that is not the one that it has dialled. Without a number it is not shown.
+type Connected struct{ Name, Number, Realm string }
 
 // Rejection is a final response to an INVITE, with the trace step that explains it.
 type Rejection struct {

@@ -34,7 +34,7 @@ type Party struct {
 	Guesser screening.Guesser
 	// Hops is the Max-Forwards of calls on the party's behalf.
 	Hops int
-	// ByAddress is set if the party was called as a SIP user or URI, and not by a number.
+	// ByAddress is set if the party was called as a SIP user or URI, and not by a number, or has picked such a call up.
 	ByAddress bool
 
 	// The following fields are as in store.CallerIdentity. A failover keeps only Customer and Outside.

@@ -22,3 +22,11 @@ func (in *Invite) CalledParty() Party {
 	}
 	return a.party()
 }
+
+// Assert tells the caller whom it has reached, by a P-Asserted-Identity in the 200 (RFC 5876 section 4.2). Call it before the answer.
+func (in *Invite) Assert(name, uri string) {
+	in.asserted = "<" + uri + ">"
+	if name != "" {
+		in.asserted = quote(name) + " " + in.asserted
+	}
+}

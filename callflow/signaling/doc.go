@@ -50,8 +50,7 @@
 //
 // # Not supported
 //
-// GRUU; outbound WebSocket connections. An INVITE with Replaces gets 403, or 481 if
-// the other call is not at this node.
+// GRUU; outbound WebSocket connections.
 //
 // An INVITE with Max-Forwards 0 is accepted, since this is an endpoint (RFC 4475 section 3.3.11). Code that acts as a B2BUA
 // for an INVITE must check Invite.MaxForwards, and reject with 483 when no hops are left.

@@ -30,6 +30,8 @@ type Invite struct {
 	closed error     // why there can be no further final response; nil: there can
 	early  *Dialog   // that Progress has begun
 	focus  bool      // see LeadsToConference
+
+	asserted string // see Assert
 }
 
 func newInvite(e *Endpoint, t *serverTx) *Invite {
@@ -46,15 +48,14 @@ func newInvite(e *Endpoint, t *serverTx) *Invite {
 func (in *Invite) serve() {
 	defer in.close()
 	defer in.endpoint.tasks.recovered("handler")
-	bad := checkSessionInterval(in.tx.message, in.endpoint.config.MinSE)
-	if bad == nil {
-		bad = in.endpoint.checkReplaces(in.tx.request)
-	}
-	if bad != nil {
+	switch bad := checkSessionInterval(in.tx.message, in.endpoint.config.MinSE); {
+	case bad != nil:
 		_ = in.refuse(bad.status, bad.reason, bad.extra...)
-		return
+	case len(in.tx.list("replaces")) > 0:
+		in.serveReplaces()
+	default:
+		in.endpoint.handler.ServeInvite(in.ctx, in)
 	}
-	in.endpoint.handler.ServeInvite(in.ctx, in)
 }
 
 // close gives the final response that the handler did not give.
@@ -257,6 +258,9 @@ func (in *Invite) success(d *Dialog, r *request, sdp []byte) *sip.Response {
 	e := in.endpoint
 	timer, headers := answerSessionTimer(r.message, e.config, e.config.Clock.Now())
 	headers = append([]Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}, headers...)
+	if in.asserted != "" {
+		headers = append(headers, Header{"P-Asserted-Identity", in.asserted})
+	}
 	d.mu.Lock()
 	d.timer = timer
 	d.mu.Unlock()

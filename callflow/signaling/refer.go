@@ -127,13 +127,11 @@ func replacedBy(to *address) (*Replaced, error) {
 		if err != nil {
 			return nil, err
 		}
-		callID, rest, _ := strings.Cut(value, ";")
-		params, err := parseParams(rest)
+		r, err := parseReplaces(value)
 		if err != nil {
 			return nil, err
 		}
-		tags := address{params: params}
-		return &Replaced{CallID: strings.TrimSpace(callID), LocalTag: tags.param("to-tag"), RemoteTag: tags.param("from-tag")}, nil
+		return &r.Replaced, nil
 	}
 	return nil, nil
 }

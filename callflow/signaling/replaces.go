@@ -1,35 +1,68 @@
 package signaling
 
-import "strings"
+import (
+	"context"
+	"slices"
+	"strings"
+)
 
-// required are the extensions that a peer may demand of us. Replaces works in the Refer-To of a REFER, and phones offer an attended
-// transfer only if it is in Supported. An INVITE with Replaces is refused.
+// required are the extensions that a peer may demand of us. Phones offer an attended transfer only if replaces is in Supported.
 var required = []string{"timer", "100rel", "replaces", "norefersub"}
 
-// checkReplaces reads an INVITE that is to take the place of another call, as after an
-// attended transfer (RFC 3891 section 3). One that is over here has no place to take: the
-// caller must not land in a call of its own that nobody has asked for. One that goes on is
-// nobody's to replace: a seat in a conference belongs to who gave the access code, and the
-// tags of a dialog prove nothing about that.
-func (e *Endpoint) checkReplaces(r *request) *refusal {
-	values := r.list("replaces")
-	if len(values) == 0 {
-		return nil
+// Replacer is a Handler that takes INVITEs with Replaces (RFC 3891). For any other they are refused.
+type Replacer interface {
+	// ServeReplaces is ServeInvite for an INVITE that has a Replacement.
+	ServeReplaces(ctx context.Context, in *Invite)
+}
+
+// Replacement is the Replaces header of an INVITE.
+type Replacement struct {
+	Replaced
+	EarlyOnly bool
+}
+
+// Replaces returns the dialog whose place the call is to take, if it names one.
+func (in *Invite) Replaces() (r Replacement, found bool) {
+	values := in.tx.list("replaces")
+	if len(values) != 1 {
+		return r, false
 	}
-	callID, rest, _ := strings.Cut(values[0], ";")
+	r, err := parseReplaces(values[0])
+	return r, err == nil
+}
+
+func parseReplaces(value string) (Replacement, error) {
+	callID, rest, _ := strings.Cut(value, ";")
 	params, err := parseParams(rest)
-	if len(values) > 1 || err != nil {
-		return badRequest("Malformed Replaces")
+	tags := address{params: params}
+	return Replacement{
+		Replaced:  Replaced{CallID: strings.TrimSpace(callID), LocalTag: tags.param("to-tag"), RemoteTag: tags.param("from-tag")},
+		EarlyOnly: slices.ContainsFunc(params, func(p param) bool { return p.name == "early-only" }),
+	}, err
+}
+
+// RefuseReplaces returns the response for a caller who may replace no dialog (RFC 3891 section 3). The tags of a dialog prove no
+// right to it, and the caller must not land in a new call that nobody has asked for.
+func (in *Invite) RefuseReplaces() Rejection {
+	r, _ := in.Replaces()
+	switch d := in.endpoint.dialogs.find(r.CallID, r.LocalTag); {
+	case d == nil || d.remoteTag() != r.RemoteTag:
+		return Rejection{Status: 481, Warning: "the call to be replaced is not here"}
+	case r.EarlyOnly:
+		return Rejection{Status: 486}
 	}
-	given := address{params: params}
-	d := e.dialogs.find(strings.TrimSpace(callID), given.param("to-tag"))
-	if d == nil || d.remoteTag() != given.param("from-tag") {
-		return &refusal{status: 481, extra: []Header{Warning(WarnOther, "the call to be replaced is not here")}}
+	return Rejection{Status: 403, Warning: "calls are not replaced here; dial the access number"}
+}
+
+func (in *Invite) serveReplaces() {
+	_, wellFormed := in.Replaces()
+	switch replacer, takes := in.endpoint.handler.(Replacer); {
+	case !wellFormed:
+		bad := badRequest("Malformed Replaces")
+		_ = in.refuse(bad.status, bad.reason, bad.extra...)
+	case takes:
+		replacer.ServeReplaces(in.ctx, in)
+	default:
+		_ = in.Reject(in.RefuseReplaces())
 	}
-	for _, p := range params {
-		if p.name == "early-only" {
-			return &refusal{status: 486}
-		}
-	}
-	return &refusal{status: 403, extra: []Header{Warning(WarnOther, "calls are not replaced here; dial the access number")}}
 }
