@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/replaces"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -44,7 +45,7 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 		return &call.Rejection{Status: 403, Step: "rule", Detail: detail}
 	}
 	c.Step("rule", call.OK, detail)
-	if browser.IsPage(in) {
+	if _, replacing := in.Replaces(); browser.IsPage(in) && !replacing {
 		c.Party.Guesser = e.guesserOf(c, in, false)
 		return e.browsers.Admit(ctx, c, in)
 	}
@@ -105,6 +106,12 @@ func (e *Engine) rulesFor(ctx context.Context, caller screening.Caller) (rules [
 func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite, fromTrusted bool) (*call.Rejection, error) {
 	name, _ := url.PathUnescape(in.RequestURI().User)
 	to := dialplan.Called(call.Readable(name), e.Node.Called(in))
+	if named, replacing := in.Replaces(); replacing {
+		var rejection *call.Rejection
+		if to, rejection = e.replaced(ctx, c, in, named, fromTrusted); rejection != nil {
+			return rejection, nil
+		}
+	}
 	r := e.requestOf(ctx, c.Party.User, to)
 	target, err := e.Dialer.Resolve(ctx, r)
 	if errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "" && e.needsPassword(ctx, in.From().User, to) {
@@ -130,6 +137,23 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	c.Number = target.AccessNumber
 	return nil, nil
+}
+
+// replaced returns the destination of an INVITE with Replaces, whatever its Request-URI is. Only a SIP user may send one.
+func (e *Engine) replaced(
+	ctx context.Context, c *call.Call, in *signaling.Invite, named signaling.Replacement, fromTrusted bool,
+) (to dialplan.Destination, _ *call.Rejection) {
+	_, customer := e.Directory.User(ctx, cmp.Or(c.Party.User, in.From().User))
+	if customer == "" || !e.Node.HasOffice() {
+		return to, replaces.Refuse(in)
+	}
+	if c.Party.User == "" {
+		if rejection := e.authenticate(ctx, c, in, fromTrusted); rejection != nil {
+			return to, rejection
+		}
+		_, customer = e.Directory.User(ctx, c.Party.User)
+	}
+	return replaces.Resolve(c, named, e.Directory.Settings(ctx, customer))
 }
 
 // callerIDOf returns the number that other customers see of a request's user: its own, or else its account's, or "". A number may have

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/store"
@@ -95,7 +96,10 @@ func (a *applications) restore(c *call.Call, cp *call.Checkpoint, in *outbound.I
 }
 
 func (e *Engine) prepareOutbound(c *call.Call, in *outbound.Invitation) error {
-	e.Members.Attach(c).SetRoom(&in.Room, in.Role)
+	if c.Outgoing() { // the inbound call of a pickup has its member
+		e.Members.Attach(c)
+	}
+	member.Of(c).SetRoom(&in.Room, in.Role)
 	err := e.apps.greet(c, in)
 	for _, x := range e.apps.extensions {
 		x.ExtendOutbound(c, in)

@@ -54,6 +54,7 @@ var (
 	_ signaling.Registrar      = (*Engine)(nil)
 	_ signaling.Usher          = (*Engine)(nil)
 	_ signaling.RequestHandler = (*Engine)(nil)
+	_ signaling.Replacer       = (*Engine)(nil)
 	_ custody.Calls            = (*Engine)(nil)
 )
 
@@ -136,9 +137,15 @@ func (e *Engine) poll(ctx context.Context) {
 
 // ServeInvite handles a new call until it is answered or has early media.
 func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
-	if e.Focus.ServeInvite(ctx, in) || e.browsers.ServeReconnect(ctx, in) {
-		return
+	if !e.Focus.ServeInvite(ctx, in) && !e.browsers.ServeReconnect(ctx, in) {
+		e.serveCall(ctx, in)
 	}
+}
+
+// ServeReplaces handles a new call that is to take the place of another.
+func (e *Engine) ServeReplaces(ctx context.Context, in *signaling.Invite) { e.serveCall(ctx, in) }
+
+func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite) {
 	c := e.newCall(in)
 	established := false
 	defer func() {

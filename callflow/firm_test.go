@@ -107,11 +107,12 @@ func (l *firmLine) expect() (dial string, done func()) {
 }
 
 // dial begins a call. The channel delivers its outcome.
-func (l *firmLine) dial(number string) <-chan error {
+func (l *firmLine) dial(number string, headers ...signaling.Header) <-chan error {
 	offer, err := l.LocalOffer()
 	l.must(err)
 	r := signaling.DialRequest{
 		Target: "sip:" + number + "@" + l.nodes["a"].sip.Addrs()[0].Addr.String(), From: signaling.Party{User: outsideCaller}, Offer: offer,
+		Headers: headers,
 	}
 	if l.user != "" {
 		r.From.User, r.Credentials = l.user, &signaling.Credentials{Username: l.user, Password: firmPassword}

@@ -19,6 +19,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/bridge"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
+	"github.com/conclave-voice/conclave/callflow/app/park"
+	"github.com/conclave-voice/conclave/callflow/app/pickup"
 	programapp "github.com/conclave-voice/conclave/callflow/app/program"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
@@ -164,6 +166,8 @@ func (n *testNode) register(db *sqlstore.Store) {
 	e.Register(store.ApplicationForward, bridge.New(db))
 	e.Register(store.ApplicationCallback, callback.New(e.Node, e.Dialer, db, db))
 	e.Register(store.ApplicationProgram, n.control)
+	e.Register(store.ApplicationPark, park.New(e.Node, e.Dialer, e.Directory))
+	e.Register(store.ApplicationPickup, pickup.New(e.Node, e.Dialer, e.Directory))
 	e.Register("digits", digitsApplication{db})
 }
 

@@ -13,8 +13,8 @@ import (
 const (
 	// ringTimeout ends a transfer whose call has reported no outcome, because its node was lost.
 	ringTimeout = 2 * time.Minute
-	// arrivalTimeout is how long the party of another bridge may take to move to this one.
-	arrivalTimeout = 10 * time.Second
+	// ArrivalTimeout is how long the party of another bridge may take to move to this one.
+	ArrivalTimeout = 10 * time.Second
 )
 
 // Transfer is a participant's request to change the parties of its call. Its field names are the format between nodes.
@@ -141,7 +141,7 @@ func (s *Seat) beginTransfer(r *roster.Roster, now time.Time, a Attempt, next *s
 	case next != nil:
 		c.moveParties(next)
 	default:
-		t.deadline = now.Add(arrivalTimeout)
+		t.deadline = now.Add(ArrivalTimeout)
 	}
 	return r.CompleteTransfer(now), nil // the party of another bridge may have been quicker than this request
 }

@@ -31,6 +31,14 @@ func (s *Service) attach(c *call.Call) *end {
 	return e
 }
 
+// Other returns the call at the other end of a hairpin, or nil if there is none at this node.
+func Other(c *call.Call) *call.Call {
+	if e, found := call.Find[*end](c); found {
+		return c.Node.Calls.Get(e.peer)
+	}
+	return nil
+}
+
 // other returns the other end, or nil if this node does not have it.
 func (e *end) other() *end {
 	c := e.call.Node.Calls.Get(e.peer)

@@ -64,12 +64,7 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 func (a *attempt) endpointAnswered(ctx context.Context) {
 	c := a.call
 	c.MarkAnswered(c.Leg.Agreement())
-	ctx = context.WithoutCancel(ctx) // it ends with the ringing
-	if a.in.forked.takeStay != nil {
-		c.Charge.Stay = a.in.forked.takeStay(ctx, c.Charge.Stay.Participant, c.AnsweredAt())
-		return
-	}
-	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), store.Carriage{})
+	a.in.forked.beginStay(context.WithoutCancel(ctx), c) // ctx ends with the ringing
 }
 
 // ringPhone reports whether a registered phone has answered before the user's other phones.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/identity"
@@ -51,6 +52,9 @@ type Rung struct {
 	HasStay   bool               `json:",omitempty"` // the call has taken Ringing.Stay over; an older node never does
 	Redirects []string           `json:",omitempty"` // the contacts of the phone's 3xx
 	Diverted  string             `json:",omitempty"` // its reason, if it names one
+	// Picks is the call of the fork in whose place this one answers, at the node Picker.
+	Picks  store.CallID `json:",omitempty"`
+	Picker store.Place  `json:",omitzero"`
 }
 
 func (r Rung) ending() store.Ending {
@@ -72,7 +76,10 @@ type fork struct {
 	winner    store.CallID // guarded by forks.mu
 	reports   chan Rung    // has room for all that can come
 	stayTaken atomic.Bool
-	release   func() // deletes the checkpoint of the stay
+	release   func()      // deletes the checkpoint of the stay
+	claim     func() bool // see Invitation.ClaimBy; may be nil
+	concluded call.Latch  // by the winner's final report
+	outcome   store.Ending
 }
 
 // forks are those that this node waits for.
@@ -119,7 +126,7 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
-	f := &fork{nodes: map[store.CallID]store.Place{}, reports: make(chan Rung, 3*len(branches))}
+	f := &fork{nodes: map[store.CallID]store.Place{}, reports: make(chan Rung, 3*len(branches)+2), claim: in.forked.claim}
 	var requests []Ringing
 	for i, b := range branches {
 		r := Ringing{
@@ -153,10 +160,10 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	sent.Wait()
 	redirected := false
 	ending := d.await(f, &in, func(r Rung) bool {
-		redirected = d.followPhone(in, permit.Target().User, r)
+		redirected = f.claim == nil && d.followPhone(in, permit.Target().User, r)
 		return redirected
 	})
-	if !f.stayTaken.Load() {
+	if ending = d.conclude(f, ending); !f.stayTaken.Load() {
 		d.endStay(permit, cmp.Or(ending.Cause, store.CauseMoved))
 	}
 	switch {
@@ -232,17 +239,27 @@ func (d *Dialer) unringAt(node store.Place, id store.CallID, why signaling.Reaso
 
 // Rung takes the report of a fork's call, and returns whether that call is still wanted.
 func (d *Dialer) Rung(r Rung) (wanted bool) {
-	d.forks.mu.Lock()
-	defer d.forks.mu.Unlock()
-	f := d.forks.byCall[r.Call]
-	if f == nil || f.winner != "" && f.winner != r.Call {
+	if r.Answered && !d.forks.claims(r) {
 		return false
 	}
-	if r.Answered {
-		f.winner = r.Call
+	d.forks.mu.Lock()
+	defer d.forks.mu.Unlock()
+	f := d.forks.of(r)
+	if f == nil || f.winner != r.Call && (f.winner != "" || r.Picks != "" && !r.Answered) {
+		return false
 	}
 	if r.HasStay {
 		f.stayTaken.Store(true)
+	}
+	switch {
+	case r.Answered && r.Picks != "":
+		d.whenLost(r.Picker, func() { d.Rung(Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}) })
+		fallthrough
+	case r.Answered:
+		f.winner = r.Call
+	case f.winner == r.Call && !f.concluded.IsSet():
+		f.outcome = r.ending()
+		f.concluded.Set()
 	}
 	select {
 	case f.reports <- r:
@@ -253,8 +270,25 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 
 // Ring makes one call of a fork of the node from. It does not wait.
 func (d *Dialer) Ring(from store.Place, r Ringing) error {
+	var a *attempt
+	in := d.branchInvitation(from, r, func(report *Rung) { report.Redirects, report.Diverted = a.redirects, a.diverted })
+	target := dialplan.Target{Kind: dialplan.SIPHost, Name: r.Room.Forward.Contact, URI: r.Room.Forward.Contact}
+	if r.Phone != nil {
+		target, in.forked.branch = dialplan.Target{Kind: dialplan.SIPUser, Name: r.Phone.User}, &Branch{from, r}
+	}
+	a, err := d.newAttempt(gate.Delegated(target), in)
+	if err == nil {
+		d.dialUntilUnring(a)
+		d.unringIfLost(from, r.Call)
+	}
+	return err
+}
+
+// branchInvitation returns the invitation of a call that reports to a fork of the node from. amend adds to each report.
+func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)) Invitation {
 	var hasStay atomic.Bool
 	report := func(progress Rung) bool {
+		amend(&progress)
 		if progress.Call, progress.HasStay = r.Call, hasStay.Load(); from == d.node.Place {
 			return d.Rung(progress)
 		}
@@ -263,19 +297,12 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 		wanted, err := d.config.Ringers.Rung(ctx, from, progress)
 		return wanted && err == nil
 	}
-	var a *attempt
 	in := Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Steering: r.Steering, id: r.Call, shown: identity.Presentation{Number: r.Caller},
 		Parallel: r.Parallel,
 		forked:   forkedCall{phone: r.Phone, isFirst: func() bool { return report(Rung{Answered: true}) }},
 		Joined:   func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
-		Told: func(e store.Ending) {
-			report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850, Redirects: a.redirects, Diverted: a.diverted})
-		},
-	}
-	target := dialplan.Target{Kind: dialplan.SIPHost, Name: r.Room.Forward.Contact, URI: r.Room.Forward.Contact}
-	if r.Phone != nil {
-		target = dialplan.Target{Kind: dialplan.SIPUser, Name: r.Phone.User}
+		Told:     func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
 	}
 	if r.Shown != nil {
 		in.shown = *r.Shown
@@ -289,12 +316,7 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 			return d.node.Billing.AnsweredHere(ctx, *r.Stay, by, at)
 		}
 	}
-	a, err := d.newAttempt(gate.Delegated(target), in)
-	if err == nil {
-		d.dialUntilUnring(a)
-		d.unringIfLost(from, r.Call)
-	}
-	return err
+	return in
 }
 
 // dialUntilUnring does not wait.

@@ -89,6 +89,17 @@ type forkedCall struct {
 	isFirst func() bool        // reports whether no other phone of that user has answered
 	// takeStay moves the stay of a fork to the call that has been answered. It may be nil.
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
+	branch   *Branch     // for a pickup; nil unless a phone is called
+	claim    func() bool // of the invitation that begins the fork; see Invitation.ClaimBy
+}
+
+// beginStay begins the stay of a call that has been answered, or replaces it by that of the fork.
+func (f *forkedCall) beginStay(ctx context.Context, c *call.Call) {
+	if f.takeStay != nil {
+		c.Charge.Stay = f.takeStay(ctx, c.Charge.Stay.Participant, c.AnsweredAt())
+		return
+	}
+	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), store.Carriage{})
 }
 
 // Report has the outcome reported exactly once. The empty cause means that the call has reached its destination.

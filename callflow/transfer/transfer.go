@@ -79,7 +79,7 @@ func (s *Service) authorize(ctx context.Context, c *call.Call, customer store.Cu
 		return a, false
 	}
 	a = conference.Attempt{
-		Transferor: m.Participant(), User: c.Party.User, Called: c.Outgoing(),
+		Transferor: m.Participant(), User: c.Party.User, Called: c.Outgoing() || c.Party.ByAddress,
 		Account: m.Room().AccountID, Trusted: m.Room().Forward.Trusted,
 	}
 	if a.User != "" {

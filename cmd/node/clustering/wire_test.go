@@ -11,6 +11,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/app/park"
+	"github.com/conclave-voice/conclave/callflow/app/pickup"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
@@ -55,6 +57,8 @@ func TestRPCWireFormat(t *testing.T) {
 	c.CallUsage().Serve(nil)
 	c.Office().ServeFeeds(nil, nil)
 	c.Office().ServePhones(nil)
+	new(park.Application).Join(park.Cluster{}, c.server)
+	new(pickup.Application).Join(pickup.Cluster{}, c.server)
 
 	types := map[string]reflect.Type{}
 	for method, s := range c.server.Signatures() {

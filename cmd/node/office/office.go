@@ -60,6 +60,7 @@ func New(c Config) (*System, error) {
 	}
 	s.addPresence()
 	s.addMessages()
+	s.addParkAndPickup()
 	return s, nil
 }
 

@@ -1,0 +1,84 @@
+package park
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// retryPause is the wait for a bridge that is changing its focus when the parker is to be called.
+const retryPause = time.Second
+
+// ringBack is a call to the parker. Its methods accept nil.
+type ringBack struct {
+	until     time.Time // the zero time once it is stopped or answered
+	over      call.Latch
+	retrieved atomic.Bool
+}
+
+func (r *ringBack) stop() {
+	if r != nil {
+		r.until = time.Time{}
+		r.over.Set()
+	}
+}
+
+// stopAsAnswered keeps the parker's phones from listing a missed call.
+func (r *ringBack) stopAsAnswered() {
+	if r != nil {
+		r.retrieved.Store(true)
+		r.stop()
+	}
+}
+
+// ringBack calls the parker into the bridge. The call stays parked meanwhile, and a phone that answers claims it like any retriever.
+func (p *parked) ringBack(now time.Time) {
+	c, r := p.call, &ringBack{}
+	in := outbound.Invitation{
+		Origin: dialplan.FromTransfer, To: dialplan.User(p.state.Parker), By: "call " + string(c.Row.ID) + ", which is parked",
+		Over: r.over.Done(), Reason: outbound.CancelReason(c.HangupCause, r.retrieved.Load), Parallel: true, Delivery: outbound.DeliverBack,
+	}
+	if p.inBridge(func(m *member.Member) error { in.Room = *m.Room(); return nil }) != nil {
+		p.state.RingsAt = now.Add(retryPause)
+		return
+	}
+	in.Caller = c.Identity()
+	in.Caller.Headers = nil
+	in.Told = func(e store.Ending) { c.Do(func() { p.ringEnded(string(e.Cause)) }) }
+	in.ClaimBy(func() bool { return c.InTurn(func() error { return p.answered(r, in.Room.ID) }) == nil })
+	p.ring, r.until = r, now.Add(p.app.settings(c).RingTime)
+	c.Step("ring-back", "begun", p.state.Parker)
+	c.Flush()
+	c.Node.Tasks.Go("park", func() {
+		ctx, cancel := c.Node.StoreContext(context.Background())
+		defer cancel()
+		if _, err := p.app.dialer.Invite(ctx, in); err != nil {
+			c.Do(func() { p.ringEnded(err.Error()) })
+		}
+	})
+}
+
+func (p *parked) answered(r *ringBack, room store.RoomID) error {
+	if r.over.IsSet() || p.claim("the ring-back", room).Room == nil {
+		return errNoBridge
+	}
+	r.until = time.Time{}
+	return nil
+}
+
+// ringEnded lets the call wait for another park time.
+func (p *parked) ringEnded(why string) {
+	c := p.call
+	if p.ring = nil; !c.Active() {
+		return
+	}
+	p.state.RingsAt = c.Now().Add(p.app.settings(c).ParkTime)
+	c.Step("ring-back", "ended", why)
+	c.Failover.Save()
+}

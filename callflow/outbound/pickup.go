@@ -1,0 +1,77 @@
+package outbound
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/identity"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// ErrAnswered refuses a pickup that comes too late.
+var ErrAnswered = errors.New("the call has been answered, or has ended")
+
+// Branch is one call of a fork. Its field names are the format between nodes.
+type Branch struct {
+	Fork    store.Place // the node that decides between the answers
+	Ringing Ringing
+}
+
+// Pickup lets an inbound call answer a fork in place of a phone that rings.
+type Pickup struct{ Dialer *Dialer }
+
+// Branch returns a call that this node makes to a phone, or nil.
+func (p Pickup) Branch(id store.CallID) *Branch {
+	if c := p.Dialer.node.Calls.Get(id); c != nil {
+		if a, found := call.Find[*attempt](c); found {
+			return a.in.forked.branch
+		}
+	}
+	return nil
+}
+
+// Answer makes a SIP user's unanswered call the winner of a branch's fork, or returns ErrAnswered. The call gets the room, the
+// application and, with its answer, the stay that the branch would have got.
+func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
+	d, r := p.Dialer, b.Ringing
+	free, err := d.SIPCalls.Take(r.Room.AccountID, 1)
+	if err != nil {
+		return call.Connected{}, ErrSIPCalls
+	}
+	r.Call, r.Phone = c.Row.ID, nil
+	in := d.branchInvitation(b.Fork, r, func(report *Rung) { report.Picks, report.Picker = b.Ringing.Call, d.node.Place })
+	if !in.forked.isFirst() {
+		in.Told(store.Ending{Cause: store.CauseError}) // in case it has won, and only the reply is lost
+		free()
+		return call.Connected{}, ErrAnswered
+	}
+	c.Step("pickup", call.OK, "call "+string(b.Ringing.Call)+" to "+b.Ringing.Phone.User)
+	in.Contact, in.Role = c.Party.User, cmp.Or(in.Role, in.Room.GuestRole)
+	d.attach(c, &in).free = free
+	err = d.config.Prepare(c, &in)
+	c.Attach(picker{dialer: d, call: c, in: &in})
+	return connectedTo(in.shown, d.config.Directory.Realm), err
+}
+
+func connectedTo(caller identity.Presentation, realm string) call.Connected {
+	return call.Connected{Name: caller.Name, Number: caller.Number, Realm: realm}
+}
+
+// picker is the call.Part that begins the stay of a call that has picked another one up.
+type picker struct {
+	call.NopPart
+	dialer *Dialer
+	call   *call.Call
+	in     *Invitation
+}
+
+func (p picker) Handle(e call.Event) bool {
+	if _, answered := e.(call.Answered); answered {
+		c, in := p.call, p.in
+		c.Charge.Stay = c.Node.Billing.Unpaid(p.dialer.Participant(in.Room, c.Row.ID, in.Role, in.shown.Number, in.Contact))
+		in.forked.beginStay(context.Background(), c)
+	}
+	return false
+}

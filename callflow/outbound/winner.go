@@ -1,0 +1,46 @@
+package outbound
+
+import (
+	"cmp"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// nobody is the winner of a fork that takes no answer any more.
+const nobody store.CallID = "nobody"
+
+// ClaimBy makes the call to a SIP user depend on a claim. It runs at this node when a phone or a picker answers, and the answer is
+// refused unless it returns true. The call follows no redirect.
+func (in *Invitation) ClaimBy(claim func() bool) { in.forked.claim = claim }
+
+// of returns the fork that a report is for, or nil. The lock is held.
+func (all *forks) of(r Rung) *fork { return all.byCall[cmp.Or(r.Picks, r.Call)] }
+
+// claims reports whether an answer has the claim that its fork needs.
+func (all *forks) claims(r Rung) bool {
+	all.mu.Lock()
+	f := all.of(r)
+	needed := f != nil && f.claim != nil && f.winner == ""
+	all.mu.Unlock()
+	return !needed || f.claim()
+}
+
+// conclude returns the outcome of a fork that has stopped waiting. An answer may have been granted in that very moment. Its call
+// reaches the caller all the same, so nobody else may be called instead.
+func (d *Dialer) conclude(f *fork, ending store.Ending) store.Ending {
+	d.forks.mu.Lock()
+	f.winner = cmp.Or(f.winner, nobody)
+	unanswered := f.winner == nobody
+	d.forks.mu.Unlock()
+	if unanswered {
+		return ending
+	}
+	timeout := d.node.Clock.NewTimer(JoinTimeout)
+	defer timeout.Stop()
+	select {
+	case <-f.concluded.Done():
+		return f.outcome
+	case <-timeout.Chan():
+		return ending
+	}
+}
