@@ -61,6 +61,14 @@ func (r Record) size() int {
 	return len(r.Owner) + len(r.ID) + len(r.Value) + recordOverhead
 }
 
+// budget is the records that share MaxCustomerBytes. Those of a site have their own, so that subscriptions cannot crowd out mailboxes.
+type budget struct {
+	customer store.CustomerID
+	ofSite   bool
+}
+
+func (r Record) budget() budget { return budget{r.Customer, r.Reach == Site} }
+
 // Config is what a State depends on.
 type Config struct {
 	// File keeps the durable records. Empty keeps them in memory only.
@@ -82,7 +90,7 @@ type State struct {
 	mu       sync.RWMutex
 	shelves  map[shelf]map[string]map[string]Record // by owner and id
 	expiries expiries
-	bytes    map[store.CustomerID]int
+	bytes    map[budget]int
 	allBytes int
 	watchers map[string][]func(Key)
 }
@@ -97,7 +105,7 @@ type shelf struct {
 func Open(c Config) (*State, error) {
 	s := &State{
 		clock: c.Clock, logger: c.Logger, log: feed.NewLog[store.OfficeKey](c.Clock),
-		shelves: map[shelf]map[string]map[string]Record{}, bytes: map[store.CustomerID]int{}, watchers: map[string][]func(Key){},
+		shelves: map[shelf]map[string]map[string]Record{}, bytes: map[budget]int{}, watchers: map[string][]func(Key){},
 	}
 	s.database = newDatabase(s, c.Database)
 	var records []Record
@@ -233,7 +241,7 @@ func (s *State) stamp(r *Record) error {
 		}
 	case len(r.Owner)+len(r.ID)+len(r.Value) > MaxValue:
 		return ErrTooLarge
-	case growth > 0 && (s.bytes[r.Customer]+growth > MaxCustomerBytes || s.allBytes+growth > MaxBytes):
+	case growth > 0 && (s.bytes[r.budget()]+growth > MaxCustomerBytes || s.allBytes+growth > MaxBytes):
 		return ErrFull
 	}
 	return nil
@@ -289,16 +297,16 @@ func (s *State) put(r Record) {
 	if s.shelves[sh][r.Owner] == nil {
 		s.shelves[sh][r.Owner] = map[string]Record{}
 	}
-	s.account(r.Customer, r.size()-s.stored(r.OfficeKey).size())
+	s.account(r.budget(), r.size()-s.stored(r.OfficeKey).size())
 	s.shelves[sh][r.Owner][r.ID] = r
 	s.expiries.set(r.OfficeKey, r.Expires)
 	s.log.Touch(r.OfficeKey)
 }
 
-func (s *State) account(c store.CustomerID, growth int) {
+func (s *State) account(b budget, growth int) {
 	s.allBytes += growth
-	if s.bytes[c] += growth; s.bytes[c] == 0 {
-		delete(s.bytes, c)
+	if s.bytes[b] += growth; s.bytes[b] == 0 {
+		delete(s.bytes, b)
 	}
 }
 
@@ -309,7 +317,7 @@ func (s *State) expire() {
 	for _, k := range s.expiries.due(s.clock.Now()) {
 		r, sh := s.stored(k), shelf{k.Kind, k.Customer}
 		gone = append(gone, r)
-		s.account(k.Customer, -r.size())
+		s.account(r.budget(), -r.size())
 		s.log.Forget(k)
 		if delete(s.shelves[sh][k.Owner], k.ID); len(s.shelves[sh][k.Owner]) == 0 {
 			delete(s.shelves[sh], k.Owner)

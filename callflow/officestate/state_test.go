@@ -151,12 +151,13 @@ func TestLimitsHoldForEachCustomerAndPagesFitAnRPC(t *testing.T) {
 	if largest := copyAll(t, s, open(t, c), true); largest >= 1<<20 {
 		t.Errorf("a page has %d bytes", largest)
 	}
-	s.account("acme", MaxCustomerBytes)
+	s.account(budget{customer: "acme"}, MaxCustomerBytes)
 	if err := notes(s).Put(bobs, "more", never); !errors.Is(err, ErrFull) {
 		t.Errorf("got %v", err)
 	}
 	must(t, notes(s).Delete(Key{"acme", "bob", "1"}))
 	must(t, notes(s).Put(Key{"other", "eve", ""}, "room", never))
+	must(t, NewTable[string](s, "of the site", Site).Put(bobs, "room", never))
 }
 
 func TestFileKeepsDurableRecordsUnlessItIsOutdatedOrDamaged(t *testing.T) {
