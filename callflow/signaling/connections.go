@@ -222,7 +222,7 @@ func (tr *transport) receiveTCP(raw []byte, f flow) bool {
 	if t, is := f.(*tcpConn); is && t.node.revoked() {
 		return false
 	}
-	if !certified(f) && nodeOf(f) == "" && !tr.limiter.allow(f.remote().Addr(), tr.config.Clock.Now()) {
+	if !certified(f) && nodeOf(f) == "" && !tr.allow(f) {
 		tr.stats.dropped("rate")
 		return false
 	}

@@ -18,7 +18,8 @@
 //     redirect.go reads 3xx responses, refer.go handles transfers, and subscribe.go conference subscriptions.
 //     pending.go ends a call that was ringing at a lost node, and reason.go reads and writes Reason header fields.
 //     register.go reads REGISTER requests, and flow.go finds the flow to a registered phone. outofdialog.go receives MESSAGE
-//     and PUBLISH, and sends requests that create no dialog.
+//     and PUBLISH, and sends requests that create no dialog. events.go and notify.go serve the subscriptions of a Notifier,
+//     whose dialogs are only data.
 //
 // # Targets
 //
@@ -39,6 +40,7 @@
 //   - Requests of a dialog (64), and those that wait for an ACK (16): the response is 500 with Retry-After. An ACK is
 //     dropped; we retransmit the 2xx, and the peer the ACK.
 //   - Responses to one request of ours (16): further ones are dropped, and the peer retransmits them.
+//   - SUBSCRIBEs for the Notifier (until three quarters of the transactions are in use): 503 with a random Retry-After.
 //   - Transactions, unanswered INVITEs, dialogs, connections, sources: see [Limits].
 //
 // # Untrusted sources

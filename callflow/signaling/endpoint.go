@@ -55,6 +55,9 @@ type Endpoint struct {
 	dialogs   *dialogTable
 	failover  *failover
 
+	notifier   Notifier // may be nil
+	subscribes subscribeQueue
+
 	draining atomic.Bool
 	avoided  atomic.Bool
 	pending  atomic.Int64 // INVITEs without a final response
@@ -77,7 +80,7 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 	e.failover = &failover{config: &e.config, failedAt: map[sipdns.Server]time.Time{}}
 	e.tasks = newTasks(e.logger, e.stats)
 	e.transport = &transport{
-		config: &e.config, logger: e.logger, stats: e.stats, tasks: e.tasks, limiter: e.limiter,
+		config: &e.config, logger: e.logger, stats: e.stats, tasks: e.tasks, limiter: e.limiter, phones: newLimiter(phoneLimits(c.Limits)),
 		receive: e.receive, broken: e.brokenTCP, hasDialog: e.dialogs.uses, connections: newConnections(c.Limits),
 	}
 	e.clients = &clientLayer{

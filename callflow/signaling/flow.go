@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"sync"
@@ -51,37 +52,56 @@ func (tr *transport) find(f Flow) (flow, error) {
 	return tr.datagramsTo(f.Remote)
 }
 
-// heldFlows are those of registrations, with when these end.
+// heldFlows are those of registrations and subscriptions.
 type heldFlows struct {
 	mu    sync.Mutex
-	until map[Flow]time.Time
+	flows map[Flow]*heldFlow
 	swept int // how many there were after the last sweep
+}
+
+type heldFlow struct {
+	until time.Time
+	tokenBucket
 }
 
 func (h *heldFlows) hold(f Flow, until, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.until == nil {
-		h.until = map[Flow]time.Time{}
+	if h.flows == nil {
+		h.flows = map[Flow]*heldFlow{}
 	}
-	if until.After(h.until[f]) {
-		h.until[f] = until
+	if held := h.flows[f]; held == nil {
+		h.flows[f] = &heldFlow{until, tokenBucket{phoneRate.burst, now}}
+	} else if until.After(held.until) {
+		held.until = until
 	}
-	if len(h.until) <= 2*h.swept {
+	if len(h.flows) <= 2*h.swept {
 		return
 	}
-	for f, until := range h.until {
-		if now.After(until) {
-			delete(h.until, f)
-		}
-	}
-	h.swept = len(h.until)
+	maps.DeleteFunc(h.flows, func(_ Flow, held *heldFlow) bool { return now.After(held.until) })
+	h.swept = len(h.flows)
 }
 
 func (h *heldFlows) holds(f flow, now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return now.Before(h.until[nameOf(f)])
+	held := h.flows[nameOf(f)]
+	return held != nil && now.Before(held.until)
+}
+
+// allow takes a token of a flow, if it is held.
+func (h *heldFlows) allow(f flow, now time.Time) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	held := h.flows[nameOf(f)]
+	if held == nil || !now.Before(held.until) {
+		return false
+	}
+	if held.fill(phoneRate, now); held.tokens < 1 {
+		return false
+	}
+	held.tokens--
+	return true
 }
 
 // pong answers the STUN by which a registered telephone keeps its NAT open (RFC 5626 section 4.4.2). Strangers get no answer,

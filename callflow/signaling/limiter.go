@@ -25,9 +25,29 @@ type limiter struct {
 type rate struct{ perSecond, burst float64 }
 
 type bucket struct {
+	tokenBucket
+	record
+}
+
+type tokenBucket struct {
 	tokens float64
 	at     time.Time
-	record
+}
+
+func (b *tokenBucket) fill(r rate, now time.Time) {
+	if d := now.Sub(b.at).Seconds(); d > 0 {
+		b.tokens = min(r.burst, b.tokens+d*r.perSecond)
+		b.at = now
+	}
+}
+
+// phoneRate is that of one flow that has registered or subscribed. A phone with 300 lamps sends 900 messages when it starts.
+var phoneRate = rate{perSecond: 100, burst: 1000}
+
+// phoneLimits are the rates of all such flows of an address or a network together.
+func phoneLimits(l Limits) Limits {
+	l.SourceRate, l.SourceBurst, l.NetworkRate, l.NetworkBurst = 10_000, 200_000, 20_000, 400_000
+	return l
 }
 
 func newLimiter(l Limits) *limiter {
@@ -87,17 +107,14 @@ func (l *limiter) bucket(p netip.Prefix, r rate, now time.Time) *bucket {
 	b, ok := l.young[p]
 	if !ok {
 		if b = l.old[p]; b == nil {
-			b = &bucket{tokens: r.burst, at: now}
+			b = &bucket{tokenBucket: tokenBucket{r.burst, now}}
 		}
 		if len(l.young) >= l.size {
 			l.old, l.young = l.young, make(map[netip.Prefix]*bucket, l.size/4)
 		}
 		l.young[p] = b
 	}
-	if d := now.Sub(b.at).Seconds(); d > 0 {
-		b.tokens = min(r.burst, b.tokens+d*r.perSecond)
-		b.at = now
-	}
+	b.fill(r, now)
 	return b
 }
 

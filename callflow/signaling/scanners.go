@@ -48,6 +48,7 @@ func (e *Endpoint) fared(t *serverTx, status int) {
 			rec.refusals = 0
 		case status < 400 || status >= 500:
 		case status == 401 && t.get("authorization") == "": // each telephone begins so, and an office's all at once
+		case t.method == "SUBSCRIBE" && status != 401 && status != 403: // one phone has fifty keys, which may all be outdated
 		case rec.refusals == 0 || now.Sub(rec.since) > refusalTime:
 			rec.refusals, rec.since = 1, now
 		case rec.refusals+1 < maxRefusals:

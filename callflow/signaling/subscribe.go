@@ -91,20 +91,29 @@ func (uas *dialogServer) subscription(t *serverTx, apart bool) (*Subscription, *
 	if accept := t.list("accept"); len(accept) > 0 && !takes(accept, conferenceType) {
 		return nil, &refusal{status: 406, extra: []Header{{"Accept", conferenceType}}}
 	}
-	lasts := longestWatch
-	if text := t.get("expires"); text != "" {
-		seconds, err := strconv.ParseUint(text, 10, 32)
-		if err != nil {
-			return nil, badRequest("Malformed Expires")
-		}
-		lasts = min(time.Duration(seconds)*time.Second, longestWatch)
-	}
-	if lasts > 0 && lasts < shortestWatch {
-		return nil, &refusal{status: 423, extra: []Header{{"Min-Expires", strconv.Itoa(int(shortestWatch / time.Second))}}}
+	lasts, bad := grantedExpiry(t)
+	if bad != nil {
+		return nil, bad
 	}
 	id := address{params: params}
 	return &Subscription{ID: d.ID() + " " + id.param("id"), Entity: strings.Clone(t.uri), Until: d.endpoint.config.Clock.Now().Add(lasts),
 		dialog: d, event: strings.Clone(event), apart: apart}, nil
+}
+
+// grantedExpiry returns how long the subscription of a SUBSCRIBE lasts.
+func grantedExpiry(t *serverTx) (time.Duration, *refusal) {
+	lasts := longestWatch
+	if text := t.get("expires"); text != "" {
+		seconds, err := strconv.ParseUint(text, 10, 32)
+		if err != nil {
+			return 0, badRequest("Malformed Expires")
+		}
+		lasts = min(time.Duration(seconds)*time.Second, longestWatch)
+	}
+	if lasts > 0 && lasts < shortestWatch {
+		return 0, &refusal{status: 423, extra: []Header{{"Min-Expires", strconv.Itoa(int(shortestWatch / time.Second))}}}
+	}
+	return lasts, nil
 }
 
 // takes says whether an Accept has a type.

@@ -17,6 +17,7 @@ type transport struct {
 	stats   *counters
 	tasks   *tasks
 	limiter *limiter
+	phones  *limiter // see allow
 
 	// The layers above.
 	receive   func(raw []byte, f flow)
@@ -90,11 +91,18 @@ func (tr *transport) serve(stop <-chan struct{}) <-chan error {
 
 // receiveUDP takes a datagram. Strangers are counted before anything is read.
 func (tr *transport) receiveUDP(raw []byte, f flow) {
-	if !tr.limiter.allow(f.remote().Addr(), tr.config.Clock.Now()) {
+	if !tr.allow(f) {
 		tr.stats.dropped("rate")
 		return
 	}
 	tr.receive(raw, f)
+}
+
+// allow applies the rate limits to a message. The phones of an office share one address, and answer thousands of NOTIFYs a second. So a
+// flow that has registered or subscribed has a rate of its own, within a higher one for its address.
+func (tr *transport) allow(f flow) bool {
+	from, now := f.remote().Addr(), tr.config.Clock.Now()
+	return tr.limiter.trusts(from.Unmap().WithZone("")) || tr.held.allow(f, now) && tr.phones.allow(from, now) || tr.limiter.allow(from, now)
 }
 
 func (tr *transport) closeSockets() {
