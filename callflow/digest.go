@@ -77,8 +77,8 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	return &call.Rejection{Status: 401, Step: "digest", Detail: d.detail, Headers: d.challenge}
 }
 
-// login authenticates a request other than INVITE. Any rule that admits calls admits it, but it always needs a password.
-func (e *Engine) login(ctx context.Context, from signaling.Origin, method, called string) (store.SIPUser, *signaling.Rejection) {
+// Login authenticates a request other than INVITE. Any rule that admits calls admits it, but it always needs a password.
+func (e *Engine) Login(ctx context.Context, from signaling.Origin, method, called string) (store.SIPUser, *signaling.Rejection) {
 	unavailable := &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter}
 	caller := e.callerOf(from, e.Node.Country.Read(called))
 	rules, err := e.rulesFor(ctx, caller)
@@ -108,7 +108,7 @@ func (e *Engine) login(ctx context.Context, from signaling.Origin, method, calle
 func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
-	user, rejection := e.login(ctx, r.Origin, "REGISTER", r.User)
+	user, rejection := e.Login(ctx, r.Origin, "REGISTER", r.User)
 	switch {
 	case rejection != nil:
 		return nil, rejection
@@ -144,7 +144,7 @@ func (e *Engine) Handle(method string, h UserRequestHandler) { e.methods[method]
 func (e *Engine) ServeRequest(ctx context.Context, r signaling.Request) signaling.Response {
 	lookup, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
-	user, rejection := e.login(lookup, r.Origin, r.Method(), r.User())
+	user, rejection := e.Login(lookup, r.Origin, r.Method(), r.User())
 	if rejection != nil {
 		return signaling.Response(*rejection)
 	}
@@ -163,7 +163,7 @@ func (e *Engine) ServeRequest(ctx context.Context, r signaling.Request) signalin
 func (e *Engine) ServeSubscribe(ctx context.Context, v signaling.Visitor) (signaling.Watcher, *signaling.Rejection) {
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
-	user, rejection := e.login(ctx, v.Origin, "SUBSCRIBE", v.User())
+	user, rejection := e.Login(ctx, v.Origin, "SUBSCRIBE", v.User())
 	if rejection != nil {
 		return nil, rejection
 	}

@@ -30,4 +30,6 @@ type View struct {
 	Entity string
 	// Version counts the subscription's documents from 0. It may jump after a failover.
 	Version uint32
+	// Room is how many bytes let the NOTIFY fit into a datagram, or 0 if that is not known. A longer document is sent all the same.
+	Room int
 }

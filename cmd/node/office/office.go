@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/presence"
@@ -37,6 +38,8 @@ type System struct {
 	// Forwarding has the users' call forwarding and do not disturb.
 	Forwarding *forwarding.Settings
 	Presence   *presence.Service
+	// Notifier serves the event packages.
+	Notifier *notifier.Service
 
 	config Config
 	tasks  []func(context.Context) error
@@ -53,6 +56,8 @@ func New(c Config) (*System, error) {
 	}
 	s := &System{State: state, Activity: node.Activity, config: c}
 	s.Forwarding = forwarding.New(state)
+	s.addNotifier()
+	s.addLamps()
 	s.background(state.Run)
 	if c.Peers != nil {
 		c.Peers.ServeFeeds(s.Activity, state)

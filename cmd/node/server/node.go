@@ -336,6 +336,7 @@ func (n *Node) bind(ctx context.Context, s settings) error {
 		return inUse("--sip", n.config.SIP, err)
 	}
 	n.calls.Registrar.Endpoint = n.sip
+	n.office.Notifier.Attach(n.sip)
 	if n.web, err = net.Listen("tcp", n.config.HTTP); err != nil {
 		return inUse("--http", n.config.HTTP, err)
 	}

@@ -1,0 +1,105 @@
+package lamps
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/notifier"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	event = "dialog"
+	// doNotDisturb begins the name of that lamp, before the user's key. No user name has a colon.
+	doNotDisturb = "dnd:"
+)
+
+// Directory finds what a customer's users dial.
+type Directory interface {
+	Colleague(ctx context.Context, c store.CustomerID, name string) (user store.SIPUser, found bool)
+	Settings(ctx context.Context, c store.CustomerID) store.Office
+}
+
+// Forwarding has the users' do not disturb.
+type Forwarding interface {
+	DoNotDisturb(store.CustomerID, store.SIPUser) bool
+	Watch(func(customer store.CustomerID, userKey string))
+}
+
+// Package is a notifier.Package.
+type Package struct {
+	Board      *activity.Board
+	Directory  Directory
+	Forwarding Forwarding
+}
+
+// Serve registers the package with a notifier, and tells that of all changes.
+func (p Package) Serve(n *notifier.Service) {
+	n.Register(p)
+	p.Board.Watch(func(party activity.Party) { n.Changed(event, notifier.Resource(party)) })
+	p.Forwarding.Watch(func(customer store.CustomerID, userKey string) {
+		n.Changed(event, notifier.Resource{Customer: customer, Name: doNotDisturb + userKey})
+	})
+}
+
+func (Package) Event() string       { return event }
+func (Package) ContentType() string { return "application/dialog-info+xml" }
+
+// Resolve takes a user name, an extension, or the customer's code of a park slot or of do not disturb.
+func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, customer store.CustomerID, target string) (string, bool) {
+	if user, found := p.Directory.Colleague(ctx, customer, target); found {
+		return user.Username, true
+	}
+	switch code, _ := p.Directory.Settings(ctx, customer).Match(target); code.Feature {
+	case store.FeaturePark:
+		return activity.Slot(code.Argument), true
+	case store.FeatureDoNotDisturb:
+		return doNotDisturb + subscriber.Key(), true
+	}
+	return "", false
+}
+
+// Document shows the most urgent of a party's calls, or of equally urgent ones the oldest.
+func (p Package) Document(r notifier.Resource, v notifier.View) []byte {
+	if key, is := strings.CutPrefix(r.Name, doNotDisturb); is {
+		if p.Forwarding.DoNotDisturb(r.Customer, store.SIPUser{Username: key}) { // such a user has that key
+			return render(lamp{state: confirmed}, v)
+		}
+		return render(lamp{state: terminated}, v)
+	}
+	dialogs := p.Board.Of(activity.Party(r))
+	if len(dialogs) == 0 {
+		return render(lamp{state: terminated}, v)
+	}
+	return render(lampOf(slices.MaxFunc(dialogs, func(a, b activity.Dialog) int { return urgency(a) - urgency(b) })), v)
+}
+
+// urgency puts a ringing call first, so that colleagues can pick it up while the user talks. A user who holds one call and makes
+// another is busy.
+func urgency(d activity.Dialog) int {
+	switch {
+	case d.Ringing():
+		return 3
+	case d.Answered && !d.Holds:
+		return 2
+	case d.Answered:
+		return 1
+	}
+	return 0
+}
+
+func lampOf(d activity.Dialog) lamp {
+	l := lamp{state: early, direction: "initiator", holds: d.Holds}
+	if d.Answered {
+		l.state = confirmed
+	}
+	if d.Called {
+		l.direction = "recipient"
+	}
+	if d.Ringing() || strings.HasPrefix(d.Name, activity.Slot("")) {
+		l.callID, l.localTag, l.remoteTag, l.remote, l.remoteName = d.SIPCallID, d.LocalTag, d.RemoteTag, d.Remote, d.RemoteName
+	}
+	return l
+}
