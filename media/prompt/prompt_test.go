@@ -5,7 +5,9 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"math"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,10 +36,23 @@ func with(t *testing.T, overrides ...fs.FS) *Library {
 	return l
 }
 
-// constants returns the ids of ids.go with the sentence in the comment of each.
+// constants returns the ids of ids*.go with the sentence in the comment of each.
 func constants(t *testing.T) map[ID]string {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "ids.go", nil, parser.ParseComments)
+	names, err := filepath.Glob("ids*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ids := make(map[ID]string)
+	for _, name := range names {
+		maps.Copy(ids, constantsOf(t, name))
+	}
+	return ids
+}
+
+func constantsOf(t *testing.T, name string) map[ID]string {
+	t.Helper()
+	file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -160,7 +175,7 @@ func TestSizeOfAllFiles(t *testing.T) {
 		total += info.Size()
 		return err
 	})
-	if err != nil || total > 4_100_000 {
+	if err != nil || total > 5_000_000 {
 		t.Errorf("%d bytes of prompts and music, %v", total, err)
 	}
 }
