@@ -58,7 +58,7 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 // core are the packages that decide: no I/O, no clock, no goroutine of their own.
 var core = []string{
 	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "callflow/verb",
-	"callflow/dialplan", "callflow/identity",
+	"callflow/dialplan", "callflow/identity", "callflow/mailbox/menu",
 	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
 }

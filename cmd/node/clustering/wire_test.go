@@ -59,6 +59,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.Office().ServePhones(nil)
 	new(park.Application).Join(park.Cluster{}, c.server)
 	new(pickup.Application).Join(pickup.Cluster{}, c.server)
+	c.Office().ServeClips(nil)
 
 	types := map[string]reflect.Type{}
 	for method, s := range c.server.Signatures() {
