@@ -42,6 +42,9 @@ func (a *Audio) Record(limit time.Duration) { a.call.Leg.Capture(limit) }
 // StopRecording ends Record.
 func (a *Audio) StopRecording() { a.call.Leg.StopCapture() }
 
+// Tap streams the caller's audio to a wire. nil ends that.
+func (a *Audio) Tap(w mixer.Wire) { a.call.Leg.Port().SetWire(w) }
+
 // Prompts returns the recordings of prompts in the call's language.
 func (a *Audio) Prompts(ids ...prompt.ID) (sounds []mixer.Sound) {
 	library, language := a.Library(), a.Language()

@@ -194,3 +194,14 @@ func (s *Service) deadOwners() map[string]bool {
 	}
 	return dead
 }
+
+// Subscribes reports whether a registered phone has a subscription to an event package, at any node of the site.
+func (s *Service) Subscribes(event string, customer store.CustomerID, user store.SIPUser, phone registrar.Binding) bool {
+	for _, e := range s.records.List(customer, user.Key()) {
+		d := &e.Value.Dialog
+		if d.Package() == event && withoutParameters(d.Target) == withoutParameters(phone.URI) {
+			return true
+		}
+	}
+	return false
+}

@@ -377,3 +377,21 @@ func TestGuardConfigErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestOutsideCallersOfAMailboxAreLockedOutTogether(t *testing.T) {
+	config := DefaultGuardConfig()
+	g, err := NewGuard(config, clockwork.NewFakeClock())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range config.Limits[KindCaller].Free + 1 {
+		g.Judge(Guesser{}.AtMailbox("acme", "bob", ""), false)
+	}
+	other, own := ByUser("realm", "eve", netip.Addr{}), ByUser("realm", "bob", netip.Addr{})
+	if !g.Locked(other.AtMailbox("acme", "bob", "")) {
+		t.Error("another outside caller may go on guessing")
+	}
+	if g.Locked(own.AtMailbox("acme", "bob", "bob")) || g.Locked(other.AtMailbox("acme", "ann", "")) {
+		t.Error("the user's own phone, or another mailbox, is locked out")
+	}
+}

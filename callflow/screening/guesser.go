@@ -79,6 +79,13 @@ func (g Guesser) At(codeSpace string) Guesser {
 	return Guesser{g.Self, append(slices.Clone(g.Shared), newKey(KindCodeSpace, codeSpace))}
 }
 
+// AtMailbox is the guesser at the PIN of a mailbox. A PIN is short, so all outside callers of a mailbox are locked out together,
+// whatever their numbers are. colleague is the name of a caller who is a SIP user of the same customer: each is counted apart,
+// so nobody else can lock a user's own phone out.
+func (g Guesser) AtMailbox(customer, mailbox, colleague string) Guesser {
+	return Guesser{g.Self, append(slices.Clone(g.Shared), newKey(KindCaller, "mailbox", customer, mailbox, colleague))}
+}
+
 func guesser(self Key, shared ...Key) Guesser { return Guesser{&self, shared} }
 
 // fold makes one of the ways in which a name can be written.

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -29,6 +30,8 @@ type Config struct {
 	DataDir string
 	// Peers is nil outside a cluster.
 	Peers *peers.Office
+
+	VoiceMail VoiceMailConfig
 }
 
 // System is the phone system of a node.
@@ -39,7 +42,8 @@ type System struct {
 	Forwarding *forwarding.Settings
 	Presence   *presence.Service
 	// Notifier serves the event packages.
-	Notifier *notifier.Service
+	Notifier  *notifier.Service
+	Mailboxes *mailbox.Mailboxes
 
 	config Config
 	tasks  []func(context.Context) error
@@ -58,6 +62,7 @@ func New(c Config) (*System, error) {
 	s.Forwarding = forwarding.New(state)
 	s.addNotifier()
 	s.addLamps()
+	s.addVoiceMail()
 	s.background(state.Run)
 	if c.Peers != nil {
 		c.Peers.ServeFeeds(s.Activity, state)

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/quota"
@@ -57,21 +58,26 @@ func (n *Node) programs(s settings) program.Config {
 			ProcessorShare: quota.ProcessorShare(n.customerShare).Twice(), Clock: n.clock, Logger: n.logger.Named("program")})}
 }
 
-// sendVoiceMail sends a message to one of the customer's people. Other addresses would let customers send mail to anybody.
+// sendVoiceMail e-mails the message of the verb voicemail.
 func (n *Node) sendVoiceMail(ctx context.Context, call control.Call, to string, wav []byte) error {
-	address, _, err := store.CleanEmail(to)
+	text := fmt.Sprintf("%s has called %s at %s UTC, and left the message that is attached.\n",
+		call.From, call.To, call.StartedAt.Format(time.DateTime))
+	return n.emailMessage(ctx, mailbox.Email{Customer: call.Customer, To: to, Subject: "Voice mail from " + call.From, Text: text, WAV: wav})
+}
+
+// emailMessage sends voice mail to one of the customer's people. Other addresses would let customers send mail to anybody.
+func (n *Node) emailMessage(ctx context.Context, e mailbox.Email) error {
+	address, _, err := store.CleanEmail(e.To)
 	if err != nil {
 		return err
 	}
-	if _, err := n.store.PersonByEmail(ctx, store.Scope{CustomerID: call.Customer}, address); errors.Is(err, store.ErrNotFound) {
+	if _, err := n.store.PersonByEmail(ctx, store.Scope{CustomerID: e.Customer}, address); errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%s is not one of the customer's people; add it with conclave people add", address)
 	} else if err != nil {
-		return err
+		return fmt.Errorf("%w: %w", mailbox.ErrAddressUnchecked, err)
 	}
-	text := fmt.Sprintf("%s has called %s at %s UTC, and left the message that is attached.\n",
-		call.From, call.To, call.StartedAt.Format(time.DateTime))
-	return n.mail.SendAs(mail.Sender{Customer: call.Customer}, mail.Message{Subject: "Voice mail from " + call.From, Text: text,
-		Attachments: []mail.Attachment{{Name: "message.wav", Type: "audio/wav", Content: wav}}}, address)
+	return n.mail.SendAs(mail.Sender{Customer: e.Customer}, mail.Message{Subject: e.Subject, Text: e.Text,
+		Attachments: []mail.Attachment{{Name: "message.wav", Type: "audio/wav", Content: e.WAV}}}, address)
 }
 
 // feedWebhooks has webhooks told of the stream's events.

@@ -1,0 +1,41 @@
+package office
+
+import (
+	"context"
+	"path/filepath"
+
+	"github.com/conclave-voice/conclave/callflow/app/voicemail"
+	"github.com/conclave-voice/conclave/callflow/mailbox"
+	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
+	"github.com/conclave-voice/conclave/callflow/mailbox/mwi"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// voiceMailDir is in the node's data directory.
+const voiceMailDir = "voicemail"
+
+// VoiceMailConfig is the parts of a node that only voice mail uses.
+type VoiceMailConfig struct {
+	// MinFree is the number of bytes to leave free on the disk.
+	MinFree uint64
+	// Email is as mailbox.EmailConfig.Send.
+	Email func(context.Context, mailbox.Email) error
+}
+
+func (s *System) addVoiceMail() {
+	c, core := s.config, s.config.Core
+	clock, logger := core.Node.Clock, core.Node.Logger.ResetNamed("voicemail")
+	audio := &clips.Store{Dir: filepath.Join(c.DataDir, voiceMailDir), Self: core.Node.Place, MinFree: c.VoiceMail.MinFree}
+	if c.Peers != nil {
+		audio.Peers = c.Peers.ServeClips(audio)
+	}
+	emailer := mailbox.NewEmailer(mailbox.EmailConfig{User: core.Directory.User, Send: c.VoiceMail.Email, Clock: clock, Logger: logger})
+	s.Mailboxes = mailbox.New(mailbox.Config{State: s.State, Clips: audio, Delivered: emailer.Queue, Clock: clock, Logger: logger})
+	s.background(s.Mailboxes.Run)
+	s.background(func(ctx context.Context) error { return emailer.Run(ctx, s.Mailboxes) })
+	app := &voicemail.Application{Mailboxes: s.Mailboxes, Directory: core.Directory, Guard: core.Codes.Guard}
+	core.Register(store.ApplicationVoiceMail, app)
+	s.background(mwi.New(mwi.Config{
+		Mailboxes: s.Mailboxes, Directory: core.Directory, Registrar: core.Registrar, Notifier: s.Notifier, Clock: clock, Logger: logger,
+	}).Run)
+}
