@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
+	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -80,7 +81,8 @@ type Config struct {
 	// OfficeState has the settings and messages that phones change.
 	OfficeState *officestate.State
 	// Presence composes the presence of SIP users.
-	Presence Presence
+	Presence  Presence
+	Mailboxes *mailbox.Mailboxes
 	// LinkKeys sign links to rooms.
 	LinkKeys joinlink.Keys
 	// TestCalls places test calls through carriers.
@@ -152,6 +154,7 @@ func New(c Config) http.Handler {
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		s.offices,
+		s.mailboxes,
 		s.applications, s.liveCalls, s.events, s.presence,
 	} {
 		resource()

@@ -23,6 +23,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/mailbox"
+	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -148,6 +150,9 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
 	f.must(err)
 	f.config.Presence = &somePresence{}
+	f.config.Mailboxes = mailbox.New(mailbox.Config{
+		State: f.config.OfficeState, Clips: &clips.Store{Dir: t.TempDir()}, Clock: f.clock, Logger: hclog.NewNullLogger(),
+	})
 	f.handler = New(f.config)
 	f.server = httptest.NewServer(f.handler)
 	t.Cleanup(f.server.Close)

@@ -29,6 +29,7 @@ const (
 	Established    EventType = "CALL_ESTABLISHED"
 	TransferFailed EventType = "TRANSFER_FAILED"
 	Closed         EventType = "CALL_CLOSED"
+	MessageWaiting EventType = "MWI_NOTIFY"      // Param is the document
 	KeyDown        EventType = "CALL_DTMF_START" // Param is the key received
 	KeyUp          EventType = "CALL_DTMF_END"
 )

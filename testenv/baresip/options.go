@@ -58,9 +58,10 @@ type Options struct {
 	// TalkTime is for how long it has something to say; default 3 min.
 	TalkTime time.Duration
 
-	InfoDigits bool // keys go as SIP INFO and not as RFC 4733 events
-	Answers    bool // takes every call at once
-	EarlyMedia bool // responds to every call with 183, and listens without speaking or answering
+	InfoDigits  bool // keys go as SIP INFO and not as RFC 4733 events
+	MessageLamp bool // subscribes to message-summary, and reports MessageWaiting
+	Answers     bool // takes every call at once
+	EarlyMedia  bool // responds to every call with 183, and listens without speaking or answering
 }
 
 func (o Options) withDefaults() Options {
@@ -158,6 +159,7 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"module_tmp\tuuid.so",
 		"module_tmp\taccount.so",
 		"module_app\tmenu.so",
+		map[bool]string{true: "module_app\tmwi.so"}[o.MessageLamp],
 		"module_app\tctrl_tcp.so",
 		"ctrl_tcp_listen\t127.0.0.1:" + strconv.Itoa(p.control),
 	}, "\n") + "\n"

@@ -238,18 +238,22 @@ func (f *callingFlags) given(t task) (callsOut *bool, name, number *string) {
 
 // password reads a line, unseen where a person types it.
 func password(in io.Reader, prompt io.Writer) (string, error) {
+	return readSecret(in, prompt, "password")
+}
+
+func readSecret(in io.Reader, prompt io.Writer, name string) (string, error) {
 	if f, ok := in.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		fmt.Fprint(prompt, "Password: ")
+		fmt.Fprint(prompt, strings.ToUpper(name[:1])+name[1:]+": ")
 		text, err := term.ReadPassword(int(f.Fd()))
 		fmt.Fprintln(prompt)
 		if err != nil {
-			return "", fmt.Errorf("read the password: %w", err)
+			return "", fmt.Errorf("read the %s: %w", name, err)
 		}
 		return string(text), nil
 	}
 	line, err := bufio.NewReader(in).ReadString('\n')
 	if err != nil && err != io.EOF {
-		return "", fmt.Errorf("read the password: %w", err)
+		return "", fmt.Errorf("read the %s: %w", name, err)
 	}
 	return strings.TrimRight(line, "\r\n"), nil
 }

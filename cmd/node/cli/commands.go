@@ -7,6 +7,7 @@ func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		officeCommand(),
 		presenceCommand(),
+		voiceMailCommand(),
 		roomsCommand(), conferencesCommand(), recordingsCommand(), accountsCommand(), xdrsCommand(), callsCommand(), callbacksCommand(), applicationsCommand(), queuesCommand(), eventsCommand(),
 		customersCommand(), tariffsCommand(), carriersCommand(), routesCommand(), productsCommand(), billingCommand(), numbersCommand(), rulesCommand(), usersCommand(), peopleCommand(), tokensCommand(), webhooksCommand(), auditCommand(), nodesCommand(), sitesCommand(), journalCommand(), codecsCommand(), promptsCommand(),
 	}

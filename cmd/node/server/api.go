@@ -52,6 +52,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Trunking:           n.trunking,
 		OfficeFeatures:     n.officeFeatures,
 		OfficeState:        n.office.State,
+		Mailboxes:          n.office.Mailboxes,
 		Presence:           n.office.Presence,
 
 		Events:   n.events,

@@ -1,0 +1,164 @@
+// The mailboxes of SIP users: their messages, PINs and greetings.
+
+import { all, edit, get, me, path, put, remove, request } from '../api.js';
+import { button, h, table, time, word } from '../dom.js';
+import { head, link, panel } from '../parts.js';
+import { field } from '../forms.js';
+import { ask, dialog, toast } from '../dialogs.js';
+import { span, telephone } from '../words.js';
+
+/**
+ * @typedef {object} Mailbox
+ * @property {string} username
+ * @property {string} [name]
+ * @property {string} [extension]
+ * @property {number} new
+ * @property {number} heard
+ * @property {boolean} hasPin
+ * @property {number} [greetingSeconds]
+ */
+
+/**
+ * @typedef {object} Message
+ * @property {string} id
+ * @property {string} [from]
+ * @property {string} [fromName]
+ * @property {string} [fromExtension]
+ * @property {string} receivedAt
+ * @property {number} lengthSeconds
+ * @property {boolean} heard
+ */
+
+/** @typedef {{boxes: Mailbox[]} | {box: Mailbox, messages: Message[]}} Data */
+
+export const every = 5000;
+
+/**
+ * @param {string} user
+ * @param {string[]} parts
+ */
+const mailboxPath = (user, ...parts) => path('sip-users', user, 'mailbox', ...parts);
+
+const mayChange = () => me.role !== 'readonly';
+
+/**
+ * @param {string} [user]
+ * @returns {Promise<Data>}
+ */
+export async function load(user) {
+  if (!user) return { boxes: await all('/mailboxes') };
+  const [box, messages] = await Promise.all([get(mailboxPath(user)), get(mailboxPath(user, 'messages'))]);
+  return { box, messages: messages.items.reverse() };
+}
+
+/** @param {Data} data */
+export const draw = data => 'boxes' in data ? drawList(data.boxes) : drawMailbox(data.box, data.messages);
+
+/** @type {[string, (box: Mailbox) => unknown][]} */
+const columns = [
+  ['User', box => link(path('voicemail', box.username), box.username)],
+  ['Display name', box => box.name],
+  ['Extension', box => box.extension],
+  ['New', box => String(box.new)],
+  ['Heard', box => String(box.heard)],
+];
+
+/** @param {Mailbox[]} boxes */
+const drawList = boxes => [head('Voice mail'), table('', columns, boxes, 'Each SIP user has a mailbox. There are no SIP users yet.')];
+
+/**
+ * @param {Mailbox} box
+ * @param {Message[]} messages
+ */
+function drawMailbox(box, messages) {
+  const user = box.username;
+  const greeting = box.greetingSeconds ? `The user’s own, ${span(box.greetingSeconds)}` : 'The default';
+  const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user’s own phones open the mailbox.';
+  return [
+    head(`Voice mail of ${user}`),
+    panel('Messages', messages.length === 0 ? h('p', { class: 'empty' }, 'There are no messages.')
+      : h('ul', { class: 'rows' }, messages.map(message => drawMessage(user, message)))),
+    panel('Settings', h('ul', { class: 'rows' },
+      row('greeting', 'Greeting', greeting, [
+        Boolean(box.greetingSeconds) && playButton(mailboxPath(user, 'greeting'), 'Hear greeting'),
+        mayChange() && button('Upload greeting', () => uploadGreeting(user)),
+        mayChange() && Boolean(box.greetingSeconds) && removeButton('Remove greeting', mailboxPath(user, 'greeting'), 'Callers hear the default.'),
+      ]),
+      row('pin', 'PIN', pin, mayChange() && [
+        button('Set PIN', () => setPIN(user)),
+        box.hasPin && removeButton('Remove PIN', mailboxPath(user, 'pin'), 'The user’s own phones then need none.'),
+      ]))),
+  ];
+}
+
+/**
+ * row has room for a player, which a refresh of the page leaves alone.
+ * @param {string} key
+ * @param {unknown} title
+ * @param {unknown} detail
+ * @param {unknown} actions
+ */
+const row = (key, title, detail, actions) => h('li', { key, class: 'recording' },
+  h('div', null, h('strong', null, title), h('span', { class: 'soft' }, detail)),
+  h('div', { class: 'actions' }, actions),
+  h('div', { class: 'player', own: true }));
+
+/**
+ * @param {string} user
+ * @param {Message} message
+ */
+function drawMessage(user, message) {
+  const at = mailboxPath(user, 'messages', message.id);
+  const number = message.fromExtension ?? (message.from ? telephone(message.from) : 'Unknown number');
+  const name = message.fromName ?? (message.fromExtension && message.from);
+  const detail = [!message.heard && [word('New', 'good'), ', '], span(message.lengthSeconds), ', ', time(message.receivedAt)];
+  const mark = (/** @type {boolean} */ heard) => edit(at, { heard });
+  return row(message.id, name ? `${name} (${number})` : number, detail, mayChange() && [
+    playButton(at + '/audio', 'Play', () => mark(true)),
+    button(message.heard ? 'Mark as new' : 'Mark as heard', () => mark(!message.heard)),
+    removeButton('Delete', at, 'The message cannot be restored.'),
+  ]);
+}
+
+/**
+ * @param {string} at the path of a WAV file
+ * @param {string} label
+ * @param {() => Promise<unknown>} [ended]
+ */
+const playButton = (at, label, ended) => button(label, async (/** @type {{target: HTMLElement}} */ { target }) => {
+  const player = target.closest('li')?.querySelector('.player');
+  const audio = new Audio(URL.createObjectURL(await (await request('GET', at)).blob()));
+  audio.controls = true;
+  audio.addEventListener('ended', () => ended?.().catch(error => toast(error.message, true)));
+  player?.replaceChildren(audio);
+  audio.play().catch(() => {}); // a browser may want another click
+  return false;
+});
+
+/**
+ * @param {string} label
+ * @param {string} at
+ * @param {string} consequence
+ */
+const removeButton = (label, at, consequence) => button(label, async () => {
+  if (!await ask(`${label}?`, consequence, label, true)) return false;
+  await remove(at);
+  return true;
+});
+
+/** @param {string} user */
+async function setPIN(user) {
+  const attributes = { type: 'password', inputmode: 'numeric', autocomplete: 'off', required: true, says: '4 to 10 digits.' };
+  const save = (/** @type {FormData} */ form) => put(mailboxPath(user, 'pin'), { pin: form.get('pin') });
+  if (await dialog(`PIN of ${user}`, field('New PIN', 'pin', '', attributes), 'Save', false, save)) toast('Saved.');
+}
+
+/** @param {string} user */
+async function uploadGreeting(user) {
+  const attributes = { type: 'file', required: true, accept: 'audio/*,.au,.ulaw,.alaw', says: 'WAV, MP3, .au or G.711, up to a minute.' };
+  const upload = (/** @type {FormData} */ form) => {
+    const file = /** @type {File} */ (form.get('file'));
+    return request('POST', mailboxPath(user, 'greeting') + '?' + new URLSearchParams({ file: file.name }), file);
+  };
+  if (await dialog(`Greeting of ${user}`, field('File', 'file', null, attributes), 'Upload', false, upload)) toast('The next caller hears it.');
+}
