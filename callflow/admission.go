@@ -124,6 +124,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	if err != nil {
 		return nil, err
 	}
+	e.Dialer.NoteDialled(r, target)
 	switch c.Party.Customer = r.Customer; {
 	case target.Kind == dialplan.SIPUser || target.Kind == dialplan.Carrier:
 		return nil, e.connect(ctx, c, r, target)

@@ -28,6 +28,7 @@ type station struct {
 	redirect []signaling.Header
 
 	redirected atomic.Int32 // calls so far
+	refusal    atomic.Int32 // the status with which it refuses calls, or 0
 }
 
 // arrival is a call that a station has answered.
@@ -85,6 +86,10 @@ func (s *station) dial(ctx context.Context, r signaling.DialRequest) (*signaling
 }
 
 func (s *station) ServeInvite(ctx context.Context, in *signaling.Invite) {
+	if status := s.refusal.Load(); status != 0 {
+		_ = in.Reject(signaling.Rejection{Status: int(status)})
+		return
+	}
 	s.mu.Lock()
 	redirect := s.redirect
 	s.mu.Unlock()

@@ -7,8 +7,13 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Destination is the conversation with somebody who was rung back, and keys in whom to call.
+// Destination is the conversation that collects a number to call.
 type Destination struct {
+	// Question asks for the number. The default is prompt.EnterNumber.
+	Question []prompt.ID
+	// Default is the result if only # is pressed. Without one, that key is ignored.
+	Default string
+
 	digits   []byte
 	asked    int
 	deadline time.Time
@@ -25,9 +30,13 @@ const (
 )
 
 // Begin asks for the number.
-func (d *Destination) Begin(now time.Time) []Effect { return d.ask(now, prompt.EnterNumber) }
+func (d *Destination) Begin(now time.Time) []Effect { return d.ask(now) }
 
+// ask plays the question, after the given words.
 func (d *Destination) ask(now time.Time, words ...prompt.ID) []Effect {
+	if words = append(words, d.Question...); d.Question == nil {
+		words = append(words, prompt.EnterNumber)
+	}
 	d.asked++
 	d.digits, d.deadline = nil, now.Add(longestAsking)
 	return []Effect{{Kind: Play, Prompts: words}}
@@ -38,7 +47,7 @@ func (d *Destination) Refused(now time.Time, why prompt.ID) []Effect {
 	if d.asked >= destinations {
 		return d.end(store.CauseRefused, why)
 	}
-	return d.ask(now, why, prompt.EnterNumber)
+	return d.ask(now, why)
 }
 
 // Deadline is when Tick has something to do; zero for never.
@@ -64,8 +73,11 @@ func (d *Destination) Digit(now time.Time, digit byte) []Effect {
 		d.digits = nil
 	case digit != '#':
 		d.digits = append(d.digits[:min(len(d.digits), longestNumber)], digit)
-	case first:
+	case first && d.Default == "":
 		return nil
+	case first:
+		d.deadline = time.Time{}
+		return []Effect{{Kind: StopSounds}, {Kind: Dial, Code: d.Default}}
 	default:
 		d.deadline = time.Time{}
 		return []Effect{{Kind: Dial, Code: string(d.digits)}}

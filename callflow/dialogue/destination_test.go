@@ -48,3 +48,14 @@ func TestDestination(t *testing.T) {
 		t.Errorf("asked %d times", asked)
 	}
 }
+
+func TestDestinationWithADefault(t *testing.T) {
+	now := time.Now()
+	d := &Destination{Question: []prompt.ID{prompt.ForwardingEnter}, Default: "102"}
+	if asked := d.Begin(now)[0].Prompts; len(asked) != 1 || asked[0] != prompt.ForwardingEnter {
+		t.Errorf("the question: %v", asked)
+	}
+	if effects := d.Digit(now, '#'); len(effects) != 2 || effects[1].Kind != Dial || effects[1].Code != "102" {
+		t.Errorf("# alone: %+v", effects)
+	}
+}

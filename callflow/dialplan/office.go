@@ -12,6 +12,9 @@ type Office interface {
 	Extension(digits string) (user store.SIPUser, found bool)
 	// Group takes an id, a name or an extension.
 	Group(key string) (group store.Group, found bool)
+	// SpeedDial returns the destination in the user's own list, and LastDialled that of its last call. Both may be empty.
+	SpeedDial(user store.SIPUser, digits string) string
+	LastDialled(user store.SIPUser) string
 }
 
 // Feature is a feature of the customer, whatever its code is.
@@ -51,6 +54,9 @@ func (p plan) feature(name string, call store.FeatureCall) (Target, error) {
 	c, known := call.Feature.Describe()
 	if !known || p.Office == nil || p.Origin != FromPhone && !c.Transferable {
 		return Target{}, unknown(name)
+	}
+	if c.Application == "" {
+		return p.shortcut(name, call)
 	}
 	number := store.AccessNumber{
 		Number: name, Application: c.Application, CustomerID: p.Customer, Feature: call, Forwarding: store.Forwarding{AccountID: p.Account},

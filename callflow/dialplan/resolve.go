@@ -39,7 +39,7 @@ type Facts interface {
 
 // Resolve returns the target of a call. The errors are refusals, or those of the facts.
 func Resolve(r Request, f Facts) (Target, error) {
-	p := plan{r, f}
+	p := plan{Request: r, facts: f}
 	switch to := r.To; {
 	case to.form == typed:
 		return p.typed(to.text)
@@ -70,7 +70,8 @@ func Resolve(r Request, f Facts) (Target, error) {
 
 type plan struct {
 	Request
-	facts Facts
+	facts      Facts
+	inShortcut bool // a speed dial cannot lead to another
 }
 
 func (p plan) isOurs(a Address) bool { return strings.EqualFold(a.Host, p.facts.Realm()) }

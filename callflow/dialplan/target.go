@@ -2,6 +2,7 @@ package dialplan
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/store"
@@ -34,6 +35,10 @@ type Target struct {
 	// URI is that of a SIPHost. For a referral it is also set if the URI names a number.
 	URI    string
 	Routes []routing.Way // of a Carrier
+
+	// Shortcut and Notes add to the explanation: the speed dial or redial that was used, and the settings of a user.
+	Shortcut string
+	Notes    []string
 }
 
 // IsNumber reports whether the target is a telephone number, ours or not.
@@ -49,8 +54,19 @@ func (t Target) CallerID() string {
 
 // String explains the target.
 func (t Target) String() string {
+	parts := append([]string{t.describe()}, t.Notes...)
+	if t.Shortcut != "" {
+		parts = append([]string{t.Shortcut}, parts...)
+	}
+	return strings.Join(parts, "; ")
+}
+
+func (t Target) describe() string {
 	switch t.Kind {
 	case Service:
+		if c, known := t.AccessNumber.Feature.Feature.Describe(); known {
+			return fmt.Sprintf("%s is the feature %s (%s)", t.Name, c.Feature, c.Label)
+		}
 		return fmt.Sprintf("%s goes to the application %q", t.Name, t.AccessNumber.Application)
 	case SIPUser:
 		return "the phones of the SIP user " + t.Name + " ring"

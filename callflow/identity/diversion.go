@@ -13,6 +13,9 @@ import (
 const (
 	Unconditional = "unconditional" // a number is forwarded
 	Deflection    = "deflection"    // the callee has redirected the call
+	Busy          = "user-busy"
+	NoAnswer      = "no-answer"
+	Unavailable   = "unavailable"
 	unknown       = "unknown"
 )
 
@@ -21,7 +24,7 @@ const maxDiversions = 5
 
 // causes are the History-Info equivalents of the reasons (RFC 7544).
 var causes = map[string]string{
-	unknown: "404", Unconditional: "302", "user-busy": "486", "no-answer": "408", Deflection: "480", "unavailable": "503",
+	unknown: "404", Unconditional: "302", Busy: "486", NoAnswer: "408", Deflection: "480", Unavailable: "503",
 }
 
 // Reason returns the known reason for a reason of Diversion or a cause of History-Info.

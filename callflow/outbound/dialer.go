@@ -8,10 +8,12 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
+	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/speeddial"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
@@ -70,6 +72,9 @@ type Config struct {
 type Dialer struct {
 	// Gate authorizes the dialer's calls, and referrals.
 	Gate gate.Gate
+	// Forwarding and SpeedDials have the settings of SIP users. They may be nil. Set them before the first call.
+	Forwarding *forwarding.Settings
+	SpeedDials *speeddial.Lists
 
 	node     *call.Node
 	config   Config

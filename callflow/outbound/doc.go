@@ -15,6 +15,7 @@
 //	fork.go                       rings all phones of a user, each from its own node
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place
 //	redirect.go                   follows the 3xx of a phone or a SIP host
+//	forwarding.go                 applies a user's forwarding, do not disturb and mailbox
 //	reroute.go                    hands a call to an edge or to another site
 //	watch.go                      ends a call that two nodes share when one of them is lost
 //	callout.go, connect.go        calls that a conference asks for; click to call

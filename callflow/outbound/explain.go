@@ -13,7 +13,11 @@ type Question struct {
 	Dialled string
 	Account store.AccountID
 	User    string
+	// Forwarding asks whether the user can forward calls to the destination.
+	Forwarding bool
 }
+
+var errToItself = fmt.Errorf("%w destination: a user cannot forward calls to itself", store.ErrInvalid)
 
 // Explain returns the target of a call and, as Check does, its refusal.
 func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, error) {
@@ -25,6 +29,9 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 		}
 		r.Origin, r.To, r.Account, r.User = dialplan.FromPhone, dialplan.Any(q.Dialled), user.AccountID, &user
 	}
+	if q.Forwarding {
+		r.Origin = dialplan.FromRedirect
+	}
 	if r.Account == "" {
 		return d.Resolve(ctx, r)
 	}
@@ -34,6 +41,10 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 	}
 	r.Customer = account.CustomerID
 	target, err := d.Resolve(ctx, r)
+	if q.Forwarding && target.User.Username == q.User {
+		return target, errToItself
+	}
+	target.Notes = callee{d, Invitation{Room: store.Room{CustomerID: r.Customer}}, target.User}.explain(ctx)
 	inbound := r.Origin == dialplan.FromPhone && target.Kind != dialplan.SIPUser && target.Kind != dialplan.Carrier
 	if err == nil && !inbound {
 		err = d.Gate.Check(ctx, account, target)

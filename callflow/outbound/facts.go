@@ -89,3 +89,28 @@ func (f officeFacts) Group(key string) (store.Group, bool) {
 	g, err := f.config.Directory.Group(f.ctx, f.customer, key)
 	return g, err == nil
 }
+
+func (f officeFacts) SpeedDial(u store.SIPUser, digits string) string {
+	if f.SpeedDials == nil {
+		return ""
+	}
+	return f.SpeedDials.Get(f.customer, u, digits)
+}
+
+func (f officeFacts) LastDialled(u store.SIPUser) string {
+	if f.SpeedDials == nil {
+		return ""
+	}
+	return f.SpeedDials.Last(f.customer, u)
+}
+
+// NoteDialled remembers the target of a phone's call for redial, unless it is a feature.
+func (d *Dialer) NoteDialled(r dialplan.Request, t dialplan.Target) {
+	to := t.Dialable(r.To.String())
+	if d.SpeedDials == nil || r.User == nil || t.IsFeature() || len(to) > store.MaxDestination {
+		return
+	}
+	if err := d.SpeedDials.SetLast(r.Customer, *r.User, to, d.node.Clock.Now()); err != nil {
+		d.node.Logger.Warn("saving the destination for redial failed", "user", r.User.Username, "error", err)
+	}
+}

@@ -104,6 +104,14 @@ func (all *forks) remove(f *fork) {
 	}
 }
 
+// giveUp reports whether no call of a fork has been answered. If so, it refuses all later answers.
+func (all *forks) giveUp(f *fork) bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	f.winner = cmp.Or(f.winner, nobody)
+	return f.winner == nobody
+}
+
 // ringingCalls are the calls that this node makes for others, until their answer.
 type ringingCalls struct {
 	mu      sync.Mutex
@@ -115,6 +123,9 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	user := permit.Target().User
+	if (callee{d, in, user}).refuse(permit) {
+		return
+	}
 	var branches []branch
 	for _, phone := range d.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username] {
 		branches = append(branches, branch{&phone, d.config.Registrar.NodeOf(phone)})
@@ -158,8 +169,8 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 		})
 	}
 	sent.Wait()
-	redirected := false
-	ending := d.await(f, &in, func(r Rung) bool {
+	redirected, called := false, callee{d, in, permit.Target().User}
+	ending := d.await(f, &in, called.ringTime(ctx), func(r Rung) bool {
 		redirected = f.claim == nil && d.followPhone(in, permit.Target().User, r)
 		return redirected
 	})
@@ -168,6 +179,7 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	}
 	switch {
 	case redirected:
+	case d.forks.giveUp(f) && called.divert(ending, len(branches) > 0):
 	case ending.Cause != "" && in.Told != nil:
 		in.Told(ending)
 	case ending.Cause == "" && in.Joined != nil:
@@ -175,8 +187,15 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	}
 }
 
-// await returns the outcome of a fork: the empty cause if a phone has reached the caller. A redirect that follow accepts ends the fork.
-func (d *Dialer) await(f *fork, in *Invitation, follow func(Rung) bool) store.Ending {
+// await returns the outcome of a fork: the empty cause if a phone has reached the caller. A redirect that follow accepts ends the fork,
+// and so does the end of ringTime, unless that is 0.
+func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow func(Rung) bool) store.Ending {
+	var unanswered <-chan time.Time
+	if ringTime > 0 {
+		timer := d.node.Clock.NewTimer(ringTime)
+		defer timer.Stop()
+		unanswered = timer.Chan()
+	}
 	timeout := d.node.Clock.NewTimer(RingTimeout + JoinTimeout) // in case a node is lost
 	defer timeout.Stop()
 	ringing, winner := maps.Clone(f.nodes), store.CallID("")
@@ -204,6 +223,10 @@ func (d *Dialer) await(f *fork, in *Invitation, follow func(Rung) bool) store.En
 		case <-over:
 			d.unringAll(ringing, in.cancelReason())
 			return store.Ending{Cause: store.CauseCancelled}
+		case <-unanswered:
+			if d.forks.giveUp(f) {
+				return store.Ending{Cause: store.CauseNoAnswer, Status: 480}
+			}
 		case <-timeout.Chan():
 			return store.Ending{Cause: store.CauseNoAnswer}
 		}

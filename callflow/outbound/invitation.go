@@ -132,7 +132,7 @@ func (in *Invitation) cancelReason() signaling.Reason {
 }
 
 func (in *Invitation) newCallID() store.CallID {
-	if in.Steering != nil && len(in.passed.users) == 0 {
+	if in.Steering != nil && in.id == "" { // a redirected call has had that id already
 		return in.Steering.Known
 	}
 	return store.NewCallID()

@@ -22,6 +22,9 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	if err != nil {
 		return "", err
 	}
+	if id, forwarded := (callee{d, in, target.User}).forwardAlways(ctx, payer, target); forwarded {
+		return id, nil
+	}
 	if err := d.present(ctx, &in, payer, target); err != nil {
 		return "", fmt.Errorf("call %s: %w", target.Name, err)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// maxRedirects bounds the phones that redirect one call, and the contacts of one redirect that are considered.
+// maxRedirects bounds the users that redirect or forward one call, and the contacts of one redirect that are considered.
 const maxRedirects = 5
 
 // redirected returns the invitation for the target of a redirect by a number or a user.
@@ -24,6 +24,24 @@ func (in Invitation) redirected(to dialplan.Destination, by, reason string) Invi
 	in.Caller = identity.Diverted(in.Caller, by, cmp.Or(reason, identity.Deflection))
 	in.passed.users = append(slices.Clone(in.passed.users), by)
 	return in
+}
+
+// redirectedBy is redirected for a user, whose account pays and who needs the right to call the target.
+func (in Invitation) redirectedBy(user store.SIPUser, to dialplan.Destination, reason string) Invitation {
+	next := in.redirected(to, user.Username, reason)
+	next.User, next.Caller.Outside = user.Username, cmp.Or(user.Number, next.Caller.Outside)
+	return next
+}
+
+// checkPath refuses the target of a redirected call that would close a loop, or has been redirected too often.
+func (in Invitation) checkPath(t dialplan.Target) error {
+	switch {
+	case in.hasPassed(t):
+		return routing.ErrCircle
+	case len(in.passed.users) > maxRedirects:
+		return routing.ErrTooMany
+	}
+	return nil
 }
 
 // hasPassed reports whether a target is a user or a forwarded number that has passed the call on already.
@@ -55,22 +73,16 @@ func (a *attempt) noteRedirect(err error) {
 
 // followPhone calls the first usable contact of a phone's redirect, at the cost of the phone's user. The new call reports the outcome.
 func (d *Dialer) followPhone(in Invitation, user store.SIPUser, r Rung) (following bool) {
+	if in.Delivery == DeliverToMember {
+		return false
+	}
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	for _, uri := range r.Redirects[:min(len(r.Redirects), maxRedirects)] {
-		next := in.redirected(dialplan.Any(uri), user.Username, r.Diverted)
-		next.User, next.By = user.Username, "call "+string(r.Call)+", which was redirected"
-		if user.Number != "" {
-			next.Caller.Outside = user.Number
-		}
+		next := in.redirectedBy(user, dialplan.Any(uri), r.Diverted)
+		next.By = "call " + string(r.Call) + ", which was redirected"
 		target, err := d.Check(ctx, next)
-		switch {
-		case err != nil:
-		case next.hasPassed(target):
-			err = routing.ErrCircle
-		case len(next.passed.users) > maxRedirects:
-			err = routing.ErrTooMany
-		default:
+		if err = cmp.Or(err, next.checkPath(target)); err == nil {
 			if _, err = d.Invite(ctx, next); err == nil {
 				return true
 			}

@@ -57,8 +57,7 @@ func (d *Dialer) transferee(
 		id.Name, id.Outside = user.Name, user.Number
 	}
 	if t.User != "" && !t.Recall {
-		referredBy := store.Header{Name: "Referred-By", Value: "<" + d.config.Directory.AddressOf(t.User) + ">"} // RFC 3892
-		id.Headers = append(slices.Clone(id.Headers), referredBy)
+		id.Headers = append(slices.Clone(id.Headers), referredBy(d.config.Directory.AddressOf(t.User)))
 		if id.User == "" || id.Outside == "" { // a colleague keeps its own number
 			transferor, _ := d.config.Directory.User(ctx, t.User)
 			id.Outside = cmp.Or(transferor.Number, id.Outside)
@@ -69,4 +68,9 @@ func (d *Dialer) transferee(
 		id = identity.Diverted(id, "transferor", identity.Deflection)
 	}
 	return id
+}
+
+// referredBy returns the header that names a transferor (RFC 3892).
+func referredBy(address string) store.Header {
+	return store.Header{Name: "Referred-By", Value: "<" + address + ">"}
 }

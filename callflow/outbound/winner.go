@@ -28,11 +28,7 @@ func (all *forks) claims(r Rung) bool {
 // conclude returns the outcome of a fork that has stopped waiting. An answer may have been granted in that very moment. Its call
 // reaches the caller all the same, so nobody else may be called instead.
 func (d *Dialer) conclude(f *fork, ending store.Ending) store.Ending {
-	d.forks.mu.Lock()
-	f.winner = cmp.Or(f.winner, nobody)
-	unanswered := f.winner == nobody
-	d.forks.mu.Unlock()
-	if unanswered {
+	if d.forks.giveUp(f) {
 		return ending
 	}
 	timeout := d.node.Clock.NewTimer(JoinTimeout)

@@ -59,7 +59,7 @@ func New(c Config) (*System, error) {
 		return nil, err
 	}
 	s := &System{State: state, Activity: node.Activity, config: c}
-	s.Forwarding = forwarding.New(state)
+	s.addForwarding()
 	s.addNotifier()
 	s.addLamps()
 	s.addVoiceMail()

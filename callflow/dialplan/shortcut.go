@@ -1,0 +1,53 @@
+package dialplan
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// emptyShortcut is an ErrUnknown with a text of its own.
+type emptyShortcut string
+
+func (e emptyShortcut) Error() string { return string(e) }
+func (emptyShortcut) Unwrap() []error { return []error{ErrUnknown, store.ErrInvalid} }
+
+// shortcut resolves a speed dial or a redial as if the user had dialled its destination.
+func (p plan) shortcut(name string, call store.FeatureCall) (Target, error) {
+	if p.inShortcut || p.User == nil {
+		return Target{}, unknown(name)
+	}
+	var label, to string
+	if call.Feature == store.FeatureRedial {
+		label, to = "the last destination", p.Office.LastDialled(*p.User)
+	} else {
+		label, to = fmt.Sprintf("speed dial %.8s", call.Argument), p.Office.SpeedDial(*p.User, call.Argument)
+		to = cmp.Or(to, p.Office.Settings().SpeedDials[call.Argument])
+	}
+	if to == "" {
+		return Target{}, emptyShortcut(label + " is not set")
+	}
+	p.inShortcut = true
+	t, err := p.dialled(to, p.facts.Country().Read(to))
+	if t.Shortcut = label + " is " + to; err != nil {
+		return Target{}, fmt.Errorf("%s: %w", t.Shortcut, err)
+	}
+	return t, nil
+}
+
+// Dialable returns a text by which a user reaches the target again, at a node of any country. An extension stays one.
+func (t Target) Dialable(dialled string) string {
+	switch {
+	case t.Kind == Carrier:
+		return t.CallerID()
+	case t.Kind == OwnRoom:
+		return string(t.Room.ID)
+	case (t.Kind == SIPUser || t.Kind == Group) && isDigits(dialled) && t.Shortcut == "":
+		return dialled
+	}
+	return t.Name
+}
+
+// IsFeature reports whether the target is the application behind a feature code.
+func (t Target) IsFeature() bool { return t.AccessNumber.Feature.Feature != "" }

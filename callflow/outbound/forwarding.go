@@ -1,0 +1,183 @@
+package outbound
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/gate"
+	"github.com/conclave-voice/conclave/callflow/identity"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// reasons are those of the Diversion header (RFC 5806).
+var reasons = map[forwarding.Condition]string{
+	forwarding.Always: identity.Unconditional, forwarding.Busy: identity.Busy, forwarding.NoAnswer: identity.NoAnswer,
+	forwarding.Unregistered: identity.Unavailable,
+}
+
+// callee applies a SIP user's forwarding, do not disturb and mailbox to one call. A forwarding that is refused counts as not set.
+type callee struct {
+	dialer *Dialer
+	in     Invitation
+	user   store.SIPUser // the zero value for any other target
+}
+
+// settings returns nil if none apply.
+func (c callee) settings() *forwarding.Settings {
+	if c.user.Username == "" || c.in.Delivery == DeliverBack || !c.dialer.node.HasOffice() {
+		return nil
+	}
+	return c.dialer.Forwarding
+}
+
+// mayDivert reports whether the call may leave the user's phones. One of several that ring must not take the call from the others.
+func (c callee) mayDivert() bool {
+	return c.settings() != nil && c.in.Delivery == DeliverAsSet && !c.in.Parallel
+}
+
+// callerWaits reports whether a person waits for this callee alone, and so could leave a message. A room and the first party of a
+// click to call could not, and a customer application decides for itself what follows an unanswered call.
+func (c callee) callerWaits() bool {
+	return conference.PolicyOf(c.in.Room).TwoParty && c.in.Role != store.RoleModerator && c.in.Steering == nil
+}
+
+// destination returns where the call is forwarded under a condition, or "".
+func (c callee) destination(when forwarding.Condition) string {
+	if !c.mayDivert() {
+		return ""
+	}
+	return c.settings().Destination(c.in.Room.CustomerID, c.user, when)
+}
+
+func (c callee) office(ctx context.Context) store.Office {
+	return c.dialer.config.Directory.Settings(ctx, c.in.Room.CustomerID)
+}
+
+// forwardAlways makes the call to the destination for all the user's calls, if there is one. It comes before the call to the user is
+// authorized, so that only one of the two counts toward a limit.
+func (c callee) forwardAlways(ctx context.Context, payer store.Account, target dialplan.Target) (id store.CallID, forwarded bool) {
+	if c.destination(forwarding.Always) == "" || c.dialer.Gate.Check(ctx, payer, target) != nil {
+		return "", false
+	}
+	return c.forward(ctx, forwarding.Always)
+}
+
+// refuse ends the call as busy and reports true, if the user has turned do not disturb on.
+func (c callee) refuse(permit *gate.Permit) bool {
+	if s := c.settings(); s == nil || !s.DoNotDisturb(c.in.Room.CustomerID, c.user) {
+		return false
+	}
+	busy := store.Ending{Cause: store.CauseBusy, Status: 486}
+	if c.dialer.endStay(permit, busy.Cause); !c.divert(busy, true) && c.in.Told != nil {
+		c.in.Told(busy)
+	}
+	return true
+}
+
+// ringTime returns after how long an unanswered call is diverted, or 0 if it is not.
+func (c callee) ringTime(ctx context.Context) time.Duration {
+	forwards := c.destination(forwarding.NoAnswer) != ""
+	if !forwards && !(c.mayDivert() && c.callerWaits()) {
+		return 0
+	}
+	if office := c.office(ctx); forwards || c.user.VoiceMail.Or(office.VoiceMail) {
+		return cmp.Or(office.RingTime, store.DefaultRingTime)
+	}
+	return 0
+}
+
+// divert sends a call that no phone has answered to the user's forwarding or mailbox. If it reports true, the new call reports the outcome.
+func (c callee) divert(e store.Ending, registered bool) (diverted bool) {
+	when, applies := conditionOf(e.Cause, registered)
+	if !applies || !c.mayDivert() || call.IsClosed(c.in.Over) {
+		return false
+	}
+	ctx, cancel := c.dialer.node.StoreContext(context.Background())
+	defer cancel()
+	if _, forwarded := c.forward(ctx, when); forwarded {
+		return true
+	}
+	if !c.callerWaits() || !c.user.VoiceMail.Or(c.office(ctx).VoiceMail) {
+		return false
+	}
+	_, err := c.dialer.Invite(ctx, c.next(dialplan.Feature(store.FeatureLeaveMessage, c.user.Username), when))
+	if err != nil {
+		c.dialer.node.Logger.Warn("call to a mailbox refused", "user", c.user.Username, "reason", err)
+	}
+	return err == nil
+}
+
+func conditionOf(cause store.ReleaseCause, registered bool) (_ forwarding.Condition, applies bool) {
+	switch {
+	case !registered, cause == store.CauseError, cause == store.CauseNoNumber, cause == store.CauseNodeFailure:
+		return forwarding.Unregistered, true
+	case cause == store.CauseBusy, cause == store.CauseDeclined:
+		return forwarding.Busy, true
+	}
+	return forwarding.NoAnswer, cause == store.CauseNoAnswer
+}
+
+// forward makes the call to the destination for a condition, if there is one.
+func (c callee) forward(ctx context.Context, when forwarding.Condition) (id store.CallID, forwarded bool) {
+	to := c.destination(when)
+	if to == "" {
+		return "", false
+	}
+	next := c.next(dialplan.Any(to), when)
+	target, err := c.dialer.Check(ctx, next)
+	if err = cmp.Or(err, next.checkPath(target)); err == nil && (c.comesFrom(target) || target.IsFeature() && !c.callerWaits()) {
+		return "", false
+	}
+	if err == nil {
+		id, err = c.dialer.Invite(ctx, next)
+	}
+	if err != nil {
+		c.dialer.node.Logger.Warn("forwarding refused", "user", c.user.Username, "condition", when, "to", to, "reason", err)
+	}
+	return id, err == nil
+}
+
+// comesFrom reports whether a target is the colleague who makes or transfers the call. So an assistant still reaches the user whose
+// calls it takes.
+func (c callee) comesFrom(t dialplan.Target) bool {
+	return t.Kind == dialplan.SIPUser &&
+		(t.Name == c.in.Caller.User || slices.Contains(c.in.Caller.Headers, referredBy(c.dialer.config.Directory.AddressOf(t.Name))))
+}
+
+func (c callee) next(to dialplan.Destination, when forwarding.Condition) Invitation {
+	const mark = ", forwarded by "
+	originator, _, _ := strings.Cut(c.in.By, mark) // the text is in the checkpoint, so it must not grow with each forwarding
+	next := c.in.redirectedBy(c.user, to, reasons[when])
+	next.By = fmt.Sprintf("%s%s%s (%s)", originator, mark, c.user.Username, when)
+	return next
+}
+
+// explain describes the settings that apply to a colleague's call.
+func (c callee) explain(ctx context.Context) (notes []string) {
+	if c.settings() == nil {
+		return nil
+	}
+	if to := c.destination(forwarding.Always); to != "" {
+		return []string{"but all calls are forwarded to " + to}
+	}
+	if c.settings().DoNotDisturb(c.in.Room.CustomerID, c.user) {
+		notes = append(notes, "but do not disturb is on, which counts as busy")
+	}
+	for _, when := range []forwarding.Condition{forwarding.Busy, forwarding.NoAnswer, forwarding.Unregistered} {
+		if to := c.destination(when); to != "" {
+			notes = append(notes, fmt.Sprintf("%s: forwarded to %s", when, to))
+		}
+	}
+	if c.user.VoiceMail.Or(c.office(ctx).VoiceMail) {
+		notes = append(notes, "a call that is neither answered nor forwarded goes to the mailbox")
+	}
+	return notes
+}

@@ -1,0 +1,85 @@
+package speeddial
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// MaxEntries is the limit of a user's own speed dials.
+	MaxEntries = 100
+	// redialTime is how long the last destination is remembered.
+	redialTime = 30 * 24 * time.Hour
+)
+
+// Lists is a view of the destinations of all users. Any goroutine may use it.
+type Lists struct {
+	entries officestate.Table[string] // by their digits
+	last    officestate.Table[string]
+}
+
+// New returns the lists in a node's office state.
+func New(state *officestate.State) *Lists {
+	return &Lists{
+		entries: officestate.NewTable[string](state, "speed-dial", officestate.Durable),
+		last:    officestate.NewTable[string](state, "last-dialled", officestate.Cluster), // a call must not wait for the disk
+	}
+}
+
+// Get returns the destination of one of a user's speed dials, or "".
+func (l *Lists) Get(customer store.CustomerID, user store.SIPUser, digits string) string {
+	to, _ := l.entries.Get(officestate.UserKey(customer, user, digits))
+	return to
+}
+
+// All returns a user's destinations by their digits.
+func (l *Lists) All(customer store.CustomerID, user store.SIPUser) map[string]string {
+	all := map[string]string{}
+	for _, e := range l.entries.List(customer, user.Key()) {
+		all[e.ID] = e.Value
+	}
+	return all
+}
+
+// Edit sets the given speed dials, and removes those whose destination is empty. If one is invalid, none changes.
+func (l *Lists) Edit(customer store.CustomerID, user store.SIPUser, changes map[string]string) error {
+	result, order := l.All(customer, user), slices.Sorted(maps.Keys(changes))
+	for _, digits := range order {
+		if result[digits] = changes[digits]; changes[digits] == "" {
+			delete(result, digits)
+		} else if err := store.ValidateSpeedDial(digits, changes[digits]); err != nil {
+			return err
+		}
+	}
+	if len(result) > MaxEntries {
+		return fmt.Errorf("%w speed dials: a user has at most %d; put shared ones into the office's list", store.ErrInvalid, MaxEntries)
+	}
+	for _, digits := range order {
+		var err error
+		if key := officestate.UserKey(customer, user, digits); changes[digits] == "" {
+			err = l.entries.Delete(key)
+		} else {
+			err = l.entries.Put(key, changes[digits], time.Time{})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Last returns the destination that a user has dialled last, or "".
+func (l *Lists) Last(customer store.CustomerID, user store.SIPUser) string {
+	to, _ := l.last.Get(officestate.UserKey(customer, user, ""))
+	return to
+}
+
+// SetLast remembers the destination that a user has dialled.
+func (l *Lists) SetLast(customer store.CustomerID, user store.SIPUser, to string, now time.Time) error {
+	return l.last.Put(officestate.UserKey(customer, user, ""), to, now.Add(redialTime))
+}

@@ -1,0 +1,272 @@
+package callflow
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/app/forwardcodes"
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	rules "github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// registerUserSettings gives a node forwarding, speed dials, and a mailbox that can be told from a phone.
+func (n *testNode) registerUserSettings() error {
+	e := n.engine
+	state, err := officestate.Open(officestate.Config{Clock: e.Node.Clock, Logger: e.Node.Logger})
+	e.Dialer.Forwarding, e.Dialer.SpeedDials = rules.New(state), speeddial.New(state)
+	e.Register(store.ApplicationForwarding, forwardcodes.New(e.Dialer.Forwarding, e.Dialer, e.Directory))
+	e.Register(store.ApplicationVoiceMail, tracingMailbox{})
+	return err
+}
+
+// tracingMailbox answers, and traces whose mailbox is wanted and why.
+type tracingMailbox struct{ call.NopPart }
+
+func (m tracingMailbox) Accept(_ context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
+	c.Step("mailbox", call.OK, "mailbox of "+c.Number.Feature.Argument+", "+c.Party.Diversions[0].Reason)
+	return call.Acceptance{App: m}, nil
+}
+
+func (tracingMailbox) Restore(*call.Call, *call.Checkpoint) (call.App, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (tracingMailbox) Start() {}
+
+func (o *office) user(name string) store.SIPUser {
+	u, err := o.store.SIPUser(o.ctx, "test", name)
+	o.must(err)
+	return u
+}
+
+func (o *office) settings() *rules.Settings { return o.nodes["b"].engine.Dialer.Forwarding }
+
+func (o *office) forwards(name string, when rules.Condition, to string) {
+	o.must(o.settings().Forward(o.room.CustomerID, o.user(name), when, to))
+}
+
+func (o *office) editOffice(edit func(*store.Office)) {
+	_, err := o.store.EditOffice(o.ctx, o.room.CustomerID, func(s *store.Office) error { edit(s); return nil })
+	o.must(err)
+}
+
+// arrives expects the next call at a station, and ends it.
+func (o *office) arrives(calls <-chan arrival, station, shown, reason string) {
+	o.Helper()
+	a := o.next(calls)
+	if diversions := strings.Join(a.header("Diversion"), ","); a.at != station || a.shown != shown || !strings.Contains(diversions, reason) {
+		o.Errorf("%s rang, and saw %q with %q; want %s, %q and %q", a.at, a.shown, diversions, station, shown, reason)
+	}
+	o.eventually("all legs are answered", func() bool {
+		return o.nodes["b"].engine.Node.Calls.Find(func(c *call.Call) bool { return c.Live() == nil || c.Live().AnsweredAt.IsZero() }) == nil
+	})
+	o.must(a.dialog.Hangup(o.ctx, signaling.Reason{}))
+	o.nothingLeft()
+}
+
+// unavailable makes dan a user who takes no calls, in the ways that the test names.
+var unavailable = map[string]struct {
+	prepare func(t *testing.T, o *office)
+	when    rules.Condition
+	reason  string
+	status  int // without forwarding and mailbox; 0 if the phone would ring on
+}{
+	"busy":     {func(t *testing.T, o *office) { o.addDan(t).refusal.Store(486) }, rules.Busy, "user-busy", 486},
+	"declines": {func(t *testing.T, o *office) { o.addDan(t).refusal.Store(603) }, rules.Busy, "user-busy", 603},
+	"do not disturb": {func(t *testing.T, o *office) {
+		o.addDan(t)
+		o.must(o.settings().SetDoNotDisturb(o.room.CustomerID, o.user("dan"), true))
+	}, rules.Busy, "user-busy", 486},
+	"no answer": {func(_ *testing.T, o *office) { o.deskPhone("dan", "") }, rules.NoAnswer, "no-answer", 0},
+	"unregistered": {func(_ *testing.T, o *office) {
+		dan := o.user("cat")
+		dan.Username = "dan"
+		o.must(o.store.PutSIPUser(o.ctx, dan))
+	}, rules.Unregistered, "unavailable", 480},
+}
+
+func (o *office) addDan(t *testing.T) *station {
+	return o.station(t, "dan", o.calls).register(store.SIPUser{AccountID: o.room.AccountID})
+}
+
+// A call goes to the forwarding of its own condition, or else to the mailbox if that is on, or else fails.
+func TestUnansweredCalls(t *testing.T) {
+	t.Parallel()
+	for name, c := range unavailable {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := newOffice(t)
+			c.prepare(t, o)
+			o.editOffice(func(s *store.Office) { s.RingTime = time.Second })
+			for _, other := range []rules.Condition{rules.Busy, rules.NoAnswer, rules.Unregistered} {
+				if other != c.when {
+					o.forwards("dan", other, "cat")
+				}
+			}
+			if c.status != 0 {
+				if _, status := o.bob.dials(o.ctx, "dan"); status != c.status {
+					t.Errorf("without a mailbox: %d", status)
+				}
+			}
+			o.editOffice(func(s *store.Office) { s.VoiceMail = true })
+			dialog, status := o.bob.dials(o.ctx, "dan")
+			if status != 200 {
+				t.Fatalf("with a mailbox: %d", status)
+			}
+			o.must(dialog.Hangup(o.ctx, signaling.Reason{}))
+			o.eventually("the mailbox has answered", func() bool { return o.traced("mailbox of dan, " + c.reason) })
+			o.nothingLeft()
+
+			o.forwards("dan", c.when, "cat")
+			o.bob.dials(o.ctx, "dan")
+			o.arrives(o.calls, "cat", "Bob bob via dan", "reason="+c.reason)
+		})
+	}
+}
+
+func TestForwardingOfAllCalls(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const viaNumber = " via +" + bobsNumber
+	o.forwards("bob", rules.Always, personNumber)
+	before := o.account(o.room.AccountID).Balance
+	o.eveCalls(bobsNumber)
+	o.arrives(o.calls, "carrier", "Eve "+evesNumber[1:]+" via "+bobsNumber+" via "+bobsNumber, "reason=unconditional")
+	o.eventually("the forwarder has paid", func() bool { return o.account(o.room.AccountID).Balance == before-money.MustParse("0.05") })
+
+	t.Log("a forwarding that is refused counts as not set")
+	o.setState("at its limit")
+	o.eveCalls(bobsNumber)
+	o.arrives(o.atBob, "bob", "Eve "+evesNumber+viaNumber, "")
+	o.setState("fine")
+	o.forwards("cat", rules.Always, personNumber) // without the right to call out
+	o.bob.dials(o.ctx, "cat")
+	o.arrives(o.calls, "cat", "Bob bob", "")
+
+	t.Log("a loop ends at the last user before it closes")
+	o.forwards("bob", rules.Always, "cat")
+	for _, back := range []string{"bob", "+" + bobsNumber} {
+		o.forwards("cat", rules.Always, back)
+		o.eveCalls(bobsNumber)
+		o.arrives(o.calls, "cat", "Eve "+evesNumber+" via bob"+viaNumber, "")
+	}
+
+	t.Log("the colleague who takes the calls gets through")
+	o.cat.dials(o.ctx, "bob")
+	o.arrives(o.atBob, "bob", "cat", "")
+}
+
+func TestWhereForwardingApplies(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.editOffice(func(s *store.Office) { s.VoiceMail = true })
+	o.forwards("bob", rules.Always, "cat")
+	// outcome calls bob, and returns the station that answers, or the cause of the failure.
+	outcome := func(in Invitation) string {
+		failed := make(chan store.Ending, 1)
+		in.To, in.Told = dialplan.User("bob"), func(e store.Ending) { failed <- e }
+		_, err := o.nodes["b"].engine.Dialer.Invite(o.ctx, in)
+		o.must(err)
+		var a arrival
+		select {
+		case a = <-o.calls:
+		case a = <-o.atBob:
+		case e := <-failed:
+			return string(e.Cause)
+		case <-o.ctx.Done():
+			return "nothing"
+		}
+		o.eventually("the call is answered", func() bool {
+			return o.nodes["b"].engine.Node.Calls.Find(func(c *call.Call) bool { return c.Live() == nil || c.Live().AnsweredAt.IsZero() }) == nil
+		})
+		o.must(a.dialog.Hangup(o.ctx, signaling.Reason{}))
+		o.nothingLeft()
+		return a.at
+	}
+	for _, doNotDisturb := range []bool{false, true} {
+		o.must(o.settings().SetDoNotDisturb(o.room.CustomerID, o.user("bob"), doNotDisturb))
+		member := map[bool]string{false: "bob", true: "busy"}[doNotDisturb]
+		for name, c := range map[string]struct {
+			in   Invitation
+			want string
+		}{
+			"a dial-out":       {Invitation{Room: o.room}, "cat"},
+			"one of several":   {Invitation{Room: o.room, Parallel: true}, member},
+			"a group's member": {Invitation{Room: o.room, Delivery: outbound.DeliverToMember}, member},
+			"a ring-back":      {Invitation{Room: o.room, Delivery: outbound.DeliverBack}, "bob"},
+		} {
+			if got := outcome(c.in); got != c.want {
+				t.Errorf("%s, do not disturb %v: %s, want %s", name, doNotDisturb, got, c.want)
+			}
+		}
+	}
+	o.forwards("bob", rules.Always, "*99bob")
+	bridge := outbound.TwoPartyRoom(o.account(o.room.AccountID), "click", "here")
+	bridge.Calls = []string{personNumber[1:]}
+	for name, in := range map[string]Invitation{"a room": {Room: o.room}, "a click to call": {Room: bridge, Role: store.RoleModerator}} {
+		if got := outcome(in); got != "busy" {
+			t.Errorf("%s must not reach a mailbox: %s", name, got)
+		}
+	}
+}
+
+func TestForwardingCodes(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	customer := o.room.CustomerID
+	dial := func(phone *station, code, step string) {
+		t.Helper()
+		dialog, status := phone.dials(o.ctx, code)
+		if status != 200 {
+			t.Fatalf("%s: %d", code, status)
+		}
+		o.must(dialog.Hangup(o.ctx, signaling.Reason{}))
+		o.eventually(code+" has traced "+step, func() bool { return o.traced(step) })
+		o.nothingLeft()
+	}
+	dial(o.bob, "*72"+personNumber, "always to "+personNumber)
+	dial(o.bob, "*90cat", "busy to cat")
+	dial(o.bob, "*73", "always off")
+	dial(o.bob, "*78", "do not disturb on")
+	dial(o.cat, "*92"+personNumber, "may not call outside numbers")
+	dial(o.cat, "*92cat", "to itself")
+	s, bob := o.settings(), o.user("bob")
+	if always := s.Rule(customer, bob, rules.Always); always != (rules.Rule{To: personNumber}) || !s.DoNotDisturb(customer, bob) ||
+		s.Destination(customer, bob, rules.Busy) != "cat" || s.Destination(customer, o.user("cat"), rules.NoAnswer) != "" {
+		t.Errorf("the settings are not those that were dialled; always: %+v", always)
+	}
+	target, err := o.nodes["b"].engine.Dialer.Explain(o.ctx, outbound.Question{Dialled: "bob", User: "cat"})
+	if want := "do not disturb is on, which counts as busy; busy: forwarded to cat"; err != nil || !strings.HasSuffix(target.String(), want) {
+		t.Errorf("the explanation: %s, %v", target, err)
+	}
+}
+
+func TestSpeedDialRedialAndCallingBack(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	if _, status := o.bob.dials(o.ctx, "*66"); status != 404 {
+		t.Errorf("a redial before any call: %d", status)
+	}
+	o.must(o.nodes["b"].engine.Dialer.SpeedDials.Edit(o.room.CustomerID, o.user("bob"), map[string]string{"1": "cat"}))
+	o.bob.dials(o.ctx, "*01")
+	o.arrives(o.calls, "cat", "Bob bob", "")
+	o.cat.dials(o.ctx, "bob") // as it was shown
+	o.arrives(o.atBob, "bob", "cat", "")
+	if _, status := o.cat.dials(o.ctx, "*01"); status != 404 {
+		t.Errorf("another user's speed dial: %d", status)
+	}
+	dialog, _ := o.bob.dials(o.ctx, "*79") // a feature is not redialled
+	o.must(dialog.Hangup(o.ctx, signaling.Reason{}))
+	o.bob.dials(o.ctx, "*66")
+	o.arrives(o.calls, "cat", "Bob bob", "")
+}
