@@ -72,6 +72,8 @@ func bodies(d tenantData) map[string]string {
 		"edit-number":           `{"language":"de"}`,
 		"edit-call-rule":        `{"position":7}`,
 		"edit-sip-user":         `{"password":"longer than that"}`,
+		"edit-forwarding":       `{"doNotDisturb":true}`,
+		"edit-speed-dials":      `{"speedDials":{"1":"102"}}`,
 		"edit-office":           `{"ringSeconds":15}`,
 		"edit-token":            `{"name":"renamed"}`,
 		"add-account":           fmt.Sprintf(`{"customerId":%q,"name":"another","tariffId":"conferencing"}`, d.customer.ID),

@@ -41,3 +41,46 @@ func TestConsoleEditsSIPUsers(t *testing.T) {
 		}
 	}
 }
+
+// A customer sets up its office in the portal.
+func TestConsoleSetsUpAnOffice(t *testing.T) {
+	testenv.Long(t)
+	f := newFixture(t, false)
+	mux := http.NewServeMux()
+	mux.Handle("/api/", f.server.Config.Handler)
+	mux.Handle(console.Prefix, console.Handler())
+	f.server.Config.Handler = mux
+	f.exchanges([]exchange{{"operator", "PUT /sip-users/bob", `{` + loginOfOne + `}`, 200, ""}})
+	b := browser.Start(t)
+	open := func(token, page string) {
+		b.Open(f.server.URL + console.Prefix)
+		b.Holds("document.querySelector('main h1')")
+		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[token]))
+		b.Open("about:blank")
+		b.Open(f.server.URL + console.Prefix + "#/" + page)
+	}
+	fill := func(where, button, field, text string) {
+		b.Click(where, button)
+		b.Type("dialog [name="+field+"]", text)
+		b.Click("dialog", "Save")
+		b.Holds("!document.querySelector('dialog')")
+	}
+	open("customer", "users")
+	fill("tbody", "Edit", "extension", "102")
+	b.Shows("102")
+	fill("tbody", "Forwarding", "busy", "4989123456")
+	fill("tbody", "Speed dials", "speedDials", "7 = 103")
+	b.Click("main", "Office settings")
+	b.Shows("Office settings of one")
+	fill("main", "Speed dials", "speedDials", "1 = carol")
+	b.Shows("carol")
+	fill("main", "Change", "code", "*60")
+	b.Shows("*60 and a digit")
+	open("operator", "customers")
+	b.Click("tbody", "Office settings")
+	b.Shows("*60 and a digit")
+	f.exchanges([]exchange{
+		{"reader", "GET /sip-users/bob/forwarding", "", 200, `"busy":"+4989123456"`},
+		{"reader", "GET /sip-users/bob/speed-dials", "", 200, `{"7":"103"}`},
+	})
+}

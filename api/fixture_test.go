@@ -285,6 +285,9 @@ func (inviting) Invite(_ context.Context, in callflow.Invitation) (store.CallID,
 }
 
 func (inviting) Explain(_ context.Context, q outbound.Question) (dialplan.Target, error) {
+	if q.Dialled == "112" {
+		return dialplan.Target{}, dialplan.ErrEmergency
+	}
 	return dialplan.Target{Kind: dialplan.Carrier, Name: q.Dialled}, nil
 }
 

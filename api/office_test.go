@@ -1,13 +1,17 @@
 package api
 
 import (
+	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/speeddial"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -147,4 +151,32 @@ func TestOfficeWaitsForTheUpgrade(t *testing.T) {
 		{"operator", "PATCH /customers/one/office", `{"voiceMail":true}`, 409, "until the upgrade has finished"},
 		{"operator", "GET /customers/one/office", "", 200, ""},
 	})
+}
+
+func TestForwardingAndSpeedDials(t *testing.T) {
+	f := newFixture(t, false)
+	f.delivering()
+	const forward, dials = "PATCH /sip-users/ann/forwarding", "PATCH /sip-users/ann/speed-dials"
+	tooMany := map[string]string{}
+	for i := range speeddial.MaxEntries {
+		tooMany[fmt.Sprint(100+i)] = "bob"
+	}
+	body, err := json.Marshal(v1.SpeedDials{SpeedDials: tooMany})
+	f.must(err)
+	f.exchanges([]exchange{
+		{"operator", "PUT /sip-users/ann", `{` + loginOfOne + `}`, 200, ""},
+		{"customer", forward, `{"busy":" 4989123456 ","doNotDisturb":true}`, 200, `"always":"","busy":"+4989123456"`},
+		{"customer", forward, `{"always":"4989123456","noAnswer":"112"}`, 422, `ann cannot forward calls to \"112\": emergency`},
+		{"reader", "GET /sip-users/ann/forwarding", "", 200, `{"always":"","busy":"+4989123456","noAnswer":"","unregistered":"","doNotDisturb":true}`},
+		{"customer", forward, `{"busy":""}`, 200, `"busy":"","noAnswer":"","unregistered":"","doNotDisturb":true`},
+		{"customer", dials, `{"speedDials":{"1":"102","2":"bob"}}`, 200, `{"1":"102","2":"bob"}`},
+		{"customer", dials, `{"speedDials":{"1":"","x":"bob"}}`, 422, "one to three digits"},
+		{"customer", dials, string(body), 422, "at most 100"},
+		{"customer", dials, `{"speedDials":{"2":""}}`, 200, `{"1":"102"}`},
+		{"other", "GET /sip-users/ann/forwarding", "", 404, `SIP user \"ann\": not found`},
+		{"other", "GET /sip-users/ann/speed-dials", "", 404, `SIP user \"ann\": not found`},
+		{"other", forward, `{"doNotDisturb":false}`, 404, `SIP user \"ann\": not found`},
+		{"other", dials, `{"speedDials":{"1":""}}`, 404, `SIP user \"ann\": not found`},
+	})
+	f.wants(f.changes("edit-forwarding"), "busy +4989123456>, busy >+4989123456, doNotDisturb false>true")
 }

@@ -25,6 +25,8 @@ type order struct {
 	object    store.Object
 	owner     store.CustomerID // of the object; empty: nobody, or not known
 	entered   bool             // by the store, unless it found that nothing has changed
+	// was and is are the fields before and after a change that the store does not see, or nil.
+	was, is map[string]string
 }
 
 type orderKey struct{}
@@ -67,6 +69,13 @@ func about(ctx context.Context, object store.Object, owner store.CustomerID) {
 	}
 }
 
+// changedOutsideStore gives the audit trail the views of an object before and after a change, in place of the request's body.
+func changedOutsideStore(ctx context.Context, before, after any) {
+	if o, ok := ctx.Value(orderKey{}).(*order); ok {
+		o.was, o.is = fieldsOf(before), fieldsOf(after)
+	}
+}
+
 // unentered leaves a request out of the audit trail, unless it is refused.
 func unentered(ctx context.Context) {
 	if o, ok := ctx.Value(orderKey{}).(*order); ok {
@@ -93,7 +102,10 @@ func carryOut[I, O any](ctx context.Context, s *server, e endpoint, in *I, handl
 		return out, err
 	}
 	t := s.entry(o, auth.CallerOf(ctx))
-	t.Fields = differences(nil, asked(e, o, in))
+	if o.is == nil {
+		o.is = asked(e, o, in)
+	}
+	t.Fields = differences(o.was, o.is)
 	s.keep(ctx, t)
 	return out, nil
 }

@@ -113,7 +113,7 @@ type Way struct {
 
 // Destination is the dial plan's answer for a call.
 type Destination struct {
-	Kind        string   `json:"kind,omitempty" enum:"service,user,own-number,room,sip-host,carrier" doc:"Absent if the dial plan has no target"`
+	Kind        string   `json:"kind,omitempty" enum:"service,user,group,own-number,room,sip-host,carrier" doc:"Absent if the dial plan has no target"`
 	Target      string   `json:"target,omitempty" doc:"The number, user or room that is called"`
 	Allowed     bool     `json:"allowed"`
 	Explanation string   `json:"explanation" doc:"Where the call goes, or why it is refused"`

@@ -43,3 +43,26 @@ type SIPUserOffice struct {
 	VoiceMail   *string `json:"voiceMail,omitempty" enum:",default,on,off" doc:"Unanswered calls go to the mailbox. default or empty: as the customer's"`
 	Email       *string `json:"email,omitempty" maxLength:"320" doc:"Address of the person who uses the phone; empty removes it"`
 }
+
+// CallForwarding is a SIP user's forwarding and do not disturb. An empty destination means that its forwarding is off.
+type CallForwarding struct {
+	Always       string `json:"always" doc:"Destination of all calls"`
+	Busy         string `json:"busy" doc:"Destination when the user is busy, declines the call, or has do not disturb on"`
+	NoAnswer     string `json:"noAnswer" doc:"Destination after the office's ring time"`
+	Unregistered string `json:"unregistered" doc:"Destination when no phone is registered or can be reached"`
+	DoNotDisturb bool   `json:"doNotDisturb"`
+}
+
+// CallForwardingEdit changes what is given and leaves the rest. A destination is a number, an extension, a user or a group.
+type CallForwardingEdit struct {
+	Always       *string `json:"always,omitempty" maxLength:"128" doc:"Empty: off" example:"+49 171 1234567"`
+	Busy         *string `json:"busy,omitempty" maxLength:"128" doc:"Empty: off" example:"102"`
+	NoAnswer     *string `json:"noAnswer,omitempty" maxLength:"128" doc:"Empty: off"`
+	Unregistered *string `json:"unregistered,omitempty" maxLength:"128" doc:"Empty: off"`
+	DoNotDisturb *bool   `json:"doNotDisturb,omitempty"`
+}
+
+// SpeedDials are a SIP user's own speed dials.
+type SpeedDials struct {
+	SpeedDials map[string]string `json:"speedDials" maxProperties:"200" doc:"Destinations by their digits. In a request, empty removes one"`
+}

@@ -21,6 +21,7 @@ export const pages = [
   { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: customer, module: () => import('./views/webhooks.js') },
   { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
   { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
+  { name: 'office', title: 'Office settings', roles: all, module: () => import('./views/office.js') },
   { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
   { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },
 ];

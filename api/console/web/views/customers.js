@@ -8,6 +8,7 @@ import { field, choice, tick } from '../forms.js';
 import { dialog, ask, toast } from '../dialogs.js';
 import { day, money, telephone } from '../words.js';
 import { callingColumns, callingFields, callingSettings, userPath } from './users.js';
+import { forwardingButtons } from './forwarding.js';
 
 export const every = 0;
 
@@ -22,7 +23,7 @@ const kinds = {
   customers: {
     title: 'Customers', one: 'customer', columns: [['Name', c => c.name], ['Since', c => day(c.createdAt)]],
     fields: c => [field('Name', 'name', c?.name, { required: true, maxlength: 255 })],
-    add: given => post('/customers', given), restored: true,
+    add: given => post('/customers', given), more: c => link(path('office', c.id), 'Office settings', { class: 'button' }), restored: true,
   },
   accounts: {
     title: 'Accounts', one: 'account', needs: ['customers', 'tariffs'],
@@ -45,7 +46,7 @@ const kinds = {
     columns: [['Name', u => u.username], ['Account', u => u.accountName], ...callingColumns],
     fields: (u, { accounts }) => [!u && field('Name', 'username', '', { required: true }), named('Account', 'account', u?.accountId, accounts),
       field('Password', 'password', '', { type: 'password', autocomplete: 'new-password', minlength: 8, required: !u, says: u && 'Empty: unchanged.' }), ...callingFields(u)],
-    add: ({ username, ...given }) => put(path('sip-users', username), given),
+    add: ({ username, ...given }) => put(path('sip-users', username), given), more: forwardingButtons,
   },
   tariffs: {
     title: 'Tariffs', one: 'tariff', columns: [['Name', t => t.name], ['Currency', t => t.currency], ['Waiting guests', t => t.waiting === 'free' ? 'pay nothing' : 'pay']],

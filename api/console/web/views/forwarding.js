@@ -1,0 +1,62 @@
+// The dialogs for a SIP user's call forwarding and speed dials.
+
+import { edit, get, path } from '../api.js';
+import { button, h } from '../dom.js';
+import { changed, field, lines, tick } from '../forms.js';
+import { dialog, toast } from '../dialogs.js';
+
+/** @typedef {Record<string, string>} SpeedDials destinations by their digits */
+
+const conditions = [
+  ['always', 'All calls'], ['busy', 'When busy or declined'], ['noAnswer', 'When not answered'], ['unregistered', 'When no phone is online'],
+];
+
+/** @param {string} username */
+async function changeForwarding(username) {
+  const address = path('sip-users', username, 'forwarding'), old = await get(address);
+  const fields = [
+    h('p', null, 'Enter a number, an extension or a user. An empty field turns its forwarding off. The user’s account pays.'),
+    conditions.map(([name, label]) => field(label, name, old[name], { maxlength: 128 })),
+    tick('Do not disturb', 'doNotDisturb', old.doNotDisturb, { says: 'The phones do not ring, and the user counts as busy.' }),
+  ];
+  // Only the changes are sent, because the user may dial a code while the dialog is open.
+  const save = (/** @type {FormData} */ form) => edit(address, changed(old, {
+    ...Object.fromEntries(conditions.map(([name]) => [name, form.get(name)])), doNotDisturb: form.has('doNotDisturb'),
+  }) ?? {});
+  if (await dialog(`Forwarding of ${username}`, fields, 'Save', false, save)) toast('Saved.');
+}
+
+/**
+ * speedDialChanges returns the request that turns a list into the one that a text describes.
+ * @param {SpeedDials} old
+ * @param {string} text a line for each speed dial
+ */
+function speedDialChanges(old, text) {
+  const wanted = Object.fromEntries(Object.keys(old).map(digits => [digits, '']));
+  for (const line of text.split('\n').map(one => one.trim()).filter(Boolean)) {
+    const [, digits, destination] = line.match(/^(\d+)\s*=\s*(.+)$/) ?? [];
+    if (!digits) throw new Error(`Write “${line}” like 1 = +49 89 123450.`);
+    wanted[digits] = destination;
+  }
+  return changed(old, wanted) ?? {};
+}
+
+/**
+ * changeSpeedDials edits the field speedDials of a user's or an office's resource.
+ * @param {string} title
+ * @param {string} address in the API
+ */
+export async function changeSpeedDials(title, address) {
+  /** @type {SpeedDials} */
+  const old = (await get(address)).speedDials;
+  const text = Object.entries(old).map(([digits, destination]) => `${digits} = ${destination}`).join('\n');
+  const input = lines('Speed dials', 'speedDials', text, { rows: 10, says: 'One in each line, such as 1 = +49 89 123450, or 2 = 102.' });
+  const save = (/** @type {FormData} */ form) => edit(address, { speedDials: speedDialChanges(old, String(form.get('speedDials'))) });
+  if (await dialog(title, input, 'Save', false, save)) toast('Saved.');
+}
+
+/** @param {{username: string}} user */
+export const forwardingButtons = ({ username }) => [
+  button('Forwarding', () => changeForwarding(username)),
+  button('Speed dials', () => changeSpeedDials(`Speed dials of ${username}`, path('sip-users', username, 'speed-dials'))),
+];

@@ -1,0 +1,104 @@
+// A customer's office settings, feature codes and shared speed dials. An operator's address is #/office/CUSTOMER.
+
+import { edit, get, me, path } from '../api.js';
+import { button, table } from '../dom.js';
+import { facts, head, panel } from '../parts.js';
+import { choice, field, tick } from '../forms.js';
+import { dialog, toast } from '../dialogs.js';
+import { count } from '../words.js';
+import { changeSpeedDials } from './forwarding.js';
+
+/**
+ * @typedef {object} Code
+ * @property {string} feature
+ * @property {string} label
+ * @property {string} code empty if the feature is off
+ * @property {string} default
+ * @property {boolean} custom
+ * @property {'none' | 'slot' | 'required' | 'optional'} argument
+ */
+
+/**
+ * @typedef {object} Office
+ * @property {string} customerId
+ * @property {string} customerName
+ * @property {boolean} voiceMail
+ * @property {number} ringSeconds
+ * @property {number} parkSeconds
+ * @property {Code[]} codes
+ * @property {Record<string, string>} speedDials
+ */
+
+export const every = 0;
+
+/** @param {string} customer */
+const address = customer => path('customers', customer, 'office');
+
+/**
+ * @param {string} [customer]
+ * @returns {Promise<Office>}
+ */
+export function load(customer = me.customerId) {
+  if (!customer) throw new Error('Choose a customer under Customers.');
+  return get(address(customer));
+}
+
+/** @param {Office} office */
+async function changeSettings(office) {
+  const fields = [
+    tick('Unanswered calls go to voice mail', 'voiceMail', office.voiceMail, { says: 'A SIP user’s own setting takes precedence.' }),
+    field('Ring time in seconds', 'ringSeconds', office.ringSeconds,
+      { type: 'number', min: 1, max: 45, says: 'Then a call is forwarded, or goes to voice mail.' }),
+    field('Park time in seconds', 'parkSeconds', office.parkSeconds, { type: 'number', min: 1, max: 3600, says: 'Then a parked call rings back.' }),
+  ];
+  const save = (/** @type {FormData} */ form) => edit(address(office.customerId), {
+    voiceMail: form.has('voiceMail'), ringSeconds: Number(form.get('ringSeconds')), parkSeconds: Number(form.get('parkSeconds')),
+  });
+  if (await dialog('Office settings', fields, 'Save', false, save)) toast('Saved.');
+}
+
+/**
+ * @param {Office} office
+ * @param {Code} c
+ */
+async function changeCode(office, c) {
+  const kinds = [['default', `the default code, ${c.default}`], ['custom', 'the code below'], ['off', 'no code: it is turned off']];
+  const fields = [
+    choice('Phones dial', 'kind', !c.custom ? 'default' : c.code ? 'custom' : 'off', kinds),
+    field('Code', 'code', c.custom ? c.code : '', {
+      pattern: '[0-9*#]{1,5}', says: 'Up to five of the keys 0 to 9, * and #.',
+      oninput: (/** @type {{target: {form: HTMLFormElement}}} */ { target }) => { target.form.kind.value = 'custom'; return false; },
+    }),
+  ];
+  const save = (/** @type {FormData} */ form) => {
+    const code = form.get('kind') === 'custom' ? form.get('code') : form.get('kind');
+    if (!code) throw new Error('Enter a code.');
+    return edit(address(office.customerId), { codes: { [c.feature]: code } });
+  };
+  if (await dialog(c.label, fields, 'Save', false, save)) toast('Saved.');
+}
+
+const hints = { none: '', slot: ' and a digit from 1 to 9', required: ' and a number', optional: ', with or without a number' };
+
+/** @param {Office} office */
+export function draw(office) {
+  const edits = me.role !== 'readonly';
+  const shared = () => changeSpeedDials('Shared speed dials', address(office.customerId));
+  return [
+    head(`Office settings of ${office.customerName}`, edits && button('Speed dials', shared), edits && button('Edit', () => changeSettings(office))),
+    panel('Calls', facts([
+      ['Voice mail', office.voiceMail ? 'on' : 'off'],
+      ['Ring time', count(office.ringSeconds, 'second')],
+      ['Park time', count(office.parkSeconds, 'second')],
+    ])),
+    panel('Shared speed dials', table('', [
+      ['Digits', (/** @type {string[]} */ entry) => entry[0]],
+      ['Destination', (/** @type {string[]} */ entry) => entry[1]],
+    ], Object.entries(office.speedDials), 'There are none.')),
+    panel('Feature codes', table('', [
+      ['Feature', (/** @type {Code} */ c) => c.label],
+      ['Code', (/** @type {Code} */ c) => c.code ? c.code + hints[c.argument] : 'off'],
+      ...edits ? [['', (/** @type {Code} */ c) => button('Change', () => changeCode(office, c))]] : [],
+    ], office.codes, '')),
+  ];
+}

@@ -1,0 +1,147 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// userSettings has the handlers of a SIP user's forwarding and speed dials. They work without the database.
+type userSettings struct {
+	forwarding   *forwarding.Settings
+	speedDials   *speeddial.Lists
+	inviter      Inviter
+	replica      Copy
+	realm        string
+	checkEnabled func() error
+}
+
+func (s *server) userSettings() {
+	h := userSettings{
+		forwarding: forwarding.New(s.OfficeState), speedDials: speeddial.New(s.OfficeState), inviter: s.Inviter, replica: s.Copy, realm: s.Realm,
+		checkEnabled: s.checkOffice,
+	}
+	reading, writing := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
+	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/forwarding", id: "get-forwarding", tag: "Office",
+		summary: "Show a SIP user's forwarding and do not disturb", access: auth.Reader, asks: true, errors: reading}, h.getForwarding)
+	register(s, endpoint{method: http.MethodPatch, path: "/sip-users/{username}/forwarding", id: "edit-forwarding", tag: "Office",
+		summary: "Change a SIP user's forwarding and do not disturb", doc: "A destination that the user could not dial is refused.",
+		access: auth.Manager, asks: true, errors: writing}, h.editForwarding)
+	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/speed-dials", id: "get-speed-dials", tag: "Office",
+		summary: "Show a SIP user's own speed dials", access: auth.Reader, asks: true, errors: reading}, h.getSpeedDials)
+	register(s, endpoint{method: http.MethodPatch, path: "/sip-users/{username}/speed-dials", id: "edit-speed-dials", tag: "Office",
+		summary: "Change a SIP user's own speed dials", doc: "Speed dials that are not given stay.",
+		access: auth.Manager, asks: true, errors: writing}, h.editSpeedDials)
+}
+
+// userToEdit finds the user whose settings a request changes.
+func (h userSettings) userToEdit(ctx context.Context, name string) (store.SIPUser, store.CustomerID, error) {
+	u, customer, err := replicatedUser(ctx, h.replica, h.realm, name)
+	if err != nil {
+		return u, "", err
+	}
+	about(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
+	return u, customer, h.checkEnabled()
+}
+
+func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser) v1.CallForwarding {
+	to := func(when forwarding.Condition) string { return h.forwarding.Destination(customer, u, when) }
+	return v1.CallForwarding{
+		Always: to(forwarding.Always), Busy: to(forwarding.Busy), NoAnswer: to(forwarding.NoAnswer), Unregistered: to(forwarding.Unregistered),
+		DoNotDisturb: h.forwarding.DoNotDisturb(customer, u),
+	}
+}
+
+func (h userSettings) getForwarding(ctx context.Context, in *InUser) (*reply[v1.CallForwarding], error) {
+	u, customer, err := replicatedUser(ctx, h.replica, h.realm, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.CallForwarding]{h.forwardingView(customer, u)}, nil
+}
+
+func (h userSettings) editForwarding(ctx context.Context, in *struct {
+	InUser
+	Body v1.CallForwardingEdit
+}) (*reply[v1.CallForwarding], error) {
+	u, customer, err := h.userToEdit(ctx, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	b, before := in.Body, h.forwardingView(customer, u)
+	checked := map[forwarding.Condition]string{}
+	for _, rule := range []struct {
+		when forwarding.Condition
+		to   *string
+	}{{forwarding.Always, b.Always}, {forwarding.Busy, b.Busy}, {forwarding.NoAnswer, b.NoAnswer}, {forwarding.Unregistered, b.Unregistered}} {
+		if rule.to != nil {
+			if checked[rule.when], err = h.checkDestination(ctx, u, strings.TrimSpace(*rule.to)); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for when, to := range checked {
+		if err := h.forwarding.Forward(customer, u, when, to); err != nil {
+			return nil, err
+		}
+	}
+	if b.DoNotDisturb != nil {
+		if err := h.forwarding.SetDoNotDisturb(customer, u, *b.DoNotDisturb); err != nil {
+			return nil, err
+		}
+	}
+	after := h.forwardingView(customer, u)
+	changedOutsideStore(ctx, before, after)
+	return &reply[v1.CallForwarding]{after}, nil
+}
+
+// checkDestination returns a destination in its stored form, unless the user could not dial it.
+func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, to string) (string, error) {
+	if to == "" {
+		return "", nil
+	}
+	if err := store.ValidateDestination("destination", to); err != nil {
+		return "", err
+	}
+	target, err := h.inviter.Explain(ctx, outbound.Question{Dialled: to, User: u.Username, Forwarding: true})
+	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
+		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, err)
+	}
+	return target.Dialable(to), err
+}
+
+func (h userSettings) getSpeedDials(ctx context.Context, in *InUser) (*reply[v1.SpeedDials], error) {
+	u, customer, err := replicatedUser(ctx, h.replica, h.realm, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.SpeedDials]{v1.SpeedDials{SpeedDials: h.speedDials.All(customer, u)}}, nil
+}
+
+func (h userSettings) editSpeedDials(ctx context.Context, in *struct {
+	InUser
+	Body v1.SpeedDials
+}) (*reply[v1.SpeedDials], error) {
+	u, customer, err := h.userToEdit(ctx, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	before, changes := v1.SpeedDials{SpeedDials: h.speedDials.All(customer, u)}, in.Body.SpeedDials
+	for digits, to := range changes {
+		changes[digits] = strings.TrimSpace(to)
+	}
+	if err := h.speedDials.Edit(customer, u, changes); err != nil {
+		return nil, err
+	}
+	after := v1.SpeedDials{SpeedDials: h.speedDials.All(customer, u)}
+	changedOutsideStore(ctx, before, after)
+	return &reply[v1.SpeedDials]{after}, nil
+}
