@@ -63,8 +63,8 @@ func devCommand() *cobra.Command {
 		Use:   "dev",
 		Short: "Run a whole system on this machine, with a demo room",
 		Long: `Runs one node with an embedded database. Its first start creates a demo customer, an account
-with 100.00 USD, the access number 18665552637 and two rooms; later changes are kept. Calls from
-this machine need no password, and the API needs no token.
+with 100.00 USD, the access number 18665552637, two rooms and three SIP users; later changes are
+kept. Calls to the rooms from this machine need no password, and the API needs no token.
 
 The address in --sip is advertised in SIP and SDP. To take calls from other machines, name an
 address that they can reach.`,

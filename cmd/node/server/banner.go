@@ -27,6 +27,9 @@ Conclave is ready.
 
   SIPp      sipp -sn uac -s %[1]s -i 127.0.0.1 -m 1 -d 10000 %[2]s     (a call of ten seconds that hears the prompts)
 
+  Phones Register as alice (101), bob (102) or carol (103), with the password %[4]s, and dial an extension.
+         Unanswered calls to bob and carol go to voice mail: *97. All codes: conclave office show Demo%[7]s
+
   Join   conclave rooms link "Demo room"%[7]s     (prints a link: open it in a browser)
   Invite conclave rooms call "Demo room" "+49 89 1234560"%[7]s     (a test phone joins, and plays music)
 

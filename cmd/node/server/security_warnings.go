@@ -126,11 +126,13 @@ func (n *Node) warnOfExposures(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.config.StorePatience)
 	defer cancel()
-	user, err := n.reader.SIPUser(ctx, n.config.Realm, demoUser)
-	if known, _ := screening.HA1(demoUser, n.config.Realm, demoPassword); err == nil && user.HA1MD5 == known {
-		n.logger.Warn("the database has the demo data of conclave dev: anybody may call as "+demoUser+
-			", whose password is in the manual, as are the codes of the demo rooms",
-			"fix", "run the node with other --data, or a database of its own; "+
-				"or change the password with conclave users set "+demoUser+" --account "+demoAccount)
+	for _, demo := range demoUsers() {
+		user, err := n.reader.SIPUser(ctx, n.config.Realm, demo.Username)
+		if known, _ := screening.HA1(demo.Username, n.config.Realm, demoPassword); err == nil && user.HA1MD5 == known {
+			n.logger.Warn("the database has the demo data of conclave dev: anybody may call as "+demo.Username+
+				", whose password is in the manual, as are the codes of the demo rooms",
+				"fix", "run the node with other --data, or a database of its own; "+
+					"or change the password with conclave users set "+demo.Username+" --account "+demoAccount)
+		}
 	}
 }

@@ -30,6 +30,15 @@ func demoRooms() []store.Room {
 	}
 }
 
+// demoUsers are the SIP users of the demo account. Clients of earlier releases expect 480 for a call to alice, and not a mailbox.
+func demoUsers() []store.SIPUser {
+	return []store.SIPUser{
+		{Username: demoUser, Extension: "101", VoiceMail: store.SwitchOff},
+		{Username: "bob", Extension: "102"},
+		{Username: "carol", Extension: "103"},
+	}
+}
+
 // seed puts the demo data in, in one transaction, at the first start only: what
 // was changed or removed since stays so.
 func seed(ctx context.Context, s store.Store, realm string, now time.Time) error {
@@ -47,7 +56,7 @@ func seed(ctx context.Context, s store.Store, realm string, now time.Time) error
 				return err
 			}
 		}
-		return seedCallers(ctx, tx, realm, account.ID)
+		return seedCallers(ctx, tx, realm, account)
 	})
 	if err != nil {
 		return fmt.Errorf("create the demo data: %w", err)
@@ -132,7 +141,7 @@ func seedRoom(ctx context.Context, tx store.Store, room store.Room, account stor
 }
 
 // seedCallers trusts this machine, and asks everybody else for a password.
-func seedCallers(ctx context.Context, tx store.Store, realm string, account store.AccountID) error {
+func seedCallers(ctx context.Context, tx store.Store, realm string, account store.Account) error {
 	rules := []store.CallRule{
 		{ID: store.NewRuleID(), Position: 10, Source: netip.MustParsePrefix("127.0.0.0/8"), Action: store.RuleTrust},
 		{ID: store.NewRuleID(), Position: 20, Action: store.RuleDigest},
@@ -142,10 +151,15 @@ func seedCallers(ctx context.Context, tx store.Store, realm string, account stor
 			return fmt.Errorf("call-handling rule: %w", err)
 		}
 	}
-	md5, sha256 := screening.HA1(demoUser, realm, demoPassword)
-	if err := tx.PutSIPUser(ctx, store.SIPUser{ID: store.NewUserID(), Username: demoUser, Realm: realm, AccountID: account,
-		HA1MD5: md5, HA1SHA256: sha256, CallsOut: true}); err != nil {
-		return fmt.Errorf("SIP user: %w", err)
+	for _, u := range demoUsers() {
+		u.ID, u.Realm, u.AccountID, u.CallsOut = store.NewUserID(), realm, account.ID, true
+		u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, realm, demoPassword)
+		if err := tx.PutSIPUser(ctx, u); err != nil {
+			return fmt.Errorf("SIP user: %w", err)
+		}
+	}
+	if _, err := tx.EditOffice(ctx, account.CustomerID, func(o *store.Office) error { o.VoiceMail = true; return nil }); err != nil {
+		return fmt.Errorf("office: %w", err)
 	}
 	return nil
 }
