@@ -48,7 +48,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 
 // Restore fails, because a call that has picked another one up fails over as an outbound call does.
 func (a *Application) Restore(*call.Call, *call.Checkpoint) (call.App, error) {
-	return nil, errors.New("the call has picked no other up")
+	return nil, errors.New("the checkpoint of a pickup lacks the call that it has answered")
 }
 
 func reject(status int, detail string) *call.Rejection {
@@ -58,7 +58,7 @@ func reject(status int, detail string) *call.Rejection {
 // selection is the calls that a picker asks for.
 type selection struct {
 	user  func(name string) bool
-	group store.GroupID // that the call must be for, or empty
+	group string // the name of the one that the call must be for, or empty
 }
 
 func (a *Application) selectionOf(ctx context.Context, c *call.Call) (selection, *call.Rejection) {
@@ -70,7 +70,7 @@ func (a *Application) selectionOf(ctx context.Context, c *call.Call) (selection,
 		return selection{user: func(name string) bool { return name == user.Username }}, nil
 	}
 	if group, err := a.directory.Group(ctx, customer, dialled.Argument); err == nil {
-		return selection{user: func(name string) bool { return slices.Contains(group.Members, name) }, group: group.ID}, nil
+		return selection{user: func(name string) bool { return slices.Contains(group.Members, name) }, group: group.Name}, nil
 	}
 	return selection{}, reject(404, "the customer has no such user or group")
 }
@@ -93,9 +93,17 @@ func (a *Application) pickupGroupOf(ctx context.Context, picker string) (selecti
 
 // pick answers the first of some calls that nobody else has answered.
 func (a *Application) pick(ctx context.Context, c *call.Call, ringing []activity.Dialog, s selection) (call.Connected, *call.Rejection) {
+	private := 0
 	for _, d := range ringing {
+		if ctx.Err() != nil || !a.stillRings(d) { // a loser must not ask about each phone of a large group
+			continue
+		}
 		b, found := a.branchAt(ctx, d.Node, d.Call)
-		if !found || ctx.Err() != nil {
+		if !found {
+			continue
+		}
+		if s.group != "" && !isFor(b, s.group) {
+			private++
 			continue
 		}
 		switch connected, err := a.forks.Answer(c, b); {
@@ -105,5 +113,18 @@ func (a *Application) pick(ctx context.Context, c *call.Call, ringing []activity
 			return connected, reject(outbound.StatusOf(err), err.Error())
 		}
 	}
+	if private > 0 && private == len(ringing) {
+		return call.Connected{}, reject(404, "the members' phones ring, but not for the group")
+	}
 	return call.Connected{}, reject(486, outbound.ErrAnswered.Error())
+}
+
+func (a *Application) stillRings(d activity.Dialog) bool {
+	return slices.ContainsFunc(a.node.Activity.Of(d.Party), func(now activity.Dialog) bool { return now.Call == d.Call && now.Ringing() })
+}
+
+// isFor reports whether a phone rings for a group, which is then the call's latest diversion.
+func isFor(b *outbound.Branch, group string) bool {
+	shown := b.Ringing.Shown
+	return shown != nil && len(shown.Diversions) > 0 && shown.Diversions[0].Number == group
 }
