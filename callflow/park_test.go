@@ -95,7 +95,8 @@ func (f *firm) strangerLine() *firmLine {
 // chargeIncoming makes the first minute of a call to a number cost 0.02.
 func (f *firm) chargeIncoming() {
 	price := store.Price{PerMinute: money.MustParse("0.02"), First: time.Minute, Next: time.Minute}
-	f.must(f.store.PutRate(f.ctx, store.Rate{TariffID: f.editAccount(store.AccountEdit{}).TariffID, Service: store.ServiceIncoming, Price: price}))
+	tariff := f.editAccount(store.AccountEdit{}).TariffID
+	f.must(f.store.PutRate(f.ctx, store.Rate{TariffID: tariff, Service: store.ServiceIncoming, Price: price}))
 }
 
 func (f *firm) paidOneIncomingCall() {
@@ -133,6 +134,22 @@ func TestParkAndRetrieve(t *testing.T) {
 	caller.hearsMusic(cat.handset)
 	cat.hangsUpOn(caller)
 	f.paidOneIncomingCall()
+}
+
+// The bridge of a dial verb has only two seats, and its caller's verbs must not go on.
+func TestParkWithinADial(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t)
+	f.scripted(store.Program{Script: `hooks: {/: [{verb: dial, target: [{type: user, name: bob}]}]}`})
+	caller, bob, ann := f.line(""), f.line("bob"), f.line("ann")
+	bob.expect()
+	f.must(<-caller.dial(scriptNumber))
+	bob.awaitRing()
+	bob.lift()
+	bob.parks("*709")
+	f.must(<-ann.dial("*709"))
+	caller.talksTo(ann)
+	ann.hangsUpOn(caller)
 }
 
 func TestOccupiedSlotRefusesATransfer(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -33,6 +34,11 @@ func TestDirectedPickup(t *testing.T) {
 	f.strangerLine().isRefused(404, "**bob")
 	ann.isRefused(404, "**cat")
 	ann.isRefused(404, "**nobody")
+	f.must(f.store.PutGroup(f.ctx, store.Group{
+		ID: store.NewGroupID(), CustomerID: f.room.CustomerID, AccountID: f.room.AccountID, Name: "sales",
+		GroupSettings: store.GroupSettings{Kind: store.GroupRing, Strategy: store.RingAll, Members: []string{"bob"}}, CreatedAt: time.Now(),
+	}))
+	ann.isRefused(404, "**sales") // the call is bob's own
 
 	cat := f.race("cat", "**101", 3)
 	f.must(<-answered)
@@ -58,7 +64,8 @@ func TestPickupTellsThePhones(t *testing.T) {
 	defer p.callFromOutside(t, p.forwardTo("bob"))()
 	bob.gets("INVITE", "")
 	request := signaling.DialRequest{
-		Target: "sip:**bob@" + cat.node(), From: signaling.Party{User: "cat"}, Credentials: &signaling.Credentials{Username: "cat", Password: "secret"},
+		Target: "sip:**bob@" + cat.node(), From: signaling.Party{User: "cat"},
+		Credentials: &signaling.Credentials{Username: "cat", Password: "secret"},
 	}
 	request.Offer = []byte(strings.Replace(string(cat.sdp), "RTP/AVP 0", "RTP/AVP 35", 1))
 	if _, _, err := cat.sip.Dial(t.Context(), request, cat); !signaling.RefusesMedia(err) {
