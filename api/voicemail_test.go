@@ -61,7 +61,8 @@ func TestMailbox(t *testing.T) {
 	f.answers(http.StatusOK, "customer", http.MethodPatch, path+"/messages/m1", `{"heard":true}`)
 	f.answers(http.StatusUnprocessableEntity, "customer", http.MethodPut, path+"/pin", `{"pin":"12"}`)
 	f.answers(http.StatusOK, "customer", http.MethodPut, path+"/pin", `{"pin":"47114711"}`)
-	f.answers(http.StatusUnprocessableEntity, "customer", http.MethodPost, path+"/greeting", string(soundfile.WAV(twoSeconds[:800], clips.Rate, true)))
+	tooShort := soundfile.WAV(twoSeconds[:800], clips.Rate, true)
+	f.answers(http.StatusUnprocessableEntity, "customer", http.MethodPost, path+"/greeting", string(tooShort))
 	greeting := put[v1.Mailbox](f, http.StatusOK, http.MethodPost, prefix+path+"/greeting", bodies(f.one)["add-greeting"]).GreetingSeconds
 	f.answers(http.StatusOK, "reader", http.MethodGet, path+"/greeting", "")
 	if shows(v1.Mailbox{Heard: 1, HasPIN: true, GreetingSeconds: greeting}); greeting < 1.9 || !f.config.Mailboxes.IsPIN(box, "47114711") {
@@ -84,7 +85,8 @@ func TestMailbox(t *testing.T) {
 	f.answers(http.StatusNotFound, "customer", http.MethodDelete, path+"/messages/m1", "")
 	shows(v1.Mailbox{})
 	f.delivering()
-	if trail := fmt.Sprintf("%+v", f.trail("customer", "")); strings.Contains(trail, "47114711") || !strings.Contains(trail, "download-voice-message") {
+	trail := fmt.Sprintf("%+v", f.trail("customer", ""))
+	if strings.Contains(trail, "47114711") || !strings.Contains(trail, "download-voice-message") {
 		t.Error(trail)
 	}
 }

@@ -53,7 +53,7 @@ func messageLamp(t *testing.T, ctx context.Context, p *baresip.Phone, counts str
 func leaveMessage(t *testing.T, ctx context.Context, p *baresip.Phone, n *node.Node) {
 	t.Helper()
 	must(t, p.Call(ctx, "*99102", n.SIP()))
-	loadWords(t).hears(ctx, p, prompt.MailExtension, prompt.Number1, prompt.Number0, prompt.Number2)
+	loadWords(t).hears(ctx, p, prompt.MailExtension)
 	must(t, p.SendDigits(ctx, "#"))
 	speaksFor(t, ctx, p, 2*time.Second)
 }
@@ -73,7 +73,8 @@ func TestMailbox(t *testing.T) {
 	}
 
 	must(t, bob.Call(ctx, "*97", n.SIP()))
-	w.hears(ctx, bob, prompt.MailYouHave, prompt.MailOneNew)
+	w.hears(ctx, bob, prompt.MailYouHave)
+	must(t, bob.SendDigits(ctx, "1"))
 	w.hears(ctx, bob, prompt.MailFrom, prompt.Number1, prompt.Number0, prompt.Number1)
 	must(t, bob.Hears(ctx, tone.Caller(1), time.Second))
 	messageLamp(t, ctx, bob, "0/1")

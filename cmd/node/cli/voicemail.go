@@ -14,7 +14,8 @@ import (
 )
 
 func voiceMailCommand() *cobra.Command {
-	return group("voicemail", "Manage the mailboxes of SIP users", `Lists, downloads and deletes messages, and sets PINs and greetings. Every SIP user has a
+	return group("voicemail", "Manage the mailboxes of SIP users",
+		`Lists, downloads and deletes messages, and sets PINs and greetings. Every SIP user has a
 mailbox. See docs/office.md.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{

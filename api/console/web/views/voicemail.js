@@ -82,7 +82,8 @@ function drawMailbox(box, messages) {
       row('greeting', 'Greeting', greeting, [
         Boolean(box.greetingSeconds) && playButton(mailboxPath(user, 'greeting'), 'Hear greeting'),
         mayChange() && button('Upload greeting', () => uploadGreeting(user)),
-        mayChange() && Boolean(box.greetingSeconds) && removeButton('Remove greeting', mailboxPath(user, 'greeting'), 'Callers hear the default.'),
+        mayChange() && Boolean(box.greetingSeconds)
+          && removeButton('Remove greeting', mailboxPath(user, 'greeting'), 'Callers hear the default.'),
       ]),
       row('pin', 'PIN', pin, mayChange() && [
         button('Set PIN', () => setPIN(user)),
@@ -160,5 +161,5 @@ async function uploadGreeting(user) {
     const file = /** @type {File} */ (form.get('file'));
     return request('POST', mailboxPath(user, 'greeting') + '?' + new URLSearchParams({ file: file.name }), file);
   };
-  if (await dialog(`Greeting of ${user}`, field('File', 'file', null, attributes), 'Upload', false, upload)) toast('The next caller hears it.');
+  if (await dialog(`Greeting of ${user}`, field('File', 'file', null, attributes), 'Upload', false, upload)) toast('Uploaded.');
 }
