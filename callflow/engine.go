@@ -61,7 +61,7 @@ var (
 // New returns an engine without applications. Register them, and then call Run.
 func New(c Config) *Engine {
 	e := &Engine{
-		Directory: directory.Directory{Catalogue: c.Catalogue, Realm: c.Admission.Realm},
+		Directory: directory.Directory{Catalogue: directory.NewCache(c.Catalogue, c.Clock), Realm: c.Admission.Realm},
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
 		admission: c.Admission,
 		modern:    c.Cluster.Modern,

@@ -43,7 +43,7 @@ var (
 func (s *Service) schedule(sub *subscription) {
 	sub.due = true
 	_, paused := s.table.paused[sub]
-	if p := sub.phone; p != nil && sub.queuedAt != p && sub.cancel == nil && !paused {
+	if p := sub.phone; p != nil && sub.queuedAt != p && sub.cancel == nil && sub.accepting == 0 && !paused {
 		sub.queuedAt, p.queue = p, append(p.queue, sub)
 		s.startSenders(p)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -26,7 +27,7 @@ const probeAfter = time.Minute
 
 // ServeSubscribe begins, refreshes or ends a subscription.
 func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) *signaling.Rejection {
-	ctx, cancel := s.node.StoreContext(ctx)
+	ctx, cancel := s.node.StoreContext(directory.AllowCache(ctx))
 	defer cancel()
 	user, rejection := s.config.Login(ctx, req.Origin, "SUBSCRIBE", req.Dialog.User())
 	if rejection != nil {
@@ -61,15 +62,19 @@ func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) 
 	if rejection != nil {
 		return rejection
 	}
-	req.Accept(&dialog) // before the NOTIFY, which some phones refuse otherwise
+	defer s.accepted(sub, req.Lasts)
+	req.Accept(&dialog)
+	return nil
+}
+
+// accepted sends the NOTIFY that follows a 200.
+func (s *Service) accepted(sub *subscription, lasts time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if req.Lasts == 0 {
+	if sub.accepting--; lasts == 0 {
 		s.end(sub, reasonTimeout)
-	} else {
-		s.resend(sub)
 	}
-	return nil
+	s.resend(sub)
 }
 
 // dialogOf returns the key and the dialog of a request's subscription, or false for a refresh of an unknown one.
@@ -114,6 +119,7 @@ func (s *Service) admit(key officestate.Key, r record, refresh bool) (*subscript
 		s.node.Logger.Debug("subscription refused", "user", r.User, "error", err)
 		return nil, &signaling.Rejection{Status: 480, RetryAfter: time.Minute, Warning: "the site has no memory left for subscriptions"}
 	}
+	sub.accepting++
 	sub.phone.hear(s.node.Clock.Now())
 	return sub, nil
 }

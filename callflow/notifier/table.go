@@ -24,6 +24,7 @@ type subscription struct {
 	ending     string // the reason that the next NOTIFY gives for being the last
 	failures   uint8  // consecutive NOTIFYs that were refused or could not be sent
 	outOfOrder bool   // the phone may have had a higher CSeq
+	accepting  uint8  // requests that wait for their 200; some phones refuse a NOTIFY that overtakes it
 	queuedAt   *phone
 	cancel     context.CancelFunc // of the NOTIFY in flight, if there is one
 
