@@ -8,7 +8,7 @@ media       ^(media|conference)(/|$)        .
 store       ^(store|billing)(/|$)           .
 release     ^cmd/node/acceptance$           ^TestRelease
 sdk         ^cmd/node/acceptance$           ^TestSDK$
-timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort
+timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]
 calls-2     ^cmd/node/acceptance$           ^Test[E-O]
 calls-3     ^cmd/node/acceptance$           .

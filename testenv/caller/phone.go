@@ -34,6 +34,7 @@ type Phone struct {
 	local   netip.AddrPort
 	stop    context.CancelFunc
 	parts   *errgroup.Group
+	added   chan struct{} // wakes speak for a new call
 
 	mu       sync.Mutex
 	closed   bool
@@ -70,7 +71,7 @@ func Open(o Options) (*Phone, error) {
 		lines: map[string]*Line{}, watching: map[string]*Subscription{}}
 	ctx, stop := context.WithCancel(context.Background())
 	p.stop = stop
-	p.parts = new(errgroup.Group)
+	p.parts, p.added = new(errgroup.Group), make(chan struct{}, 1)
 	p.parts.Go(func() error { return p.read(ctx) })
 	p.parts.Go(func() error { return p.speak(ctx) })
 	return p, nil
@@ -139,6 +140,10 @@ func (p *Phone) add(c *Call) error {
 		c.listenFor(p.options.Tones)
 		p.speakers[c.id] = c
 		p.parts.Go(c.listen)
+		select {
+		case p.added <- struct{}{}:
+		default:
+		}
 	}
 	return nil
 }
@@ -192,15 +197,32 @@ func (p *Phone) due(slot int) (calls []*Call) {
 // slots is how many parts the calls send in, one after the other within a frame.
 const slots = 4
 
-// speak sends the audio of all calls until ctx is done.
+// speak sends the audio of all calls until ctx is done. It rests without calls, so that hundreds of idle phones cost no CPU time.
 func (p *Phone) speak(ctx context.Context) error {
-	ticker := time.NewTicker(frame / slots)
-	defer ticker.Stop()
-	begun, sent := time.Now(), 0
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
+		case <-p.added:
+			p.speakInCalls(ctx)
+		}
+	}
+}
+
+// speakInCalls returns within a second after the last call has ended.
+func (p *Phone) speakInCalls(ctx context.Context) {
+	ticker, check := time.NewTicker(frame/slots), time.NewTicker(time.Second)
+	defer ticker.Stop()
+	defer check.Stop()
+	begun, sent := time.Now(), 0
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-check.C:
+			if len(p.Calls()) == 0 {
+				return
+			}
 		case <-ticker.C:
 		}
 		// A ticker drops what it is late for: what is due is told by the clock.
