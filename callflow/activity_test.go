@@ -88,7 +88,8 @@ func TestActivityHidesAWithheldCallerAndSurvivesAFailover(t *testing.T) {
 	const call = "bob is called by anonymous: answered"
 	id := o.shows("b", call)[0].Call
 	o.eventually("both calls have a checkpoint", func() bool {
-		return len(o.states()) == 2 && bytes.Contains(o.states()[id], []byte(`"Session":`)) && !bytes.Contains(o.states()[id], []byte(`"Ringing"`))
+		states := o.states()
+		return len(states) == 2 && states[id] != nil && !bytes.Contains(states[id], []byte(`"Ringing"`))
 	})
 	o.moveCall(id, "a")
 	o.isDialogOfPhone(o.shows("a", call)[0], bob)

@@ -90,5 +90,7 @@ func (c *Cache) Account(ctx context.Context, s store.Scope, id store.AccountID) 
 }
 
 func (c *Cache) Office(ctx context.Context, customer store.CustomerID) (store.Office, error) {
-	return cached(ctx, c, query{kind: "office", scope: string(customer)}, func() (store.Office, error) { return c.Catalogue.Office(ctx, customer) })
+	return cached(ctx, c, query{kind: "office", scope: string(customer)}, func() (store.Office, error) {
+		return c.Catalogue.Office(ctx, customer)
+	})
 }

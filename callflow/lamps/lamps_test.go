@@ -67,7 +67,8 @@ func TestSlotShowsWhoIsParked(t *testing.T) {
 	parked := ringing
 	parked.Answered = true
 	got := document(activity.Party{Customer: "acme", Name: activity.Slot("1")}, view, parked)
-	if !strings.Contains(got, "<state>confirmed</state>") || !strings.Contains(got, `display="Eve"`) || !strings.Contains(got, `call-id="abc"`) {
+	if !strings.Contains(got, "<state>confirmed</state>") || !strings.Contains(got, `display="Eve"`) ||
+		!strings.Contains(got, `call-id="abc"`) {
 		t.Error(got)
 	}
 }
@@ -120,7 +121,8 @@ func (office) Settings(context.Context, store.CustomerID) store.Office {
 
 func TestResolve(t *testing.T) {
 	for target, want := range map[string]string{"bob": "bob", "102": "bob", "#53": "slot:3", "*701": "", "#50": "", "*97": "", "slot:3": ""} {
-		if got, found := (Package{Directory: office{}}).Resolve(t.Context(), store.SIPUser{}, "acme", target); got != want || found != (want != "") {
+		got, found := Package{Directory: office{}}.Resolve(t.Context(), store.SIPUser{}, "acme", target)
+		if got != want || found != (want != "") {
 			t.Errorf("%s is %q, %v", target, got, found)
 		}
 	}

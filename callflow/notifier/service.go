@@ -48,7 +48,7 @@ type Config struct {
 type Service struct {
 	config   Config
 	node     *call.Node
-	sip      *signaling.Endpoint
+	sip      *signaling.EventServer
 	packages map[string]Package
 	events   []string
 	records  officestate.Table[record]
@@ -92,10 +92,7 @@ func (s *Service) Register(p Package) {
 func (s *Service) Events() []string { return s.events }
 
 // Attach makes the service the notifier of a SIP endpoint that does not run yet.
-func (s *Service) Attach(e *signaling.Endpoint) {
-	s.sip = e
-	e.SetNotifier(s)
-}
+func (s *Service) Attach(e *signaling.Endpoint) { s.sip = signaling.NewEventServer(e, s) }
 
 // Changed notifies this node's subscribers to a resource, if their document has changed. It does not block.
 func (s *Service) Changed(event string, r Resource) {

@@ -84,7 +84,7 @@ func TestRefusals(t *testing.T) {
 
 	s.upgrading.Store(true)
 	ann.key("bob").subscribe(480)
-	a.sip.Drain(true)
+	a.endpoint.Drain(true)
 	ann.key("bob").subscribe(503)
 	known.subscribe(200)
 }

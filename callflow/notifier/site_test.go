@@ -48,6 +48,7 @@ type node struct {
 	*Service
 	site       *site
 	name       string
+	endpoint   *signaling.Endpoint
 	state      *officestate.State
 	leaderless atomic.Bool
 	stop       func()
@@ -87,10 +88,10 @@ func (s *site) start(name string) *node {
 	})
 	n.Register(s)
 	listen := []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}, {Network: "tcp", Addr: "127.0.0.1:0"}}
-	endpoint, err := signaling.Listen(signaling.Config{Listen: listen}, nil)
+	n.endpoint, err = signaling.Listen(signaling.Config{Listen: listen}, nil)
 	s.must(err)
-	n.Attach(endpoint)
-	stopSIP, stopState, stopService := s.run(endpoint.Run), s.run(n.state.Run), s.run(n.Run)
+	n.Attach(n.endpoint)
+	stopSIP, stopState, stopService := s.run(n.endpoint.Run), s.run(n.state.Run), s.run(n.Run)
 	n.stop = sync.OnceFunc(func() {
 		stopService()
 		stopState()
@@ -223,7 +224,7 @@ func (n *node) StandIn(of store.Place) store.Place {
 }
 
 func (n *node) address(network string) netip.AddrPort {
-	for _, a := range n.sip.Addrs() {
+	for _, a := range n.endpoint.Addrs() {
 		if a.Network == network {
 			return a.Addr
 		}

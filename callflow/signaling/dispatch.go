@@ -98,8 +98,8 @@ func (e *Endpoint) onRequest(r *request) {
 		e.onRegister(t)
 	case r.method == "MESSAGE" || r.method == "PUBLISH":
 		e.onOutOfDialog(t)
-	case e.isForNotifier(t):
-		e.onEventSubscribe(t)
+	case e.events.takes(t):
+		e.events.onSubscribe(t)
 	case r.inDialog():
 		e.onInDialog(t)
 	case r.method == "INVITE":
@@ -177,7 +177,7 @@ func (e *Endpoint) onOptions(t *serverTx) {
 // capabilities are what OPTIONS asks for (RFC 3261 section 11.2).
 func (e *Endpoint) capabilities() []Header {
 	accept := Header{"Accept", accepted + ", text/plain, message/cpim, application/pidf+xml"}
-	return []Header{allowAllHeader, accept, {"Accept-Encoding", "identity"}, {"Accept-Language", "en"}, servesHeader, e.allowEvents()}
+	return []Header{allowAllHeader, accept, {"Accept-Encoding", "identity"}, {"Accept-Language", "en"}, servesHeader, e.events.allowEvents()}
 }
 
 func (e *Endpoint) onInvite(t *serverTx) {

@@ -54,9 +54,7 @@ type Endpoint struct {
 	clients   *clientLayer
 	dialogs   *dialogTable
 	failover  *failover
-
-	notifier   Notifier // may be nil
-	subscribes subscribeQueue
+	events    *EventServer // may be nil
 
 	draining atomic.Bool
 	avoided  atomic.Bool

@@ -31,8 +31,18 @@ type Notifier interface {
 	ServeSubscribe(ctx context.Context, s *Subscribe) *Rejection
 }
 
-// SetNotifier sets the endpoint's Notifier. Call it before Run.
-func (e *Endpoint) SetNotifier(n Notifier) { e.notifier = n }
+// EventServer connects a Notifier to an endpoint.
+type EventServer struct {
+	endpoint *Endpoint
+	notifier Notifier
+	queue    subscribeQueue
+}
+
+// NewEventServer gives an endpoint its Notifier. Call it once, before the endpoint runs.
+func NewEventServer(e *Endpoint, n Notifier) *EventServer {
+	e.events = &EventServer{endpoint: e, notifier: n}
+	return e.events
+}
 
 // EventDialog is the dialog of a subscription. Its field names are the format between nodes.
 type EventDialog struct {
@@ -103,57 +113,59 @@ func (s *Subscribe) Accept(d *EventDialog) {
 	t.reject(200, d.LocalTag, headers...)
 }
 
-// isForNotifier reports whether a request is a SUBSCRIBE that has nothing to do with a call or a conference.
-func (e *Endpoint) isForNotifier(t *serverTx) bool {
-	return t.method == "SUBSCRIBE" && e.notifier != nil && eventPackage(t.get("event")) != conferencePackage &&
-		e.dialogs.find(t.callID, t.to.param("tag")) == nil
+// takes reports whether a request is a SUBSCRIBE that has nothing to do with a call or a conference. s may be nil.
+func (s *EventServer) takes(t *serverTx) bool {
+	return t.method == "SUBSCRIBE" && s != nil && eventPackage(t.get("event")) != conferencePackage &&
+		s.endpoint.dialogs.find(t.callID, t.to.param("tag")) == nil
 }
 
-// allowEvents lists all event packages.
-func (e *Endpoint) allowEvents() Header {
-	if e.notifier == nil {
+// allowEvents lists all event packages. s may be nil.
+func (s *EventServer) allowEvents() Header {
+	if s == nil {
 		return allowEvents
 	}
-	return Header{allowEvents.Name, strings.Join(append([]string{conferencePackage}, e.notifier.Events()...), ", ")}
+	return Header{allowEvents.Name, strings.Join(append([]string{conferencePackage}, s.notifier.Events()...), ", ")}
 }
 
-// onEventSubscribe queues a SUBSCRIBE. The phones of an office send tens of thousands after a power cut, so they wait their turn, and
+// onSubscribe queues a SUBSCRIBE. The phones of an office send tens of thousands after a power cut, so they wait their turn, and
 // do not count as pending. A quarter of the transactions stays free for calls.
-func (e *Endpoint) onEventSubscribe(t *serverTx) {
+func (s *EventServer) onSubscribe(t *serverTx) {
+	e := s.endpoint
 	t.once = t.flow.network() == "UDP"
 	switch {
-	case !slices.Contains(e.notifier.Events(), eventPackage(t.get("event"))):
-		t.reject(489, "", e.allowEvents())
+	case !slices.Contains(s.notifier.Events(), eventPackage(t.get("event"))):
+		t.reject(489, "", s.allowEvents())
 	case e.draining.Load() && !t.inDialog():
 		t.reject(503, "", retryAfter(overloadPause))
 	case e.servers.size() > e.config.Limits.MaxTransactions*3/4:
 		t.reject(503, "", retryAfter(overloadPause+rand.N(2*overloadPause)), Warning(WarnOther, "too many requests are waiting"))
-	case e.subscribes.push(t):
-		e.tasks.spawn(e.serveSubscribes)
+	case s.queue.push(t):
+		e.tasks.spawn(s.work)
 	}
 }
 
-func (e *Endpoint) serveSubscribes() {
-	for t := e.subscribes.pop(); t != nil; t = e.subscribes.pop() {
-		e.serveSubscribe(t)
+func (s *EventServer) work() {
+	for t := s.queue.pop(); t != nil; t = s.queue.pop() {
+		s.serve(t)
 	}
 }
 
-func (e *Endpoint) serveSubscribe(t *serverTx) {
+func (s *EventServer) serve(t *serverTx) {
+	e := s.endpoint
 	defer func() {
 		if t.state.answered() == 0 {
 			t.reject(500, "")
 		}
 	}()
 	defer e.tasks.recovered("notifier")
-	s, bad := readSubscribe(t)
+	req, bad := readSubscribe(t)
 	switch {
 	case e.tasks.calls.Err() != nil:
 		t.reject(503, "", retryAfter(overloadPause))
 	case bad != nil:
 		_ = t.respond(e.response(t.message, bad.status, bad.reason, e.statelessTag(t.message), bad.extra...)) // it asks again
 	default:
-		if r := e.notifier.ServeSubscribe(e.tasks.calls, s); r != nil {
+		if r := s.notifier.ServeSubscribe(e.tasks.calls, req); r != nil {
 			t.reject(r.Status, "", r.headers()...)
 		}
 	}

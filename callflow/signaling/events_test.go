@@ -30,7 +30,7 @@ func serveNotifier(t *testing.T, c Config, h Handler, n Notifier) *Endpoint {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e.SetNotifier(n)
+	NewEventServer(e, n)
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- e.Run(ctx) }()
@@ -81,7 +81,7 @@ func TestSubscribedPhoneHasARateOfItsOwn(t *testing.T) {
 
 // After a failover the connection is gone. A new one goes only to the host from which the phone has subscribed.
 func TestNotifyReconnectsOnlyToTheSubscriber(t *testing.T) {
-	e := serve(t, Config{}, nil)
+	e := &EventServer{endpoint: serve(t, Config{}, nil)}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

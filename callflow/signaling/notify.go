@@ -37,7 +37,8 @@ func (d *EventDialog) Room(contentType string) int {
 
 // Notify sends a NOTIFY and waits for its final response. The dialog may have begun at another node. A refusal is a *StatusError;
 // ErrTimeout and ErrTransport stand for no response at all.
-func (e *Endpoint) Notify(ctx context.Context, d *EventDialog, n Notification) error {
+func (s *EventServer) Notify(ctx context.Context, d *EventDialog, n Notification) error {
+	e := s.endpoint
 	var target sip.Uri
 	if err := parseURI(d.Target, &target); err != nil {
 		return err

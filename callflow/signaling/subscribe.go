@@ -191,7 +191,7 @@ func (e *Endpoint) onOutside(t *serverTx) {
 		t.reject(503, "", retryAfter(overloadPause))
 		return
 	}
-	if call := e.targeted(t.request); call != nil {
+	if call := e.dialogs.targeted(t.request); call != nil {
 		if w, may := call.handler.(Watcher); may {
 			e.beginWatch(t, w)
 			return
@@ -219,7 +219,7 @@ func (e *Endpoint) beginWatch(t *serverTx, w Watcher) {
 
 // onOutsideRefer takes what a telephone says beside its call of who is to be in the conference.
 func (e *Endpoint) onOutsideRefer(t *serverTx) {
-	call := e.targeted(t.request)
+	call := e.dialogs.targeted(t.request)
 	if call == nil {
 		t.reject(481, "")
 		return
@@ -251,19 +251,19 @@ func (e *Endpoint) beginAside(t *serverTx, h DialogHandler, first func(d *Dialog
 }
 
 // targeted is the call that a request from outside of it is about; nil: none that is here.
-func (e *Endpoint) targeted(r *request) *Dialog {
+func (t *dialogTable) targeted(r *request) *Dialog {
 	if value := r.get("target-dialog"); value != "" {
 		callID, rest, _ := strings.Cut(value, ";")
 		params, err := parseParams(rest)
 		tags := address{params: params}
-		if d := e.dialogs.find(strings.TrimSpace(callID), tags.param("remote-tag")); err == nil && d != nil &&
+		if d := t.find(strings.TrimSpace(callID), tags.param("remote-tag")); err == nil && d != nil &&
 			d.remoteTag() == tags.param("local-tag") {
 			return d
 		}
 		return nil
 	}
 	tag, _ := r.target.UriParams.Get(tagParam)
-	return e.dialogs.tagged(tag)
+	return t.tagged(tag)
 }
 
 // outside is the handler of a dialog in which there is only a subscription.

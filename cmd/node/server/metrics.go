@@ -50,7 +50,8 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("sip_transactions", "Server transactions.", func() float64 { return float64(n.sip.Stats().ServerTransactions) })
 	gauge("registrations", "Registered phones of this site.",
 		func() float64 { return float64(n.calls.Registrar.Bindings.Count(n.clock.Now())) })
-	gauge("subscriptions", "Lamps and other subscriptions that this node serves.", func() float64 { return float64(n.office.Notifier.Count()) })
+	gauge("subscriptions", "Lamps and other subscriptions that this node serves.",
+		func() float64 { return float64(n.office.Notifier.Count()) })
 	gauge("carrier_problems", "Problems of carriers at this node: marked down, rejecting calls, or not registered.",
 		func() float64 { return float64(len(n.desk.Problems())) })
 	gauge("sip_connections", "Connections by TCP, TLS and WebSocket.", func() float64 { return float64(n.sip.Stats().Connections) })
