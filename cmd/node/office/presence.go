@@ -2,10 +2,12 @@ package office
 
 import (
 	"github.com/conclave-voice/conclave/callflow/messaging"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/store"
 )
 
-// addPresence serves PUBLISH and subscriptions to presence. It needs Forwarding.
+// addPresence serves PUBLISH and subscriptions to presence. It needs Forwarding and Notifier.
 func (s *System) addPresence() {
 	core := s.config.Core
 	c := presence.Config{Node: core.Node, Directory: core.Directory, Registrar: core.Registrar, State: s.State, Settings: s.Forwarding}
@@ -13,6 +15,10 @@ func (s *System) addPresence() {
 		c.Cluster = s.config.Peers
 	}
 	s.Presence = presence.New(c)
+	s.Notifier.Register(s.Presence.Package())
+	s.Presence.Watch(func(customer store.CustomerID, username string) {
+		s.Notifier.Changed(presence.Event, notifier.Resource{Customer: customer, Name: username})
+	})
 	core.Handle("PUBLISH", s.Presence.Publications.Serve)
 	s.background(s.Presence.Run)
 }
