@@ -27,8 +27,8 @@ const (
 // noticeTypes are typing notices (RFC 3994) and delivery receipts (RFC 5438). They are forwarded, but not stored.
 var noticeTypes = []string{"application/im-iscomposing+xml", "message/imdn+xml"}
 
-// validID matches the ids that are passed on as a Call-ID (RFC 3261 section 25.1).
-var validID = regexp.MustCompile(`^[A-Za-z0-9.!%*_+'~()<>:/?{}@-]{1,128}$`)
+// validID matches the ids that are passed on as a Call-ID (RFC 3261 section 25.1), without the characters that JSON escapes.
+var validID = regexp.MustCompile(`^[A-Za-z0-9.!%*_+'~():/?{}@-]{1,128}$`)
 
 // content is the part of a message that its sender chooses. Its field names are the stored format.
 type content struct {
