@@ -23,7 +23,8 @@ type announcement struct {
 type announcer struct {
 	service *Service
 	last    officestate.Table[announcement] // by user name
-	work    chan struct{}                   // of size 1
+	emit    func(context.Context, activity.Party, Presence)
+	work    chan struct{} // of size 1
 
 	mu      sync.Mutex
 	pending map[activity.Party]bool
@@ -34,6 +35,7 @@ func newAnnouncer(s *Service) *announcer {
 		service: s, last: officestate.NewTable[announcement](s.config.State, "presence.announcement", officestate.Cluster),
 		work: make(chan struct{}, 1), pending: map[activity.Party]bool{},
 	}
+	a.emit = a.emitEvent
 	// Another site may have announced an outdated state. The correction waits for the next poll, which paces two sites that disagree.
 	a.last.Watch(func(k officestate.Key) { a.add(activity.Party{Customer: k.Customer, Name: k.Owner}) })
 	return a
@@ -112,9 +114,7 @@ func (a *announcer) announce(ctx context.Context, user activity.Party) {
 	if err != nil {
 		node.Logger.Error("recording a presence event failed", "user", user.Name, "error", err)
 	}
-	if node.Tracing.Events.Wanted() {
-		a.emit(ctx, user, now)
-	}
+	a.emit(ctx, user, now)
 }
 
 // siteOf returns the site that emits a user's events. It is none if the user is registered only beyond a partition: that user seems
@@ -135,8 +135,11 @@ func (a *announcer) siteOf(user activity.Party, last announcement) string {
 	return reachable[0]
 }
 
-func (a *announcer) emit(ctx context.Context, user activity.Party, p Presence) {
+func (a *announcer) emitEvent(ctx context.Context, user activity.Party, p Presence) {
 	c := a.service.config
+	if !c.Node.Tracing.Events.Wanted() {
+		return
+	}
 	ctx, cancel := c.Node.StoreContext(ctx)
 	defer cancel()
 	data := events.Presence{CustomerID: user.Customer, Username: user.Name, Status: string(p.Status), Note: p.Note}

@@ -5,8 +5,11 @@ import (
 	"compress/zlib"
 	"context"
 	"errors"
+	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/gobwas/ws"
 )
 
 // reading accepts bodies of up to 100 bytes, and reports them.
@@ -78,7 +81,15 @@ func TestRetransmittedMessageIsServedOnce(t *testing.T) {
 func TestRequestsFollowTheFlowOfARegistration(t *testing.T) {
 	g := granting{asked: make(chan *Register, 1)}
 	e := serve(t, Config{}, g)
-	for status, p := range map[int]*peer{200: newPeer(t, address0(e, "udp")), 415: newTCPPeer(t, e)} {
+	web := httptest.NewServer(e)
+	defer web.Close()
+	conn, _, _, err := ws.Dialer{Protocols: []string{"sip"}}.Dial(t.Context(), "ws"+strings.TrimPrefix(web.URL, "http"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	browser := &peer{t: t, wire: wsWire{conn}, callID: "web", tag: "page"}
+	for p, status := range map[*peer]int{newPeer(t, address0(e, "udp")): 200, newTCPPeer(t, e): 415, browser: 200} {
 		p.register(false, "Contact: <sip:bob@127.0.0.1:9>")
 		p.expect("REGISTER", 200)
 		r, sent := wait(t, g.asked, "the registration"), make(chan error, 1)

@@ -58,6 +58,9 @@ type Options struct {
 	// TalkTime is for how long it has something to say; default 3 min.
 	TalkTime time.Duration
 
+	// Colleague is a user at the Registrar. The phone then publishes its presence, watches that user's, and sends messages to it.
+	Colleague string
+
 	InfoDigits  bool // keys go as SIP INFO and not as RFC 4733 events
 	MessageLamp bool // subscribes to message-summary, and reports MessageWaiting
 	Answers     bool // takes every call at once
@@ -127,6 +130,10 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 	if o.Certificate != "" {
 		certificate = "sip_certificate\t" + o.Certificate
 	}
+	presence := ""
+	if o.Colleague != "" {
+		presence = "module_app\tcontact.so\nmodule_app\tpresence.so"
+	}
 	return strings.Join([]string{
 		"sip_listen\t" + address(p.sip),
 		"net_interface\t" + o.Local, // must be an address, or it looks for others
@@ -158,6 +165,7 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"snd_path\t" + recordings,
 		"module_tmp\tuuid.so",
 		"module_tmp\taccount.so",
+		presence,
 		"module_app\tmenu.so",
 		map[bool]string{true: "module_app\tmwi.so"}[o.MessageLamp],
 		"module_app\tctrl_tcp.so",
@@ -199,6 +207,9 @@ func (o Options) account(p ports) string {
 	}
 	if o.ICE {
 		account += ";medianat=ice"
+	}
+	if o.Colleague != "" {
+		account += ";pubint=600"
 	}
 	if o.InfoDigits {
 		account += ";dtmfmode=info"

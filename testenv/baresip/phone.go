@@ -80,7 +80,7 @@ func (p *Phone) writeConfiguration(t testing.TB, dir string) {
 	for name, content := range map[string]string{
 		"config":   p.options.configuration(p.ports, voice, filepath.Base(p.recordings)), // baresip cuts long paths short
 		"accounts": p.options.account(p.ports),
-		"contacts": "",
+		"contacts": p.options.contacts(),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatalf("configuring %s: %v", p.options.Name, err)

@@ -26,5 +26,6 @@
 // # Queues
 //
 // At most four responses to a request are queued; more are dropped. A [Timeline] keeps its last 20,000 entries of each
-// kind, and a [Subscription] as many NOTIFYs. At most 16 incoming calls wait for [Line.Ringing]; further ones get 486.
+// kind, and a [Subscription] as many NOTIFYs, and a [Line] as many messages.
+// At most 16 incoming calls wait for [Line.Ringing]; further ones get 486.
 package caller

@@ -25,6 +25,7 @@ type Account struct {
 type Line struct {
 	phone   *Phone
 	ringing chan *Call
+	inbox   inbox
 
 	mu      sync.Mutex
 	account Account

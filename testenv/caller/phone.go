@@ -267,7 +267,9 @@ func (p *Phone) takeRequest(r *sip.Request, from netip.AddrPort) {
 		line.ring(r, from)
 	case r.Method == sip.INVITE:
 		p.send(from, response(r, 486, "Busy Here", "").String()) // nobody has registered
-	case line != nil && (r.Method == sip.NOTIFY || r.Method == sip.MESSAGE):
+	case line != nil && r.Method == sip.MESSAGE:
+		p.send(from, line.inbox.take(r, from))
+	case line != nil && r.Method == sip.NOTIFY:
 		p.send(from, response(r, 200, "OK", "").String())
 	default:
 		p.send(from, response(r, 481, "Call/Transaction Does Not Exist", "").String())

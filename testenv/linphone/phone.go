@@ -30,6 +30,8 @@ type Options struct {
 	// Registrar is the HOST:PORT that it registers at, for Name, with ";transport=tcp" or ";transport=tls" if not by UDP; default
 	// none. It believes any certificate.
 	Registrar, Password string
+	// Colleague is a user at the Registrar. The phone then publishes its presence, and watches that user's.
+	Colleague string
 }
 
 // talkTime is for how long it has something to say.
@@ -100,7 +102,11 @@ func (o Options) configuration(port int) string {
 	if o.Registrar != "" {
 		host, _, _ := strings.Cut(o.Registrar, ":")
 		lines = append(lines, "[proxy_0]", "reg_proxy=<sip:"+o.Registrar+">", "reg_route=<sip:"+o.Registrar+";lr>", "reg_identity=sip:"+o.Name+"@"+host, "reg_sendregister=1",
+			fmt.Sprint("publish=", min(len(o.Colleague), 1)),
 			"[auth_info_0]", "username="+o.Name, "passwd="+o.Password)
+		if o.Colleague != "" {
+			lines = append(lines, "[friend_0]", "url=<sip:"+o.Colleague+"@"+host+">", "pol=accept", "subscribe=1")
+		}
 	}
 	return strings.Join(lines, "\n") + "\n"
 }
@@ -152,6 +158,12 @@ func (p *Phone) Transfer(ctx context.Context, uri string) error {
 func (p *Phone) TransferToCall(call, other int) error {
 	return p.does(fmt.Sprintf("transfer %d --to-call %d", call, other))
 }
+
+// Message sends an instant message to a SIP URI. It does not wait for the response.
+func (p *Phone) Message(uri, text string) error { return p.does("chat " + uri + " " + text) }
+
+// Prints waits until the phone prints a text, such as a message or a colleague's presence, after those that were waited for before.
+func (p *Phone) Prints(ctx context.Context, text string) error { return p.tells(ctx, text) }
 
 // Hangup ends the call.
 func (p *Phone) Hangup(ctx context.Context) error { return p.after(ctx, "terminate", ended) }
