@@ -137,16 +137,16 @@ func (e *Engine) accountOf(ctx context.Context, user store.SIPUser) (account sto
 // UserRequestHandler serves a request outside a dialog from an authenticated user.
 type UserRequestHandler func(ctx context.Context, r signaling.Request, from store.SIPUser, account store.Account) signaling.Response
 
-// Handle sets the handler of MESSAGE or PUBLISH, before the first request.
+// Handle sets the handler of MESSAGE, PUBLISH or OPTIONS, before the first request.
 func (e *Engine) Handle(method string, h UserRequestHandler) { e.methods[method] = h }
 
-// ServeRequest authenticates a MESSAGE or PUBLISH, and gives it to the method's handler.
+// ServeRequest authenticates a signaling.Request, and gives it to the method's handler.
 func (e *Engine) ServeRequest(ctx context.Context, r signaling.Request) signaling.Response {
 	lookup, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
 	user, rejection := e.Login(lookup, r.Origin, r.Method(), r.User())
 	if rejection != nil {
-		return signaling.Response(*rejection)
+		return rejection.Response()
 	}
 	handle := e.methods[r.Method()]
 	if handle == nil || !e.Node.HasOffice() { // not 503, after which a phone would avoid this node

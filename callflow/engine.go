@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/subscription"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -39,6 +40,8 @@ type Engine struct {
 	Dialer    *outbound.Dialer
 	Transfers *transfer.Service
 	Registrar *registrar.Service
+	// TURN is as in Config.
+	TURN *turn.Servers
 
 	admission     Admission
 	modern        func() error
@@ -63,6 +66,7 @@ func New(c Config) *Engine {
 	e := &Engine{
 		Directory: directory.Directory{Catalogue: directory.NewCache(c.Catalogue, c.Clock), Realm: c.Admission.Realm},
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
+		TURN:      c.TURN,
 		admission: c.Admission,
 		modern:    c.Cluster.Modern,
 		methods:   map[string]UserRequestHandler{},

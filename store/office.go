@@ -18,6 +18,8 @@ type Offices interface {
 	EditOffice(ctx context.Context, c CustomerID, edit func(*Office) error) (Office, error)
 	// SIPUserByExtension finds a user of a customer.
 	SIPUserByExtension(ctx context.Context, c CustomerID, extension string) (SIPUser, error)
+	// SearchSIPUsers returns the first matching users, sorted by display name or else user name.
+	SearchSIPUsers(ctx context.Context, s UserSearch) ([]SIPUser, error)
 
 	// PutGroup adds or replaces a group. ErrConflict: its name or extension is taken within the customer.
 	PutGroup(ctx context.Context, g Group) error
@@ -25,6 +27,16 @@ type Offices interface {
 	Group(ctx context.Context, c CustomerID, key string) (Group, error)
 	ListGroups(ctx context.Context, s Scope, p Page) ([]Group, error)
 	DeleteGroup(ctx context.Context, s Scope, id GroupID) error
+}
+
+// UserSearch selects users of one customer.
+type UserSearch struct {
+	Customer CustomerID
+	Realm    string
+	// Text is a part of the user name, the display name or the extension. The case of ASCII letters does not matter.
+	Text string
+	// Limit is as in Page.
+	Limit int
 }
 
 // Office is a customer's settings of the phone system. The zero value has the defaults. Its JSON is the stored format.

@@ -21,3 +21,12 @@ var Handler = sync.OnceValue(func() http.Handler {
 	site.Leads = func(name string) bool { return !strings.ContainsAny(name, "./") }
 	return site
 })
+
+// File returns one of the page's files for another page to share. It panics if the program has no such file.
+func File(name string) static.File {
+	text, err := files.ReadFile("web/" + name)
+	if err != nil {
+		panic(err)
+	}
+	return static.File{Name: name, Text: text}
+}

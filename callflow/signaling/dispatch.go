@@ -96,7 +96,7 @@ func (e *Endpoint) onRequest(r *request) {
 		e.onCancel(t)
 	case r.method == "REGISTER": // some telephones repeat our tag
 		e.onRegister(t)
-	case r.method == "MESSAGE" || r.method == "PUBLISH":
+	case r.method == "MESSAGE" || r.method == "PUBLISH" || asksForColleagues(r):
 		e.onOutOfDialog(t)
 	case e.events.takes(t):
 		e.events.onSubscribe(t)

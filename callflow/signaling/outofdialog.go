@@ -10,25 +10,47 @@ import (
 	"mime"
 	"net/url"
 	"strings"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
 )
 
 // Requests that create no dialog: MESSAGE (RFC 3428), PUBLISH (RFC 3903), and an unsolicited NOTIFY.
 
 var acceptEncodings = Header{"Accept-Encoding", "identity, deflate, gzip"}
 
-// RequestHandler is a Handler that takes MESSAGE and PUBLISH.
+// RequestHandler is a Handler that takes a Request.
 type RequestHandler interface {
 	// ServeRequest runs on a goroutine of its own, and counts as pending (Limits.MaxPending) until it returns.
 	ServeRequest(ctx context.Context, r Request) Response
 }
 
-// Request is a MESSAGE or a PUBLISH. Its results may be kept: they are copies.
+// ColleaguesType is the content type of the softphone page's list of colleagues.
+const ColleaguesType = "application/conclave-colleagues+json"
+
+// Request is a MESSAGE, a PUBLISH, or an OPTIONS by WebSocket that accepts ColleaguesType. Its results may be kept: they are copies.
 type Request struct{ Origin }
 
 // Response is the final response to a Request. Its status may be a success.
-type Response Rejection
+type Response struct {
+	Status     int
+	RetryAfter time.Duration
+	Headers    []Header
+	Warning    string // as in Rejection
+	Body       Body
+}
 
-// Method is "MESSAGE" or "PUBLISH".
+// Response returns the rejection as the response to a Request.
+func (r Rejection) Response() Response {
+	return Response{Status: r.Status, RetryAfter: r.RetryAfter, Headers: r.Headers, Warning: r.Warning}
+}
+
+// asksForColleagues is false for datagrams, which the response would not fit.
+func asksForColleagues(r *request) bool {
+	return r.method == "OPTIONS" && isWebSocket(r.flow.network()) && r.get("accept") == ColleaguesType
+}
+
+// Method is "MESSAGE", "PUBLISH" or "OPTIONS".
 func (r Request) Method() string { return strings.Clone(r.tx.method) }
 
 // User is the user part of the Request-URI, without escapes.
@@ -104,7 +126,15 @@ func (e *Endpoint) onOutOfDialog(t *serverTx) {
 		if res.Status < 300 {
 			t.once = false // a retransmission must get this response again, and not be served twice
 		}
-		t.reject(res.Status, "", Rejection(res).headers()...)
+		headers := Rejection{RetryAfter: res.RetryAfter, Headers: res.Headers, Warning: res.Warning}.headers()
+		if len(res.Body.Data) == 0 {
+			t.reject(res.Status, "", headers...)
+			return
+		}
+		m := e.response(t.message, res.Status, "", e.statelessTag(t.message), headers...)
+		m.AppendHeader(sip.NewHeader("Content-Type", res.Body.ContentType()))
+		m.SetBody(res.Body.Data)
+		_ = t.respond(m) // it fails if the connection has closed
 	})
 }
 

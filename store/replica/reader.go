@@ -17,6 +17,7 @@ type Reads interface {
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
+	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
 	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
 	Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error)

@@ -18,6 +18,12 @@ func (r *Reader) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) (
 	})
 }
 
+func (r *Reader) SearchSIPUsers(ctx context.Context, search store.UserSearch) ([]store.SIPUser, error) {
+	return read(ctx, r, anyOf[[]store.SIPUser]("sip_user"), func(ctx context.Context, s Reads) ([]store.SIPUser, error) {
+		return s.SearchSIPUsers(ctx, search)
+	})
+}
+
 func (r *Reader) Office(ctx context.Context, c store.CustomerID) (store.Office, error) {
 	return read(ctx, r, anyOf[store.Office]("office"), func(ctx context.Context, s Reads) (store.Office, error) { return s.Office(ctx, c) })
 }

@@ -3,6 +3,8 @@ package sqlstore
 import (
 	"context"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -60,6 +62,19 @@ const extensionQuery = "SELECT " + userColumns + ` FROM sip_user WHERE extension
 
 func (s *Store) SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error) {
 	return find(ctx, s, fmt.Sprintf("extension %q", extension), scanUser, extensionQuery, c, extension)
+}
+
+var likeEscaper = strings.NewReplacer("!", "!!", "%", "!%", "_", "!_")
+
+func (s *Store) SearchSIPUsers(ctx context.Context, search store.UserSearch) ([]store.SIPUser, error) {
+	limit, err := store.Page{Limit: search.Limit}.Size()
+	if err != nil {
+		return nil, fmt.Errorf("search SIP users: %w", err)
+	}
+	query := "SELECT " + userColumns + ` FROM sip_user WHERE account_id IN (SELECT id FROM account WHERE customer_id = $1) AND realm = $2
+		AND LOWER(username || ' ' || name || ' ' || extension) LIKE LOWER($3) ESCAPE '!'
+		ORDER BY LOWER(COALESCE(NULLIF(name, ''), username)), username LIMIT ` + strconv.Itoa(limit)
+	return all(ctx, s, "search SIP users", scanUser, query, search.Customer, search.Realm, "%"+likeEscaper.Replace(search.Text)+"%")
 }
 
 func errExtensionTaken(extension, kind, name string) error {

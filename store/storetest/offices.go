@@ -14,6 +14,7 @@ var officeTests = []test{
 	{"extensions are unique within a customer", testExtensionsOfUsers},
 	{"users and groups share the extensions", testExtensionsOfGroups},
 	{"an extension follows its user", testExtensionFollowsUser},
+	{"a search finds only the users of one customer", testSearchOfUsers},
 	{"a draft swaps extensions", testDraftSwapsExtensions},
 }
 
@@ -87,6 +88,25 @@ func testExtensionsOfUsers(f *fixture) {
 	}
 	f.must(f.s.DeleteSIPUser(ctx, "r", "alice"))
 	f.must(f.s.PutSIPUser(ctx, officeUser("bob", f.account.ID, "101")))
+}
+
+func testSearchOfUsers(f *fixture) {
+	_, _, otherAccount := f.tenant("other", 0)
+	named, foreign := officeUser("zoe", f.account.ID, "101"), officeUser("anna", f.account.ID, "")
+	named.Name, foreign.Realm = "Ann Müller", "elsewhere"
+	for _, u := range []store.SIPUser{
+		named, foreign, officeUser("bob_1", f.account.ID, "102"), officeUser("hanna", f.account.ID, ""), officeUser("ann", otherAccount.ID, "101"),
+	} {
+		f.must(f.s.PutSIPUser(f.Context(), u))
+	}
+	for text, want := range map[string]string{"": "zoe bob_1", "ANN": "zoe hanna", "müll": "zoe", "102": "bob_1", "_": "bob_1", "%": "", "!": ""} {
+		users, err := f.s.SearchSIPUsers(f.Context(), store.UserSearch{Customer: f.customer.ID, Realm: "r", Text: text, Limit: 2})
+		var names []string
+		for _, u := range users {
+			names = append(names, u.Username)
+		}
+		f.equal(text+": "+strings.Join(names, " "), err, text+": "+want)
+	}
 }
 
 func testExtensionsOfGroups(f *fixture) {

@@ -71,6 +71,7 @@ func New(c Config) (*System, error) {
 	s.addPresence()
 	s.addMessages()
 	s.addParkAndPickup()
+	s.addSoftphone()
 	return s, nil
 }
 

@@ -29,6 +29,7 @@ Conclave is ready.
 
   Phones Register as alice (101), bob (102) or carol (103), with the password %[4]s, and dial an extension.
          Unanswered calls to bob and carol go to voice mail: *97. All codes: conclave office show Demo%[7]s
+         Or sign in as one of them in a browser: http://%[5]s/phone/
 
   Join   conclave rooms link "Demo room"%[7]s     (prints a link: open it in a browser)
   Invite conclave rooms call "Demo room" "+49 89 1234560"%[7]s     (a test phone joins, and plays music)

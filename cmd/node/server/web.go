@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/httpserver"
 	"github.com/conclave-voice/conclave/api/join"
+	"github.com/conclave-voice/conclave/api/phone"
 )
 
 // serveAPI serves the API and the portal until ctx is done, by HTTPS if there is a certificate.
@@ -40,6 +41,7 @@ func (n *Node) routes(connections *httpserver.Connections) http.Handler {
 		Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
 	mux.Handle("GET /sip", n.sip)
 	mux.Handle("GET "+join.Prefix, join.Handler())
+	mux.Handle("GET "+phone.Prefix, phone.Handler())
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.monitoring == nil {
 		n.monitor(mux)

@@ -1,0 +1,28 @@
+package phone
+
+import (
+	"embed"
+	"net/http"
+	"slices"
+	"sync"
+
+	"github.com/conclave-voice/conclave/api/join"
+	"github.com/conclave-voice/conclave/api/static"
+)
+
+var (
+	//go:embed web/*.html web/*.js
+	files embed.FS
+	//go:embed web/phone.css
+	style []byte
+)
+
+// Prefix is the path of the page.
+const Prefix = "/phone/"
+
+// Handler serves the page.
+var Handler = sync.OnceValue(func() http.Handler {
+	styles := join.File("style.css")
+	styles.Text = slices.Concat(styles.Text, style)
+	return static.MustLoad(files, Prefix, styles, join.File("icon.svg"), join.File("jssip/jssip.min.js"), join.File("jssip/LICENSE.txt"))
+})

@@ -1,0 +1,3 @@
+import { UserPage } from './user.js';
+
+new UserPage();

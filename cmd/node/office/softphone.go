@@ -1,0 +1,9 @@
+package office
+
+import "github.com/conclave-voice/conclave/callflow/colleagues"
+
+// addSoftphone serves the list of colleagues. In all else the page is an ordinary phone.
+func (s *System) addSoftphone() {
+	c := s.config
+	c.Core.Handle("OPTIONS", colleagues.New(c.Core.Node, c.Reader, c.Core.TURN).Serve)
+}
