@@ -40,6 +40,7 @@ func (f *fixture) trail(token, query string) []v1.TrailEntry {
 func TestEachChangeIsEntered(t *testing.T) {
 	f := newFixture(t, false)
 	f.delivering()
+	f.leaveMessage()
 	operations := f.operations()
 	names := slices.Sorted(maps.Keys(operations))
 	slices.SortStableFunc(names, func(a, b string) int { return strings.Index(b, "GET") - strings.Index(a, "GET") }) // before what they read is removed
