@@ -81,8 +81,9 @@ type clientLayer struct {
 	transport *transport
 	isStuck   func(net.Conn) bool // stuck.Conn, except in tests
 
-	mu    sync.Mutex
-	byKey map[string]*clientTx
+	mu      sync.Mutex
+	byKey   map[string]*clientTx
+	stopped bool
 }
 
 func (cl *clientLayer) size() int {
@@ -97,8 +98,10 @@ func (cl *clientLayer) find(key string) *clientTx {
 	return cl.byKey[key]
 }
 
-func (cl *clientLayer) terminateAll() {
+// stop ends all transactions, and refuses new ones: the end of an INVITE may start a CANCEL, which nobody would end.
+func (cl *clientLayer) stop() {
 	cl.mu.Lock()
+	cl.stopped = true
 	all := make([]*clientTx, 0, len(cl.byKey))
 	for _, t := range cl.byKey {
 		all = append(all, t)
@@ -126,6 +129,10 @@ func (cl *clientLayer) start(req *sip.Request, f flow, again func(*sip.Response)
 		t.OnRetransmission(again)
 	}
 	cl.mu.Lock()
+	if cl.stopped {
+		cl.mu.Unlock()
+		return nil, fmt.Errorf("%w: %w", ErrTransport, errStopped)
+	}
 	cl.byKey[key] = t
 	cl.mu.Unlock()
 	c, isStream := f.(*tcpConn)

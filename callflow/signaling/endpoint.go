@@ -127,7 +127,7 @@ func (e *Endpoint) Run(ctx context.Context) error {
 func (e *Endpoint) stop() {
 	e.Drain(true)
 	e.tasks.stopCalls()
-	giveUp := time.AfterFunc(farewellTime, e.clients.terminateAll)
+	giveUp := time.AfterFunc(farewellTime, e.clients.stop)
 	for _, d := range e.dialogs.list() {
 		d.finish(End{By: ByLocal, Cause: CauseShutdown}, true)
 	}
@@ -137,7 +137,7 @@ func (e *Endpoint) stop() {
 	e.tasks.ioGroup.close()
 	e.transport.closeSockets()
 	e.transport.internal.stop()
-	e.clients.terminateAll()
+	e.clients.stop()
 	e.servers.terminateAll()
 	e.tasks.ioGroup.wait()
 }

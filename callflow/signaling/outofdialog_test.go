@@ -111,3 +111,14 @@ func TestRequestsFollowTheFlowOfARegistration(t *testing.T) {
 		}
 	}
 }
+
+// Run waits for every request, so one that began after the others were ended would delay it by 64*T1.
+func TestNoRequestStartsOnceTransactionsHaveStopped(t *testing.T) {
+	e := serve(t, Config{}, newAnswering())
+	silent := newPeer(t, address0(e, "udp"))
+	e.clients.stop()
+	err := e.Send(t.Context(), "MESSAGE", DialRequest{Target: "sip:bob@" + silent.wire.addr()}, NewBody("text/plain", []byte("hello")))
+	if !errors.Is(err, errStopped) {
+		t.Errorf("the request ends with %v", err)
+	}
+}
