@@ -74,6 +74,9 @@ func bodies(d tenantData) map[string]string {
 		"edit-sip-user":         `{"password":"longer than that"}`,
 		"edit-forwarding":       `{"doNotDisturb":true}`,
 		"edit-speed-dials":      `{"speedDials":{"1":"102"}}`,
+		"add-group":             fmt.Sprintf(`{"name":"sales","account":%q}`, d.account.ID),
+		"edit-group":            `{"ringSeconds":15}`,
+		"put-agent-login":       `{"loggedIn":true}`,
 		"edit-office":           `{"ringSeconds":15}`,
 		"edit-token":            `{"name":"renamed"}`,
 		"add-account":           fmt.Sprintf(`{"customerId":%q,"name":"another","tariffId":"conferencing"}`, d.customer.ID),
@@ -164,7 +167,7 @@ func queries(d tenantData) map[string]string {
 func fillIn(path string, d tenantData) string {
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID), "{call}", string(d.call.ID), "{xdr}", string(d.left.ID), "{tariff}", "conferencing", "{product}", "business",
-		"{application}", string(d.application.ID), "{queue}", "support", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
+		"{application}", string(d.application.ID), "{queue}", "support", "{group}", "sales", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }
 
 // Whatever an operation is, what belongs to another customer is not found by it.

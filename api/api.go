@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/officestate"
@@ -83,6 +84,8 @@ type Config struct {
 	// Presence composes the presence of SIP users.
 	Presence  Presence
 	Mailboxes *mailbox.Mailboxes
+	// Groups has the logins of agents, and the callers of queues.
+	Groups *groups.State
 	// LinkKeys sign links to rooms.
 	LinkKeys joinlink.Keys
 	// TestCalls places test calls through carriers.
@@ -154,7 +157,7 @@ func New(c Config) http.Handler {
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		s.offices, s.userSettings,
-		s.mailboxes,
+		s.mailboxes, s.callGroups, s.agents,
 		s.applications, s.liveCalls, s.events, s.presence,
 	} {
 		resource()

@@ -99,6 +99,8 @@ func (o *order) picture(v any) picture {
 			"name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
 			"voiceMail": string(v.VoiceMail), "email": v.Email}
 		return p
+	case store.Group:
+		return named("group", string(v.ID), v.Name, v.CustomerID, groupView(v))
 	case store.Office:
 		return picture{object: o.object, owner: v.CustomerID, fields: officeFields(v)}
 	case store.Person:

@@ -20,9 +20,11 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/callflow/officestate"
@@ -149,6 +151,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 		Open:     open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
 	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
 	f.must(err)
+	f.config.Groups = groups.New(f.config.OfficeState, activity.NewBoard(f.config.Place, f.clock), f.clock)
 	f.config.Presence = &somePresence{}
 	f.config.Mailboxes = mailbox.New(mailbox.Config{
 		State: f.config.OfficeState, Clips: &clips.Store{Dir: t.TempDir()}, Clock: f.clock, Logger: hclog.NewNullLogger(),

@@ -126,7 +126,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	e.Dialer.NoteDialled(r, target)
 	switch c.Party.Customer = r.Customer; {
-	case target.Kind == dialplan.SIPUser || target.Kind == dialplan.Carrier:
+	case target.Kind == dialplan.SIPUser || target.Kind == dialplan.Group || target.Kind == dialplan.Carrier:
 		return nil, e.connect(ctx, c, r, target)
 	case target.Kind == dialplan.OwnRoom:
 		c.Row.To = target.Name
@@ -190,8 +190,8 @@ func (e *Engine) needsPassword(ctx context.Context, claimed string, to dialplan.
 	return !errors.Is(err, dialplan.ErrUnknown)
 }
 
-// connect gives a SIP user's call to a colleague or an outside number to the application that forwards calls. The second leg is
-// authorized when it is made. The check here lets the phone show a refusal before it has heard a ringback.
+// connect gives a SIP user's call to a colleague, a group or an outside number to the application that forwards calls. The second leg
+// is authorized when it is made. The check here lets the phone show a refusal before it has heard a ringback.
 func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, target dialplan.Target) error {
 	c.Row.From, c.Row.To, c.Row.CustomerID = c.Party.User, target.Name, r.Customer // whatever its From says
 	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account)
@@ -199,8 +199,9 @@ func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, 
 		return err
 	}
 	forwarding := store.ForwardingTo(r.Account, target.Name)
-	if target.Kind == dialplan.SIPUser { // the callee's account pays, as for any call to its phones
-		forwarding = store.Forwarding{AccountID: target.User.AccountID, Contact: e.Directory.AddressOf(target.Name)}
+	if target.Kind != dialplan.Carrier { // the callee's account pays, as for any call to its phones
+		payer := cmp.Or(target.User.AccountID, target.Group.AccountID)
+		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName())}
 	}
 	c.Number = store.AccessNumber{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
 	return e.Dialer.Gate.Check(ctx, account, target)

@@ -152,7 +152,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	n.sip, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}, {Network: "tcp", Addr: addr}}, Observe: messages.Observe, Logger: logger, Clock: clock}, n.engine)
 	p.must(err)
 	n.engine.Registrar.Endpoint = n.sip
-	p.run(n.media.Run, bill.Run, n.host.Run, n.engine.Run, n.sip.Run)
+	p.run(n.registerQueues().Run, n.media.Run, bill.Run, n.host.Run, n.engine.Run, n.sip.Run)
 }
 
 // register adds the applications of the product, and one of the tests.

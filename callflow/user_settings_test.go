@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	rules "github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -25,6 +26,7 @@ func (n *testNode) registerUserSettings() error {
 	state, err := officestate.Open(officestate.Config{Clock: e.Node.Clock, Logger: e.Node.Logger})
 	e.Dialer.Forwarding, e.Dialer.SpeedDials = rules.New(state), speeddial.New(state)
 	e.Register(store.ApplicationForwarding, forwardcodes.New(e.Dialer.Forwarding, e.Dialer, e.Directory))
+	e.Dialer.Groups = groups.New(state, e.Node.Activity, e.Node.Clock)
 	e.Register(store.ApplicationVoiceMail, tracingMailbox{})
 	return err
 }
@@ -200,10 +202,9 @@ func TestWhereForwardingApplies(t *testing.T) {
 			in   Invitation
 			want string
 		}{
-			"a dial-out":       {Invitation{Room: o.room}, "cat"},
-			"one of several":   {Invitation{Room: o.room, Parallel: true}, member},
-			"a group's member": {Invitation{Room: o.room, Delivery: outbound.DeliverToMember}, member},
-			"a ring-back":      {Invitation{Room: o.room, Delivery: outbound.DeliverBack}, "bob"},
+			"a dial-out":     {Invitation{Room: o.room}, "cat"},
+			"one of several": {Invitation{Room: o.room, Parallel: true}, member},
+			"a ring-back":    {Invitation{Room: o.room, Delivery: outbound.DeliverBack}, "bob"},
 		} {
 			if got := outcome(c.in); got != c.want {
 				t.Errorf("%s, do not disturb %v: %s, want %s", name, doNotDisturb, got, c.want)

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,13 +55,22 @@ const (
 	RingLongestIdle Strategy = "longest-idle"
 )
 
-// Limits of a group.
+// Defaults and limits of a group.
 const (
-	MaxGroupMembers = 200
-	MaxQueueWait    = 2 * time.Hour
-	MaxQueueWaiting = 1000
-	MaxWrapUp       = 10 * time.Minute
+	DefaultQueueWait    = 10 * time.Minute
+	DefaultQueueWaiting = 100
+	MaxGroups           = 1000 // of a customer
+	MaxGroupMembers     = 200
+	MaxQueueWait        = 2 * time.Hour
+	MaxQueueWaiting     = 1000
+	MaxWrapUp           = 10 * time.Minute
 )
+
+// LongestWait returns MaxWait or its default.
+func (s GroupSettings) LongestWait() time.Duration { return cmp.Or(s.MaxWait, DefaultQueueWait) }
+
+// MostWaiting returns MaxWaiting or its default.
+func (s GroupSettings) MostWaiting() int { return cmp.Or(s.MaxWaiting, DefaultQueueWaiting) }
 
 func (g Group) Validate() error {
 	switch {
@@ -74,6 +84,10 @@ func (g Group) Validate() error {
 		return invalid("limit of waiting callers", g.MaxWaiting, fmt.Sprintf("write a number up to %d", MaxQueueWaiting))
 	case len(g.Name) > MaxDisplayName || strings.Trim(g.Name, "0123456789+*#") == "":
 		return invalid("group name", g.Name, fmt.Sprintf("write up to %d characters, with at least one letter", MaxDisplayName))
+	case strings.ContainsAny(g.Name, "*#:;@"):
+		return invalid("group name", g.Name, "leave out * # : ; and @, which have a meaning in feature codes and SIP addresses")
+	case g.Kind == GroupRing && (g.MaxWait != 0 || g.MaxWaiting != 0 || g.WrapUp != 0):
+		return invalid("kind of group", g.Kind, "only a queue has a longest wait, a limit of waiting callers and a wrap-up time")
 	}
 	if g.Fallback != "" {
 		if err := ValidateDestination("fallback", g.Fallback); err != nil {

@@ -25,6 +25,8 @@ type Offices interface {
 	PutGroup(ctx context.Context, g Group) error
 	// Group finds a customer's group by its id, its extension, or its name in any letter case.
 	Group(ctx context.Context, c CustomerID, key string) (Group, error)
+	// FindGroups is Group for a scope, which may have several customers. It returns one or two groups, or ErrNotFound.
+	FindGroups(ctx context.Context, s Scope, key string) ([]Group, error)
 	ListGroups(ctx context.Context, s Scope, p Page) ([]Group, error)
 	DeleteGroup(ctx context.Context, s Scope, id GroupID) error
 }

@@ -1,20 +1,35 @@
 package activity
 
 import (
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Party is a SIP user or a park slot.
+// Party is a SIP user, a park slot or a queue.
 type Party struct {
 	Customer store.CustomerID
-	// Name is a user name, or the result of Slot.
+	// Name is a user name, or the result of Slot or Queue.
 	Name string
 }
 
 // Slot returns the Party.Name of a park slot. No user name has a colon.
 func Slot(digit string) string { return "slot:" + digit }
+
+const queuePrefix = "queue:"
+
+// Queue returns the Party.Name of a queue, whose dialogs are its waiting callers.
+func Queue(id store.GroupID) string { return queuePrefix + string(id) }
+
+// Queue returns the id of a party that is a queue.
+func (p Party) Queue() (_ store.GroupID, is bool) {
+	id, is := strings.CutPrefix(p.Name, queuePrefix)
+	return store.GroupID(id), is
+}
+
+// IsUser reports whether the party is a SIP user.
+func (p Party) IsUser() bool { return !strings.Contains(p.Name, ":") }
 
 // Dialog is a call of a party. Its field names are the format between nodes.
 type Dialog struct {
@@ -26,6 +41,8 @@ type Dialog struct {
 	Answered bool `json:",omitzero"`
 	// Holds is set while the party has the call on hold.
 	Holds bool `json:",omitzero"`
+	// Offered is set while agents ring for the caller of a queue.
+	Offered bool `json:",omitzero"`
 	// The SIP dialog as the party's phone sees it. A tag may be empty before the answer.
 	SIPCallID, LocalTag, RemoteTag string `json:",omitempty"`
 	// Remote and RemoteName are the other party as this one is shown it.

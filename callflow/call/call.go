@@ -124,6 +124,9 @@ func (c *Call) ShuttingDown() bool { return c.stopHandled }
 // Do queues f for the call's turn, or drops it if the call is closed. Any other goroutine may call it.
 func (c *Call) Do(f func()) { c.Leg.Do(f) }
 
+// Wake has the call ask its parts for work; see Part.Ready. Any goroutine may call it.
+func (c *Call) Wake() { c.Leg.Wake() }
+
 // Done returns a channel that is closed when the call takes no more turns. Any goroutine may call it.
 func (c *Call) Done() <-chan struct{} { return c.Leg.Closed() }
 

@@ -34,7 +34,13 @@ func (p plan) member(name string) (t Target, found bool) {
 		}
 	}
 	g, found := p.Office.Group(name)
-	return Target{Kind: Group, Name: g.Name, Group: g}, found
+	if t = (Target{Kind: Group, Name: g.Name, Group: g}); g.Kind == store.GroupQueue {
+		t.AccessNumber = store.AccessNumber{
+			Number: "queue", Application: store.ApplicationQueue, CustomerID: g.CustomerID, Feature: store.FeatureCall{Argument: string(g.ID)},
+			Forwarding: store.Forwarding{AccountID: g.AccountID},
+		}
+	}
+	return t, found
 }
 
 // code returns the feature that a text selects, and whether the customer has chosen its code.

@@ -27,7 +27,7 @@ type Target struct {
 	// Name is the callee in records and traces: the digits of a number, a user name, a SIP URI, or "room NAME".
 	Name string
 
-	// AccessNumber leads to the application of a Service, an OwnNumber or an OwnRoom. It is a stored one only for an OwnNumber.
+	// AccessNumber leads to the application of a Service, an OwnNumber, an OwnRoom or a queue. It is a stored one only for an OwnNumber.
 	AccessNumber store.AccessNumber
 	Room         store.Room
 	User         store.SIPUser
@@ -43,6 +43,14 @@ type Target struct {
 
 // IsNumber reports whether the target is a telephone number, ours or not.
 func (t Target) IsNumber() bool { return t.Kind == Carrier || t.Kind == OwnNumber }
+
+// AddressName returns the user part of the address of a SIP user or a group. A group's name may need escaping, so that is its id.
+func (t Target) AddressName() string {
+	if t.Kind == Group {
+		return string(t.Group.ID)
+	}
+	return t.Name
+}
 
 // CallerID returns the target as others are shown it.
 func (t Target) CallerID() string {

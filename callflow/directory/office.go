@@ -11,6 +11,7 @@ type Offices interface {
 	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
 	Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error)
+	ListGroups(ctx context.Context, s store.Scope, p store.Page) ([]store.Group, error)
 }
 
 // Settings returns a customer's office settings, or the defaults if it has none or they cannot be read.
@@ -28,6 +29,16 @@ func (d Directory) Colleague(ctx context.Context, c store.CustomerID, name strin
 		return user, true
 	}
 	return d.Extension(ctx, c, name)
+}
+
+// Members returns a group's users in its order. It leaves out a name that no user of the customer has any more.
+func (d Directory) Members(ctx context.Context, g store.Group) (users []store.SIPUser) {
+	for _, name := range g.Members {
+		if user, customer := d.User(ctx, name); customer == g.CustomerID {
+			users = append(users, user)
+		}
+	}
+	return users
 }
 
 // Extension returns a customer's user by extension.

@@ -16,5 +16,6 @@
 //
 //	hairpin.go    the outbound call's INVITE, and its admission
 //	end.go        the part that links the two calls, and passes hold on
+//	claim.go      lets another party take the hairpin's place in a bridge
 //	failover.go   brings them together again
 package hairpin

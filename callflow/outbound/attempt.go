@@ -153,7 +153,7 @@ func (a *attempt) ring() (answered bool) {
 	switch a.target.Kind {
 	case dialplan.Carrier:
 		answered = a.ringNumber(ctx)
-	case dialplan.OwnNumber, dialplan.OwnRoom, dialplan.Service:
+	case dialplan.OwnNumber, dialplan.OwnRoom, dialplan.Service, dialplan.Group:
 		answered = a.ringInside(ctx)
 	case dialplan.SIPUser:
 		answered = a.ringPhone(ctx)

@@ -42,7 +42,7 @@ func (d *Dialer) SetSecondParty(room *store.Room, t dialplan.Target) {
 	if room.Name += " to " + t.CallerID(); t.IsNumber() {
 		room.Calls = []string{t.Name}
 	} else {
-		room.Forward.Contact = d.config.Directory.AddressOf(t.Name)
+		room.Forward.Contact = d.config.Directory.AddressOf(t.AddressName())
 	}
 }
 

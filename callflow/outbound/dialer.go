@@ -5,11 +5,13 @@ import (
 	"math"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/gate"
+	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -72,14 +74,17 @@ type Config struct {
 type Dialer struct {
 	// Gate authorizes the dialer's calls, and referrals.
 	Gate gate.Gate
-	// Forwarding and SpeedDials have the settings of SIP users. They may be nil. Set them before the first call.
+	// Forwarding and SpeedDials have the settings of SIP users. They may be nil, like Groups, if no customer has a group. Set them before
+	// the first call.
 	Forwarding *forwarding.Settings
 	SpeedDials *speeddial.Lists
+	Groups     *groups.State
 
 	node     *call.Node
 	config   Config
 	forks    forks
 	ringing  ringingCalls
+	agents   ringingAgents
 	rerouted reroutedCalls
 	watches  watches
 	// SIPCalls counts each account's calls to SIP users, and its applications' calls to SIP URIs.
@@ -90,7 +95,7 @@ type Dialer struct {
 func New(node *call.Node, c Config) *Dialer {
 	d := &Dialer{Gate: gate.Gate{Billing: node.Billing}, node: node, config: c, SIPCalls: quota.NewPool[store.AccountID](math.MaxInt, MaxSIPCalls)}
 	d.forks.byCall, d.ringing.cancels = map[store.CallID]*fork{}, map[store.CallID]context.CancelCauseFunc{}
-	d.rerouted.calls = map[store.CallID]reroutedCall{}
+	d.rerouted.calls, d.agents.offers = map[store.CallID]reroutedCall{}, map[activity.Party]agentOffer{}
 	return d
 }
 

@@ -13,6 +13,7 @@
 //	attempt.go                    one call until its answer, and the ringing of a carrier
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
 //	fork.go                       rings all phones of a user, each from its own node
+//	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place
 //	redirect.go                   follows the 3xx of a phone or a SIP host
 //	forwarding.go                 applies a user's forwarding, do not disturb and mailbox

@@ -70,6 +70,15 @@ func (a *attempt) endpointAnswered(ctx context.Context) {
 // ringPhone reports whether a registered phone has answered before the user's other phones.
 func (a *attempt) ringPhone(ctx context.Context) bool {
 	c, phone := a.call, a.in.forked.phone
+	if a.in.Delivery == DeliverToAgent {
+		release, free := a.dialer.agents.reserve(c, a.in.Room.ID)
+		if !free {
+			c.Row.Cause = store.CauseBusy
+			c.Step("telephone", string(trunk.Busy), "the agent has another call")
+			return false
+		}
+		defer release()
+	}
 	ctx, stop := a.withRingTimeout(ctx)
 	defer stop()
 	c.Row.Transport = strings.ToLower(phone.Flow.Network)

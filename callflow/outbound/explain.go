@@ -13,7 +13,7 @@ type Question struct {
 	Dialled string
 	Account store.AccountID
 	User    string
-	// Forwarding asks whether the user can forward calls to the destination.
+	// Forwarding asks whether the user, or a group of the account, can forward calls to the destination.
 	Forwarding bool
 }
 
@@ -30,7 +30,7 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 		r.Origin, r.To, r.Account, r.User = dialplan.FromPhone, dialplan.Any(q.Dialled), user.AccountID, &user
 	}
 	if q.Forwarding {
-		r.Origin = dialplan.FromRedirect
+		r.Origin, r.To = dialplan.FromRedirect, dialplan.Any(q.Dialled)
 	}
 	if r.Account == "" {
 		return d.Resolve(ctx, r)
@@ -41,11 +41,15 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 	}
 	r.Customer = account.CustomerID
 	target, err := d.Resolve(ctx, r)
-	if q.Forwarding && target.User.Username == q.User {
+	if q.Forwarding && q.User != "" && target.User.Username == q.User {
 		return target, errToItself
 	}
 	target.Notes = callee{d, Invitation{Room: store.Room{CustomerID: r.Customer}}, target.User}.explain(ctx)
-	inbound := r.Origin == dialplan.FromPhone && target.Kind != dialplan.SIPUser && target.Kind != dialplan.Carrier
+	if target.Kind == dialplan.Group {
+		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
+	}
+	bridged := target.Kind == dialplan.SIPUser || target.Kind == dialplan.Group || target.Kind == dialplan.Carrier
+	inbound := r.Origin == dialplan.FromPhone && !bridged
 	if err == nil && !inbound {
 		err = d.Gate.Check(ctx, account, target)
 	}

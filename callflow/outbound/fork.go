@@ -40,6 +40,7 @@ type Ringing struct {
 	Shown      *identity.Presentation `json:",omitempty"` // an older node sends only Caller
 	Role       store.Role             `json:",omitempty"`
 	Parallel   bool                   `json:",omitempty"`
+	Agent      bool                   `json:",omitempty"` // see DeliverToAgent
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -73,6 +74,7 @@ type branch struct {
 // fork is a set of parallel calls, of which the first answer wins.
 type fork struct {
 	nodes     map[store.CallID]store.Place
+	users     map[store.CallID]string
 	winner    store.CallID // guarded by forks.mu
 	reports   chan Rung    // has room for all that can come
 	stayTaken atomic.Bool
@@ -126,23 +128,59 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 	if (callee{d, in, user}).refuse(permit) {
 		return
 	}
-	var branches []branch
-	for _, phone := range d.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username] {
-		branches = append(branches, branch{&phone, d.config.Registrar.NodeOf(phone)})
-	}
-	d.fork(permit, in, branches)
+	d.fork(permit, in, d.branchesTo(d.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username]))
 }
 
-// fork makes parallel calls. The one that is answered takes the permit's stay over.
+func (d *Dialer) branchesTo(phones []registrar.Binding) (branches []branch) {
+	for _, phone := range phones {
+		branches = append(branches, branch{&phone, d.config.Registrar.NodeOf(phone)})
+	}
+	return branches
+}
+
+// fork calls the phones of one user, or a SIP host, and follows a redirect or a forwarding.
 func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
-	f := &fork{nodes: map[store.CallID]store.Place{}, reports: make(chan Rung, 3*len(branches)+2), claim: in.forked.claim}
+	redirected, called := false, callee{d, in, permit.Target().User}
+	result := d.ringBranches(permit, in, branches, called.ringTime(ctx), func(r Rung) bool {
+		redirected = in.forked.claim == nil && d.followPhone(in, called.user, r)
+		return redirected
+	})
+	if !result.stayTaken {
+		d.endStay(permit, cmp.Or(result.ending.Cause, store.CauseMoved))
+	}
+	if !redirected && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
+		in.tell(result.ending)
+	}
+}
+
+// forkResult is the outcome of parallel calls.
+type forkResult struct {
+	ending              store.Ending // the empty cause if a call has reached the caller
+	answered, stayTaken bool
+}
+
+// isFinal reports whether nobody else may be called.
+func (r forkResult) isFinal() bool {
+	return r.answered || r.ending.Cause == store.CauseCancelled || r.ending.Cause == store.CauseProgram
+}
+
+// ringBranches makes parallel calls, and waits as await does. The one that is answered takes the permit's stay over.
+func (d *Dialer) ringBranches(
+	permit *gate.Permit, in Invitation, branches []branch, ringTime time.Duration, follow func(Rung) bool,
+) forkResult {
+	ctx, cancel := d.node.StoreContext(context.Background())
+	defer cancel()
+	f := &fork{
+		nodes: map[store.CallID]store.Place{}, users: map[store.CallID]string{}, reports: make(chan Rung, 3*len(branches)+2),
+		claim: in.forked.claim,
+	}
 	var requests []Ringing
 	for i, b := range branches {
 		r := Ringing{
 			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
-			Steering: in.Steering,
+			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent,
 		}
 		r.Room.Forward.Hops = in.hops()
 		r.Parallel = in.Parallel || len(branches) > 1
@@ -151,6 +189,9 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 		}
 		if i > 0 {
 			r.Call = store.NewCallID()
+		}
+		if b.phone != nil {
+			f.users[r.Call] = b.phone.User
 		}
 		f.nodes[r.Call], requests = b.node, append(requests, r)
 	}
@@ -169,22 +210,8 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 		})
 	}
 	sent.Wait()
-	redirected, called := false, callee{d, in, permit.Target().User}
-	ending := d.await(f, &in, called.ringTime(ctx), func(r Rung) bool {
-		redirected = f.claim == nil && d.followPhone(in, permit.Target().User, r)
-		return redirected
-	})
-	if ending = d.conclude(f, ending); !f.stayTaken.Load() {
-		d.endStay(permit, cmp.Or(ending.Cause, store.CauseMoved))
-	}
-	switch {
-	case redirected:
-	case d.forks.giveUp(f) && called.divert(ending, len(branches) > 0):
-	case ending.Cause != "" && in.Told != nil:
-		in.Told(ending)
-	case ending.Cause == "" && in.Joined != nil:
-		in.Joined()
-	}
+	ending := d.conclude(f, d.await(f, &in, ringTime, follow))
+	return forkResult{ending: ending, answered: !d.forks.giveUp(f), stayTaken: f.stayTaken.Load()}
 }
 
 // await returns the outcome of a fork: the empty cause if a phone has reached the caller. A redirect that follow accepts ends the fork,
@@ -215,8 +242,10 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 				}
 			case r.Call == winner, r.Cause == store.CauseProgram, len(f.nodes) == 1:
 				return r.ending()
-			case r.Cause == store.CauseDeclined && winner == "": // a 603 holds for all phones (RFC 3261 section 21.6.2)
-				return r.ending()
+			case r.Cause == store.CauseDeclined && winner == "": // a 603 holds for all phones of its user (RFC 3261 section 21.6.2)
+				if d.unringUser(f, ringing, f.users[r.Call]); len(ringing) == 0 {
+					return r.ending()
+				}
 			case r.Cause == store.CauseBusy, r.Cause == store.CauseNoAnswer && best.Cause != store.CauseBusy:
 				best = r.ending()
 			}
@@ -246,6 +275,15 @@ func (d *Dialer) unringAll(ringing map[store.CallID]store.Place, why signaling.R
 		d.unringAt(node, id, why)
 	}
 	clear(ringing)
+}
+
+func (d *Dialer) unringUser(f *fork, ringing map[store.CallID]store.Place, user string) {
+	for id, node := range ringing {
+		if f.users[id] == user {
+			d.unringAt(node, id, signaling.Reason{})
+			delete(ringing, id)
+		}
+	}
 }
 
 // unringAt does not wait. If its RPC fails, the call is refused when it reports its answer.
@@ -326,6 +364,9 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		forked:   forkedCall{phone: r.Phone, isFirst: func() bool { return report(Rung{Answered: true}) }},
 		Joined:   func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
 		Told:     func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
+	}
+	if r.Agent {
+		in.Delivery = DeliverToAgent
 	}
 	if r.Shown != nil {
 		in.shown = *r.Shown

@@ -153,11 +153,16 @@ func (c callee) comesFrom(t dialplan.Target) bool {
 }
 
 func (c callee) next(to dialplan.Destination, when forwarding.Condition) Invitation {
-	const mark = ", forwarded by "
-	originator, _, _ := strings.Cut(c.in.By, mark) // the text is in the checkpoint, so it must not grow with each forwarding
 	next := c.in.redirectedBy(c.user, to, reasons[when])
-	next.By = fmt.Sprintf("%s%s%s (%s)", originator, mark, c.user.Username, when)
+	next.By = forwardedBy(c.in.By, c.user.Username, when)
 	return next
+}
+
+// forwardedBy returns the Invitation.By of a call that a user or a group has forwarded.
+func forwardedBy(before, name string, when forwarding.Condition) string {
+	const mark = ", forwarded by "
+	originator, _, _ := strings.Cut(before, mark) // the text is in the checkpoint, so it must not grow with each forwarding
+	return fmt.Sprintf("%s%s%s (%s)", originator, mark, name, when)
 }
 
 // explain describes the settings that apply to a colleague's call.

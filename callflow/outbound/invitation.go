@@ -71,15 +71,15 @@ type Delivery uint8
 const (
 	// DeliverAsSet follows the user's settings.
 	DeliverAsSet Delivery = iota
-	// DeliverToMember rings only the user's own phones, and none during do not disturb. So one member cannot take a group's call away.
-	DeliverToMember
 	// DeliverBack rings only the user's own phones, even during do not disturb. It returns a call that the user has parked or transferred.
 	DeliverBack
+	// DeliverToAgent rings only the phones of agents who have no other call; see OfferTo.
+	DeliverToAgent
 )
 
 // history is where a call has been before.
 type history struct {
-	users []string // that have redirected or forwarded it
+	users []string // and groups that have redirected or forwarded it
 	sites []string // that could not make it
 }
 
@@ -89,8 +89,9 @@ type forkedCall struct {
 	isFirst func() bool        // reports whether no other phone of that user has answered
 	// takeStay moves the stay of a fork to the call that has been answered. It may be nil.
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
-	branch   *Branch     // for a pickup; nil unless a phone is called
-	claim    func() bool // of the invitation that begins the fork; see Invitation.ClaimBy
+	branch   *Branch         // for a pickup; nil unless a phone is called
+	claim    func() bool     // of the invitation that begins the fork; see Invitation.ClaimBy
+	agents   []store.SIPUser // likewise; see Invitation.OfferTo
 }
 
 // beginStay begins the stay of a call that has been answered, or replaces it by that of the fork.
@@ -108,6 +109,16 @@ func (in *Invitation) Report(outcome func(store.Ending)) {
 	in.Told = func(e store.Ending) { once.Do(func() { outcome(e) }) }
 	told := in.Told
 	in.Joined = func() { told(store.Ending{}) }
+}
+
+// tell reports an outcome. The empty cause means that the call has reached its destination.
+func (in *Invitation) tell(e store.Ending) {
+	switch {
+	case e.Cause != "" && in.Told != nil:
+		in.Told(e)
+	case e.Cause == "" && in.Joined != nil:
+		in.Joined()
+	}
 }
 
 // CancelReason returns an Invitation.Reason. q850 returns the cause with which the caller has hung up, and elsewhere reports whether

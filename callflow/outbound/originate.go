@@ -70,10 +70,13 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 		}
 	}
 	if target, err = d.Resolve(ctx, r); err == nil {
-		err = d.available(in, target)
+		err = cmp.Or(d.available(in, target), groupCall{d, *in, target.Group}.check())
 	}
 	if err != nil {
 		return payer, target, err
+	}
+	if target.Kind == dialplan.Group && conference.PolicyOf(in.Room).TwoParty {
+		r.Account = target.Group.AccountID
 	}
 	if payer, err = d.config.Directory.Account(ctx, store.Scope{}, r.Account); err != nil {
 		err = fmt.Errorf("call %s: %w", target.Name, err)
@@ -83,7 +86,7 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 
 // available returns why this node cannot make a call now.
 func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
-	endpoint := target.Kind == dialplan.SIPUser || target.Kind == dialplan.SIPHost || target.Kind == dialplan.Service
+	endpoint := !target.IsNumber() && target.Kind != dialplan.OwnRoom
 	if why := d.node.Refusal(); why != "" && !(endpoint && in.covered) { // a caller who is admitted gets through
 		return fmt.Errorf("%w: %s", ErrNodeBusy, why)
 	}
@@ -123,7 +126,12 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 func (d *Dialer) originate(permit *gate.Permit, in Invitation) error {
 	target := permit.Target()
 	edge, behind := d.edge()
-	switch {
+	switch group := (groupCall{d, in, target.Group}); {
+	case group.waits():
+		in = group.toQueue()
+	case target.Kind == dialplan.Group:
+		d.node.Tasks.Go("call out", func() { group.ring(permit) })
+		return nil
 	case target.Kind == dialplan.SIPUser:
 		d.node.Tasks.Go("call out", func() { d.callUser(permit, in) })
 		return nil

@@ -44,9 +44,9 @@ func (in Invitation) checkPath(t dialplan.Target) error {
 	return nil
 }
 
-// hasPassed reports whether a target is a user or a forwarded number that has passed the call on already.
+// hasPassed reports whether a target is a user, a group or a forwarded number that has passed the call on already.
 func (in Invitation) hasPassed(t dialplan.Target) bool {
-	if t.Kind == dialplan.SIPUser {
+	if t.Kind == dialplan.SIPUser || t.Kind == dialplan.Group {
 		return slices.Contains(in.passed.users, t.Name)
 	}
 	// A number without a fixed target, such as a menu, may send the call elsewhere the second time.
@@ -73,9 +73,6 @@ func (a *attempt) noteRedirect(err error) {
 
 // followPhone calls the first usable contact of a phone's redirect, at the cost of the phone's user. The new call reports the outcome.
 func (d *Dialer) followPhone(in Invitation, user store.SIPUser, r Rung) (following bool) {
-	if in.Delivery == DeliverToMember {
-		return false
-	}
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	for _, uri := range r.Redirects[:min(len(r.Redirects), maxRedirects)] {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,7 +88,7 @@ func (s *Service) Watch(f func(customer store.CustomerID, username string)) {
 }
 
 func (s *Service) changed(user activity.Party) {
-	if strings.HasPrefix(user.Name, activity.Slot("")) {
+	if !user.IsUser() {
 		return
 	}
 	for _, watch := range s.watchers {

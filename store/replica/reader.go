@@ -21,6 +21,7 @@ type Reads interface {
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
 	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
 	Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error)
+	FindGroups(ctx context.Context, s store.Scope, key string) ([]store.Group, error)
 	ListGroups(ctx context.Context, s store.Scope, p store.Page) ([]store.Group, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)

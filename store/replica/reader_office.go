@@ -34,6 +34,12 @@ func (r *Reader) Group(ctx context.Context, c store.CustomerID, key string) (sto
 	})
 }
 
+func (r *Reader) FindGroups(ctx context.Context, sc store.Scope, key string) ([]store.Group, error) {
+	return read(ctx, r, anyOf[[]store.Group]("call_group"), func(ctx context.Context, s Reads) ([]store.Group, error) {
+		return s.FindGroups(ctx, sc, key)
+	})
+}
+
 func (r *Reader) ListGroups(ctx context.Context, sc store.Scope, p store.Page) ([]store.Group, error) {
 	return read(ctx, r, anyOf[[]store.Group]("call_group"), func(ctx context.Context, s Reads) ([]store.Group, error) {
 		return s.ListGroups(ctx, sc, p)

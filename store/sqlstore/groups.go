@@ -75,6 +75,16 @@ func (s *Store) Group(ctx context.Context, c store.CustomerID, key string) (stor
 	return find(ctx, s, fmt.Sprintf("group %q", key), scanGroup, query, c, strings.ToLower(key))
 }
 
+func (s *Store) FindGroups(ctx context.Context, sc store.Scope, key string) ([]store.Group, error) {
+	var w where
+	w.and("? IN (id, folded_name, NULLIF(extension, ''))", strings.ToLower(key)).scope(sc, "customer_id")
+	found, err := list(ctx, s, "find groups", scanGroup, groupColumns, string(groups), w, store.Page{Limit: 2})
+	if err == nil && len(found) == 0 {
+		err = fmt.Errorf("group %q: %w", key, store.ErrNotFound)
+	}
+	return found, err
+}
+
 func (s *Store) ListGroups(ctx context.Context, sc store.Scope, p store.Page) ([]store.Group, error) {
 	var w where
 	w.scope(sc, "customer_id")

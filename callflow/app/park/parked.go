@@ -2,27 +2,17 @@ package park
 
 import (
 	"context"
-	"errors"
-	"math"
-	"math/rand/v2"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
-	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
 
-const (
-	// claimTime is how long a claim keeps other retrievers out. By then the focus has given the transfer up.
-	claimTime = conference.ArrivalTimeout + 2*time.Second
-	// joinTime is how soon after its claim a retriever must begin to join.
-	joinTime = conference.ArrivalTimeout / 2
-)
-
-var errNoBridge = errors.New("the parked call is not in its bridge just now")
+// joinTime is how soon after its claim a retriever must begin to join.
+const joinTime = conference.ArrivalTimeout / 2
 
 // saved is the application's share of a checkpoint. Its field names are the format between nodes.
 type saved struct {
@@ -32,12 +22,10 @@ type saved struct {
 type state struct {
 	Parker string `json:",omitempty"` // the SIP user, if any
 	// Number and Name are the parked party as phones are shown it.
-	Number, Name string `json:",omitempty"`
-	Since        time.Time
-	RingsAt      time.Time
-	// ClaimedIn is the conference whose transfer waits for a retriever until ClaimedUntil, or empty.
-	ClaimedIn    store.ConferenceID `json:",omitempty"`
-	ClaimedUntil time.Time          `json:",omitzero"`
+	Number, Name  string `json:",omitempty"`
+	Since         time.Time
+	RingsAt       time.Time
+	hairpin.Claim // of a retriever
 }
 
 // Claim asks for a parked call. Its field names are the format between nodes.
@@ -104,7 +92,7 @@ func (p *parked) Due() time.Time {
 	switch {
 	case p.ring != nil:
 		return p.ring.until
-	case p.isClaimed() || p.state.Parker == "":
+	case p.state.IsClaimed() || p.state.Parker == "":
 		return time.Time{}
 	}
 	return p.state.RingsAt
@@ -122,8 +110,8 @@ func (p *parked) Handle(e call.Event) bool {
 }
 
 func (p *parked) tick(now time.Time) {
-	if p.isClaimed() {
-		p.watchClaim(now)
+	if p.state.IsClaimed() && p.state.Watch(p.call, now) {
+		p.call.Step("retrieve", call.Failed, "the retriever has not joined")
 	}
 	switch due := p.Due(); {
 	case due.IsZero() || now.Before(due):
@@ -133,8 +121,6 @@ func (p *parked) tick(now time.Time) {
 		p.ringBack(now)
 	}
 }
-
-func (p *parked) isClaimed() bool { return p.state.ClaimedIn != "" }
 
 // Claim grants a parked call of this node to one retriever.
 func (a *Application) Claim(ctx context.Context, k Claim) Claimed {
@@ -167,16 +153,10 @@ func (a *Application) Claim(ctx context.Context, k Claim) Claimed {
 
 // claim makes the bridge wait for a retriever. If expected is not empty, the retriever can join only that room.
 func (p *parked) claim(by string, expected store.RoomID) Claimed {
-	if p.isClaimed() {
+	if p.state.IsClaimed() {
 		return Claimed{Taken: true}
 	}
-	var room store.Room
-	err := p.inBridge(func(m *member.Member) error {
-		if room = *m.Room(); expected != "" && room.ID != expected {
-			return errNoBridge
-		}
-		return p.beginTransfer(m)
-	})
+	room, err := p.state.Grant(p.call, expected)
 	if err != nil {
 		p.call.Log().Debug("the parked call cannot be retrieved just now", "error", err)
 		return Claimed{}
@@ -184,47 +164,4 @@ func (p *parked) claim(by string, expected store.RoomID) Claimed {
 	p.call.Step("retrieve", call.OK, "by "+by)
 	p.call.Failover.Save()
 	return Claimed{Room: &room}
-}
-
-// inBridge runs f on the turn of the hairpin's outbound call, while this call's turn waits.
-func (p *parked) inBridge(f func(*member.Member) error) error {
-	other := hairpin.Other(p.call)
-	if other == nil {
-		return errNoBridge
-	}
-	return other.InTurn(func() error {
-		if m := member.Of(other); m.Joined() {
-			return f(m)
-		}
-		return errNoBridge
-	})
-}
-
-// beginTransfer has the next party that joins the bridge replace the hairpin.
-func (p *parked) beginTransfer(m *member.Member) error {
-	attempt := conference.Attempt{ID: 1 + rand.Uint32N(math.MaxUint32), Transferor: m.Participant(), Account: m.Room().AccountID}
-	err := m.Transfer(conference.Transfer{Attempt: &attempt})
-	if err == nil {
-		p.state.ClaimedIn, p.state.ClaimedUntil = m.Conference(), p.call.Now().Add(claimTime)
-	}
-	return err
-}
-
-// watchClaim ends a claim whose retriever has not come. A new focus knows nothing of the transfer, and would keep the hairpin beside the
-// retriever, so it is told again.
-func (p *parked) watchClaim(now time.Time) {
-	before := p.state.ClaimedIn
-	err := p.inBridge(func(m *member.Member) error {
-		if m.Conference() == before {
-			return nil
-		}
-		return p.beginTransfer(m)
-	})
-	if err == nil && !now.Before(p.state.ClaimedUntil) {
-		p.state.ClaimedIn, p.state.ClaimedUntil = "", time.Time{}
-		p.call.Step("retrieve", call.Failed, "the retriever has not joined")
-	}
-	if p.state.ClaimedIn != before {
-		p.call.Failover.Save()
-	}
 }

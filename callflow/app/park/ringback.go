@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
@@ -44,7 +45,7 @@ func (p *parked) ringBack(now time.Time) {
 		Origin: dialplan.FromTransfer, To: dialplan.User(p.state.Parker), By: "call " + string(c.Row.ID) + ", which is parked",
 		Over: r.over.Done(), Reason: outbound.CancelReason(c.HangupCause, r.retrieved.Load), Parallel: true, Delivery: outbound.DeliverBack,
 	}
-	if p.inBridge(func(m *member.Member) error { in.Room = *m.Room(); return nil }) != nil {
+	if hairpin.InBridge(c, func(m *member.Member) error { in.Room = *m.Room(); return nil }) != nil {
 		p.state.RingsAt = now.Add(retryPause)
 		return
 	}
@@ -66,7 +67,7 @@ func (p *parked) ringBack(now time.Time) {
 
 func (p *parked) answered(r *ringBack, room store.RoomID) error {
 	if r.over.IsSet() || p.claim("the ring-back", room).Room == nil {
-		return errNoBridge
+		return hairpin.ErrNoBridge
 	}
 	r.until = time.Time{}
 	return nil

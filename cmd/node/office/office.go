@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/officestate"
@@ -44,6 +45,7 @@ type System struct {
 	// Notifier serves the event packages.
 	Notifier  *notifier.Service
 	Mailboxes *mailbox.Mailboxes
+	Groups    *groups.State
 
 	config Config
 	tasks  []func(context.Context) error
@@ -72,6 +74,7 @@ func New(c Config) (*System, error) {
 	s.addMessages()
 	s.addParkAndPickup()
 	s.addSoftphone()
+	s.addGroups()
 	return s, nil
 }
 

@@ -53,6 +53,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		OfficeFeatures:     n.officeFeatures,
 		OfficeState:        n.office.State,
 		Mailboxes:          n.office.Mailboxes,
+		Groups:             n.office.Groups,
 		Presence:           n.office.Presence,
 
 		Events:   n.events,

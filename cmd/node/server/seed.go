@@ -39,6 +39,14 @@ func demoUsers() []store.SIPUser {
 	}
 }
 
+// demoGroups are a ring group and a queue of the demo users.
+func demoGroups() []store.Group {
+	ring := store.GroupSettings{Kind: store.GroupRing, Strategy: store.RingAll, Members: []string{"bob", "carol"}, Fallback: "*99bob"}
+	queue := ring
+	queue.Kind, queue.Strategy = store.GroupQueue, store.RingLongestIdle
+	return []store.Group{{Name: "sales", Extension: "600", GroupSettings: ring}, {Name: "support", Extension: "601", GroupSettings: queue}}
+}
+
 // seed puts the demo data in, in one transaction, at the first start only: what
 // was changed or removed since stays so.
 func seed(ctx context.Context, s store.Store, realm string, now time.Time) error {
@@ -54,6 +62,12 @@ func seed(ctx context.Context, s store.Store, realm string, now time.Time) error
 		for _, room := range demoRooms() {
 			if err := seedRoom(ctx, tx, room, account, now); err != nil {
 				return err
+			}
+		}
+		for _, g := range demoGroups() {
+			g.ID, g.CustomerID, g.AccountID, g.CreatedAt = store.NewGroupID(), account.CustomerID, account.ID, now
+			if err := tx.PutGroup(ctx, g); err != nil {
+				return fmt.Errorf("group %q: %w", g.Name, err)
 			}
 		}
 		return seedCallers(ctx, tx, realm, account)

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/groups"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// agents has the handlers of a group's present state. They read the replica and the node's memory, so they work without the database.
+type agents struct {
+	state   *groups.State
+	replica Copy
+	realm   string
+}
+
+func (s *server) agents() {
+	h := agents{state: s.Groups, replica: s.Copy, realm: s.Realm}
+	errs := []int{http.StatusNotFound, http.StatusConflict}
+	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}/status", id: "get-group-status", tag: "Office",
+		summary: "Show the state of a group's members, and a queue's waiting callers", access: auth.Reader, asks: true, errors: errs}, h.status)
+	register(s, endpoint{method: http.MethodPut, path: "/groups/{group}/agents/{username}", id: "put-agent-login", tag: "Office",
+		summary: "Log a member of a queue in or out", access: auth.Manager, asks: true, errors: errs}, h.putLogin)
+}
+
+// member returns store.ErrNotFound for a user who is not in the group, or no longer the customer's.
+func (h agents) member(ctx context.Context, g store.Group, name string) (store.SIPUser, error) {
+	u, customer, err := replicatedUser(ctx, h.replica, h.realm, name)
+	if err == nil && (customer != g.CustomerID || !slices.Contains(g.Members, name)) {
+		err = store.ErrNotFound
+	}
+	return u, err
+}
+
+func (h agents) view(g store.Group, u store.SIPUser) v1.GroupMember {
+	return v1.GroupMember{Username: u.Username, LoggedIn: h.state.LoggedIn(g, u), Status: string(h.state.Status(g, u))}
+}
+
+func (h agents) status(ctx context.Context, in *InGroup) (*reply[v1.GroupStatus], error) {
+	g, err := in.find(ctx, h.replica)
+	if err != nil {
+		return nil, err
+	}
+	v := v1.GroupStatus{Members: []v1.GroupMember{}, Waiting: []v1.WaitingCaller{}}
+	for _, name := range g.Members {
+		if u, err := h.member(ctx, g, name); err == nil {
+			v.Members = append(v.Members, h.view(g, u))
+		} else if !errors.Is(err, store.ErrNotFound) {
+			return nil, err
+		}
+	}
+	for _, d := range h.state.Waiting(g) {
+		v.Waiting = append(v.Waiting, v1.WaitingCaller{CallID: string(d.Call), Number: d.Remote, Name: d.RemoteName, Since: d.Since, Ringing: d.Offered})
+	}
+	return &reply[v1.GroupStatus]{v}, nil
+}
+
+func (h agents) putLogin(ctx context.Context, in *struct {
+	InGroup
+	InUser
+	Body v1.AgentLogin
+}) (*reply[v1.GroupMember], error) {
+	g, err := in.find(ctx, h.replica)
+	if err != nil {
+		return nil, err
+	}
+	if g.Kind != store.GroupQueue {
+		return nil, problem.New(http.StatusConflict, "%s is a ring group, whose members need no login; make it a queue first", g.Name)
+	}
+	u, err := h.member(ctx, g, in.Username)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, problem.New(http.StatusNotFound, "%s is not a member of %s; add it to the members first", in.Username, g.Name)
+	} else if err != nil {
+		return nil, err
+	}
+	before := h.state.LoggedIn(g, u)
+	if err := h.state.SetLoggedIn(g, u, in.Body.LoggedIn); err != nil {
+		return nil, err
+	}
+	field := "loggedIn." + u.Username
+	changedOutsideStore(ctx, map[string]bool{field: before}, map[string]bool{field: in.Body.LoggedIn})
+	return &reply[v1.GroupMember]{h.view(g, u)}, nil
+}

@@ -1,0 +1,270 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// callGroups has the handlers that set ring groups and queues up. Those of their present state are in agents.go.
+type callGroups struct{ server *server }
+
+func (s *server) callGroups() {
+	h := callGroups{s}
+	errs := []int{http.StatusNotFound, http.StatusConflict}
+	register(s, endpoint{method: http.MethodGet, path: "/groups", id: "list-groups", tag: "Office",
+		summary: "List ring groups and queues", access: auth.Reader}, h.list)
+	register(s, endpoint{method: http.MethodPost, path: "/groups", id: "add-group", tag: "Office",
+		summary: "Add a ring group or a queue", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
+	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}", id: "get-group", tag: "Office",
+		summary: "Show a ring group or a queue", access: auth.Reader, errors: errs}, h.get)
+	register(s, endpoint{method: http.MethodPatch, path: "/groups/{group}", id: "edit-group", tag: "Office",
+		summary: "Change a ring group or a queue", doc: "An agent who is no longer a member is logged out.",
+		access: auth.Manager, errors: errs}, h.edit)
+	register(s, endpoint{method: http.MethodDelete, path: "/groups/{group}", id: "remove-group", tag: "Office",
+		summary: "Remove a ring group or a queue", doc: "The calls that wait in a queue are ended.", access: auth.Manager, errors: errs}, h.remove)
+}
+
+// InGroup is a group in a path.
+type InGroup struct {
+	Group string `path:"group" maxLength:"255" doc:"Id, name or extension" example:"sales"`
+	Tenant
+}
+
+// groupFinder is the store or its replica.
+type groupFinder interface {
+	FindGroups(ctx context.Context, s store.Scope, key string) ([]store.Group, error)
+}
+
+// find returns the group, and names it in the audit trail.
+func (in InGroup) find(ctx context.Context, from groupFinder) (store.Group, error) {
+	scope, err := in.scope(auth.CallerOf(ctx))
+	if err != nil {
+		return store.Group{}, err
+	}
+	found, err := from.FindGroups(ctx, scope, in.Group)
+	if err != nil {
+		return store.Group{}, err
+	}
+	if len(found) > 1 {
+		return store.Group{}, problem.New(http.StatusConflict, "group %q: several customers have one; name the customer, or give an id", in.Group)
+	}
+	g := found[0]
+	about(ctx, store.Object{Kind: "group", ID: string(g.ID), Name: g.Name}, g.CustomerID)
+	return g, nil
+}
+
+func groupView(g store.Group) v1.Group {
+	v := v1.Group{
+		ID: string(g.ID), CustomerID: string(g.CustomerID), AccountID: string(g.AccountID), Name: g.Name, Extension: g.Extension,
+		Kind: string(g.Kind), Strategy: string(g.Strategy), Members: append([]string{}, g.Members...), Fallback: g.Fallback,
+		RingSeconds: int(g.RingTime / time.Second), WrapUpSeconds: int(g.WrapUp / time.Second), CreatedAt: g.CreatedAt,
+	}
+	if g.Kind == store.GroupQueue {
+		v.MaxWaitSeconds, v.MaxWaiting = int(g.LongestWait()/time.Second), g.MostWaiting()
+	}
+	return v
+}
+
+func groupLabels(g *v1.Group) []label {
+	return []label{{g.CustomerID, &g.CustomerName}, {g.AccountID, &g.AccountName}}
+}
+
+func (h callGroups) list(ctx context.Context, in *struct {
+	Tenant
+	Paging
+}) (*reply[v1.Page[v1.Group]], error) {
+	scope, err := in.scope(auth.CallerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	rows, err := h.server.Store.ListGroups(ctx, scope, in.page())
+	if err != nil {
+		return nil, err
+	}
+	out := pageOf(in.page(), rows, func(g store.Group) string { return string(g.ID) }, groupView)
+	return out, named(ctx, h.server, out.Body.Items, groupLabels)
+}
+
+func (h callGroups) get(ctx context.Context, in *InGroup) (*reply[v1.Group], error) {
+	g, err := in.find(ctx, h.server.Store)
+	if err != nil {
+		return nil, err
+	}
+	return answerNamed(ctx, h.server, groupView(g), groupLabels)
+}
+
+func (h callGroups) add(ctx context.Context, in *struct{ Body v1.NewGroup }) (*reply[v1.Group], error) {
+	s, b := h.server, in.Body
+	account, err := s.accountIn(ctx, b.Account)
+	if err != nil {
+		return nil, err
+	}
+	others, err := s.Store.ListGroups(ctx, store.Scope{CustomerID: account.CustomerID}, store.Page{Limit: store.MaxGroups})
+	if err != nil {
+		return nil, err
+	}
+	if len(others) >= store.MaxGroups {
+		return nil, problem.New(http.StatusConflict, "the customer has %d groups, which is the limit; remove one", store.MaxGroups)
+	}
+	g := store.Group{ID: store.NewGroupID(), CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: s.now()}
+	if g.Kind, g.Strategy = store.GroupRing, store.RingAll; b.Kind != nil && store.GroupKind(*b.Kind) == store.GroupQueue {
+		g.Strategy = store.RingLongestIdle
+	}
+	return h.save(ctx, g, &b.Name, b.GroupSettings)
+}
+
+func (h callGroups) edit(ctx context.Context, in *struct {
+	InGroup
+	Body v1.GroupEdit
+}) (*reply[v1.Group], error) {
+	g, err := in.find(ctx, h.server.Store)
+	if err != nil {
+		return nil, err
+	}
+	if in.Body.Account != nil {
+		account, err := h.server.accountIn(ctx, *in.Body.Account)
+		if err != nil {
+			return nil, err
+		}
+		if g.AccountID = account.ID; account.CustomerID != g.CustomerID {
+			return nil, problem.New(http.StatusUnprocessableEntity, "account %q: write an account of the group's customer", account.Name)
+		}
+	}
+	return h.save(ctx, g, in.Body.Name, in.Body.GroupSettings)
+}
+
+// save applies and checks the given settings, and stores the group.
+func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.GroupSettings) (_ *reply[v1.Group], err error) {
+	s := h.server
+	if err := s.checkOffice(); err != nil {
+		return nil, err
+	}
+	if name != nil {
+		if g.Name, err = store.CleanName(*name); err != nil {
+			return nil, err
+		}
+	}
+	setGroupSettings(&g, b)
+	var members []store.SIPUser
+	if b.Members != nil {
+		if members, err = h.setMembers(ctx, &g, *b.Members); err != nil {
+			return nil, err
+		}
+	}
+	if err := h.checkDialledAs(ctx, g); err != nil {
+		return nil, err
+	}
+	if b.Fallback != nil {
+		if g.Fallback, err = h.checkFallback(ctx, g, strings.TrimSpace(*b.Fallback)); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.Store.PutGroup(ctx, g); err != nil {
+		return nil, err
+	}
+	if b.Members != nil {
+		if err := s.Groups.KeepLogins(g, members); err != nil {
+			return nil, err
+		}
+	}
+	return answerNamed(ctx, s, groupView(g), groupLabels)
+}
+
+// setGroupSettings applies the settings that the store checks.
+func setGroupSettings(g *store.Group, b v1.GroupSettings) {
+	if b.Extension != nil {
+		g.Extension = strings.TrimSpace(*b.Extension)
+	}
+	if b.Kind != nil {
+		if g.Kind = store.GroupKind(*b.Kind); g.Kind == store.GroupRing {
+			g.MaxWait, g.MaxWaiting, g.WrapUp = 0, 0, 0
+		}
+	}
+	if b.Strategy != nil {
+		g.Strategy = store.Strategy(*b.Strategy)
+	}
+	setSeconds(&g.RingTime, b.RingSeconds)
+	setSeconds(&g.MaxWait, b.MaxWaitSeconds)
+	setSeconds(&g.WrapUp, b.WrapUpSeconds)
+	set(&g.MaxWaiting, b.MaxWaiting)
+}
+
+// setMembers takes names or extensions, and returns their users.
+func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []string) (members []store.SIPUser, _ error) {
+	g.Members = nil
+	for _, name := range names {
+		name = strings.TrimSpace(name)
+		u, err := h.colleague(ctx, g.CustomerID, name)
+		if errors.Is(err, store.ErrNotFound) {
+			u, err = h.server.Store.SIPUserByExtension(ctx, g.CustomerID, name)
+		}
+		switch {
+		case errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.server.Realm:
+			return nil, problem.New(http.StatusUnprocessableEntity, "member %.64q: write the name or extension of a SIP user of the customer", name)
+		case err != nil:
+			return nil, err
+		case slices.Contains(g.Members, u.Username):
+			return nil, problem.New(http.StatusUnprocessableEntity, "member %q: it is in the list twice; remove one", u.Username)
+		}
+		g.Members, members = append(g.Members, u.Username), append(members, u)
+	}
+	return members, nil
+}
+
+// colleague returns store.ErrNotFound for another customer's user too.
+func (h callGroups) colleague(ctx context.Context, customer store.CustomerID, name string) (store.SIPUser, error) {
+	u, err := h.server.Store.SIPUser(ctx, h.server.Realm, name)
+	if err == nil {
+		_, err = h.server.Store.Account(ctx, store.Scope{CustomerID: customer}, u.AccountID)
+	}
+	return u, err
+}
+
+// checkDialledAs refuses a name or an extension that a user's name would hide, or that would hide an emergency number.
+func (h callGroups) checkDialledAs(ctx context.Context, g store.Group) error {
+	for _, dialled := range []string{g.Name, g.Extension} {
+		if _, err := h.colleague(ctx, g.CustomerID, dialled); err == nil {
+			return problem.New(http.StatusConflict, "%q is the name of a SIP user; choose another for the group", dialled)
+		} else if !errors.Is(err, store.ErrNotFound) {
+			return fmt.Errorf("look for a SIP user %q: %w", dialled, err)
+		}
+	}
+	return checkNotEmergency(h.server.Country, "extension", g.Extension)
+}
+
+// checkFallback returns a destination in its stored form, unless the group's account could not call it.
+func (h callGroups) checkFallback(ctx context.Context, g store.Group, to string) (string, error) {
+	if to == "" {
+		return "", nil
+	}
+	if strings.EqualFold(to, g.Name) || to == g.Extension || to == string(g.ID) {
+		return "", problem.New(http.StatusUnprocessableEntity, "fallback %q: it is the group itself; choose another destination", to)
+	}
+	target, err := h.server.Inviter.Explain(ctx, outbound.Question{Dialled: to, Account: g.AccountID, Forwarding: true})
+	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
+		err = problem.New(http.StatusUnprocessableEntity, "fallback %q: %s", to, err)
+	}
+	return target.Dialable(to), err
+}
+
+func (h callGroups) remove(ctx context.Context, in *InGroup) (*empty, error) {
+	g, err := in.find(ctx, h.server.Store)
+	if err == nil {
+		err = h.server.Store.DeleteGroup(ctx, store.Scope{CustomerID: g.CustomerID}, g.ID)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &empty{}, h.server.Groups.KeepLogins(g, nil)
+}

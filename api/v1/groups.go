@@ -1,0 +1,77 @@
+package v1
+
+import "time"
+
+// Group is a ring group or a queue of a customer.
+type Group struct {
+	ID             string    `json:"id"`
+	CustomerID     string    `json:"customerId"`
+	CustomerName   string    `json:"customerName,omitempty"`
+	AccountID      string    `json:"accountId" doc:"Pays as for calls to a SIP user, and for the call to the fallback"`
+	AccountName    string    `json:"accountName,omitempty"`
+	Name           string    `json:"name" example:"sales"`
+	Extension      string    `json:"extension,omitempty" example:"200"`
+	Kind           string    `json:"kind" enum:"ring,queue"`
+	Strategy       string    `json:"strategy" enum:"all,order,longest-idle"`
+	Members        []string  `json:"members" doc:"User names, in the order in which they ring"`
+	RingSeconds    int       `json:"ringSeconds,omitempty" doc:"How long the members ring, together or each. Absent: the office's ring time"`
+	Fallback       string    `json:"fallback,omitempty" doc:"Destination of a call that no member takes"`
+	MaxWaitSeconds int       `json:"maxWaitSeconds,omitempty" doc:"Of a queue: how long a caller waits at most"`
+	MaxWaiting     int       `json:"maxWaiting,omitempty" doc:"Of a queue: how many callers may wait"`
+	WrapUpSeconds  int       `json:"wrapUpSeconds,omitempty" doc:"Of a queue: how long an agent gets no call after one has ended"`
+	CreatedAt      time.Time `json:"createdAt"`
+}
+
+// GroupSettings are the optional settings of a group. Those that are absent keep their values or defaults.
+type GroupSettings struct {
+	Extension      *string   `json:"extension,omitempty" maxLength:"64" doc:"Up to six digits, unique within the customer; empty removes it"`
+	Kind           *string   `json:"kind,omitempty" enum:"ring,queue" doc:"Default: ring"`
+	Strategy       *string   `json:"strategy,omitempty" enum:"all,order,longest-idle" doc:"Default: all, and longest-idle for a queue"`
+	Members        *[]string `json:"members,omitempty" maxItems:"200" doc:"Names or extensions of SIP users, in order. Replaces the list"`
+	RingSeconds    *int      `json:"ringSeconds,omitempty" minimum:"0" maximum:"45" doc:"0: the office's ring time"`
+	Fallback       *string   `json:"fallback,omitempty" maxLength:"128" doc:"A user, a group, a number or a mailbox; empty: none" example:"*99bob"`
+	MaxWaitSeconds *int      `json:"maxWaitSeconds,omitempty" minimum:"0" maximum:"7200" doc:"Only for a queue. 0: the default, 600"`
+	MaxWaiting     *int      `json:"maxWaiting,omitempty" minimum:"0" maximum:"1000" doc:"Only for a queue. 0: the default, 100"`
+	WrapUpSeconds  *int      `json:"wrapUpSeconds,omitempty" minimum:"0" maximum:"600" doc:"Only for a queue"`
+}
+
+// NewGroup asks to add a group.
+type NewGroup struct {
+	Name    string `json:"name" maxLength:"64" doc:"Unique within the customer; it can be dialled" example:"sales"`
+	Account string `json:"account" maxLength:"255" doc:"Id or name of the account that pays"`
+	GroupSettings
+}
+
+// GroupEdit changes what is given and leaves the rest.
+type GroupEdit struct {
+	Name    *string `json:"name,omitempty" maxLength:"64"`
+	Account *string `json:"account,omitempty" maxLength:"255" doc:"Id or name of another account of the same customer"`
+	GroupSettings
+}
+
+// GroupStatus is the present state of a group.
+type GroupStatus struct {
+	Members []GroupMember   `json:"members" doc:"In the group's order, without users that have been removed or renamed"`
+	Waiting []WaitingCaller `json:"waiting" doc:"The callers of a queue, the oldest first"`
+}
+
+// GroupMember is the state of a SIP user in a group.
+type GroupMember struct {
+	Username string `json:"username"`
+	LoggedIn bool   `json:"loggedIn" doc:"Always true in a ring group"`
+	Status   string `json:"status" enum:"logged-out,do-not-disturb,busy,wrap-up,idle" doc:"It does not say whether a phone is registered"`
+}
+
+// WaitingCaller is a call in a queue.
+type WaitingCaller struct {
+	CallID  string    `json:"callId"`
+	Number  string    `json:"number,omitempty" doc:"Absent if it is withheld"`
+	Name    string    `json:"name,omitempty"`
+	Since   time.Time `json:"since"`
+	Ringing bool      `json:"ringing" doc:"Agents are being called for it"`
+}
+
+// AgentLogin logs a member of a queue in or out.
+type AgentLogin struct {
+	LoggedIn bool `json:"loggedIn"`
+}

@@ -1,0 +1,102 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/callflow/identity"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Application is a call.Factory.
+type Application struct {
+	node       *call.Node
+	dialer     *outbound.Dialer
+	directory  directory.Directory
+	dispatcher *dispatcher
+
+	admitting sync.Mutex // makes counting the callers and adding one a single step
+}
+
+// New returns the application. The dialer must have its Groups. Call Run.
+func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory) *Application {
+	return &Application{node: node, dialer: dialer, directory: names, dispatcher: newDispatcher(node, names, dialer.Groups)}
+}
+
+// Run offers the node's waiting callers to agents until ctx is done.
+func (a *Application) Run(ctx context.Context) error {
+	a.dispatcher.run(ctx)
+	return nil
+}
+
+// Accept puts a call at the end of its queue. It refuses it as busy if the queue is full, and the dialer then calls the fallback.
+func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
+	c.Row.CustomerID = c.Number.CustomerID
+	queue, err := a.queueOf(ctx, c)
+	if err != nil {
+		return call.Acceptance{}, c.StoreFailed("queue", err)
+	}
+	setPayer(c)
+	shown := identity.Present(c.Identity(), identity.Phone, identity.Payer{Customer: c.Payer.Customer})
+
+	a.admitting.Lock()
+	defer a.admitting.Unlock()
+	ahead := len(a.dialer.Groups.Waiting(queue))
+	if ahead >= queue.MostWaiting() {
+		return call.Acceptance{}, &call.Rejection{Status: 486, Cause: store.CauseBusy, Step: "queue", Detail: "the queue is full"}
+	}
+	now := c.Now().UTC()
+	a.enqueue(c, state{Number: shown.Number, Name: shown.Name, Since: now, Until: now.Add(queue.LongestWait())})
+	c.Step("queue", call.OK, fmt.Sprintf("%s, position %d", queue.Name, ahead+1))
+	return call.Acceptance{App: music{call: c}}, nil
+}
+
+// Restore publishes a waiting call at once, so that no later caller overtakes it.
+func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, error) {
+	var s saved
+	if err := cp.Decode(&s); err != nil {
+		return nil, err
+	} else if s.InQueue == nil {
+		return nil, errors.New("the checkpoint of a queue's call lacks its place")
+	}
+	setPayer(c)
+	a.enqueue(c, *s.InQueue)
+	return music{call: c}, nil
+}
+
+func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, error) {
+	ctx, cancel := a.node.StoreContext(ctx)
+	defer cancel()
+	return a.directory.Group(ctx, c.Number.CustomerID, string(queueID(c)))
+}
+
+func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Number.Feature.Argument) }
+
+func setPayer(c *call.Call) {
+	c.Payer = call.Payer{Customer: c.Number.CustomerID, Account: c.Number.Forwarding.AccountID}
+}
+
+// music is the call.App of a waiting call.
+type music struct {
+	call.NopPart
+	call *call.Call
+}
+
+func (m music) Start() {
+	m.call.Audio.Fetch(m.call.Payer.Customer)
+	m.play()
+}
+
+func (m music) play() { m.call.Audio.Play(call.NoTag, m.call.Audio.Library().MusicRecording()) }
+
+func (m music) Handle(e call.Event) bool {
+	if _, over := e.(call.Played); over && m.call.Active() {
+		m.play()
+	}
+	return false
+}

@@ -1,0 +1,121 @@
+package queue
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/hairpin"
+)
+
+// saved is the application's share of a checkpoint. Its field names are the format between nodes.
+type saved struct {
+	InQueue *state `json:",omitempty"`
+}
+
+type state struct {
+	// Number and Name are the caller as phones are shown it.
+	Number, Name string `json:",omitempty"`
+	// Since is the caller's place in line, and Until the end of its longest wait.
+	Since, Until  time.Time
+	hairpin.Claim           // of the agent who has answered
+	Overflow      *overflow `json:",omitempty"` // nil while the caller is in line
+}
+
+// waiting is the call.Part of a call in a queue.
+type waiting struct {
+	call.NopPart
+	app      *Application
+	call     *call.Call
+	state    state
+	offer    *offer // nil unless agents ring
+	offers   int
+	missed   map[string]time.Time // when each agent has last not taken this call
+	proposal atomic.Pointer[proposal]
+}
+
+func (a *Application) enqueue(c *call.Call, s state) {
+	w := &waiting{app: a, call: c, state: s, missed: map[string]time.Time{}}
+	c.Attach(w)
+	if s.Overflow == nil {
+		a.dispatcher.add(w)
+		w.publish()
+	}
+}
+
+// publish shows the caller to the dispatchers of all nodes, and to the API.
+func (w *waiting) publish() {
+	c := w.call
+	c.Node.Activity.Set(activity.Dialog{
+		Party: activity.Party{Customer: c.Number.CustomerID, Name: activity.Queue(queueID(c))}, Call: c.Row.ID, Called: true, Answered: true,
+		Offered: w.state.IsClaimed() || w.offer != nil && w.offer.rings, Since: w.state.Since, Remote: w.state.Number, RemoteName: w.state.Name,
+	})
+}
+
+// leaveLine may be called more than once.
+func (w *waiting) leaveLine() {
+	if w.offer != nil {
+		w.offer.over.Set()
+		w.offer = nil
+	}
+	w.app.dispatcher.remove(w)
+	w.call.Node.Activity.Remove(w.call.Row.ID)
+}
+
+func (w *waiting) Save() any { return saved{&w.state} }
+
+// propose is for the dispatcher's goroutine. A later proposal replaces one that the call has not seen yet.
+func (w *waiting) propose(p *proposal) {
+	w.proposal.Store(p)
+	w.call.Wake()
+}
+
+func (w *waiting) Ready() func() {
+	if w.proposal.Load() == nil {
+		return nil
+	}
+	return func() {
+		switch p := w.proposal.Swap(nil); {
+		case !w.call.Active() || w.offer != nil || w.state.IsClaimed() || w.state.Overflow != nil:
+		case p.closed:
+			w.overflow("the queue has been removed")
+		default:
+			w.offerTo(p)
+		}
+	}
+}
+
+func (w *waiting) Due() time.Time {
+	if w.offer != nil && !w.offer.rings {
+		return w.offer.began.Add(refusalTime)
+	}
+	return time.Time{}
+}
+
+func (w *waiting) Handle(e call.Event) bool {
+	switch e := e.(type) {
+	case call.Tick:
+		w.tick(e.Now)
+	case call.Closing:
+		w.leaveLine()
+	}
+	return false
+}
+
+func (w *waiting) tick(now time.Time) {
+	if w.offer != nil {
+		w.watchOffer(now)
+	}
+	switch {
+	case w.state.Overflow != nil:
+		w.watchOverflow(now)
+	case w.state.IsClaimed():
+		if w.state.Watch(w.call, now) {
+			w.call.Step("offer", call.Failed, "the agent has not joined")
+			w.publish()
+		}
+	case !now.Before(w.state.Until):
+		w.overflow("the longest wait is over")
+	}
+}

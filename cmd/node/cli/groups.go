@@ -1,0 +1,227 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+func groupsCommand() *cobra.Command {
+	g := &groupCommands{}
+	cmd := group("groups", "Manage ring groups and queues",
+		"A ring group rings its members. The callers of a queue hear music until a member who has logged in is free.\n"+
+			"A GROUP is given by its name, extension or id.",
+		func(c *connection) []*cobra.Command {
+			return []*cobra.Command{g.add(c), g.list(c), g.show(c), g.edit(c), g.remove(c), g.login(c, true), g.login(c, false)}
+		})
+	for _, sub := range cmd.Commands() {
+		if sub.Name() != "add" {
+			sub.Flags().StringVar(&g.customer, "customer", "", "only groups of this `CUSTOMER`: id or name")
+		}
+	}
+	return cmd
+}
+
+// groupCommands share the flag that narrows the search for a group.
+type groupCommands struct{ customer string }
+
+// find returns the path of the group that the first argument names, with more segments after it.
+func (g *groupCommands) find(t task, more ...string) (string, error) {
+	path := client.Path(append([]string{"groups", t.args[0]}, more...)...)
+	id, err := t.customer(g.customer)
+	if id != "" {
+		path += "?customer=" + id
+	}
+	return path, err
+}
+
+// groupFlags are the settings of add and edit.
+type groupFlags struct {
+	extension, kind, strategy, fallback string
+	members                             []string
+	ringTime, maxWait, wrapUp           time.Duration
+	maxWaiting                          int
+}
+
+func (g *groupFlags) addTo(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&g.extension, "extension", "", "the `DIGITS` that colleagues dial, up to six; empty removes them")
+	f.StringVar(&g.kind, "kind", "", "ring or queue; a new group is ring")
+	f.StringVar(&g.strategy, "strategy", "", "who rings: all, order or longest-idle; a new ring group has all, a new queue longest-idle")
+	f.StringSliceVar(&g.members, "members", nil, "all `USERS` of the group in their order, by name or extension")
+	f.DurationVar(&g.ringTime, "ring-time", 0, "how long the members ring, together or each; 0: the office's ring time")
+	f.StringVar(&g.fallback, "fallback", "", "`DESTINATION` of a call that no member takes, such as *99bob for a mailbox; empty: none")
+	f.DurationVar(&g.maxWait, "max-wait", 0, "for a queue: how long a caller waits at most; 0: 10m")
+	f.IntVar(&g.maxWaiting, "max-waiting", 0, "for a queue: how many callers may wait; 0: 100")
+	f.DurationVar(&g.wrapUp, "wrap-up", 0, "for a queue: how long an agent gets no call after one has ended")
+}
+
+func (g *groupFlags) given(t task) (v1.GroupSettings, error) {
+	ringTime, badRingTime := givenSeconds(t, "ring-time", g.ringTime)
+	maxWait, badMaxWait := givenSeconds(t, "max-wait", g.maxWait)
+	wrapUp, badWrapUp := givenSeconds(t, "wrap-up", g.wrapUp)
+	return v1.GroupSettings{
+		Extension: given(t, "extension", &g.extension), Kind: given(t, "kind", &g.kind), Strategy: given(t, "strategy", &g.strategy),
+		Members: given(t, "members", &g.members), Fallback: given(t, "fallback", &g.fallback), MaxWaiting: given(t, "max-waiting", &g.maxWaiting),
+		RingSeconds: ringTime, MaxWaitSeconds: maxWait, WrapUpSeconds: wrapUp,
+	}, errors.Join(badRingTime, badMaxWait, badWrapUp)
+}
+
+func (g *groupCommands) add(c *connection) *cobra.Command {
+	var flags groupFlags
+	var account string
+	cmd := &cobra.Command{Use: "add NAME", Short: "Add a ring group or a queue", Args: cobra.ExactArgs(1),
+		Example: `  conclave groups add reception --account conf1234 --extension 100 --members alice,bob --fallback '*99bob'
+  conclave groups add hotline --account conf1234 --kind queue --members bob,carol --wrap-up 10s`,
+		RunE: c.run(func(t task) error {
+			settings, err := flags.given(t)
+			if err != nil {
+				return err
+			}
+			var v v1.Group
+			in := v1.NewGroup{Name: t.args[0], Account: account, GroupSettings: settings}
+			if err := client.Send(t, t.node, http.MethodPost, "/groups", in, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	flags.addTo(cmd)
+	cmd.Flags().StringVar(&account, "account", "", "the `ACCOUNT` that pays, by id or name")
+	_ = cmd.MarkFlagRequired("account") // the flag is there
+	return cmd
+}
+
+func (g *groupCommands) edit(c *connection) *cobra.Command {
+	var flags groupFlags
+	var name, account string
+	cmd := &cobra.Command{Use: "edit GROUP", Short: "Change a ring group or a queue", Args: cobra.ExactArgs(1),
+		Long: "Changes only the settings whose flags are given.", Example: "  conclave groups edit sales --strategy order --ring-time 10s",
+		RunE: c.run(func(t task) error {
+			settings, err := flags.given(t)
+			if err != nil {
+				return err
+			}
+			path, err := g.find(t)
+			if err != nil {
+				return err
+			}
+			edit := v1.GroupEdit{Name: given(t, "name", &name), Account: given(t, "account", &account), GroupSettings: settings}
+			var v v1.Group
+			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	flags.addTo(cmd)
+	cmd.Flags().StringVar(&name, "name", "", "new name")
+	cmd.Flags().StringVar(&account, "account", "", "the `ACCOUNT` that pays, by id or name")
+	return cmd
+}
+
+func (g *groupCommands) list(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "list", Short: "List ring groups and queues", Args: cobra.NoArgs,
+		RunE: c.run(func(t task) error {
+			id, err := t.customer(g.customer)
+			if err != nil {
+				return err
+			}
+			q := query{longPages()}
+			q.add("customer", id)
+			return table(t.printer, client.List[v1.Group](t, t.node, "/groups", q.Values), "NAME EXTENSION CUSTOMER KIND STRATEGY MEMBERS FALLBACK",
+				func(v v1.Group) []any {
+					return []any{v.Name, v.Extension, v.CustomerName, v.Kind, v.Strategy, strings.Join(v.Members, ","), v.Fallback}
+				})
+		})}
+}
+
+func (g *groupCommands) show(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "show GROUP", Short: "Show a group, the state of its members, and its waiting callers", Args: cobra.ExactArgs(1),
+		RunE: c.run(func(t task) error {
+			path, err := g.find(t)
+			if err != nil {
+				return err
+			}
+			v, err := client.Get[v1.Group](t, t.node, path, nil)
+			if err != nil {
+				return err
+			}
+			status, err := client.Get[v1.GroupStatus](t, t.node, client.Path("groups", v.ID, "status"), nil)
+			if err != nil {
+				return err
+			}
+			return printGroup(t.printer, v, status)
+		})}
+}
+
+func printGroup(p printer, v v1.Group, status v1.GroupStatus) error {
+	if p.json {
+		return p.encode(struct {
+			v1.Group
+			Status v1.GroupStatus `json:"status"`
+		}{v, status})
+	}
+	if err := p.one(v); err != nil {
+		return err
+	}
+	w := tabwriter.NewWriter(p.w, 0, 8, 2, ' ', 0)
+	fmt.Fprint(w, "\nMEMBER\tSTATUS\n")
+	for _, m := range status.Members {
+		fmt.Fprintf(w, "%s\t%s\n", plain(m.Username), m.Status)
+	}
+	if len(status.Waiting) > 0 {
+		fmt.Fprint(w, "\nCALLER\tNAME\tWAITS-SINCE\tRINGING\n")
+	}
+	for _, c := range status.Waiting {
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", cellText(c.Number), cellText(c.Name), clock(c.Since), cellText(c.Ringing))
+	}
+	return w.Flush()
+}
+
+func (g *groupCommands) remove(c *connection) *cobra.Command {
+	yes := false
+	cmd := &cobra.Command{Use: "remove GROUP", Short: "Remove a ring group or a queue", Args: cobra.ExactArgs(1),
+		Long: "The calls that wait in a queue are ended.",
+		RunE: c.run(func(t task) error {
+			path, err := g.find(t)
+			if err != nil {
+				return err
+			}
+			if err := t.confirm(yes, fmt.Sprintf("Remove the group %s? This cannot be undone.", t.args[0])); err != nil {
+				return err
+			}
+			if err := client.Send(t, t.node, http.MethodDelete, path, nil, nil); err != nil {
+				return err
+			}
+			t.done("removed the group %s", t.args[0])
+			return nil
+		})}
+	addYes(cmd, &yes)
+	return cmd
+}
+
+func (g *groupCommands) login(c *connection, in bool) *cobra.Command {
+	use, short := "login GROUP USERNAME", "Log a member of a queue in, as *54 does"
+	if !in {
+		use, short = "logout GROUP USERNAME", "Log a member of a queue out, as *55 does"
+	}
+	return &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(2),
+		RunE: c.run(func(t task) error {
+			path, err := g.find(t, "agents", t.args[1])
+			if err != nil {
+				return err
+			}
+			var v v1.GroupMember
+			if err := client.Send(t, t.node, http.MethodPut, path, v1.AgentLogin{LoggedIn: in}, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+}

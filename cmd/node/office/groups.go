@@ -1,0 +1,19 @@
+package office
+
+import (
+	"github.com/conclave-voice/conclave/callflow/app/agentcodes"
+	"github.com/conclave-voice/conclave/callflow/app/queue"
+	"github.com/conclave-voice/conclave/callflow/groups"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// addGroups lets the dialer ring groups, and registers the queues and their agents' codes.
+func (s *System) addGroups() {
+	core := s.config.Core
+	s.Groups = groups.New(s.State, s.Activity, core.Node.Clock)
+	core.Dialer.Groups = s.Groups
+	queues := queue.New(core.Node, core.Dialer, core.Directory)
+	core.Register(store.ApplicationQueue, queues)
+	core.Register(store.ApplicationAgents, agentcodes.Application{Groups: s.Groups, Directory: core.Directory})
+	s.background(queues.Run)
+}
