@@ -86,7 +86,7 @@ type Config struct {
 	Mailboxes *mailbox.Mailboxes
 	// Groups has the logins of agents, and the callers of queues.
 	Groups *groups.State
-	// LinkKeys sign links to rooms.
+	// LinkKeys sign call links and links to rooms.
 	LinkKeys joinlink.Keys
 	// TestCalls places test calls through carriers.
 	TestCalls TestCalls
@@ -154,7 +154,7 @@ func New(c Config) http.Handler {
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
-		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.conferences, s.participants, s.recordings,
+		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.callLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		s.offices, s.userSettings,
 		s.mailboxes, s.callGroups, s.agents,

@@ -31,13 +31,10 @@ func (s *server) makeJoinLink(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	now, want := s.now(), cmp.Or(in.Body, &v1.MakeJoinLink{})
-	link := joinlink.Link{Host: want.Role == "host", Name: strings.TrimSpace(want.Name), Until: want.Until}
-	if link.Until.IsZero() {
-		link.Until = now.Add(usualLinkTime)
-	}
-	if link.Until = link.Until.UTC().Truncate(time.Second); !link.Until.After(now) || link.Until.Sub(now) > longestLinkTime {
-		return nil, problem.New(http.StatusUnprocessableEntity, "until: %s is not within the next year", link.Until.Format(time.RFC3339))
+	want := cmp.Or(in.Body, &v1.MakeJoinLink{})
+	link := joinlink.Link{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
+	if link.Until, err = linkExpiry(want.Until, s.now(), usualLinkTime); err != nil {
+		return nil, err
 	}
 	path, err := s.LinkKeys.Sign(room, link)
 	if err != nil {
@@ -48,4 +45,15 @@ func (s *server) makeJoinLink(ctx context.Context, in *struct {
 		view.URL = s.PortalURL + path
 	}
 	return &reply[v1.JoinLink]{view}, nil
+}
+
+// linkExpiry checks the expiry that a request asks for, which may be zero.
+func linkExpiry(until, now time.Time, usual time.Duration) (time.Time, error) {
+	if until.IsZero() {
+		until = now.Add(usual)
+	}
+	if until = until.UTC().Truncate(time.Second); !until.After(now) || until.Sub(now) > longestLinkTime {
+		return until, problem.New(http.StatusUnprocessableEntity, "until: %s is not within the next year", until.Format(time.RFC3339))
+	}
+	return until, nil
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -77,6 +78,9 @@ func officeFields(o store.Office) map[string]string {
 	v := officeView("", o)
 	v.Codes = nil
 	fields := fieldsOf(v)
+	if o.CallLinkVersion != 0 {
+		fields["callLinkVersion"] = strconv.Itoa(o.CallLinkVersion)
+	}
 	for feature, code := range o.Codes {
 		fields["codes."+string(feature)] = cmp.Or(code, v1.CodeOff)
 	}

@@ -102,7 +102,9 @@ func New(c Config) *Engine {
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
 	e.subscriptions = subscription.New(e.Node, e.Focus)
-	e.browsers = browser.New(e.Node, browser.Config{Codes: e.Codes, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e})
+	e.browsers = browser.New(e.Node, browser.Config{
+		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
+	})
 	return e
 }
 

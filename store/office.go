@@ -54,6 +54,8 @@ type Office struct {
 	ParkTime time.Duration `json:",omitzero"`
 	// SpeedDials are the destinations that all users share, by their digits.
 	SpeedDials map[string]string `json:",omitempty"`
+	// CallLinkVersion is that of the valid call links. Raising it revokes them.
+	CallLinkVersion int `json:",omitzero"`
 }
 
 // Defaults and limits of an Office.

@@ -37,8 +37,9 @@ const (
 
 // Config is what a Service depends on.
 type Config struct {
-	Codes accesscode.Checker
-	// LinkKeys verify the links to rooms.
+	Codes     accesscode.Checker
+	Directory directory.Directory
+	// LinkKeys verify call links and the links to rooms.
 	LinkKeys joinlink.Keys
 	// TURN are the servers for browsers that cannot send UDP, or nil.
 	TURN  *turn.Servers

@@ -9,7 +9,7 @@ const recoveryTimeout = 40000; // a site holds a call for 30 s after it has lost
 const refusals = {
   401: 'The password was not accepted.',
   402: 'The account has no funds left.',
-  403: 'That is not allowed, or the account is blocked or at a limit.',
+  403: 'That call is not allowed, or the account is blocked or at a limit. Emergency numbers cannot be called from here.',
   404: 'There is no such name or number.',
   408: 'Nobody answers.',
   480: 'Nobody answers, or the phone is not connected.',

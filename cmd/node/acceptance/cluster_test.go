@@ -38,6 +38,13 @@ func startCluster(t *testing.T, ctx context.Context, sites ...[]string) *cluster
 
 func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]string) *cluster {
 	t.Helper()
+	return startClusterOf(t, ctx, node.Options{Flags: more}, sites...)
+}
+
+// startClusterOf gives all nodes the Flags and HTTPS of some options.
+func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...[]string) *cluster {
+	t.Helper()
+	more := o.Flags
 	c := &cluster{T: t, ctx: ctx, nodes: map[string]*node.Node{}}
 	dsn, authority := postgres.Start(t), filepath.Join(t.TempDir(), "authority")
 	run := func(args ...string) string {
@@ -71,7 +78,7 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 				flags = append(flags, "--join", join)
 			}
 			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: 2, // for all calls, and links
-				TLS: slices.Contains(more, "--sip-tls-cert")})
+				TLS: slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS})
 		}
 	}
 	for _, n := range c.nodes {

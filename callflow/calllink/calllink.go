@@ -1,0 +1,99 @@
+package calllink
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/conclave-voice/conclave/callflow/joinlink"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// pathPrefix has the token behind the number sign, so that no proxy logs it.
+const pathPrefix = "/phone/#link="
+
+// Link is the content of a link. Its JSON is part of the token, which the page reads too.
+type Link struct {
+	Customer store.CustomerID `json:"customer"`
+	// Version is the customer's store.Office.CallLinkVersion at the time of signing.
+	Version int `json:"version,omitempty"`
+	// To is an access number or, if User is set, a user name.
+	To   string `json:"to"`
+	User bool   `json:"user,omitempty"`
+	// Target is the id of the number or the key of the user, so that a link does not pass to a later one of the same name.
+	Target string `json:"target"`
+	// Name is what the page shows instead of To.
+	Name  string    `json:"name,omitempty"`
+	Until time.Time `json:"-"`
+}
+
+type claims struct {
+	jwt.RegisteredClaims
+	Link
+}
+
+// Sign returns the path of a link.
+func Sign(keys joinlink.Keys, l Link) (string, error) {
+	c := claims{jwt.RegisteredClaims{ExpiresAt: jwt.NewNumericDate(l.Until)}, l}
+	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString(keyOf(keys()[0]))
+	if err != nil {
+		return "", fmt.Errorf("sign a call link: %w", err)
+	}
+	return pathPrefix + token, nil
+}
+
+// Verify reads a token, or returns joinlink.ErrExpired or joinlink.ErrInvalid. The caller must still compare the customer, the version
+// and the target with the stored ones.
+func Verify(keys joinlink.Keys, token string, now time.Time) (Link, error) {
+	var c claims
+	var accepted jwt.VerificationKeySet
+	for _, secret := range keys() {
+		accepted.Keys = append(accepted.Keys, keyOf(secret))
+	}
+	_, err := jwt.ParseWithClaims(token, &c, func(*jwt.Token) (any, error) { return accepted, nil },
+		jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Name}), jwt.WithExpirationRequired(),
+		jwt.WithTimeFunc(func() time.Time { return now }))
+	switch {
+	case errors.Is(err, jwt.ErrTokenExpired):
+		return Link{}, joinlink.ErrExpired
+	case err != nil:
+		return Link{}, joinlink.ErrInvalid
+	}
+	c.Until = c.ExpiresAt.UTC()
+	return c.Link, nil
+}
+
+func keyOf(secret []byte) []byte {
+	mac := hmac.New(sha256.New, secret)
+	mac.Write([]byte("call link"))
+	return mac.Sum(nil)
+}
+
+// Catalogue is the stored data that links depend on.
+type Catalogue interface {
+	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
+	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
+}
+
+// Version returns that of a customer's valid links.
+func Version(ctx context.Context, c Catalogue, customer store.CustomerID) (int, error) {
+	office, err := c.Office(ctx, customer)
+	if errors.Is(err, store.ErrNotFound) {
+		return 0, nil
+	}
+	return office.CallLinkVersion, err
+}
+
+// Owner returns the customer of an access number or of its dedicated room. It is empty for a shared number.
+func Owner(ctx context.Context, c Catalogue, n store.AccessNumber) (store.CustomerID, error) {
+	if n.CustomerID != "" || n.RoomID == "" {
+		return n.CustomerID, nil
+	}
+	room, err := c.Room(ctx, store.Scope{}, n.RoomID)
+	return room.CustomerID, err
+}

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+func makeCallLink(c *connection) *cobra.Command {
+	var in v1.MakeCallLink
+	until := ""
+	cmd := &cobra.Command{Use: "link CUSTOMER TARGET", Short: "Create a link by which visitors call a number or a user from a browser",
+		Long: "TARGET is one of the customer's access numbers, users or extensions. Anyone who has the link can call it,\n" +
+			"at the customer's cost, until the link expires or is revoked.",
+		Example: `  conclave office link Acme "+49 89 123450" --name "Acme sales"
+  conclave office link Acme bob --until 2027-01-31`,
+		Args: cobra.ExactArgs(2),
+		RunE: c.run(func(t task) (err error) {
+			in.To = t.args[1]
+			if in.Until, err = instant("until", until, ""); err != nil {
+				return err
+			}
+			var link v1.CallLink
+			if err := client.Send(t, t.node, http.MethodPost, client.Path("customers", t.args[0], "call-links"), in, &link); err != nil {
+				return err
+			}
+			if link.URL = cmp.Or(link.URL, strings.TrimSuffix(c.api, "/")+link.Path); t.json {
+				return t.one(link)
+			}
+			t.done("%s", plain(link.URL))
+			return nil
+		})}
+	cmd.Flags().StringVar(&in.Name, "name", "", "the callee's name on the page; default: the number or user name")
+	cmd.Flags().StringVar(&until, "until", "", "`TIME` in UTC at which the link expires, within a year; default: in a year")
+	return cmd
+}
+
+func revokeCallLinks(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "revoke-links CUSTOMER", Short: "Revoke all call links of a customer", Args: cobra.ExactArgs(1),
+		Long: "Active calls and the links to rooms are not affected.",
+		RunE: c.run(func(t task) error {
+			if err := client.Send(t, t.node, http.MethodDelete, client.Path("customers", t.args[0], "call-links"), nil, nil); err != nil {
+				return err
+			}
+			t.done("The call links of %s are revoked.", plain(t.args[0]))
+			return nil
+		})}
+}
