@@ -3,10 +3,14 @@ package callflow
 import (
 	"context"
 	"net/netip"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/media/codec/g711"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -52,4 +56,53 @@ func TestHeldPartyHearsMusic(t *testing.T) {
 			<-second.ended
 		})
 	}
+}
+
+// lateMusic is a customer's music, a tone, which takes until loaded is closed.
+type lateMusic struct {
+	tone   float64
+	loaded chan struct{}
+}
+
+func (m lateMusic) Uploads(context.Context, string) ([]prompt.Upload, error) {
+	<-m.loaded
+	return []prompt.Upload{{ID: "1", Prompt: prompt.Music}}, nil
+}
+
+func (m lateMusic) Sound(context.Context, string) ([]byte, error) {
+	pcm := tone.Sine(prompt.Wideband, m.tone, -20, 5*time.Second).Samples
+	law := make([]byte, len(pcm))
+	_, err := g711.MuLaw().Encode(law, pcm)
+	return law, err
+}
+
+// A node that only mixes a bridge's party loads the customer's music too, and switches to it during a hold.
+func TestCustomersMusicAwayFromTheFocus(t *testing.T) {
+	t.Parallel()
+	music := lateMusic{tone.Caller(5), make(chan struct{})}
+	library, err := prompt.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	library.Serve(music)
+	p := startPair(t, billing.DefaultPolicy(), 100*money.Unit, false, func(node string) (*prompt.Library, error) {
+		if node == "a" { // the conference is at b
+			return library, nil
+		}
+		return loadPrompts()
+	})
+	p.run(library.Run)
+	load := sync.OnceFunc(func() { close(music.loaded) })
+	defer load()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	first, second := p.connecting(ctx, "a")
+	second.lift()
+	first.hears(second.says, true)
+	second.renegotiate(ctx, "PCMU", offeranswer.SendOnly)
+	first.hearsMusic(second)
+	load()
+	first.hears(music.tone, true)
+	first.hangUp(ctx)
+	<-second.ended
 }

@@ -319,6 +319,10 @@ func newOldPair(t testing.TB, balance money.Amount) *pair {
 }
 
 func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old bool) *pair {
+	return startPair(t, policy, balance, old, func(string) (*prompt.Library, error) { return loadPrompts() })
+}
+
+func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error)) *pair {
 	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]Handover{}}, nodes: map[string]*testNode{},
 		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
 	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id) }
@@ -326,9 +330,9 @@ func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old 
 	p.store = sqltest.SQLite(t)
 	p.asked = &asked{Store: p.store}
 	p.fill(balance)
-	prompts, err := loadPrompts()
-	p.must(err)
 	for _, name := range []string{"a", "b", "c"} {
+		prompts, err := promptsOf(name)
+		p.must(err)
 		p.start(name, prompts)
 	}
 	return p

@@ -76,8 +76,10 @@ func newBranch(h *Host, room *store.Room, language string, v *view) *Branch {
 func (b *Branch) open() {
 	mixing := b.host.config.Mixing
 	mixing.Logger = b.host.config.Logger
+	b.mu.Lock()
 	mixing.Music = b.waitingSound()
 	b.mixer = mixer.New(mixing)
+	b.mu.Unlock()
 	b.host.config.Engine.Add(b.mixer)
 }
 
@@ -107,6 +109,19 @@ func (b *Branch) chooseMusic() {
 	if b.playsHoldMusic = onHold; onHold {
 		b.mixer.SetMusic(b.announce.music())
 	} else {
+		b.mixer.SetMusic(b.waitingSound())
+	}
+}
+
+// renewMusic looks the music up again. Ringback plays on.
+func (b *Branch) renewMusic() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch {
+	case b.mixer == nil:
+	case b.playsHoldMusic:
+		b.mixer.SetMusic(b.announce.music())
+	case !b.policy.Ringback:
 		b.mixer.SetMusic(b.waitingSound())
 	}
 }

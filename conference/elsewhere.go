@@ -85,6 +85,7 @@ const wakeTime = 300 * time.Millisecond
 // if give does not wait for the response, report a failure with Caller.Refused. The only error is ErrNodeFull. Attach the audio
 // with Caller.Sit, and release the caller with Caller.Rise.
 func (h *Host) Attend(a Admission, focus store.Place, give func(Command) error) (*Caller, error) {
+	h.config.Prompts.Want(string(a.Room.CustomerID)) // the focus has loaded them only for its own callers
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if a.From == nil && h.isFull(a) {

@@ -101,7 +101,30 @@ func NewHost(c Config) *Host {
 		rooms: map[use]*Conference{}, following: map[place]*following{}, over: map[use]uint64{}, accounts: map[store.AccountID]int{},
 	}
 	h.open, h.shut = context.WithCancel(context.Background())
+	if c.Prompts != nil {
+		c.Prompts.WatchMusic(h.renewMusic)
+	}
 	return h
+}
+
+// renewMusic switches to a customer's music where callers did not wait for it to load, as after a failover.
+func (h *Host) renewMusic(customer string) {
+	var branches []*Branch
+	h.mu.Lock()
+	for _, f := range h.following {
+		branches = append(branches, f.branch)
+	}
+	h.mu.Unlock()
+	for _, c := range h.Conferences() {
+		c.mu.Lock()
+		branches = append(branches, c.branch)
+		c.mu.Unlock()
+	}
+	for _, b := range branches {
+		if string(b.room.CustomerID) == customer {
+			b.renewMusic()
+		}
+	}
 }
 
 // housekeeping is how often scheduled ends are looked at.

@@ -81,11 +81,23 @@ func (l *Library) Fetch(ctx context.Context, customer string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, fetchTime)
 	defer cancel()
-	if err := l.shelf.of(customer).refresh(ctx, l.shelf.from, customer); err != nil {
+	u := l.shelf.of(customer)
+	before, _ := u.find("", Music)
+	if err := u.refresh(ctx, l.shelf.from, customer); err != nil {
 		return fmt.Errorf("prompts of customer %s: %w", customer, err)
 	}
 	l.shelf.tidy(customer)
+	if _, has := u.find("", Music); has && len(before.narrow) == 0 && l.shelf.gotMusic != nil {
+		l.shelf.gotMusic(customer)
+	}
 	return nil
+}
+
+// WatchMusic has f called when a customer's music has been loaded in place of the system's. Call it after Serve, and before Run.
+func (l *Library) WatchMusic(f func(customer string)) {
+	if l.shelf != nil {
+		l.shelf.gotMusic = f
+	}
 }
 
 // shelf has the uploads of the customers who were heard last.
@@ -94,6 +106,7 @@ type shelf struct {
 	mu        sync.Mutex
 	customers map[string]*uploads
 	wanted    chan string // customers
+	gotMusic  func(customer string)
 }
 
 func (s *shelf) of(customer string) *uploads {
