@@ -6,6 +6,7 @@
 //	system/     the system under test: a lab on this machine, or the hosts of an inventory
 //	run/        runs a scenario, from the start of the system until it is idle again
 //	crowd/      callers with real RTP and unique signatures, who record whom they hear
+//	office/     desk phones that park, transfer and leave voice mail, and record their lamps
 //	history/    the observations of a run; the only input of checks and reports
 //	check/      compares the observations with the promises
 //	report/     reports in HTML and JSON

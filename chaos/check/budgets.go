@@ -41,6 +41,9 @@ type Budgets struct {
 	Stored time.Duration `json:"stored"`
 	// Replay is how long after a promotion or a restore the ledger may lack entries that it had before.
 	Replay time.Duration `json:"replay"`
+	// Lamp is how long a lamp may take to follow. Stale is how long after a fault it may still show a call that its node cannot see.
+	Lamp  time.Duration `json:"lamp"`
+	Stale time.Duration `json:"stale"`
 	// Credit is by how much an account may pass its limit while the database is away, at all
 	// nodes together, in millionths.
 	Credit int64 `json:"credit"`
@@ -65,7 +68,7 @@ func Defaults() Budgets {
 		},
 		Partly: 12 * time.Second, Enter: 5 * time.Second, Unsure: 3 * time.Second, Return: 30 * time.Second, Trust: 30 * time.Second, MostTrust: 4 * time.Minute, Together: 3 * time.Second,
 		Record: 2 * time.Second, Heartbeat: 5 * time.Second, Unnoticed: time.Minute, Stored: 10 * time.Second,
-		Replay: time.Minute, Crowd: 8,
+		Replay: time.Minute, Lamp: time.Second, Stale: 12 * time.Second, Crowd: 8,
 	}
 }
 
@@ -80,6 +83,7 @@ func (b Budgets) orDefaults() Budgets {
 	b.Together = cmp.Or(b.Together, d.Together)
 	b.Record, b.Heartbeat, b.Unnoticed = cmp.Or(b.Record, d.Record), cmp.Or(b.Heartbeat, d.Heartbeat), cmp.Or(b.Unnoticed, d.Unnoticed)
 	b.Stored, b.Replay, b.Crowd = cmp.Or(b.Stored, d.Stored), cmp.Or(b.Replay, d.Replay), cmp.Or(b.Crowd, d.Crowd)
+	b.Lamp, b.Stale = cmp.Or(b.Lamp, d.Lamp), cmp.Or(b.Stale, d.Stale)
 	return b
 }
 

@@ -45,7 +45,9 @@ const (
 	Crashes    = "crashes"
 	Leftover   = "leftover"
 	Load       = "load"       // only of a run that has a load
-	Ledger     = "ledger"     // only with a load, payments, or a database that goes back in time
+	Office     = "office"     // only of a run that has an office
+	Lamps      = "lamps"      // the same
+	Ledger     = "ledger"     // only with a load, an office, payments, or a database that goes back in time
 	Replay     = "replay"     // only if the database goes back in time
 	Alarm      = "alarm"      // the same
 	Fencing    = "fencing"    // only if an old primary returns
@@ -64,6 +66,9 @@ func All(run history.Run, b Budgets) []Verdict {
 	if run.Load != nil {
 		all = append(all, w.keepsUp())
 	}
+	if run.Office != nil {
+		all = append(all, w.office(), w.lamps())
+	}
 	all = append(all, w.dataVerdicts()...)
 	for i, v := range all {
 		if what := w.unseen(v, h); what != "" {
@@ -78,7 +83,7 @@ func All(run history.Run, b Budgets) []Verdict {
 // dataVerdicts are those about money and recordings that apply to the run.
 func (w *world) dataVerdicts() (all []Verdict) {
 	wentBack := slices.ContainsFunc(w.faults, fault.goesBack)
-	if w.Tariff.PerMinute > 0 && (w.Load != nil || len(w.Payments) > 0 || wentBack) {
+	if w.Tariff.PerMinute > 0 && (w.Load != nil || w.Office != nil || len(w.Payments) > 0 || wentBack) {
 		all = append(all, w.ledger())
 	}
 	if wentBack && w.Database != nil {

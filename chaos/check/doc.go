@@ -11,6 +11,7 @@
 //	pauses.go      the effects of mutes and holds
 //	books.go       records and money
 //	load.go        refusals, offline credit and late usage records under load
+//	office.go      the steps, the audio and the charges of an office; lamps.go: its lamps
 //	ledger.go      the ledger against the logs of callers and payers
 //	database.go    after a promotion or a restore: replay, alarm, fencing
 //	recordings.go  recordings can be played

@@ -60,6 +60,9 @@ func Seen(run history.Run, b Budgets) (figures []Figure, breaks []Break) {
 	if run.Load != nil {
 		figures = append(figures, w.loadFigures()...)
 	}
+	if run.Office != nil {
+		figures = append(figures, w.officeFigures()...)
+	}
 	if run.Database != nil && len(run.Database.Losses) > 0 {
 		figures = append(figures, w.replayFigure())
 	}

@@ -11,7 +11,7 @@ import (
 // ledger compares the ledger with the logs of callers and payers. The verdict records does so for the times of the callers who talk.
 func (w *world) ledger() Verdict {
 	v := Verdict{Name: Ledger, Says: "The ledger has each stay and each acknowledged payment once, as callers and payers logged them",
-		Of: "load calls, payments and prices", Checked: len(w.Payments)}
+		Of: "calls, payments and prices", Checked: len(w.Payments)}
 	var found findings
 	w.auditPayments(&found)
 	byCaller := map[string][]history.Record{}
@@ -34,6 +34,10 @@ func (w *world) ledger() Verdict {
 		for _, c := range w.Load.Calls {
 			w.auditLoadCall(&found, c, byCaller[c.From])
 		}
+	}
+	if w.Office != nil {
+		v.Checked += len(w.Office.Days)
+		w.auditOffice(&found)
 	}
 	v.Broken = found.violations()
 	return v

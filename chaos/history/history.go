@@ -29,6 +29,8 @@ type Run struct {
 	Stood []Span `json:"stood,omitempty"`
 	// Load is nil if the scenario has none.
 	Load *Load `json:"load,omitempty"`
+	// Office is nil if the scenario has none.
+	Office *Office `json:"office,omitempty"`
 	// Database is nil unless the scenario places its servers, or takes it back in time.
 	Database   *Database   `json:"database,omitempty"`
 	Payments   []Payment   `json:"payments,omitempty"`

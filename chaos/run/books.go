@@ -22,6 +22,9 @@ func (r *runner) readBooks(ctx context.Context) (err error) {
 	r.seen.Stays = b.stays()
 	r.seen.Accounts = b.accounts()
 	r.seen.Entries = b.entries()
+	if r.seen.Office != nil {
+		r.seen.Office.Charges = b.charges()
+	}
 	r.seen.Locates = locates(r.seen)
 	if b.err != nil {
 		return fmt.Errorf("read the database: %w", b.err)
@@ -77,9 +80,10 @@ func (i instant) Scan(value any) error {
 	return nil
 }
 
+// tenures leaves out the bridges of two-party calls, which have no room of the run.
 func (b *books) tenures() (all []history.Tenure) {
 	b.rows(`SELECT id, substr(room_name, length($1) + 2), kind, site, node, epoch, started_at, ended_at, end_reason FROM conference
-		WHERE account_id IN (SELECT id FROM account WHERE name = $1) ORDER BY started_at`,
+		WHERE account_id IN (SELECT id FROM account WHERE name = $1) AND substr(room_name, 1, length($1)) = $1 ORDER BY started_at`,
 		func(scan func(...any) error) error {
 			var t history.Tenure
 			err := scan(&t.ID, &t.Room, &t.Kind, &t.Site, &t.Node, &t.Epoch, instant{&t.From}, instant{&t.To}, &t.End)
@@ -144,22 +148,37 @@ func (b *books) stays() (all []history.Stay) {
 }
 
 func (b *books) records(stays []history.Stay, index map[string]int) {
-	// A record that was provisional says what its correction says.
-	b.rows(`SELECT x.id, x.started_at, CASE WHEN x.corrected_at > 0 THEN x.corrected_ended_at ELSE x.ended_at END,
+	b.xdrs("", func(id string, c history.Charge) {
+		if i, known := index[id]; known {
+			stays[i].Record = &c.Record
+		}
+	})
+}
+
+func (b *books) charges() (all []history.Charge) {
+	b.xdrs("AND x.service <> 'conferencing' ORDER BY x.started_at", func(_ string, c history.Charge) {
+		if c.Amount != 0 || c.Charged != 0 {
+			all = append(all, c)
+		}
+	})
+	return all
+}
+
+// xdrs reads the account's usage records. One that was provisional says what its correction says.
+func (b *books) xdrs(clauses string, take func(id string, c history.Charge)) {
+	b.rows(`SELECT x.id, x.called, x.started_at, CASE WHEN x.corrected_at > 0 THEN x.corrected_ended_at ELSE x.ended_at END,
 			CASE WHEN x.corrected_at > 0 THEN x.corrected_duration_s ELSE x.duration_s END, CASE WHEN x.corrected_at > 0 THEN x.corrected_cause ELSE x.cause END,
 			CASE WHEN x.corrected_at > 0 THEN x.corrected_amount ELSE x.amount END,
 			(SELECT -coalesce(sum(e.amount), 0) FROM ledger_entry e WHERE e.xdr_id = x.id),
 			(SELECT count(*) FROM ledger_entry e WHERE e.xdr_id = x.id AND e.kind = 'usage')
-		FROM xdr x WHERE x.account_id IN (SELECT id FROM account WHERE name = $1)`,
+		FROM xdr x WHERE x.account_id IN (SELECT id FROM account WHERE name = $1) `+clauses,
 		func(scan func(...any) error) error {
 			var id string
-			var r history.Record
+			var c history.Charge
 			var seconds int64
-			err := scan(&id, instant{&r.Began}, instant{&r.Ended}, &seconds, &r.Cause, &r.Amount, &r.Charged, &r.Entries)
-			r.Lasted = time.Duration(seconds) * time.Second
-			if i, known := index[id]; known {
-				stays[i].Record = &r
-			}
+			err := scan(&id, &c.Called, instant{&c.Began}, instant{&c.Ended}, &seconds, &c.Cause, &c.Amount, &c.Charged, &c.Entries)
+			c.Lasted = time.Duration(seconds) * time.Second
+			take(id, c)
 			return err
 		})
 }

@@ -7,6 +7,7 @@
 //	load.go      short calls at a fixed rate; loadrooms.go: their rooms
 //	offline.go   stays on offline credit during the load
 //	stored.go    when its usage records reach the database
+//	office.go    provisions the office, and opens its phones
 //	payments.go  top-ups, refunds and adjustments by the API
 //	recordings.go  recordings, played at the end
 //	database.go  the records that a promotion or a restore loses, and their replay

@@ -57,6 +57,9 @@ func (r *runner) furnish(ctx context.Context) error {
 		if r.HasLoad() {
 			return errors.New("a load needs Conclave's database, and this is another conference server: choose a scenario without load")
 		}
+		if len(r.Office) > 0 {
+			return errors.New("an office needs Conclave's API, and this is another conference server: choose a scenario without one")
+		}
 		if r.Payments > 0 {
 			return errors.New("payments need Conclave's API, and this is another conference server: choose a scenario without them")
 		}

@@ -58,7 +58,7 @@ func (r *runner) importRows(ctx context.Context, by, kind string, rows [][]strin
 		err = r.make(ctx, by, kind, "import", f.Name())
 	}
 	if err != nil {
-		return fmt.Errorf("import the %s of the load: %w", kind, err)
+		return fmt.Errorf("import %s: %w", kind, err)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/crowd"
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/chaos/office"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
 )
@@ -30,6 +31,7 @@ type runner struct {
 	system  system.System
 	breaker *system.Breaker
 	crowd   *crowd.Crowd
+	office  *office.Office // nil if the scenario has none
 	furniture
 	began    time.Time // when all callers were in
 	seen     history.Run
@@ -64,6 +66,12 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 		return r.seen, fmt.Errorf("create callers: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.crowd.Close()) }()
+	if len(s.Office) > 0 {
+		if r.office, err = r.openOffice(ctx); err != nil {
+			return r.seen, err
+		}
+		defer func() { err = errors.Join(err, r.office.Close()) }()
+	}
 	err = r.live(ctx)
 	r.seen.Ended = time.Now()
 	r.seen.Calls = r.crowd.Calls()
@@ -103,6 +111,9 @@ func (r *runner) live(ctx context.Context) error {
 	if r.system.Store() != nil {
 		r.database.awaitReplay(ctx)
 		r.awaitRest(ctx)
+		if r.office != nil {
+			r.seen.Office = r.office.Seen(ctx)
+		}
 		r.database.readStrayWrites(ctx)
 		return recordings.play(ctx)
 	}
@@ -111,6 +122,10 @@ func (r *runner) live(ctx context.Context) error {
 
 // talk plays the faults while the callers talk, and then has them hang up.
 func (r *runner) talk(ctx context.Context, callers *callers) error {
+	if r.office != nil {
+		r.office.Start(ctx, r.began)
+		defer r.office.Wait()
+	}
 	faults := r.startFaults(ctx)
 	r.seen.Payments = r.payWhileTalking(ctx, callers.choose)
 	err := faults.end()

@@ -63,6 +63,14 @@ func (s Scenario) problems() (all []problem) {
 	if err := s.checkLoad(); err != nil {
 		wrong("load", "%w", err)
 	}
+	if len(s.Office) > mostDays {
+		wrong("office", "there are %d days, and each needs a park slot: write at most %d", len(s.Office), mostDays)
+	}
+	for _, d := range s.Office {
+		if err := s.checkDay(d); err != nil {
+			wrong("day "+d.Name, "day %s: %w", d.Name, err)
+		}
+	}
 	if s.Expect.Stored > 0 && !s.HasLoad() {
 		wrong("expect", "stored applies to the calls of a load: add one, or leave stored out")
 	}

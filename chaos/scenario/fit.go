@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/conclave-voice/conclave/testenv/wan"
@@ -47,6 +48,13 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 		r.Home, r.Callers = names[r.Home], slices.Clone(r.Callers)
 		for k := range r.Callers {
 			r.Callers[k].Site = names[r.Callers[k].Site]
+		}
+	}
+	s.Office = slices.Clone(s.Office)
+	for i, d := range s.Office {
+		s.Office[i].Phones = maps.Clone(d.Phones)
+		for party, node := range d.Phones {
+			s.Office[i].Phones[party] = names[node]
 		}
 	}
 	for i := range s.Faults {

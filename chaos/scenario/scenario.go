@@ -21,7 +21,8 @@ type Scenario struct {
 	WAN      wan.Impairment // between all places, when nothing is broken
 	Servers  Servers        // of the database
 	Rooms    []Room
-	Load     Traffic       // beside the callers of Rooms, for as long as the scenario lasts
+	Load     Traffic // beside the callers of Rooms, for as long as the scenario lasts
+	Office   []Day
 	Payments time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
 	Playback time.Duration // when finished recordings are played besides at the end; 0: only then
 	Pace     float64       // calls that are begun in a second at most

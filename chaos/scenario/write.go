@@ -66,6 +66,7 @@ func (s Scenario) String() string {
 	if s.HasLoad() {
 		line("load: %s", s.Load)
 	}
+	s.writeOffice(line)
 	if s.Payments > 0 {
 		line("payments: every %s", Duration(s.Payments))
 	}
