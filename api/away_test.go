@@ -216,7 +216,8 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events", "jambonz"}, op.Tags[0]) &&
 			op.OperationID != "remove-node" && op.OperationID != "acknowledge-alarms", strings.HasSuffix(path, "/streams"),
 			op.Tags[0] == "Voice mail" && op.OperationID != "list-mailboxes",
-			op.Tags[0] == "Office" && !strings.HasSuffix(path, "/office"),
+			op.Tags[0] == "Office" && !strings.Contains(path, "/customers/") && !strings.HasSuffix(op.OperationID, "-group") &&
+				op.OperationID != "list-groups",
 			op.OperationID == "call-into-room", op.OperationID == "connect-numbers", op.OperationID == "explain-destination":
 			if named {
 				t.Errorf("%s needs no database: %s", name, body)

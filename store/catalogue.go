@@ -188,7 +188,7 @@ type SIPUser struct {
 	// Extension is the user's short number within the customer, or empty. The store sets ExtensionOwner to that customer.
 	Extension      string     `json:",omitzero"`
 	ExtensionOwner CustomerID `json:",omitzero"`
-	// PickupGroup names the colleagues whose calls the user can pick up by the group code. The empty name is a group too.
+	// PickupGroup names the colleagues whose calls the user can pick up by the group code. Empty is no group.
 	PickupGroup string `json:",omitzero"`
 	// VoiceMail says whether unanswered calls go to the user's mailbox. Its default is Office.VoiceMail.
 	VoiceMail Switch `json:",omitzero"`

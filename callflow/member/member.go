@@ -57,7 +57,8 @@ type Member struct {
 	updates    <-chan roster.Standing
 	conference store.ConferenceID
 	standing   roster.Standing
-	savedMuted bool // in the last checkpoint
+	failed     uint32 // the id of the bridge's last transfer, if that has failed
+	savedMuted bool   // in the last checkpoint
 	unheard    unheardDTMF
 	stats      remoteStats
 
@@ -124,6 +125,9 @@ func (m *Member) Participant() store.ParticipantID {
 // State returns the participant state of the last Changed.
 func (m *Member) State() roster.Standing { return m.standing }
 
+// TransferFailed reports whether the attempt with this id is the bridge's last, and has failed.
+func (m *Member) TransferFailed(attempt uint32) bool { return m.failed == attempt }
+
 // Latest is State with the changes that the mixer knows of and the call has yet to handle, such as a mute.
 func (m *Member) Latest() roster.Standing {
 	if m.audio.mixed == nil {
@@ -184,7 +188,7 @@ func (m *Member) name() string {
 // changed handles a new participant state.
 func (m *Member) changed(st roster.Standing) {
 	c, had := m.call, m.standing
-	m.standing, m.unheard.unconfirmed = st.Lasting(), false
+	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
 	m.route.homeward = m.route.homeward || st.Homeward
 	if m.standing != had {
 		m.unheard.heardAt = c.Now()

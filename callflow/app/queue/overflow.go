@@ -45,7 +45,7 @@ func (w *waiting) watchOverflow(now time.Time) {
 	before := o.In
 	_ = hairpin.InBridge(w.call, func(m *member.Member) error { // an error is temporary, and the next tick tries again
 		if m.Conference() == o.In {
-			failed = m.State().Failure.ID == o.Attempt
+			failed = m.TransferFailed(o.Attempt)
 			return nil
 		}
 		attempt := hairpin.NewAttempt(m)

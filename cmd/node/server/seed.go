@@ -33,9 +33,9 @@ func demoRooms() []store.Room {
 // demoUsers are the SIP users of the demo account. Clients of earlier releases expect 480 for a call to alice, and not a mailbox.
 func demoUsers() []store.SIPUser {
 	return []store.SIPUser{
-		{Username: demoUser, Extension: "101", VoiceMail: store.SwitchOff},
-		{Username: "bob", Extension: "102"},
-		{Username: "carol", Extension: "103"},
+		{Username: demoUser, Extension: "101", PickupGroup: "demo", VoiceMail: store.SwitchOff},
+		{Username: "bob", Extension: "102", PickupGroup: "demo"},
+		{Username: "carol", Extension: "103", PickupGroup: "demo"},
 	}
 }
 
