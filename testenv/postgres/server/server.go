@@ -52,7 +52,8 @@ func (s *Server) Same(dsn string) string {
 }
 
 func (s *Server) url(path string) string {
-	return (&url.URL{Scheme: "postgresql", User: url.User("conclave"), Path: path, RawQuery: url.Values{"host": {s.dir}}.Encode()}).String()
+	query := url.Values{"host": {s.dir}, "connect_timeout": {"60"}} // a busy machine can take seconds to start a backend
+	return (&url.URL{Scheme: "postgresql", User: url.User("conclave"), Path: path, RawQuery: query.Encode()}).String()
 }
 
 // Kill ends the server as a crash does, and keeps its files. A server that is down stays so.
