@@ -33,16 +33,14 @@ func (c *Call) ShowCaller(user activity.Party, in *signaling.Invite) {
 
 // ShowCallee does the same for an outbound call to a phone of Party.User, from the moment that r is sent.
 func (c *Call) ShowCallee(r *signaling.DialRequest) {
-	u := c.attachUserDialog(c.user(), r.From.Display)
+	u := c.attachUserDialog(c.Party.user(), r.From.Display)
 	r.Pending = func(invite signaling.PendingInvite) {
 		u.identify(invite.DialogID())
 		u.publish()
 	}
 }
 
-func (c *Call) user() activity.Party {
-	return activity.Party{Customer: c.Party.Customer, Name: c.Party.User}
-}
+func (p Party) user() activity.Party { return activity.Party{Customer: p.Customer, Name: p.User} }
 
 func (c *Call) attachUserDialog(user activity.Party, remoteName string) *userDialog {
 	_, remote := c.Numbers() // the phone's remote party is this side
@@ -67,7 +65,7 @@ func (c *Call) restoreActivity(cp *Checkpoint) {
 	if err := cp.Decode(&saved); err != nil || strings.EqualFold(c.Row.Transport, signaling.Internal) {
 		return
 	}
-	if user := cmp.Or(saved.ActivityParty, c.user()); user.Name != "" && user.Customer != "" {
+	if user := cmp.Or(saved.ActivityParty, c.Party.user()); user.Name != "" && user.Customer != "" {
 		u := c.attachUserDialog(user, saved.ShownName)
 		u.identify(cp.Dialog.DialogID())
 		u.dialog.Holds, u.dialog.Remote = cp.Held, cmp.Or(saved.ShownNumber, u.dialog.Remote)
@@ -109,7 +107,7 @@ func (u *userDialog) publish() {
 
 func (u *userDialog) Save() any {
 	saved := savedActivity{ShownName: u.dialog.RemoteName}
-	if u.dialog.Party != u.call.user() {
+	if u.dialog.Party != u.call.Party.user() {
 		saved.ActivityParty = u.dialog.Party
 	}
 	if _, dialled := u.call.Numbers(); u.dialog.Remote != dialled {
