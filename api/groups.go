@@ -240,7 +240,7 @@ func (h callGroups) checkDialledAs(ctx context.Context, g store.Group) error {
 			return fmt.Errorf("look for a SIP user %q: %w", dialled, err)
 		}
 	}
-	return checkNotEmergency(h.server.Country, "extension", g.Extension)
+	return checkNotEmergency(h.server.Country, g.Extension)
 }
 
 // checkFallback returns a destination in its stored form, unless the group's account could not call it.

@@ -45,10 +45,10 @@ func (c Config) checkOffice() error {
 	return nil
 }
 
-// checkNotEmergency refuses an extension or a code that users would dial in an emergency.
-func checkNotEmergency(country telephone.Country, field, digits string) error {
-	if country.LocalEmergency(digits) {
-		return problem.New(http.StatusUnprocessableEntity, "%s %q: it is an emergency number; choose another", field, digits)
+// checkNotEmergency refuses an extension that users would dial in an emergency.
+func checkNotEmergency(country telephone.Country, extension string) error {
+	if country.LocalEmergency(extension) {
+		return problem.New(http.StatusUnprocessableEntity, "extension %q: it is an emergency number; choose another", extension)
 	}
 	return nil
 }
@@ -154,8 +154,8 @@ func (h offices) setCodes(o *store.Office, changes map[string]string) error {
 		case code == v1.CodeOff:
 			o.Codes[feature] = ""
 		default:
-			if err := checkNotEmergency(h.country, "code", code); err != nil {
-				return err
+			if h.country.Emergency(code) { // the dial plan refuses those of all countries before it looks for a code
+				return problem.New(http.StatusUnprocessableEntity, "code %q: it is an emergency number; choose another", code)
 			}
 			o.Codes[feature] = code
 		}

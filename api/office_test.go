@@ -77,6 +77,7 @@ func TestOfficeSettings(t *testing.T) {
 		{"customer", edit, `{"codes":{"park":"*97"}}`, 422, "also the code of voice-mail"},
 		{"customer", edit, `{"codes":{"prak":"default"}}`, 422, "write one of park, pickup"},
 		{"customer", edit, `{"codes":{"redial":"110"}}`, 422, "emergency number"},
+		{"customer", edit, `{"codes":{"redial":"999"}}`, 422, "emergency number"},
 		{"customer", edit, `{"speedDials":{"x":"bob"}}`, 422, "one to three digits"},
 	})
 	f.wants(f.changes("edit-office"), "codes.park 70>, speedDials.1 bob>, codes.park >70, codes.redial >off, ringSeconds 20>15, "+

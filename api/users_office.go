@@ -50,7 +50,7 @@ func setOffice(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserOff
 
 // checkExtension refuses an extension that would hide an emergency number, or that a colleague's user name would hide.
 func checkExtension(ctx context.Context, s *server, u store.SIPUser) error {
-	if err := checkNotEmergency(s.Country, "extension", u.Extension); err != nil || u.Extension == u.Username {
+	if err := checkNotEmergency(s.Country, u.Extension); err != nil || u.Extension == u.Username {
 		return err
 	}
 	namesake, err := s.Store.SIPUser(ctx, u.Realm, u.Extension)

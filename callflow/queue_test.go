@@ -146,6 +146,15 @@ func TestQueueOverflows(t *testing.T) {
 		f.hasCalls("a", 2)
 		cat.hangsUpOn(caller)
 	})
+	t.Run("there is no fallback", func(t *testing.T) {
+		t.Parallel()
+		f := newFirm(t)
+		f.putQueue("support", "200", store.GroupSettings{MaxWait: time.Second})
+		caller := f.line("")
+		f.must(<-caller.dial(groupNumber))
+		caller.awaitBye()
+		f.nothingLeft()
+	})
 	t.Run("the fallback fails", func(t *testing.T) {
 		t.Parallel()
 		f := newFirm(t)

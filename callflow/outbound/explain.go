@@ -44,6 +44,11 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 	if q.Forwarding && q.User != "" && target.User.Username == q.User {
 		return target, errToItself
 	}
+	if feature := target.AccessNumber.Feature; feature.Feature == store.FeatureLeaveMessage {
+		if _, found := d.config.Directory.Colleague(ctx, r.Customer, feature.Argument); !found {
+			return target, fmt.Errorf("%w mailbox %.64q: write the name or extension of a SIP user", store.ErrInvalid, feature.Argument)
+		}
+	}
 	target.Notes = callee{d, Invitation{Room: store.Room{CustomerID: r.Customer}}, target.User}.explain(ctx)
 	if target.Kind == dialplan.Group {
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)

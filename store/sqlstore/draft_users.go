@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -14,6 +15,7 @@ type userDraft struct {
 	users             *table[store.SIPUser]
 	byExtension       *index[store.SIPUser]
 	groupsByExtension *index[store.Group]
+	groupsByName      *index[store.Group]
 }
 
 func newUserDraft(d *draft) *userDraft {
@@ -33,6 +35,7 @@ func newUserDraft(d *draft) *userDraft {
 		d: d, users: t,
 		byExtension:       t.index("extension_owner, extension", filter, func(u store.SIPUser) key { return key{string(u.ExtensionOwner), u.Extension} }),
 		groupsByExtension: g.index("customer_id, extension", filter, func(g store.Group) key { return key{string(g.CustomerID), g.Extension} }),
+		groupsByName:      g.index("customer_id, folded_name", "", func(g store.Group) key { return key{string(g.CustomerID), strings.ToLower(g.Name)} }),
 	}
 }
 
@@ -53,7 +56,7 @@ func (p *userDraft) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 	if found {
 		before = old
 	}
-	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.claimExtension(old, &u)); err != nil {
+	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u)); err != nil {
 		return failed(err, "put SIP user %q", u.Username)
 	}
 	p.users.put(u)
@@ -67,7 +70,7 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	}
 	old, found := p.users.get(key{u.Realm, username})
 	_, taken := p.users.get(key{u.Realm, u.Username})
-	err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.claimExtension(old, &u))
+	err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u))
 	switch {
 	case err != nil:
 	case !found:
@@ -103,6 +106,28 @@ func (p *userDraft) claimExtension(old store.SIPUser, u *store.SIPUser) error {
 	}
 	if taken {
 		return errExtensionTaken(u.Extension, "group", group.Name)
+	}
+	return nil
+}
+
+// checkName refuses a name that is new to a customer and would hide one of its groups or extensions, for the dial plan tries names first.
+func (p *userDraft) checkName(old, u store.SIPUser) error {
+	account, found := p.d.accounts.get(keyOf(u.AccountID))
+	if !found || u.Username == old.Username && u.AccountID == old.AccountID {
+		return nil
+	}
+	k := key{string(account.CustomerID), strings.ToLower(u.Username)}
+	group, taken := firstOf(p.groupsByName.rows(k))
+	if len(u.Username) <= store.MaxExtension && strings.Trim(u.Username, "0123456789") == "" {
+		if !taken {
+			group, taken = firstOf(p.groupsByExtension.rows(k))
+		}
+		if other, found := firstOf(p.byExtension.rows(k)); found && other.Address() != old.Address() {
+			return fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, u.Username, other.Username)
+		}
+	}
+	if taken {
+		return fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, u.Username, group.Name)
 	}
 	return nil
 }

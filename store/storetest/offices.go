@@ -120,6 +120,16 @@ func testExtensionsOfGroups(f *fixture) {
 	f.is(f.s.PutSIPUser(ctx, officeUser("bob", f.account.ID, "200")), store.ErrConflict)
 	_, _, otherAccount := f.tenant("other", 0)
 	f.must(f.s.PutSIPUser(ctx, officeUser("bob", otherAccount.ID, "200")))
+
+	f.must(f.s.PutSIPUser(ctx, officeUser("bob", otherAccount.ID, "")))
+	for _, name := range []string{"sales", "SALES", "200", "101"} { // a user of that name would get their calls
+		f.is(f.s.PutSIPUser(ctx, officeUser(name, f.account.ID, "")), store.ErrConflict)
+		f.is(f.s.RenameSIPUser(ctx, "bob", officeUser(name, f.account.ID, "")), store.ErrConflict)
+		f.must(f.s.PutSIPUser(ctx, officeUser(name, otherAccount.ID, "")))
+		f.is(f.s.PutSIPUser(ctx, officeUser(name, f.account.ID, "")), store.ErrConflict)
+		f.must(f.s.DeleteSIPUser(ctx, officeUser(name, "", "").Realm, name))
+	}
+	f.must(f.s.RenameSIPUser(ctx, "alice", officeUser("101", f.account.ID, "101")))
 }
 
 func testExtensionFollowsUser(f *fixture) {

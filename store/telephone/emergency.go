@@ -30,7 +30,11 @@ func (c Country) Emergency(dialled string) bool {
 	return false
 }
 
-// LocalEmergency reports whether digits are exactly an emergency number of this country.
+// LocalEmergency reports whether digits are exactly an emergency number of this country. If the country is unknown, those are the two
+// that every mobile phone takes for one (3GPP TS 22.101).
 func (c Country) LocalEmergency(digits string) bool {
-	return c.region != "" && strings.Trim(digits, "0123456789") == "" && phonenumbers.IsEmergencyNumber(digits, c.region)
+	if c.region == "" {
+		return digits == "112" || digits == "911"
+	}
+	return strings.Trim(digits, "0123456789") == "" && phonenumbers.IsEmergencyNumber(digits, c.region)
 }

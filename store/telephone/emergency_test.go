@@ -19,3 +19,20 @@ func TestEmergencyNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestLocalEmergencyNumbers(t *testing.T) {
+	for country, numbers := range map[string]map[string]bool{
+		"":   {"112": true, "911": true, "101": false, "110": false},
+		"DE": {"112": true, "110": true, "101": false, "911": false, "1120": false},
+	} {
+		c, err := In(country)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for number, want := range numbers {
+			if got := c.LocalEmergency(number); got != want {
+				t.Errorf("%q in %q: %t", number, country, got)
+			}
+		}
+	}
+}

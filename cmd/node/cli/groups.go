@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
 )
 
 func groupsCommand() *cobra.Command {
@@ -65,9 +66,9 @@ func (g *groupFlags) addTo(cmd *cobra.Command) {
 }
 
 func (g *groupFlags) given(t task) (v1.GroupSettings, error) {
-	ringTime, badRingTime := givenSeconds(t, "ring-time", g.ringTime)
-	maxWait, badMaxWait := givenSeconds(t, "max-wait", g.maxWait)
-	wrapUp, badWrapUp := givenSeconds(t, "wrap-up", g.wrapUp)
+	ringTime, badRingTime := givenSeconds(t, "ring-time", g.ringTime, store.MaxRingTime)
+	maxWait, badMaxWait := givenSeconds(t, "max-wait", g.maxWait, store.MaxQueueWait)
+	wrapUp, badWrapUp := givenSeconds(t, "wrap-up", g.wrapUp, store.MaxWrapUp)
 	return v1.GroupSettings{
 		Extension: given(t, "extension", &g.extension), Kind: given(t, "kind", &g.kind), Strategy: given(t, "strategy", &g.strategy),
 		Members: given(t, "members", &g.members), Fallback: given(t, "fallback", &g.fallback), MaxWaiting: given(t, "max-waiting", &g.maxWaiting),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
 )
 
 func officeCommand() *cobra.Command {
@@ -46,10 +47,10 @@ func setOffice(c *connection) *cobra.Command {
   conclave office set Acme --speed-dial '1=+49 89 123450' --speed-dial 2=`,
 		RunE: c.run(func(t task) (err error) {
 			edit := v1.OfficeEdit{VoiceMail: given(t, "voice-mail", &voiceMail)}
-			if edit.RingSeconds, err = givenSeconds(t, "ring-time", ringTime); err != nil {
+			if edit.RingSeconds, err = givenSeconds(t, "ring-time", ringTime, store.MaxRingTime); err != nil {
 				return err
 			}
-			if edit.ParkSeconds, err = givenSeconds(t, "park-time", parkTime); err != nil {
+			if edit.ParkSeconds, err = givenSeconds(t, "park-time", parkTime, store.MaxParkTime); err != nil {
 				return err
 			}
 			if edit.Codes, err = assignments("--code", "park=*70", codes); err != nil {
@@ -74,9 +75,9 @@ func setOffice(c *connection) *cobra.Command {
 }
 
 // givenSeconds returns the value of a duration flag in seconds, or nil if the flag is not on the command line.
-func givenSeconds(t task, flag string, d time.Duration) (*int, error) {
-	if d%time.Second != 0 {
-		return nil, fmt.Errorf("--%s %v: write whole seconds", flag, d)
+func givenSeconds(t task, flag string, d, most time.Duration) (*int, error) {
+	if d%time.Second != 0 || d < 0 || d > most {
+		return nil, fmt.Errorf("--%s %v: write whole seconds, up to %v", flag, d, most)
 	}
 	return given(t, flag, new(int(d/time.Second))), nil
 }
