@@ -39,7 +39,7 @@ func (s *server) callLinks() {
 	const path = "/customers/{customer}/call-links"
 	refusals := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodPost, path: path, id: "make-call-link", tag: "Office",
-		summary: "Create a link by which visitors call a number or a user from a browser",
+		summary: "Create a link by which visitors call a number, a user or a group from a browser",
 		doc:     "Anyone who has the link can call that target until the link expires or is revoked. The customer pays as for any inbound call.",
 		access:  auth.Manager, errors: refusals}, h.create)
 	register(s, endpoint{method: http.MethodDelete, path: path, id: "revoke-call-links", tag: "Office",
@@ -85,10 +85,13 @@ func (h callLinks) create(ctx context.Context, in *struct {
 	return &reply[v1.CallLink]{view}, nil
 }
 
-// linkTo does not tell the numbers and users of other customers from those that do not exist.
+// linkTo does not tell the targets of other customers from those that do not exist.
 func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to string) (calllink.Link, error) {
 	if user, found := h.directory.Colleague(ctx, customer, to); found {
 		return calllink.Link{Customer: customer, To: user.Username, User: true, Target: user.Key()}, nil
+	}
+	if g, err := h.directory.Group(ctx, customer, to); !errors.Is(err, store.ErrNotFound) {
+		return calllink.Link{Customer: customer, To: g.Name, Group: true, Target: string(g.ID)}, err
 	}
 	n, err := h.findNumber(ctx, to)
 	var owner store.CustomerID
@@ -96,7 +99,7 @@ func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to str
 		owner, err = calllink.Owner(ctx, h.directory, n)
 	}
 	if problem.Status(err) == http.StatusNotFound || errors.Is(err, store.ErrNotFound) || err == nil && owner != customer {
-		err = problem.New(http.StatusUnprocessableEntity, "to %q: write one of the customer's own access numbers, users or extensions", to)
+		err = problem.New(http.StatusUnprocessableEntity, "to %q: write one of the customer's own access numbers, users or groups", to)
 	}
 	return calllink.Link{Customer: customer, To: n.Number, Target: string(n.ID)}, err
 }

@@ -120,8 +120,7 @@ func (s *Service) checkCode(c *call.Call, room store.Room, code string) *call.Re
 
 // refusal has a message that the page shows to its user.
 func refusal(status int, step, detail, message string) *call.Rejection {
-	warning := signaling.Warning(signaling.WarnOther, message)
-	return &call.Rejection{Status: status, Step: step, Detail: detail, Headers: []signaling.Header{warning}}
+	return (&call.Rejection{Status: status, Step: step, Detail: detail}).WithWarning(message)
 }
 
 // displayName adds a suffix because anybody can type any name, and none may pass for a telephone number.

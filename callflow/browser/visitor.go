@@ -55,8 +55,10 @@ func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n store.Acc
 	find := s.numberOf
 	if link.User {
 		find = s.userOf
+	} else if link.Group {
+		find = s.groupOf
 	}
-	n, id, err := find(ctx, link.To)
+	n, id, err := find(ctx, link)
 	var owner store.CustomerID
 	if err == nil {
 		owner, err = calllink.Owner(ctx, s.config.Directory, n)
@@ -68,21 +70,32 @@ func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n store.Acc
 	return n, err
 }
 
-func (s *Service) numberOf(ctx context.Context, digits string) (_ store.AccessNumber, id string, _ error) {
-	n, err := s.node.Billing.AuthorizeNumber(ctx, s.node.Country.Read(digits))
+func (s *Service) numberOf(ctx context.Context, link calllink.Link) (_ store.AccessNumber, id string, _ error) {
+	n, err := s.node.Billing.AuthorizeNumber(ctx, s.node.Country.Read(link.To))
 	return n, string(n.ID), err
 }
 
-// userOf returns a number that is forwarded to a user, at the cost of the user's account.
-func (s *Service) userOf(ctx context.Context, name string) (n store.AccessNumber, id string, _ error) {
+func (s *Service) userOf(ctx context.Context, link calllink.Link) (n store.AccessNumber, id string, _ error) {
 	names := s.config.Directory
-	user, err := names.SIPUser(ctx, names.Realm, name)
+	user, err := names.SIPUser(ctx, names.Realm, link.To)
 	if err != nil {
 		return n, "", err
 	}
 	account, err := names.Account(ctx, store.Scope{}, user.AccountID)
+	return forwarded(link.To, account.CustomerID, account.ID, names.AddressOf(link.To)), user.Key(), err
+}
+
+// groupOf forwards to the group's id, for its name may have spaces.
+func (s *Service) groupOf(ctx context.Context, link calllink.Link) (_ store.AccessNumber, id string, _ error) {
+	names := s.config.Directory
+	g, err := names.Group(ctx, link.Customer, link.Target)
+	return forwarded(link.To, g.CustomerID, g.AccountID, names.AddressOf(link.Target)), string(g.ID), err
+}
+
+// forwarded returns a number that is forwarded to a contact, at the cost of an account.
+func forwarded(name string, customer store.CustomerID, account store.AccountID, contact string) store.AccessNumber {
 	return store.AccessNumber{
-		Number: name, Application: store.ApplicationForward, CustomerID: account.CustomerID,
-		Forwarding: store.Forwarding{AccountID: account.ID, Contact: names.AddressOf(name)},
-	}, user.Key(), err
+		Number: name, Application: store.ApplicationForward, CustomerID: customer,
+		Forwarding: store.Forwarding{AccountID: account, Contact: contact},
+	}
 }

@@ -76,5 +76,11 @@ type Rejection struct {
 	Headers      []signaling.Header
 }
 
+// WithWarning adds a sentence that a phone may show to its user.
+func (r *Rejection) WithWarning(sentence string) *Rejection {
+	r.Headers = append(r.Headers, signaling.Warning(signaling.WarnOther, sentence))
+	return r
+}
+
 // RetryAfter is when a caller may try again after a temporary refusal.
 const RetryAfter = 10 * time.Second

@@ -22,10 +22,11 @@ type Link struct {
 	Customer store.CustomerID `json:"customer"`
 	// Version is the customer's store.Office.CallLinkVersion at the time of signing.
 	Version int `json:"version,omitempty"`
-	// To is an access number or, if User is set, a user name.
-	To   string `json:"to"`
-	User bool   `json:"user,omitempty"`
-	// Target is the id of the number or the key of the user, so that a link does not pass to a later one of the same name.
+	// To is an access number, or the name of a user or a group if User or Group is set.
+	To    string `json:"to"`
+	User  bool   `json:"user,omitempty"`
+	Group bool   `json:"group,omitempty"`
+	// Target is the id of the number or the group, or the user's key, so that a link does not pass to a later one of the same name.
 	Target string `json:"target"`
 	// Name is what the page shows instead of To.
 	Name  string    `json:"name,omitempty"`

@@ -13,7 +13,7 @@ const labels = { 'available': 'Available', 'offline': 'Offline', 'away': 'Away',
  * readPresence summarizes a PIDF document (RFC 3863, RFC 4480).
  * @param {string} text
  */
-function readPresence(text) {
+export function readPresence(text) {
   const pidf = new DOMParser().parseFromString(text, 'application/xml');
   const open = pidf.querySelector('basic')?.textContent === 'open';
   const status = pidf.querySelector('activities > *')?.localName ?? (open ? 'available' : 'offline');

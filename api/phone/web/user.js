@@ -1,5 +1,5 @@
 import { CallView } from './callview.js';
-import { ColleagueList } from './colleagues.js';
+import { ColleagueList, readPresence } from './colleagues.js';
 import { element, input, onSubmit, setText, showProblem } from './dom.js';
 import { dialable } from './jssip.js';
 import { Phone } from './phone.js';
@@ -29,6 +29,7 @@ export class UserPage {
   #callView = new CallView();
   #signedIn = false;
   #mailbox = ''; // its feature code
+  #doNotDisturb = false;
 
   constructor() {
     onSubmit('sign-in', () => this.#phone || this.#signIn({ user: input('user').value.trim(), password: input('password').value }));
@@ -66,16 +67,22 @@ export class UserPage {
       choose: ({ user, name }) => this.#choose(user, name),
       identify: ({ user, name, extension }) => setText(element('title'), [name || user, extension].filter(Boolean).join(' · ')),
     });
-    let unsubscribe = () => {};
+    /** @type {(() => void)[]} */
+    const subscriptions = [];
     phone.addEventListener('call', () => this.#showCall(phone));
     phone.addEventListener('change', () => {
       colleagues.stop();
-      unsubscribe();
-      unsubscribe = () => {};
+      for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
+      this.#doNotDisturb = false;
       if (phone.state === 'closed') return this.#signedOut(phone.problem);
       if (phone.state !== 'online') return this.#draw();
       colleagues.start();
-      unsubscribe = phone.client.subscribe('message-summary', credentials.user, summary => this.#showMailbox(summary));
+      subscriptions.push(
+        phone.client.subscribe('message-summary', credentials.user, summary => this.#showMailbox(summary)),
+        phone.client.subscribe('presence', credentials.user, pidf => {
+          this.#doNotDisturb = readPresence(pidf).text.includes('Do not disturb');
+          this.#draw();
+        }));
       if (this.#signedIn) return this.#draw();
       if (typed) withStorage(() => (input('remember').checked ? localStorage : sessionStorage).setItem(storageKey, JSON.stringify(credentials)));
       this.#signedIn = true;
@@ -160,6 +167,7 @@ export class UserPage {
     if (!phone) return number ? `Sign in to call ${number}.` : 'Sign in to make and take calls.';
     if (phone.state !== 'online') return this.#signedIn ? 'The connection is lost. Reconnecting…' : 'Signing in…';
     if (phone.inCall) return '';
-    return [phone.call?.outcome, 'Ready for calls.', !mayRing() && 'Click on this page to let it ring.'].filter(Boolean).join(' ');
+    const state = this.#doNotDisturb ? 'Do not disturb is on: calls do not ring.' : 'Ready for calls.';
+    return [phone.call?.outcome, state, !mayRing() && 'Click on this page to let it ring.'].filter(Boolean).join(' ');
   }
 }

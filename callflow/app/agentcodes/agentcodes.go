@@ -26,7 +26,8 @@ func (a Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance,
 	s := &session{app: a, call: c}
 	switch err := s.selectQueues(ctx); {
 	case errors.Is(err, store.ErrNotFound):
-		return call.Acceptance{}, &call.Rejection{Status: 404, Step: "agent", Detail: "the user is not a member of such a queue"}
+		rejection := &call.Rejection{Status: 404, Step: "agent", Detail: "the user is not a member of such a queue"}
+		return call.Acceptance{}, rejection.WithWarning("You are not a member of such a queue.")
 	case err != nil:
 		return call.Acceptance{}, c.StoreFailed("agent", err)
 	}

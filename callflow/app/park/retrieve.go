@@ -39,7 +39,7 @@ func (a *Application) retrieve(ctx context.Context, c *call.Call) (call.Acceptan
 	if slices.ContainsFunc(own, func(d activity.Dialog) bool { return d.Holds }) {
 		return call.Acceptance{App: consultation{call: c}}, nil
 	}
-	return call.Acceptance{}, reject(404, "the slot is empty")
+	return call.Acceptance{}, reject(404, "the slot is empty").WithWarning("No call is parked there.")
 }
 
 // consultation is the call.App of a user who has a call on hold and dials an empty slot. The attended transfer that may follow

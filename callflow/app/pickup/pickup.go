@@ -41,7 +41,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	ringing := replaces.Narrow(c, a.node.Activity.OfCustomer(c.Number.CustomerID))
 	ringing = slices.DeleteFunc(ringing, func(d activity.Dialog) bool { return !d.Ringing() || !s.user(d.Name) })
 	if len(ringing) == 0 && !replaces.Named(c) {
-		return call.Acceptance{}, reject(404, "no call rings there")
+		return call.Acceptance{}, reject(404, "no call rings there").WithWarning("No call is ringing there.")
 	}
 	return call.Acceptance{Confirm: func(ctx context.Context) (call.Connected, *call.Rejection) { return a.pick(ctx, c, ringing, s) }}, nil
 }
@@ -86,7 +86,8 @@ func (a *Application) pickupGroupOf(ctx context.Context, picker string) (selecti
 	}
 	own := groupOf(picker)
 	if own == "" {
-		return selection{}, reject(403, "the user has no pickup group; set one with conclave users edit --pickup-group")
+		const detail = "the user has no pickup group; set one with conclave users edit --pickup-group"
+		return selection{}, reject(403, detail).WithWarning("You are in no pickup group.")
 	}
 	return selection{user: func(name string) bool { return groupOf(name) == own }}, nil
 }

@@ -61,7 +61,8 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	case colleague == user.Username:
 		v.Open = true
 	default:
-		return call.Acceptance{}, &call.Rejection{Status: 403, Step: step, Detail: "a mailbox without a PIN opens only for its own user"}
+		rejection := &call.Rejection{Status: 403, Step: step, Detail: "a mailbox without a PIN opens only for its own user"}
+		return call.Acceptance{}, rejection.WithWarning("That mailbox has no PIN, so only its own user can open it.")
 	}
 	c.Step(step, call.OK, "mailbox of "+user.Username)
 	return call.Acceptance{App: a.newSession(c, v)}, nil

@@ -14,8 +14,8 @@ import (
 func makeCallLink(c *connection) *cobra.Command {
 	var in v1.MakeCallLink
 	until := ""
-	cmd := &cobra.Command{Use: "link CUSTOMER TARGET", Short: "Create a link by which visitors call a number or a user from a browser",
-		Long: "TARGET is one of the customer's access numbers, users or extensions. Anyone who has the link can call it,\n" +
+	cmd := &cobra.Command{Use: "link CUSTOMER TARGET", Short: "Create a link by which visitors call a number, a user or a group from a browser",
+		Long: "TARGET is one of the customer's access numbers, users or groups. Anyone who has the link can call it,\n" +
 			"at the customer's cost, until the link expires or is revoked.",
 		Example: `  conclave office link Acme "+49 89 123450" --name "Acme sales"
   conclave office link Acme bob --until 2027-01-31`,
@@ -35,7 +35,7 @@ func makeCallLink(c *connection) *cobra.Command {
 			t.done("%s", plain(link.URL))
 			return nil
 		})}
-	cmd.Flags().StringVar(&in.Name, "name", "", "the callee's name on the page; default: the number or user name")
+	cmd.Flags().StringVar(&in.Name, "name", "", "the callee's name on the page; default: the number or name")
 	cmd.Flags().StringVar(&until, "until", "", "`TIME` in UTC at which the link expires, within a year; default: in a year")
 	return cmd
 }
