@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -150,8 +151,10 @@ func TestQueueOverflows(t *testing.T) {
 		t.Parallel()
 		f := newFirm(t)
 		f.putQueue("support", "200", store.GroupSettings{MaxWait: time.Second})
-		caller := f.line("")
+		ear := f.ear()
+		caller := &firmLine{handset: f.handset(0, ear.port), firm: f}
 		f.must(<-caller.dial(groupNumber))
+		ear.hearsSaid(promptSound(t, prompt.Goodbye)) // instead of the rest of the music
 		caller.awaitBye()
 		f.nothingLeft()
 	})

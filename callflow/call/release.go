@@ -29,6 +29,9 @@ func (c *Call) Release(cause store.ReleaseCause, prompts ...prompt.ID) {
 		return
 	}
 	c.Leg.Attach()
+	if cause == store.CauseFunds || cause == store.CauseShutdown { // these interrupt the application, whose sounds may be long
+		c.Audio.Stop()
+	}
 	c.hangUpAt = c.Now().Add(farewellTimeout)
 	c.Audio.Play(farewellTag, append(c.Audio.Prompts(prompts...), mixer.Pause(PromptGap))...)
 }

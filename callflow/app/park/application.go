@@ -50,7 +50,7 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 	}
 	setPayer(c)
 	a.attach(c, *s.Parked).publish()
-	return music{call: c}, nil
+	return call.Music{Call: c}, nil
 }
 
 func setPayer(c *call.Call) {
@@ -79,7 +79,7 @@ func (a *Application) park(ctx context.Context, c *call.Call) (call.Acceptance, 
 		return call.Acceptance{}, reject(486, "the slot is occupied")
 	}
 	c.Step("park", call.OK, strings.TrimSpace("slot "+c.Number.Feature.Argument+" "+p.state.Parker))
-	return call.Acceptance{App: music{call: c}}, nil
+	return call.Acceptance{App: call.Music{Call: c}}, nil
 }
 
 // reserve publishes a call unless its slot is known to be occupied. Two nodes may do so at once. Each asks the others afterwards, so at

@@ -42,26 +42,6 @@ type Claimed struct {
 	Taken bool `json:",omitzero"`
 }
 
-// music is the call.App of a parked call.
-type music struct {
-	call.NopPart
-	call *call.Call
-}
-
-func (m music) Start() {
-	m.call.Audio.Fetch(m.call.Payer.Customer)
-	m.play()
-}
-
-func (m music) play() { m.call.Audio.Play(call.NoTag, m.call.Audio.Library().MusicRecording()) }
-
-func (m music) Handle(e call.Event) bool {
-	if _, over := e.(call.Played); over && m.call.Active() {
-		m.play()
-	}
-	return false
-}
-
 // parked is the call.Part of a call in a slot.
 type parked struct {
 	call.NopPart

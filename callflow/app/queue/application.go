@@ -53,7 +53,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	now := c.Now().UTC()
 	a.enqueue(c, state{Number: shown.Number, Name: shown.Name, Since: now, Until: now.Add(queue.LongestWait())})
 	c.Step("queue", call.OK, fmt.Sprintf("%s, position %d", queue.Name, ahead+1))
-	return call.Acceptance{App: music{call: c}}, nil
+	return call.Acceptance{App: call.Music{Call: c}}, nil
 }
 
 // Restore publishes a waiting call at once, so that no later caller overtakes it.
@@ -66,7 +66,7 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 	}
 	setPayer(c)
 	a.enqueue(c, *s.InQueue)
-	return music{call: c}, nil
+	return call.Music{Call: c}, nil
 }
 
 func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, error) {
@@ -79,24 +79,4 @@ func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Number.Feature
 
 func setPayer(c *call.Call) {
 	c.Payer = call.Payer{Customer: c.Number.CustomerID, Account: c.Number.Forwarding.AccountID}
-}
-
-// music is the call.App of a waiting call.
-type music struct {
-	call.NopPart
-	call *call.Call
-}
-
-func (m music) Start() {
-	m.call.Audio.Fetch(m.call.Payer.Customer)
-	m.play()
-}
-
-func (m music) play() { m.call.Audio.Play(call.NoTag, m.call.Audio.Library().MusicRecording()) }
-
-func (m music) Handle(e call.Event) bool {
-	if _, over := e.(call.Played); over && m.call.Active() {
-		m.play()
-	}
-	return false
 }

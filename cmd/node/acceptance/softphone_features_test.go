@@ -174,11 +174,11 @@ func TestSoftphonePageListsColleagues(t *testing.T) {
 	s.Shows("These are the first 50.")
 	s.lists("carol", "Busy · Do not disturb")
 	s.lists("user047", "Offline")
-	subscriptions(50 + 1) // and the mailbox
+	subscriptions(50 + 2) // and the user's mailbox and presence
 	s.looksWell(axe, "list")
 	s.fill("#search", "2119")
 	s.lists("user119", "Offline")
-	subscriptions(1 + 1)
+	subscriptions(1 + 2)
 	s.fill("#search", "stranger")
 	s.Shows("No colleague matches.")
 	s.fill("#search", "BOB")
