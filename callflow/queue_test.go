@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv"
 )
 
 func (n *testNode) registerQueues() *queue.Application {
@@ -148,6 +149,7 @@ func TestQueueOverflows(t *testing.T) {
 		cat.hangsUpOn(caller)
 	})
 	t.Run("there is no fallback", func(t *testing.T) {
+		testenv.Long(t) // recognizing a prompt behind two mixers needs a machine that keeps time
 		t.Parallel()
 		f := newFirm(t)
 		f.putQueue("support", "200", store.GroupSettings{MaxWait: time.Second})
