@@ -35,7 +35,9 @@ func newUserDraft(d *draft) *userDraft {
 		d: d, users: t,
 		byExtension:       t.index("extension_owner, extension", filter, func(u store.SIPUser) key { return key{string(u.ExtensionOwner), u.Extension} }),
 		groupsByExtension: g.index("customer_id, extension", filter, func(g store.Group) key { return key{string(g.CustomerID), g.Extension} }),
-		groupsByName:      g.index("customer_id, folded_name", "", func(g store.Group) key { return key{string(g.CustomerID), strings.ToLower(g.Name)} }),
+		groupsByName: g.index("customer_id, folded_name", "", func(g store.Group) key {
+			return key{string(g.CustomerID), strings.ToLower(g.Name)}
+		}),
 	}
 }
 

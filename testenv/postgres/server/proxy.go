@@ -49,7 +49,8 @@ func Forward(l net.Listener, dsn string) (*Proxy, error) {
 	query := u.Query()
 	query.Del("host")
 	query.Del("port")
-	query.Del("connect_timeout")                                                          // a client must notice a cut as soon as it does in production
+	// A client must notice a cut as soon as it does in production.
+	query.Del("connect_timeout")
 	if network, _ := pgconn.NetworkAddress(config.Host, config.Port); network == "unix" { // where nobody speaks TLS
 		query.Set("sslmode", "disable")
 	}
