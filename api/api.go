@@ -79,6 +79,8 @@ type Config struct {
 	UngrantedCallbacks func() error
 	// OfficeFeatures returns an error until all nodes support the office phone system. It may be nil.
 	OfficeFeatures func() error
+	// CallControl returns an error until all nodes support the features of gossip level 10. It may be nil.
+	CallControl func() error
 	// OfficeState has the settings and messages that phones change.
 	OfficeState *officestate.State
 	// Presence composes the presence of SIP users.

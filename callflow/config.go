@@ -92,8 +92,8 @@ type Cluster struct {
 	CallsOut func() error
 	// Modern returns an error until all nodes support encryption and REGISTER.
 	Modern func() error
-	// OlderNodes and LacksOffice are as in call.Config.
-	OlderNodes, LacksOffice func() bool
+	// OlderNodes, LacksOffice and LacksCallControl are as in call.Config.
+	OlderNodes, LacksOffice, LacksCallControl func() bool
 }
 
 // Applications has the customer applications.

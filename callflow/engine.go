@@ -82,7 +82,7 @@ func New(c Config) *Engine {
 		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, OlderNodes: c.Cluster.OlderNodes,
 		OnRefer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
 		OnSubscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
-		Carriers:    c.Carriers, LacksOffice: c.Cluster.LacksOffice,
+		Carriers:    c.Carriers, LacksOffice: c.Cluster.LacksOffice, LacksCallControl: c.Cluster.LacksCallControl,
 	})
 	e.Focus = focus.New(e.Node, focus.Config{
 		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Handovers: c.Cluster.Handovers,

@@ -46,6 +46,8 @@ type Config struct {
 	OlderNodes func() bool
 	// LacksOffice reports whether nodes without the office features are alive. It may be nil.
 	LacksOffice func() bool
+	// LacksCallControl is the same for the features of gossip level 10.
+	LacksCallControl func() bool
 	// MediaTimeout releases a call whose RTP has stopped for this long without hold.
 	MediaTimeout time.Duration
 	// StoreTimeout is the timeout of one database query, after which the replica answers.
@@ -148,6 +150,11 @@ func (n *Node) Upgraded() bool { return n.OlderNodes == nil || !n.OlderNodes() }
 
 // HasOffice reports whether all live nodes have the office features of gossip level 9.
 func (n *Node) HasOffice() bool { return n.Upgraded() && (n.LacksOffice == nil || !n.LacksOffice()) }
+
+// HasCallControl reports whether all live nodes have the commands, verbs and call state of gossip level 10.
+func (n *Node) HasCallControl() bool {
+	return n.HasOffice() && (n.LacksCallControl == nil || !n.LacksCallControl())
+}
 
 // StoreContext bounds one step of call setup that queries the database. A step makes up to ten queries, and a slow database
 // may use the whole timeout for each. The replica needs time after that, or the caller would be refused needlessly.

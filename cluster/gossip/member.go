@@ -44,7 +44,8 @@ type Addresses struct {
 //	7  SIP over TLS and SRTP between nodes, encrypted calls and events in the Raft log; recordings in copies and buckets
 //	8  the dial plan, and calls that depend on it
 //	9  the office phone system
-const Level = 9
+//	10 switchboards, billed ad-hoc conferences, tokens for accounts and resellers, more of jambonz's protocol
+const Level = 10
 
 // Load describes how busy a node is.
 type Load struct {

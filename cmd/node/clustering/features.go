@@ -12,6 +12,7 @@ const (
 	levelNodeTLS      = 7 // and encrypted call state in the Raft log
 	levelDialPlan     = 8
 	levelOffice       = 9
+	levelCallControl  = 10
 )
 
 // Features gates features during a rolling upgrade. Each method returns an error until all live nodes support one.
@@ -40,3 +41,6 @@ func (f Features) DialPlan() error { return f.view.Supports(levelDialPlan) }
 
 // OfficeFeatures gates extensions, groups, feature codes and all that goes with them.
 func (f Features) OfficeFeatures() error { return f.view.Supports(levelOffice) }
+
+// CallControl gates the commands, verbs, tokens and call state that came with switchboards.
+func (f Features) CallControl() error { return f.view.Supports(levelCallControl) }

@@ -51,6 +51,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		RateStates:         n.rateStates,
 		Trunking:           n.trunking,
 		OfficeFeatures:     n.officeFeatures,
+		CallControl:        n.callControl,
 		OfficeState:        n.office.State,
 		Mailboxes:          n.office.Mailboxes,
 		Groups:             n.office.Groups,
@@ -131,6 +132,14 @@ func (n *Node) officeFeatures() error {
 		return nil
 	}
 	return n.cluster.OfficeFeatures()
+}
+
+// callControl returns an error while a node of an earlier release is in the cluster.
+func (n *Node) callControl() error {
+	if n.cluster == nil {
+		return nil
+	}
+	return n.cluster.CallControl()
 }
 
 // ungrantedCallbacks returns an error while a node of an earlier release is in the cluster.

@@ -40,7 +40,8 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
 		CallsOut: n.cluster.CallsOut, Modern: n.cluster.Modern, OlderNodes: func() bool { return n.cluster.DialPlan() != nil },
-		LacksOffice: func() bool { return n.cluster.OfficeFeatures() != nil },
+		LacksOffice:      func() bool { return n.cluster.OfficeFeatures() != nil },
+		LacksCallControl: func() bool { return n.cluster.CallControl() != nil },
 		Replication: call.Replication{
 			Custody: n.cluster.Custody(), Began: n.cluster.Began, Leaderless: func() bool { return n.cluster.Raft().Leader == "" },
 		},
