@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -73,20 +75,58 @@ func (h *liveCalls) callsOf(ctx context.Context, account string) ([]control.Call
 	return calls, nil
 }
 
+// jambonzCall is the request for a call.
+type jambonzCall struct {
+	Application string          `json:"application_sid"`
+	Hook        verb.Hook       `json:"call_hook"`
+	StatusHook  verb.Hook       `json:"call_status_hook"`
+	From        string          `json:"from"`
+	CallerName  string          `json:"callerName"`
+	To          verb.Target     `json:"to"`
+	Headers     verb.Headers    `json:"headers"`
+	Tag         json.RawMessage `json:"tag"`
+	Timeout     verb.Seconds    `json:"timeout"`
+	TimeLimit   json.Number     `json:"timeLimit"`
+	Language    string          `json:"speech_synthesis_language"`
+	Voice       string          `json:"speech_synthesis_voice"`
+}
+
+// maxTimeLimit keeps a time limit within the range of time.Duration.
+const maxTimeLimit = 365 * 24 * time.Hour
+
+func (b jambonzCall) timeLimit() time.Duration {
+	seconds, _ := b.TimeLimit.Float64() // 0 if there is none
+	return verb.Seconds(min(max(seconds, 0), maxTimeLimit.Seconds())).Duration()
+}
+
+func (b jambonzCall) voice() (v verb.Voice) {
+	if v.Language = fmt.Sprintf("%.35s", b.Language); b.Voice != "" {
+		v.Name = fmt.Sprintf("%.100s", b.Voice)
+	}
+	return v
+}
+
+// maxIgnored properties of a request are named in its call's trace.
+const maxIgnored = 20
+
+// ignored names the properties and headers that have no effect.
+func (b jambonzCall) ignored(body rawObject) (names []string) {
+	fields := reflect.VisibleFields(reflect.TypeOf(b))
+	for _, name := range slices.Sorted(maps.Keys(body)) {
+		known := slices.ContainsFunc(fields, func(f reflect.StructField) bool { return strings.EqualFold(f.Tag.Get("json"), name) })
+		if !known && len(names) < maxIgnored {
+			names = append(names, fmt.Sprintf("%.40s", name))
+		}
+	}
+	return append(names, b.Headers.Unsent()...)
+}
+
 func (h *liveCalls) makeJambonzCall(ctx context.Context, in *struct {
 	Named
 	Keyed
 	Body rawObject
 }) (*reply[map[string]string], error) {
-	var b struct {
-		Application string    `json:"application_sid"`
-		Hook        verb.Hook `json:"call_hook"`
-		StatusHook  verb.Hook `json:"call_status_hook"`
-		From        string
-		To          verb.Target
-		Tag         json.RawMessage
-		Timeout     verb.Seconds
-	}
+	var b jambonzCall
 	text, _ := json.Marshal(in.Body) // it has come as JSON
 	unread := json.Unmarshal(text, &b)
 	o, err := h.newOrder(ctx, in.Account, b.Application, b.Tag)
@@ -103,6 +143,8 @@ func (h *liveCalls) makeJambonzCall(ctx context.Context, in *struct {
 		return nil, err
 	}
 	o.To, o.From, o.Hook, o.StatusHook = b.To, b.From, b.Hook, b.StatusHook
+	o.Name, o.Headers, o.Voice = fmt.Sprintf("%.100s", verb.OneLine(b.CallerName)), b.Headers.Allowed, b.voice()
+	o.TimeLimit, o.Ignored = b.timeLimit(), b.ignored(in.Body)
 	o.Rings, o.Key = min(b.Timeout.Duration(), time.Minute), in.key(ctx, o.Account.ID, in.Body)
 	made, err := h.switchboard.Board().Make(ctx, o)
 	return &reply[map[string]string]{map[string]string{"sid": string(made.Call)}}, asRefusal(err)

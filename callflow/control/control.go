@@ -151,6 +151,13 @@ type Order struct {
 	By      string
 	Key     Key
 	Rings   time.Duration // at most; 0: as long as telephones do
+	// Name and Headers are as in program.Steering.
+	Name    string
+	Headers []store.Header
+	// TimeLimit ends the call so long after its answer, unless it is 0.
+	TimeLimit time.Duration
+	// Ignored names the properties of the request that have no effect, for the call's trace.
+	Ignored []string
 	// When it is answered it goes into Room or, if that is nil, does what a program says: Verbs, those of Hook, or else those of
 	// Application.
 	Room        *store.Room
@@ -159,4 +166,5 @@ type Order struct {
 	StatusHook  verb.Hook
 	Verbs       []verb.Verb
 	Tag         json.RawMessage
+	Voice       verb.Voice
 }

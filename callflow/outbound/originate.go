@@ -116,10 +116,29 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 		}
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
-	if target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom {
+	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom
+	if inside {
 		in.Caller = identity.Inside(in.Caller, cmp.Or(target.AccessNumber.CustomerID, target.Room.CustomerID), payer)
 	}
+	in.customize(inside)
 	return err
+}
+
+// customize adds a customer application's display name and headers to what the callee is shown. One of our own numbers is shown Caller.
+func (in *Invitation) customize(inside bool) {
+	custom := in.Steering
+	if custom == nil {
+		return
+	}
+	if in.shown.Headers = identity.WithCustom(in.shown.Headers, custom.Headers); in.shown.Number != "" {
+		in.shown.Name = cmp.Or(custom.Name, in.shown.Name)
+	}
+	if !inside {
+		return
+	}
+	if in.Caller.Headers = identity.WithCustom(in.Caller.Headers, custom.Headers); !in.Caller.Withheld {
+		in.Caller.Name = cmp.Or(custom.Name, in.Caller.Name)
+	}
 }
 
 // originate begins to ring, and does not wait. It ends the permit's stay if no call takes it.

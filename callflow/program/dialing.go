@@ -147,7 +147,7 @@ func (dl *dialer) winner(results <-chan dialed) dialed {
 func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results chan<- dialed) {
 	me := dl.line.Call()
 	dl.mu.Lock()
-	r.To, r.Trusted = target, dl.app.Trusted
+	r.To, r.Trusted, r.Headers = target, dl.app.Trusted, v.Headers.Allowed
 	if hook := cmp.Or(target.ConfirmHook, v.ConfirmHook); hook.URL != "" {
 		r.Confirm = &State{Parent: me.Known, Hook: hook, Voice: dl.state.Voice}
 	}
@@ -222,7 +222,7 @@ func (dl *dialer) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error)
 	dl.flow.consume(v.ActionHook, object{"refer_status": 202})
 	waiting, cancel := dl.withTimeout(ctx, referTimeout)
 	defer cancel()
-	statuses, over, err := dl.line.Refer(waiting, v.To)
+	statuses, over, err := dl.line.Refer(waiting, v.To, v.Headers.Allowed)
 	if refused := (*signaling.StatusError)(nil); errors.As(err, &refused) {
 		outcome["refer_status"] = refused.Status
 	} else if err != nil {

@@ -84,6 +84,21 @@ func (l *fakeLine) End(cause store.ReleaseCause, status int) {
 	}
 }
 
+func (l *fakeLine) Decline(f Farewell) error {
+	if err := l.do("Decline", f.Phrase+f.Target+listed(f.Headers), nil); err != nil {
+		return err
+	}
+	l.End(store.CauseProgram, f.Status)
+	return nil
+}
+
+func listed(headers []store.Header) (text string) {
+	for _, h := range headers {
+		text += fmt.Sprintf(" [%s: %s]", h.Name, h.Value)
+	}
+	return text
+}
+
 func (l *fakeLine) stopSession(elsewhere bool) {
 	wait := l.session.End(elsewhere)
 	go func() {
@@ -92,9 +107,9 @@ func (l *fakeLine) stopSession(elsewhere bool) {
 	}()
 }
 
-func (l *fakeLine) Refer(_ context.Context, to string) (<-chan int, func(int), error) {
+func (l *fakeLine) Refer(_ context.Context, to string, headers []store.Header) (<-chan int, func(int), error) {
 	over := func(status int) { _ = l.do("", fmt.Sprint("refer ended ", status), nil) }
-	return l.notify, over, l.do("Refer", "refer "+to, nil)
+	return l.notify, over, l.do("Refer", "refer "+to+listed(headers), nil)
 }
 
 func (l *fakeLine) Play(ctx context.Context, sound mixer.Sound) error {
@@ -199,7 +214,7 @@ func (l *fakeLine) Tag(member string) {
 
 func (l *fakeLine) Ring(r Ring) (store.CallID, error) {
 	to := r.To.String()
-	return store.CallID("to-" + to), l.do("Ring", "ring "+to, func() { l.rings[to] = r })
+	return store.CallID("to-" + to), l.do("Ring", "ring "+to+listed(r.Headers), func() { l.rings[to] = r })
 }
 
 func (l *fakeLine) PassOn(store.Ending) {}

@@ -25,9 +25,11 @@ type Line interface {
 	Answer() error
 	// End ends the call. If it is not answered, it is refused with the status; 0: with one that fits the cause.
 	End(cause store.ReleaseCause, status int)
+	// Decline ends the call as the application has asked. Only a redirect can fail, with the errors of Refer.
+	Decline(f Farewell) error
 	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, over must be
 	// called once, with the final status of that call; 0: the telephone has told none.
-	Refer(ctx context.Context, to string) (statuses <-chan int, over func(status int), err error)
+	Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error)
 
 	// Play returns when the caller has heard a sound. If ctx is done before, the sound stops.
 	Play(ctx context.Context, sound mixer.Sound) error
@@ -76,6 +78,14 @@ type Line interface {
 	Mistake(err error)
 }
 
+// Farewell is the BYE or, before the answer, the final response with which an application ends its call.
+type Farewell struct {
+	Status  int    // 0: one that fits
+	Phrase  string // empty: the usual one
+	Target  string // of a redirect: a number or a SIP URI
+	Headers []store.Header
+}
+
 // Entry is how a call comes into a conference.
 type Entry struct {
 	Room   store.Room
@@ -106,6 +116,7 @@ type Ring struct {
 	Trusted []string // SIP hosts that may be called
 	Confirm *State   // what the called person goes through first; nil: nothing
 	Over    <-chan struct{}
+	Headers []store.Header // for the INVITE
 	// Parallel is set if the verb has other targets too.
 	Parallel bool
 	// AnsweredElsewhere reports, once Over is closed, whether another target has answered.

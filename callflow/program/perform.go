@@ -176,17 +176,19 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 	case *verb.Tag:
 		s.change(func(st *State) { st.Tag = does.Data })
 	case *verb.Hangup:
-		return nil, s.hangUp(0)
+		return nil, s.hangUp(Farewell{Headers: does.Headers.Allowed})
 	case *verb.Decline:
-		return nil, s.hangUp(does.Status)
+		return nil, s.hangUp(Farewell{does.Status, does.Phrase(), does.Target, does.Headers.Allowed})
 	default:
 		return nil, verbError{fmt.Errorf("%s: it is allowed only in a waitHook", v.Name)}
 	}
 	return nil, nil
 }
 
-func (s *Session) hangUp(status int) error {
-	s.line.End(store.CauseProgram, status)
+func (s *Session) hangUp(f Farewell) error {
+	if err := s.line.Decline(f); err != nil && !errors.Is(err, ErrEnded) {
+		return verbError{fmt.Errorf("sip:decline: %w", err)}
+	}
 	return ErrEnded
 }
 

@@ -1,6 +1,8 @@
 package program
 
 import (
+	"time"
+
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -19,4 +21,11 @@ type Steering struct {
 	Records     bool                `json:",omitempty"`
 	Member      string              `json:",omitempty"` // the call's tag in its conference
 	Absent      *control.Place      `json:",omitempty"` // the queue place to keep after the call has ended
+	TimeLimit   time.Duration       `json:",omitempty"` // from the answer
+	Ignored     []string            `json:",omitempty"` // as in control.Order, until it is in the trace
+
+	// Name is the display name for an outbound call, unless that is anonymous, and Headers are for its INVITE. They reach other nodes
+	// as part of identity.Presentation.
+	Name    string         `json:"-"`
+	Headers []store.Header `json:"-"`
 }

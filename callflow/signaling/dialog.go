@@ -1,12 +1,14 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -94,6 +96,8 @@ type Dialog struct {
 	abandoned   bool
 	finished    bool
 	end         End
+
+	farewell atomic.Pointer[Farewell]
 }
 
 // event is something that a dialog has to deal with: a request (tx is nil for an ACK),
@@ -204,7 +208,7 @@ func (d *Dialog) finish(end End, bye bool, reason ...Header) bool {
 	d.finished, d.end = true, end
 	d.mu.Unlock()
 	d.endpoint.dialogs.remove(d)
-	if !d.refuseInvite(refusalOf(end)) && bye && !d.apart {
+	if !d.refuseInvite(refusalOf(end), "") && bye && !d.apart {
 		d.endpoint.tasks.spawn(func() { _ = d.uac.bye(context.Background(), reason) })
 	}
 	close(d.over)
@@ -250,8 +254,9 @@ func (d *Dialog) afterACK() (*Dialog, []byte, error) {
 // answered is refused instead, with the cause if that is such a status, else with 403.
 func (d *Dialog) Hangup(ctx context.Context, why Reason) error {
 	status, headers := why.rejection()
+	farewell := cmp.Or(d.farewell.Load(), &Farewell{})
 	d.awaitAnswer(ctx)
-	refused := d.refuseInvite(status, headers...)
+	refused := d.refuseInvite(status, farewell.Phrase, farewell.after(headers)...)
 	if !d.finish(End{By: ByLocal, Cause: CauseHangup}, false) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
@@ -260,7 +265,7 @@ func (d *Dialog) Hangup(ctx context.Context, why Reason) error {
 	if refused {
 		return nil
 	}
-	return d.uac.bye(ctx, why.header())
+	return d.uac.bye(ctx, farewell.after(why.header()))
 }
 
 func statusError(m *message) *StatusError {

@@ -234,11 +234,11 @@ func (uas *dialogServer) answerEarly() {
 
 // refuseInvite gives the INVITE its final response where a dialog ends before the answer, for a
 // BYE is for answered calls (RFC 3261 section 15). False: the call was answered.
-func (d *Dialog) refuseInvite(status int, extra ...Header) bool {
+func (d *Dialog) refuseInvite(status int, phrase string, extra ...Header) bool {
 	d.mu.Lock()
 	early := d.early
 	d.mu.Unlock()
-	return early != nil && !errors.Is(early.invite.refuse(status, "", extra...), errAnswered)
+	return early != nil && !errors.Is(early.invite.refuse(status, phrase, extra...), errAnswered)
 }
 
 // refusalOf is the final response for a dialog that ends by itself before the answer.

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -150,6 +151,14 @@ func (in *Invite) MaxForwards() int {
 // Header is all values of a header field, one for each line, whatever the case or
 // form of its name; Authorization and Proxy-Authorization among them.
 func (in *Invite) Header(name string) []string { return in.tx.all(fieldKey(name)) }
+
+// Headers returns all header fields. Names that begin with X- or P- are as they came, and the others are long and in lower case.
+func (in *Invite) Headers() (all []Header) {
+	for _, f := range in.tx.fields {
+		all = append(all, Header{cmp.Or(in.tx.spelled[f.key], f.key), f.value})
+	}
+	return all
+}
 
 // Ringing sends 180, but to a caller who takes only reliable ones: it can do without.
 func (in *Invite) Ringing() error {

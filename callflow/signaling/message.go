@@ -23,6 +23,7 @@ type message struct {
 	reason               string
 	fields               []field
 	body                 []byte
+	spelled              map[string]string // the names of X- and P- fields as they came, by key
 }
 
 // isRequest: a message without a method is a response.
@@ -153,9 +154,20 @@ func (m *message) scanFields(lines []string) {
 		name, value, ok := strings.Cut(strings.Join(lines[i:next], " "), ":")
 		if name = strings.TrimRight(name, " \t"); ok && isToken(name) {
 			m.fields = append(m.fields, field{fieldKey(name), strings.TrimSpace(value)})
+			m.noteSpelling(name)
 		}
 		i = next
 	}
+}
+
+func (m *message) noteSpelling(name string) {
+	if !strings.HasPrefix(name, "X-") && !strings.HasPrefix(name, "P-") {
+		return
+	}
+	if m.spelled == nil {
+		m.spelled = map[string]string{}
+	}
+	m.spelled[fieldKey(name)] = name
 }
 
 // isFolded: the line goes on with the one before (RFC 3261 section 7.3.1).

@@ -138,12 +138,12 @@ func replacedBy(to *address) (*Replaced, error) {
 
 // Refer asks the peer to call an address instead. Once the peer has agreed, the channel delivers the statuses that it reports for
 // that call. The last one is 200 or higher.
-func (d *Dialog) Refer(ctx context.Context, to Contact) (statuses <-chan int, err error) {
+func (d *Dialog) Refer(ctx context.Context, to Contact, extra ...Header) (statuses <-chan int, err error) {
 	told := make(chan int, maxTold)
 	d.mu.Lock()
 	d.referred = told
 	d.mu.Unlock()
-	res, err := d.uac.exchange(ctx, "REFER", []Header{{"Refer-To", "<" + to.URI + ">"}}, nil)
+	res, err := d.uac.exchange(ctx, "REFER", append([]Header{{"Refer-To", "<" + to.URI + ">"}}, extra...), nil)
 	if err == nil && res.status >= 300 {
 		err = statusError(res)
 	}

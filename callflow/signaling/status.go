@@ -68,6 +68,9 @@ var reasonPhrases = map[int]string{
 	606: "Not Acceptable", 607: "Unwanted",
 }
 
+// Phrase returns the usual reason phrase of a status.
+func Phrase(status int) string { return reasonPhrase(status) }
+
 func reasonPhrase(status int) string {
 	if r, ok := reasonPhrases[status]; ok {
 		return r

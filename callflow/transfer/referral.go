@@ -40,7 +40,7 @@ func (s *Service) NewReferral(c *call.Call, app store.Program) *Referral {
 
 // Send authorizes the referral to a number, SIP user or SIP URI, and sends the REFER. Its results are those of program.Line.Refer.
 // Only the peer's report that it has not called makes a referral free, because an application could end its call before any other.
-func (r *Referral) Send(ctx context.Context, to string) (statuses <-chan int, over func(status int), err error) {
+func (r *Referral) Send(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error) {
 	if err := r.dialog.AwaitACK(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -61,13 +61,32 @@ func (r *Referral) Send(ctx context.Context, to string) (statuses <-chan int, ov
 		outcome, _, _ := trunk.OutcomeOf(&signaling.StatusError{Status: status})
 		stay.Unanswered(clock.Now(), outbound.CauseOf(outcome))
 	}
-	statuses, err = r.dialog.Refer(ctx, contact)
+	statuses, err = r.dialog.Refer(ctx, contact, call.SIPHeaders(headers)...)
 	if _, refused := errors.AsType[*signaling.StatusError](err); refused {
 		stay.Unanswered(clock.Now(), store.CauseRefused)
 	} else if err != nil {
 		over(0)
 	}
 	return statuses, over, err
+}
+
+// Redirect authorizes a referral by a 3xx response, and has send make that with the Contact. The peer reports nothing about its call,
+// so the referral is charged unless send fails.
+func (r *Referral) Redirect(to string, send func(contact store.Header) error) error {
+	if r.dialog.Flow().Internal() {
+		return errors.New("a call from one of the cluster's own numbers cannot be redirected; use dial")
+	}
+	permit, contact, err := r.authorize(to)
+	if err != nil {
+		return err
+	}
+	err = send(store.Header{Name: "Contact", Value: "<" + contact.URI + ">"})
+	if now := r.service.node.Clock.Now(); err != nil {
+		permit.Stay().Unanswered(now, store.CauseCancelled)
+	} else {
+		permit.Stay().Referred(now)
+	}
+	return err
 }
 
 // authorize resolves the target and begins the stay. The contact is for Refer-To.

@@ -3,6 +3,7 @@
 //
 //	verb.go    parses a list of verbs
 //	verbs.go   each verb, with its supported properties
+//	headers.go custom SIP headers
 //	values.go  property types that have several JSON forms
 //
 // # Adding a verb

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // Seconds is a time, written as a number or as its text.
@@ -156,4 +157,9 @@ func needs(property string, has bool) error {
 		return errors.New("it needs " + property)
 	}
 	return nil
+}
+
+// OneLine replaces the control characters of a text by spaces.
+func OneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(text, unicode.IsControl), " ")
 }

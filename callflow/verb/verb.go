@@ -102,6 +102,9 @@ func ignored(properties map[string]json.RawMessage, does Action) []string {
 	if g, gathers := does.(*Gather); gathers && slices.Contains(g.Input, "speech") {
 		list = append(list, "input by speech")
 	}
+	if custom, has := does.(interface{ unsent() []string }); has {
+		list = append(list, custom.unsent()...)
+	}
 	return list
 }
 

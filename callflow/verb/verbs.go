@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"unicode"
 )
 
@@ -34,13 +35,17 @@ func (plain) check() error { return nil }
 type (
 	// Answer answers the call.
 	Answer struct{ plain }
-	// Hangup ends it.
-	Hangup struct{ plain }
 	// Leave takes a caller who waits out of its queue or conference.
 	Leave struct{ plain }
 	// Callback takes a caller out of its queue, and keeps its place: it is called when it is its turn.
 	Callback struct{ plain }
 )
+
+// Hangup ends the call.
+type Hangup struct {
+	plain
+	Custom
+}
 
 // Say speaks one of its texts.
 type Say struct {
@@ -156,6 +161,7 @@ type Dial struct {
 	TimeLimit      Seconds  `json:"timeLimit"`
 	Capture        Texts    `json:"dtmfCapture"`
 	DTMFHook       Hook     `json:"dtmfHook"`
+	Custom
 	Streams
 }
 
@@ -293,13 +299,31 @@ type Redirect struct {
 
 func (r *Redirect) check() error { return needs("an actionHook", r.ActionHook.URL != "") }
 
-// Decline refuses a call that is not answered.
+// Decline refuses or redirects a call that is not answered.
 type Decline struct {
 	Status int `json:"status"`
+	Reason any `json:"reason"` // see Phrase
+	Custom
+	// Target is the URI in the Contact of a redirect, and otherwise empty.
+	Target string `json:"-"`
 }
 
 func (d *Decline) check() error {
-	return needs("a status of 400 to 699, but not 401 or 407", d.Status >= 400 && d.Status < 700 && d.Status != 401 && d.Status != 407)
+	if d.Status < 300 || d.Status > 302 {
+		return needs("a status of 300 to 302, or of 400 to 699 but not 401 or 407",
+			d.Status >= 400 && d.Status < 700 && d.Status != 401 && d.Status != 407)
+	}
+	d.Target, d.Headers.Contact = d.Headers.Contact, ""
+	if _, bracketed, found := strings.Cut(d.Target, "<"); found {
+		d.Target, _, _ = strings.Cut(bracketed, ">")
+	}
+	return needs(`a target for the redirect, such as "headers": {"Contact": "<sip:bob@example.com>"}`, d.Target != "")
+}
+
+// Phrase returns the reason phrase of the response, or "" for the usual one.
+func (d *Decline) Phrase() string {
+	text, _ := d.Reason.(string)
+	return fmt.Sprintf("%.100s", OneLine(text))
 }
 
 // Refer asks the caller's telephone to call somebody else.
@@ -307,6 +331,7 @@ type Refer struct {
 	To         string `json:"referTo"`
 	ActionHook Hook   `json:"actionHook"`
 	EventHook  Hook   `json:"eventHook"`
+	Custom
 }
 
 func (r *Refer) check() error { return needs("a referTo", r.To != "" && len(r.To) <= maxURL) }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -84,6 +85,17 @@ func (ctl *controller) load(state interp.Steering) {
 	if ctl.state, ctl.member.Options.Held = state, state.Held; state.Program != nil {
 		ctl.call.Switch(verbs{controller: ctl})
 	}
+	if ctl.state.Ignored = nil; len(state.Ignored) > 0 {
+		ctl.note("request", "ignored: "+strings.Join(state.Ignored, ", "))
+	}
+}
+
+// Due returns the end of the call's time limit, if it has one.
+func (ctl *controller) Due() time.Time {
+	if ctl.state.TimeLimit == 0 || !ctl.call.Answered() {
+		return time.Time{}
+	}
+	return ctl.call.AnsweredAt().Add(ctl.state.TimeLimit)
 }
 
 // start runs the verbs, unless they run already. resumed is set after a failover.
@@ -163,6 +175,9 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 	case call.Tick:
 		if !c.Answered() && e.Now.Sub(c.Row.StartedAt) > answerTimeout {
 			c.Release(store.CauseNoAnswer)
+		} else if limit := ctl.Due(); !limit.IsZero() && !e.Now.Before(limit) {
+			ctl.note("timeLimit", ctl.state.TimeLimit.String())
+			c.Release(store.CauseProgram)
 		}
 	case call.Answered:
 		ctl.session.Changed(e.View)

@@ -77,14 +77,44 @@ func (l line) End(cause store.ReleaseCause, status int) {
 	})
 }
 
+func (l line) Decline(f interp.Farewell) error {
+	c := l.call
+	release := func(headers []store.Header) {
+		call.SetFarewell(c, f.Phrase, headers)
+		c.RejectStatus = f.Status
+		c.Release(store.CauseProgram)
+	}
+	var referral *transfer.Referral
+	err := l.inTurn(func() error {
+		if f.Target != "" && !c.Answered() {
+			referral = l.app.config.Transfers.NewReferral(c, l.program)
+		} else {
+			release(f.Headers)
+		}
+		return nil
+	})
+	if referral == nil {
+		return err
+	}
+	return referral.Redirect(f.Target, func(contact store.Header) error {
+		return l.inTurn(func() error {
+			if c.Answered() {
+				return notNow("the call has been answered meanwhile")
+			}
+			release(append([]store.Header{contact}, f.Headers...))
+			return nil
+		})
+	})
+}
+
 func (l line) PassOn(e store.Ending) { l.ifActive(func() { l.call.PassOn(e) }) }
 
-func (l line) Refer(ctx context.Context, to string) (statuses <-chan int, over func(status int), err error) {
+func (l line) Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error) {
 	var r *transfer.Referral
 	if err := l.inTurn(func() error { r = l.app.config.Transfers.NewReferral(l.call, l.program); return nil }); err != nil {
 		return nil, nil, err
 	}
-	return r.Send(ctx, to)
+	return r.Send(ctx, to, headers)
 }
 
 func (l line) Play(ctx context.Context, sound mixer.Sound) error {

@@ -21,6 +21,7 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
 		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel, Steering: &state,
 	}
+	state.Headers = r.Headers
 	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Number.Language
 	in.Report(func(e store.Ending) { r.Told(state.Known, e) })
 	err := l.inTurn(func() error {
@@ -75,13 +76,13 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 			return "", err
 		}
 	}
-	state := interp.Steering{Known: store.NewCallID(), Application: app.ID}
-	if o.Key != "" {
+	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
+	if state.Name, state.Headers = o.Name, o.Headers; o.Key != "" {
 		state.Keys = []control.Key{o.Key}
 	}
 	if o.Room == nil {
 		o.Room = a.lobby(o.Account.CustomerID, o.Account.ID, app.Name)
-		state.Program = &interp.State{Hook: o.Hook, StatusHook: o.StatusHook, Verbs: o.Verbs, Tag: o.Tag}
+		state.Program = &interp.State{Hook: o.Hook, StatusHook: o.StatusHook, Verbs: o.Verbs, Tag: o.Tag, Voice: o.Voice}
 	}
 	wanted, giveUp := context.WithCancel(context.Background())
 	timeout := a.node.Clock.AfterFunc(cmp.Or(o.Rings, outbound.RingTimeout+outbound.JoinTimeout), giveUp)
