@@ -27,9 +27,9 @@ func authorOf(ctx context.Context) conference.By { return conference.By{API: aut
 
 // admit is the middleware that authenticates a request and checks the caller's role against the operation's access level.
 func (s *server) admit(ctx huma.Context, next func(huma.Context)) {
-	access, ok := ctx.Operation().Metadata[metaAccess].(auth.Access)
+	e, ok := ctx.Operation().Metadata[metaEndpoint].(endpoint)
 	r, _ := humachi.Unwrap(ctx)
-	if access == auth.Public {
+	if e.access == auth.Public {
 		if err := auth.CheckOrigin(r); err != nil {
 			p, _ := asProblem(err)
 			s.refuse(ctx, p)
@@ -46,8 +46,8 @@ func (s *server) admit(ctx huma.Context, next func(huma.Context)) {
 	if s.Admitted != nil {
 		s.Admitted(ctx.Context())
 	}
-	if !ok || !access.Allows(who.Role) {
-		s.refuse(ctx, problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, access.Requirement()))
+	if !ok || !e.allows(who.Role) {
+		s.refuse(ctx, problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, e.requirement()))
 		return
 	}
 	next(huma.WithContext(ctx, rpc.WithToken(ctx.Context(), who.Secret)))

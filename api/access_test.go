@@ -181,7 +181,7 @@ func TestWhatIsAnothersIsNotFound(t *testing.T) {
 			continue
 		}
 		status, body := f.ask("other", method, fillIn(path, f.one)+queries(f.one)[op.OperationID], bodies(f.one)[op.OperationID])
-		if strings.HasSuffix(op.Description, auth.Operator.Requirement()) {
+		if strings.Contains(op.Description, auth.Operator.Requirement()) {
 			if status != http.StatusForbidden {
 				t.Errorf("%s: %d %s", name, status, body)
 			}

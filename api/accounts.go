@@ -29,7 +29,7 @@ func (s *server) accounts() {
 		drafted(s, (*server).limitAccount))
 	register(s, endpoint{method: http.MethodDelete, path: "/accounts/{account}", id: "remove-account", tag: "Accounts",
 		summary: "Remove an account",
-		doc: "It must have a zero balance, no active calls, and no rooms, SIP users, numbers or callbacks. " +
+		doc: "It must have a zero balance, no active calls, and no rooms, SIP users, numbers, callbacks or tokens. " +
 			"Its ledger and xDRs stay readable, and it can be restored.",
 		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeAccount)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/restore", id: "restore-account", tag: "Accounts",
@@ -61,10 +61,10 @@ func accountView(a store.Account) v1.Account {
 			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
 }
 
-// accountLabels are the names in an account. What it is charged by is the operator's business.
+// accountLabels are the names in an account. What it is charged by is the business of operators and resellers.
 func accountLabels(who auth.Caller) func(*v1.Account) []label {
 	return func(a *v1.Account) []label {
-		if who.Role != store.TokenOperator {
+		if !who.Administers() {
 			return []label{{a.CustomerID, &a.CustomerName}}
 		}
 		return []label{{a.CustomerID, &a.CustomerName}, {a.TariffID, &a.TariffName}, {a.ProductID, &a.ProductName}}
@@ -199,6 +199,9 @@ func (s *server) limitAccount(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkCallerID(ctx, s, a, edit.CallsFrom); err != nil {
+		return nil, err
+	}
 	if edit.CreditLimit != nil && *edit.CreditLimit < a.CreditLimit {
 		s.limited = append(s.limited, a.ID)
 	}
@@ -206,6 +209,18 @@ func (s *server) limitAccount(ctx context.Context, in *struct {
 		return nil, err
 	}
 	return s.showAccount(ctx, a)
+}
+
+// checkCallerID lets only the operator give an account a new caller ID that is not an access number of its customer.
+func checkCallerID(ctx context.Context, s *server, a store.Account, from *string) error {
+	if auth.CallerOf(ctx).Role == store.TokenOperator || from == nil || *from == "" || *from == a.Calls.From {
+		return nil
+	}
+	n, err := s.number(ctx, *from)
+	if problem.Status(err) == http.StatusNotFound || err == nil && n.CustomerID != a.CustomerID {
+		return problem.New(http.StatusForbidden, "calls.from: only an operator can set a number that is not an access number of the customer")
+	}
+	return err
 }
 
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.

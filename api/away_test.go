@@ -57,9 +57,13 @@ func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest 
 }
 
 // withConference is a fixture whose node hosts a conference of customer one, with a host and a guest whose number is
-// withheld. The node writes about it to records.
-func withConference(t *testing.T, records func(*fixture) conference.Store) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
+// withheld. The node writes about it to records. prepare runs before the replica is filled.
+func withConference(t *testing.T, records func(*fixture) conference.Store,
+	prepare ...func(*fixture)) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
 	f = newFixture(t, false)
+	for _, add := range prepare {
+		add(f)
+	}
 	self := store.Place{Site: "here", Node: "n1"}
 	r, err := replica.Open(t.Context(), replica.DefaultConfig(filepath.Join(t.TempDir(), "copy.db")), f.store, f.clock, hclog.NewNullLogger())
 	f.must(err)

@@ -44,7 +44,7 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	f := events.Filter{Customer: scope.CustomerID, Numbers: s.live.numberForms(in.Line)}
+	f := events.Filter{Customer: scope.CustomerID, Customers: scope.Customers, Numbers: s.live.numberForms(in.Line)}
 	if f.Account, err = s.live.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
@@ -108,7 +108,8 @@ func (s *server) stream(conn *socket.Conn, who auth.Caller, f events.Filter, fro
 		checked = s.now()
 		within, cancel := context.WithTimeout(ctx, auth.Timeout)
 		defer cancel()
-		if _, err := auth.VerifyToken(within, s.Store, checked, who.Secret); errors.As(err, new(huma.StatusError)) {
+		now, err := auth.VerifyToken(within, s.Store, checked, who.Secret)
+		if errors.As(err, new(huma.StatusError)) || err == nil && now.Scope != who.Scope {
 			return errTokenGone
 		}
 		return nil

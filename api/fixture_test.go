@@ -183,8 +183,10 @@ func (f *fixture) token(name string, role store.TokenRole, c store.CustomerID, e
 func (f *fixture) fill(d *tenantData, name, number string, tariff store.TariffID) {
 	ctx, now := f.Context(), f.clock.Now()
 	place := store.Place{Site: "here", Node: "n1"}
-	d.customer = store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: now}
-	f.must(f.store.CreateCustomer(ctx, d.customer))
+	if d.customer.ID == "" {
+		d.customer = store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: now}
+		f.must(f.store.CreateCustomer(ctx, d.customer))
+	}
 	d.account = store.Account{ID: store.NewAccountID(), CustomerID: d.customer.ID, Name: "account " + name, Currency: "USD",
 		TariffID: tariff, Balance: 100 * money.Unit, CreatedAt: now}
 	f.must(f.store.CreateAccount(ctx, d.account, "test"))

@@ -307,7 +307,8 @@ func (h *liveCalls) newOrder(ctx context.Context, account, application string, t
 		}
 	}
 	if application != "" {
-		app, err := h.replica.Application(ctx, store.Scope{CustomerID: o.Account.CustomerID}, application)
+		scope := store.Scope{CustomerID: o.Account.CustomerID, AccountID: auth.CallerOf(ctx).Scope.AccountID}
+		app, err := h.replica.Application(ctx, scope, application)
 		if err != nil {
 			return o, problem.Reference(err, "application "+problem.Excerpt(application))
 		}
@@ -333,10 +334,10 @@ func (h *liveCalls) numberForms(l Line) []string {
 	return []string{text}
 }
 
-// accountFilter resolves the optional account parameter of a query.
+// accountFilter resolves the optional account parameter of a query. It defaults to the account of an account token.
 func (h *liveCalls) accountFilter(ctx context.Context, idOrName string) (store.AccountID, error) {
 	if idOrName == "" {
-		return "", nil
+		return auth.CallerOf(ctx).Scope.AccountID, nil
 	}
 	a, err := h.findAccount(ctx, idOrName)
 	return a.ID, problem.Reference(err, "account "+problem.Excerpt(idOrName))

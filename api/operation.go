@@ -15,7 +15,7 @@ import (
 
 // The keys of an operation's metadata that the middlewares read.
 const (
-	metaAccess    = "access"
+	metaEndpoint  = "endpoint"
 	metaStreaming = "streaming"
 	metaFile      = "file"
 	metaExport    = "export"
@@ -55,12 +55,12 @@ const prefix = "/api/v1"
 func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) (*O, error)) {
 	op := huma.Operation{
 		Method: e.method, Path: prefix + e.path, OperationID: e.id, Tags: []string{e.tag}, Summary: e.summary,
-		Description: join(e.doc, e.access.Requirement()), DefaultStatus: e.status,
+		Description: join(e.doc, e.requirement()), DefaultStatus: e.status,
 		Errors:       slices.Compact(slices.Sorted(slices.Values(append(commonErrors(e), e.errors...)))),
 		Security:     []map[string][]string{{"bearer": {}}},
 		MaxBodyBytes: maxBody + 1, BodyReadTimeout: -1, // receive has read it
 		RejectUnknownQueryParameters: true,
-		Metadata:                     map[string]any{metaAccess: e.access, metaStreaming: e.streaming, metaFile: e.file, metaExport: e.export},
+		Metadata:                     map[string]any{metaEndpoint: e, metaStreaming: e.streaming, metaFile: e.file, metaExport: e.export},
 	}
 	if e.file > 0 {
 		op.RequestBody = fileBody()

@@ -85,8 +85,8 @@ func unentered(ctx context.Context) {
 
 // entry is that of the audit trail, without what has changed.
 func (s *server) entry(o *order, who auth.Caller) store.TrailEntry {
-	return store.TrailEntry{ID: store.NewTrailID(), At: s.now(), CustomerID: cmp.Or(o.owner, who.Scope.CustomerID),
-		By: store.Author{Name: who.Name, TokenID: who.Token, CustomerID: who.Scope.CustomerID, Address: o.address}, Node: s.Place,
+	return store.TrailEntry{ID: store.NewTrailID(), At: s.now(), CustomerID: cmp.Or(o.owner, who.Scope.Customer()),
+		By: store.Author{Name: who.Name, TokenID: who.Token, CustomerID: who.Scope.Customer(), Address: o.address}, Node: s.Place,
 		Operation: o.operation, Object: o.object}
 }
 

@@ -65,7 +65,7 @@ func (t Tenant) scope(c auth.Caller) (store.Scope, error) {
 	switch {
 	case t.Customer == "" || t.Customer == string(c.Scope.CustomerID):
 		return c.Scope, nil
-	case c.Scope.CustomerID == "":
+	case c.Scope.Covers(store.CustomerID(t.Customer), ""):
 		return store.Scope{CustomerID: store.CustomerID(t.Customer)}, nil
 	}
 	return store.Scope{}, store.ErrNotFound

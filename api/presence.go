@@ -83,14 +83,14 @@ func (h presences) list(ctx context.Context, in *struct {
 		if u.Realm != h.realm { // its phones cannot register
 			continue
 		}
-		if scope.CustomerID == "" && customers[u.AccountID] == "" {
+		if scope.Customer() == "" && customers[u.AccountID] == "" {
 			account, err := h.replica.Account(ctx, scope, u.AccountID)
 			if err != nil && !errors.Is(err, store.ErrNotFound) {
 				return nil, fmt.Errorf("read the account of SIP user %q: %w", u.Username, err)
 			}
 			customers[u.AccountID] = account.CustomerID
 		}
-		page.Items = append(page.Items, h.view(cmp.Or(scope.CustomerID, customers[u.AccountID]), u))
+		page.Items = append(page.Items, h.view(cmp.Or(scope.Customer(), customers[u.AccountID]), u))
 	}
 	if len(users) == in.Limit {
 		page.Next = users[len(users)-1].Address()

@@ -199,10 +199,10 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 		p.CustomerID = r.CustomerID
 	}
 	if p.CustomerID == "" {
-		p.CustomerID = scope.CustomerID
+		p.CustomerID = scope.Customer()
 	}
 	if p.CustomerID == "" {
-		return problem.New(http.StatusUnprocessableEntity, "customer: required with an operator token")
+		return problem.New(http.StatusUnprocessableEntity, "customer: required with an operator or reseller token")
 	}
 	return nil
 }

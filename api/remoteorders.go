@@ -76,7 +76,7 @@ func (o *RemoteOrders) MayCommand(ctx context.Context, id store.ConferenceID) er
 	if err != nil {
 		return err
 	}
-	if who.Scope.CustomerID != "" && who.Scope.CustomerID != room.CustomerID {
+	if !who.Scope.Covers(room.CustomerID, room.AccountID) {
 		return conference.ErrNoSuch
 	}
 	return nil

@@ -96,8 +96,8 @@ func (h sessionHandlers) getSession(ctx context.Context, _ *none) (*reply[v1.Ses
 // sessionView describes the caller. While the database is unavailable it has only the fields that the token has.
 func (h sessionHandlers) sessionView(ctx context.Context) v1.Session {
 	who := auth.CallerOf(ctx)
-	v := v1.Session{Kind: "token", Name: who.Name, Role: string(who.Role), CustomerID: string(who.Scope.CustomerID), EndsAt: who.Until,
-		PersonID: string(who.Person)}
+	v := v1.Session{Kind: "token", Name: who.Name, Role: string(who.Role), CustomerID: string(who.Scope.Customer()), EndsAt: who.Until,
+		PersonID: string(who.Person), AccountID: string(who.Scope.AccountID), CustomerIDs: customerIDs(who.Scope.Customers)}
 	switch {
 	case who.Person != "":
 		v.Kind = "person"
@@ -114,7 +114,8 @@ func (h sessionHandlers) sessionView(ctx context.Context) v1.Session {
 				v.Authenticator, v.Provider = p.Authenticator != "", p.Identity != (store.Identity{})
 			}
 		}
-		if customers, err := h.store.ListCustomers(ctx, who.Scope, store.Page{Limit: 1}); err == nil && v.CustomerID != "" &&
+		own := store.Scope{CustomerID: who.Scope.CustomerID}
+		if customers, err := h.store.ListCustomers(ctx, own, store.Page{Limit: 1}); err == nil && v.CustomerID != "" &&
 			len(customers) == 1 {
 			v.CustomerName = customers[0].Name
 		}

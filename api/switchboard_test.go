@@ -32,7 +32,7 @@ func (s *switchboard) Board() *control.Board {
 
 func (s *switchboard) Live(_ context.Context, f control.Filter) ([]control.Call, error) {
 	return slices.DeleteFunc(slices.Clone(s.calls), func(c control.Call) bool {
-		return f.Scope.CustomerID != "" && f.Scope.CustomerID != c.Customer || f.Account != "" && f.Account != c.Account || f.Call != "" && f.Call != c.ID
+		return !f.Scope.Covers(c.Customer, c.Account) || f.Account != "" && f.Account != c.Account || f.Call != "" && f.Call != c.ID
 	}), nil
 }
 

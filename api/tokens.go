@@ -1,7 +1,10 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -18,18 +21,25 @@ func (s *server) tokens() {
 		summary: "Add an API token", doc: "Only this response contains its secret.",
 		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addToken)
 	register(s, endpoint{method: http.MethodPatch, path: "/tokens/{token}", id: "edit-token", tag: "Tokens",
-		summary: "Change the name or expiry of an API token", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.editToken)
+		summary: "Change an API token's name, expiry or customers", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.editToken)
 	register(s, endpoint{method: http.MethodDelete, path: "/tokens/{token}", id: "remove-token", tag: "Tokens",
 		summary: "Remove an API token", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeToken)
 }
 
 func tokenView(t store.APIToken) v1.Token {
 	return v1.Token{ID: string(t.ID), Name: t.Name, Role: string(t.Role), CustomerID: string(t.CustomerID),
-		CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt}
+		AccountID: string(t.AccountID), CustomerIDs: customerIDs(t.Customers), CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt}
+}
+
+func customerIDs(set store.CustomerSet) (ids []string) {
+	for _, id := range set.IDs() {
+		ids = append(ids, string(id))
+	}
+	return ids
 }
 
 func (s *server) listTokens(ctx context.Context, in *struct{ Paging }) (*reply[v1.Page[v1.Token]], error) {
-	rows, err := s.Store.ListTokens(ctx, in.page())
+	rows, err := s.Store.TokensOf(ctx, auth.CallerOf(ctx).Scope, in.page())
 	if err != nil {
 		return nil, err
 	}
@@ -42,26 +52,95 @@ func (s *server) addToken(ctx context.Context, in *struct{ Body v1.NewToken }) (
 	if !b.ExpiresAt.IsZero() && !b.ExpiresAt.After(s.now()) {
 		return nil, problem.New(http.StatusUnprocessableEntity, "expiresAt %s must be in the future", b.ExpiresAt)
 	}
-	secret := auth.NewSecret()
+	secret := auth.NewTokenSecret(store.TokenRole(b.Role))
 	t := store.APIToken{ID: store.NewTokenID(), Name: b.Name, Hash: auth.HashToken(secret), Role: store.TokenRole(b.Role),
 		CustomerID: store.CustomerID(b.CustomerID), CreatedAt: s.now(), ExpiresAt: b.ExpiresAt}
+	if err := limitToken(ctx, s, &t, b); err != nil {
+		return nil, err
+	}
 	if err := s.Store.CreateToken(ctx, t); err != nil {
 		return nil, problem.Reference(err, "customer "+b.CustomerID)
 	}
 	return &reply[v1.TokenSecret]{v1.TokenSecret{Token: tokenView(t), Secret: secret}}, nil
 }
 
-func tokenLabels(t *v1.Token) []label { return []label{{t.CustomerID, &t.CustomerName}} }
+// limitToken gives a new token the account or the customers of a request, and checks that the caller may grant them.
+func limitToken(ctx context.Context, s *server, t *store.APIToken, b v1.NewToken) (err error) {
+	scope := auth.CallerOf(ctx).Scope
+	if scope.CustomerID != "" && (t.Role == store.TokenOperator || t.Role == store.TokenReseller) {
+		return problem.New(http.StatusForbidden, "only an operator can grant the role %s; choose customer, readonly or account", t.Role)
+	}
+	if s.CallControl != nil && (t.Role == store.TokenAccount || t.Role == store.TokenReseller) {
+		if err := s.CallControl(); err != nil {
+			return problem.New(http.StatusConflict, "the role %s is not available yet: %s", t.Role, err)
+		}
+	}
+	if t.CustomerID != "" && !scope.Covers(t.CustomerID, "") {
+		return problem.Reference(store.ErrNotFound, "customer "+b.CustomerID)
+	}
+	if b.Account != "" {
+		a, err := s.accountIn(ctx, b.Account)
+		if err != nil {
+			return err
+		}
+		if t.CustomerID != "" && t.CustomerID != a.CustomerID {
+			return problem.New(http.StatusUnprocessableEntity, "account %q belongs to another customer; omit customerId", a.Name)
+		}
+		t.CustomerID, t.AccountID = a.CustomerID, a.ID
+	}
+	if len(b.Customers) > 0 {
+		t.Customers, err = customerSet(ctx, s, b.Customers)
+	}
+	return err
+}
+
+// customerSet finds the customers that a body lists by id or name.
+func customerSet(ctx context.Context, s *server, names []string) (set store.CustomerSet, err error) {
+	ids := make([]store.CustomerID, len(names))
+	err = s.draft(ctx, func(ctx context.Context, s *server) (failed error) {
+		for i, name := range names { // to the end, so that the draft reads all in one round trip
+			var err error
+			ids[i], err = s.customerIn(ctx, name)
+			failed = cmp.Or(failed, err)
+		}
+		return failed
+	})
+	return store.NewCustomerSet(ids...), err
+}
+
+// visibleToken finds a token that the caller may change. A reseller finds neither sessions nor the tokens of resellers.
+func visibleToken(ctx context.Context, s *server, id string) (store.APIToken, error) {
+	t, err := s.Store.Token(ctx, store.TokenID(id))
+	scope := auth.CallerOf(ctx).Scope
+	if errors.Is(err, store.ErrNotFound) || err == nil && scope.CustomerID != "" && (t.PersonID != "" || !scope.Covers(t.CustomerID, "")) {
+		return store.APIToken{}, fmt.Errorf("API token %s: %w", id, store.ErrNotFound)
+	}
+	return t, err
+}
+
+func tokenLabels(t *v1.Token) []label {
+	labels := []label{{t.CustomerID, &t.CustomerName}, {t.AccountID, &t.AccountName}}
+	t.CustomerNames = make([]string, len(t.CustomerIDs))
+	for i, id := range t.CustomerIDs {
+		labels = append(labels, label{id, &t.CustomerNames[i]})
+	}
+	return labels
+}
 
 func (s *server) editToken(ctx context.Context, in *struct {
 	Token string `path:"token" maxLength:"64"`
 	Body  v1.TokenEdit
 }) (*reply[v1.Token], error) {
-	t, err := s.Store.Token(ctx, store.TokenID(in.Token))
+	t, err := visibleToken(ctx, s, in.Token)
 	if err != nil {
 		return nil, err
 	}
 	set(&t.Name, in.Body.Name)
+	if len(in.Body.Customers) > 0 {
+		if t.Customers, err = customerSet(ctx, s, in.Body.Customers); err != nil {
+			return nil, err
+		}
+	}
 	if at := in.Body.ExpiresAt; at != nil {
 		if !at.After(s.now()) {
 			return nil, problem.New(http.StatusUnprocessableEntity, "expiresAt %s must be in the future; to revoke the token now, remove it", at)
@@ -77,6 +156,11 @@ func (s *server) editToken(ctx context.Context, in *struct {
 func (s *server) removeToken(ctx context.Context, in *struct {
 	Token string `path:"token" maxLength:"64"`
 }) (*empty, error) {
+	if auth.CallerOf(ctx).Scope.CustomerID != "" {
+		if _, err := visibleToken(ctx, s, in.Token); err != nil {
+			return nil, err
+		}
+	}
 	return &empty{}, s.Store.DeleteToken(ctx, store.TokenID(in.Token))
 }
 

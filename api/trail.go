@@ -49,7 +49,7 @@ func trailView(e store.TrailEntry, who auth.Caller) v1.TrailEntry {
 	v := v1.TrailEntry{ID: string(e.ID), At: e.At, Who: e.By.Name, TokenID: string(e.By.TokenID), CustomerID: string(e.CustomerID),
 		Address: e.By.Address, Node: placeView(e.Node), Operation: e.Operation, Kind: e.Object.Kind, ObjectID: e.Object.ID,
 		ObjectName: e.Object.Name, Fields: []v1.FieldChange{}, Refused: e.Refused, Omitted: e.Omitted}
-	if own := who.Scope.CustomerID; own != "" && e.By.CustomerID != own {
+	if !who.Scope.Covers(e.By.CustomerID, "") {
 		v.Address, v.TokenID = "", ""
 	}
 	for _, f := range e.Fields {

@@ -143,6 +143,10 @@ func (s *server) putUser(ctx context.Context, in *struct {
 	u, err := s.Store.SIPUser(ctx, realm, in.Username)
 	if errors.Is(err, store.ErrNotFound) {
 		u, err = store.SIPUser{ID: store.NewUserID(), Username: in.Username, Realm: realm, CallsOut: true}, nil
+	} else if scope := auth.CallerOf(ctx).Scope; err == nil && scope.CustomerID != "" {
+		if _, err = s.Store.Account(ctx, scope, u.AccountID); errors.Is(err, store.ErrNotFound) {
+			err = problem.New(http.StatusConflict, "the username %q is taken; choose another", in.Username)
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -171,8 +175,8 @@ func (s *server) editUser(ctx context.Context, in *struct {
 	Body v1.SIPUserEdit
 }) (*reply[v1.SIPUser], error) {
 	b := in.Body
-	if auth.CallerOf(ctx).Role != store.TokenOperator && (b.Username != nil || b.Account != nil || b.Password != nil) {
-		return nil, problem.New(http.StatusForbidden, "only an operator may change the username, account or password of a SIP user")
+	if !auth.CallerOf(ctx).Administers() && (b.Username != nil || b.Account != nil || b.Password != nil) {
+		return nil, problem.New(http.StatusForbidden, "only an operator or a reseller may change the username, account or password of a SIP user")
 	}
 	old, err := visibleUser(ctx, s, in.Realm, in.Username)
 	if err != nil {
@@ -217,6 +221,11 @@ func (s *server) removeUser(ctx context.Context, in *struct {
 	InRealm
 }) (*empty, error) {
 	realm := cmp.Or(in.Realm, s.Realm)
+	if auth.CallerOf(ctx).Scope.CustomerID != "" {
+		if _, err := visibleUser(ctx, s, realm, in.Username); err != nil {
+			return nil, err
+		}
+	}
 	u, customer, lookup := replicatedUser(ctx, s.Copy, realm, in.Username)
 	if lookup != nil && !errors.Is(lookup, store.ErrNotFound) {
 		return nil, lookup

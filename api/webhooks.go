@@ -92,13 +92,13 @@ func (s *server) listWebhooks(ctx context.Context, in *struct {
 }
 
 func (s *server) addWebhook(ctx context.Context, in *struct{ Body v1.NewWebhook }) (*reply[v1.WebhookSecret], error) {
-	b, own := in.Body, auth.CallerOf(ctx).Scope.CustomerID
-	switch {
+	b, scope := in.Body, auth.CallerOf(ctx).Scope
+	switch own := scope.Customer(); {
 	case b.CustomerID == "" && own == "":
 		return nil, problem.New(http.StatusUnprocessableEntity, "customerId: give the customer whose events the webhook receives")
 	case b.CustomerID == "":
 		b.CustomerID = string(own)
-	case own != "" && b.CustomerID != string(own):
+	case !scope.Covers(store.CustomerID(b.CustomerID), ""):
 		return nil, problem.Reference(store.ErrNotFound, "customer "+b.CustomerID)
 	}
 	if err := s.Webhooks.CheckURL(b.URL); err != nil {

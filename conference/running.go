@@ -80,7 +80,7 @@ func (c *Conference) running(q Question) (told Running, asked bool) {
 func asStored(t time.Time) time.Time { return t.Truncate(time.Microsecond) }
 
 func (q Question) asksFor(c store.Conference) bool {
-	return (q.Scope.CustomerID == "" || q.Scope.CustomerID == c.CustomerID) && (q.Room == "" || q.Room == c.RoomID) &&
+	return q.Scope.Covers(c.CustomerID, c.AccountID) && (q.Room == "" || q.Room == c.RoomID) &&
 		(q.Conference == "" || q.Conference == c.ID) && string(c.ID) > q.Page.After
 }
 

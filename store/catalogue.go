@@ -212,6 +212,8 @@ const (
 	TokenOperator TokenRole = "operator" // everything
 	TokenCustomer TokenRole = "customer" // everything of one customer
 	TokenReadOnly TokenRole = "readonly" // sees one customer's things; changes nothing
+	TokenAccount  TokenRole = "account"  // the calls, conferences and usage of one account; not for people
+	TokenReseller TokenRole = "reseller" // manages a set of customers, with their accounts and SIP users; not for people
 )
 
 // APIToken lets a program, or a person who has signed in, use the API. Only a SHA-256 of the secret is kept.
@@ -220,17 +222,15 @@ type APIToken struct {
 	Name       string
 	Hash       string // hex SHA-256 of the secret
 	Role       TokenRole
-	CustomerID CustomerID // empty for TokenOperator
+	CustomerID CustomerID  // empty for TokenOperator and TokenReseller
+	AccountID  AccountID   // of a TokenAccount
+	Customers  CustomerSet // of a TokenReseller
 	CreatedAt  time.Time
 	ExpiresAt  time.Time // zero: never
 	// PersonID is who has signed in, if the token is a session.
 	PersonID PersonID
 	Device   string // that the session is at, as its browser calls itself, and its address
 }
-
-// Scope limits what a query sees. The zero Scope sees everything (the operator);
-// with a CustomerID it sees what belongs to that customer.
-type Scope struct{ CustomerID CustomerID }
 
 // Page bounds a listing. Listings are ordered by id, hence by creation time.
 type Page struct {

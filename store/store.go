@@ -159,8 +159,10 @@ type Catalogue interface {
 	TokenByHash(ctx context.Context, hash string) (APIToken, error)
 	// ListTokens lists those that are no sessions.
 	ListTokens(ctx context.Context, p Page) ([]APIToken, error)
+	// TokensOf is ListTokens within a scope. Only the operator's has the tokens of operators and resellers.
+	TokensOf(ctx context.Context, s Scope, p Page) ([]APIToken, error)
 	Token(ctx context.Context, id TokenID) (APIToken, error)
-	// UpdateToken changes the name and the end of a token.
+	// UpdateToken changes the name and the end of a token, and the customers of a reseller's.
 	UpdateToken(ctx context.Context, t APIToken) error
 	DeleteToken(ctx context.Context, id TokenID) error
 }

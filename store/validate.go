@@ -346,7 +346,7 @@ func (t APIToken) Validate() error {
 	if !isHex(t.Hash, 64) {
 		return invalid("token", t.Name, "its secret has not been hashed")
 	}
-	return first(belongs("token", t.Role, t.CustomerID), identified("token id", t.ID), needed("token name", t.Name))
+	return first(t.validateScope(), identified("token id", t.ID), needed("token name", t.Name))
 }
 
 // belongs says whether a role goes with a customer.

@@ -13,12 +13,12 @@ const (
 	Operator Access = "operator" // the operator only
 )
 
-// Allows reports whether a role has the level.
+// Allows reports whether a role has the level. Package api gives a reseller some operations more, and an account only a few.
 func (a Access) Allows(r store.TokenRole) bool {
 	switch r {
 	case store.TokenOperator:
 		return true
-	case store.TokenCustomer:
+	case store.TokenCustomer, store.TokenReseller, store.TokenAccount:
 		return a == Reader || a == Manager
 	case store.TokenReadOnly:
 		return a == Reader
@@ -34,7 +34,7 @@ func (a Access) Requirement() string {
 	case Operator:
 		return "Requires an operator token."
 	case Manager:
-		return "Requires an operator or customer token."
+		return "Requires an operator, reseller or customer token."
 	}
-	return "Accepts any token, limited to its scope."
+	return "Requires an operator, reseller, customer or read-only token."
 }

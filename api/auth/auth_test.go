@@ -93,3 +93,25 @@ func TestUnauthenticatedCallerHasNoAccess(t *testing.T) {
 		t.Errorf("%+v", caller)
 	}
 }
+
+// The previous release checks a secret with wellFormed before it reads the token, whose row looks to it like a read-only token's.
+func TestLimitedTokensAreNeverReadAsWiderOnes(t *testing.T) {
+	for _, token := range []store.APIToken{
+		{Role: store.TokenAccount, CustomerID: "c", AccountID: "a"},
+		{Role: store.TokenReseller, Customers: store.NewCustomerSet("c", "d")},
+	} {
+		secret := NewTokenSecret(token.Role)
+		verify := func(row store.APIToken) (Caller, error) {
+			return VerifyToken(t.Context(), tokenFunc(func(string) (store.APIToken, error) { return row, nil }), time.Time{}, secret)
+		}
+		if wellFormed(secret) {
+			t.Errorf("the previous release would look up %s", secret)
+		}
+		if caller, err := verify(token); err != nil || caller.Scope != token.Scope() {
+			t.Errorf("%s: %+v, %v", token.Role, caller, err)
+		}
+		if caller, err := verify(store.APIToken{Role: store.TokenReadOnly, CustomerID: "c"}); problem.Status(err) != http.StatusUnauthorized {
+			t.Errorf("%s, from a replica that the previous release has written: %+v, %v", token.Role, caller, err)
+		}
+	}
+}

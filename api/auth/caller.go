@@ -29,6 +29,11 @@ type Caller struct {
 	Session store.TokenID
 }
 
+// Administers reports whether the caller sets up accounts and SIP users within its scope: it is an operator or a reseller.
+func (c Caller) Administers() bool {
+	return c.Role == store.TokenOperator || c.Role == store.TokenReseller
+}
+
 // maxUserAgent bounds the characters of a User-Agent that a session records.
 const maxUserAgent = 200
 

@@ -40,15 +40,18 @@ func (s *Service) newLink(ctx context.Context, scope store.Scope, id store.Perso
 // Invite creates a link with which a person chooses a password, and optionally sends it by e-mail.
 func (s *Service) Invite(ctx context.Context, idOrEmail string, byMail bool) (v1.PersonLink, error) {
 	caller := CallerOf(ctx)
-	sender := mail.Sender{Customer: caller.Scope.CustomerID}
+	p, err := s.Person(ctx, idOrEmail)
+	if err != nil {
+		return v1.PersonLink{}, err
+	}
+	var sender mail.Sender
+	if caller.Role != store.TokenOperator {
+		sender.Customer = p.CustomerID
+	}
 	if byMail {
 		if err := s.checkCanMail(ctx, sender); err != nil { // before the new link invalidates the old one
 			return v1.PersonLink{}, err
 		}
-	}
-	p, err := s.Person(ctx, idOrEmail)
-	if err != nil {
-		return v1.PersonLink{}, err
 	}
 	secret, p, err := s.newLink(ctx, caller.Scope, p.ID, InvitationLifetime)
 	if err != nil {

@@ -31,7 +31,7 @@ func (s *Service) AddPerson(ctx context.Context, in v1.NewPerson) (p store.Perso
 	p = store.Person{ID: store.NewPersonID(), Role: store.TokenRole(in.Role), CustomerID: store.CustomerID(in.CustomerID),
 		CreatedAt: s.now()}
 	if p.CustomerID == "" && p.Role != store.TokenOperator {
-		p.CustomerID = caller.Scope.CustomerID
+		p.CustomerID = caller.Scope.Customer()
 	}
 	var name string
 	if p.Email, name, err = store.CleanEmail(in.Email); err != nil {
@@ -59,7 +59,10 @@ func (c Caller) checkGrant(p store.Person) error {
 	if p.Role == store.TokenOperator {
 		return problem.New(http.StatusForbidden, "only an operator can grant the operator role; choose customer or readonly")
 	}
-	if p.CustomerID != c.Scope.CustomerID {
+	if p.CustomerID == "" {
+		return problem.New(http.StatusUnprocessableEntity, "customerId: give the person's customer")
+	}
+	if !c.Scope.Covers(p.CustomerID, "") {
 		return problem.Reference(store.ErrNotFound, "customer "+string(p.CustomerID))
 	}
 	return nil

@@ -29,9 +29,25 @@ func NewSecret() string {
 	return secretPrefix + strings.Repeat("0", secretDigits-len(digits)) + digits
 }
 
+// NewTokenSecret returns the secret of a new API token. That of an account or a reseller names the role, as in cv_account_…, so a
+// release that does not know the role rejects the secret as malformed, and never takes the token for a customer's.
+func NewTokenSecret(role store.TokenRole) string {
+	return prefixOf(role) + strings.TrimPrefix(NewSecret(), secretPrefix)
+}
+
+func prefixOf(role store.TokenRole) string {
+	if role == store.TokenAccount || role == store.TokenReseller {
+		return secretPrefix + string(role) + "_"
+	}
+	return secretPrefix
+}
+
 // wellFormed reports whether NewSecret could have returned a secret. Others are rejected without a store query.
-func wellFormed(secret string) bool {
-	digits, ok := strings.CutPrefix(secret, secretPrefix)
+func wellFormed(secret string) bool { return wellFormedFor("", secret) }
+
+// wellFormedFor is wellFormed for NewTokenSecret.
+func wellFormedFor(role store.TokenRole, secret string) bool {
+	digits, ok := strings.CutPrefix(secret, prefixOf(role))
 	return ok && len(digits) == secretDigits &&
 		strings.Trim(digits, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
@@ -52,7 +68,7 @@ type TokenFinder interface {
 func VerifyToken(ctx context.Context, tokens TokenFinder, now time.Time, secret string) (Caller, error) {
 	unknown := problem.New(http.StatusUnauthorized,
 		"the token is unknown or has expired; an operator creates tokens with: conclave tokens add")
-	if !wellFormed(secret) {
+	if !wellFormed(secret) && !wellFormedFor(store.TokenAccount, secret) && !wellFormedFor(store.TokenReseller, secret) {
 		return Caller{}, unknown
 	}
 	t, err := tokens.TokenByHash(ctx, HashToken(secret))
@@ -63,14 +79,16 @@ func VerifyToken(ctx context.Context, tokens TokenFinder, now time.Time, secret 
 		return Caller{}, err
 	case !t.ExpiresAt.IsZero() && !now.Before(t.ExpiresAt):
 		return Caller{}, unknown
-	case t.Role != store.TokenOperator && t.CustomerID == "":
+	case !wellFormedFor(t.Role, secret):
+		return Caller{}, unknown // a replica that the previous release has written lacks the token's account or customers
+	case t.Role != store.TokenOperator && t.Scope().CustomerID == "":
 		return Caller{}, unknown // its scope would cover all customers
 	}
 	return ownerOf(t, secret), nil
 }
 
 func ownerOf(t store.APIToken, secret string) Caller {
-	c := Caller{Name: t.Name, Token: t.ID, Role: t.Role, Scope: store.Scope{CustomerID: t.CustomerID}, Secret: secret,
+	c := Caller{Name: t.Name, Token: t.ID, Role: t.Role, Scope: t.Scope(), Secret: secret,
 		Since: t.CreatedAt, Until: t.ExpiresAt}
 	if t.PersonID != "" {
 		c.Token, c.Person, c.Session = store.TokenID(t.PersonID), t.PersonID, t.ID

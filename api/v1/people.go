@@ -148,7 +148,9 @@ type Session struct {
 	Password      bool      `json:"hasPassword,omitempty" doc:"The user has a password"`
 	Authenticator bool      `json:"hasAuthenticator,omitempty" doc:"Two-factor authentication is on"`
 	Provider      bool      `json:"hasProvider,omitempty" doc:"The user is connected to an OpenID Connect provider"`
-	Role          string    `json:"role" enum:"operator,customer,readonly"`
+	Role          string    `json:"role" enum:"operator,reseller,customer,readonly,account"`
+	AccountID     string    `json:"accountId,omitempty" doc:"Of an account token"`
+	CustomerIDs   []string  `json:"customerIds,omitempty" doc:"Of a reseller token"`
 	CustomerID    string    `json:"customerId,omitempty"`
 	CustomerName  string    `json:"customerName,omitempty" doc:"Also absent while the database is unavailable"`
 	EndsAt        time.Time `json:"endsAt,omitzero" doc:"When it expires unless it is used. Absent: never"`

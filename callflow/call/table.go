@@ -110,7 +110,7 @@ func passes(f control.Filter, c *control.Call) bool {
 		return false
 	}
 	about := About(c)
-	return (f.Scope.CustomerID == "" || f.Scope.CustomerID == c.Customer) &&
+	return f.Scope.Covers(c.Customer, c.Account) &&
 		(f.Account == "" || f.Account == c.Account) &&
 		(f.Room == "" || f.Room == c.Room) &&
 		(len(f.Numbers) == 0 || slices.Contains(f.Numbers, about.From) || slices.Contains(f.Numbers, about.To)) &&

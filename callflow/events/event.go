@@ -39,17 +39,22 @@ type Event struct {
 
 // Filter says which events a reader wants. An empty field leaves none out.
 type Filter struct {
-	Customer store.CustomerID
-	Account  store.AccountID
-	Numbers  []string          // forms of one number
-	Types    []store.EventType // none: all but those of speakers
+	Customer  store.CustomerID
+	Customers store.CustomerSet // of a reseller; both fields are then those of its store.Scope
+	Account   store.AccountID
+	Numbers   []string          // forms of one number
+	Types     []store.EventType // none: all but those of speakers
+}
+
+func (f Filter) scope() store.Scope {
+	return store.Scope{CustomerID: f.Customer, Customers: f.Customers}
 }
 
 func (f Filter) passes(e *Event) bool {
 	switch {
 	case e.Type == TypeLost: // without a customer it comes from a node of the previous release, and concerns everybody
-		return e.Customer == "" || f.Customer == "" || f.Customer == e.Customer
-	case f.Customer != "" && f.Customer != e.Customer && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account:
+		return e.Customer == "" || f.scope().Covers(e.Customer, "")
+	case !f.scope().Covers(e.Customer, "") && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account:
 		return false
 	case len(f.Numbers) > 0 && !slices.Contains(f.Numbers, e.From) && !slices.Contains(f.Numbers, e.To):
 		return false

@@ -131,7 +131,7 @@ func (h *Hub) dismiss(r *reader) {
 
 func (r *reader) wish() Wish {
 	if slices.ContainsFunc(r.filter.Types, ofSpeaker) {
-		return Wish{Speakers: []store.CustomerID{r.filter.Customer}}
+		return Wish{Speakers: append(r.filter.Customers.IDs(), r.filter.Customer)}
 	}
 	return Wish{}
 }
@@ -149,7 +149,7 @@ func (h *Hub) logs() map[string]*log {
 func (r *reader) catchUp() (behind bool, err error) {
 	defer r.endTurn()
 	for site, l := range r.hub.logs() {
-		ask := Ask{Place: r.cursor.places[site], Since: r.cursor.since, Customer: r.filter.Customer}
+		ask := Ask{Place: r.cursor.places[site], Since: r.cursor.since, Customer: r.filter.scope().Customer()}
 		page, borrowed := l.read(ask), false
 		if !page.Gap.IsZero() {
 			r.endTurn()

@@ -46,7 +46,7 @@ func fits(kind, id, name, has string, found bool, currency string) error {
 
 func (s *Store) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
 	var w where
-	w.and("id = ?", id).scope(sc, "customer_id")
+	w.and("id = ?", id).accountScope(sc, isAccount)
 	return find(ctx, s, fmt.Sprintf("account %q", id), scanAccount, "SELECT "+accountColumns+" FROM account"+w.text(), w.args...)
 }
 
@@ -69,7 +69,7 @@ func spelled(spellings []string) (w where) {
 
 func (s *Store) ListAccounts(ctx context.Context, sc store.Scope, p store.Page) ([]store.Account, error) {
 	w := removed(p)
-	w.scope(sc, "customer_id")
+	w.accountScope(sc, isAccount)
 	return list(ctx, s, "list accounts", scanAccount, accountColumns, "account", w, p)
 }
 

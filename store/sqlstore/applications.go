@@ -68,7 +68,7 @@ func takePhones(ctx context.Context, q tx, p store.Program) error {
 
 func (s *Store) Application(ctx context.Context, sc store.Scope, idOrName string) (store.Program, error) {
 	w := where{args: []any{idOrName}}
-	w.is("(id = $1 OR name = $1)").scope(sc, "customer_id")
+	w.is("(id = $1 OR name = $1)").accountScope(sc, ofAccount)
 	what := fmt.Sprintf("application %q", idOrName)
 	found, err := all(ctx, s, what, scanApplication, "SELECT "+applicationColumns+" FROM application"+w.text()+" ORDER BY CASE WHEN id = $1 THEN 0 ELSE 1 END LIMIT 2", w.args...)
 	switch {
@@ -89,14 +89,14 @@ func (s *Store) PhonesApplication(ctx context.Context, account store.AccountID) 
 
 func (s *Store) ListApplications(ctx context.Context, sc store.Scope, p store.Page) ([]store.Program, error) {
 	var w where
-	w.scope(sc, "customer_id")
+	w.accountScope(sc, ofAccount)
 	return list(ctx, s, "list applications", scanApplication, applicationColumns, "application", w, p)
 }
 
 func (s *Store) DeleteApplication(ctx context.Context, sc store.Scope, id store.ApplicationID) error {
 	return s.transact(ctx, "remove application", func(q tx) error {
 		var w where
-		w.and("id = ?", id).scope(sc, "customer_id")
+		w.and("id = ?", id).accountScope(sc, ofAccount)
 		old, err := scanApplication(queryRow(ctx, q, "SELECT "+applicationColumns+" FROM application"+w.text(), w.args...))
 		if err != nil {
 			return q.gone(err)

@@ -126,7 +126,8 @@ func (s *Store) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.P
 		"id IN (SELECT number.id FROM room JOIN access_number AS number ON number.room_id = room.id WHERE room.customer_id = $1 AND number.customer_id IS NULL)"} {
 		parts = append(parts, "SELECT "+numberColumns+" FROM (SELECT "+numberColumns+" FROM access_number WHERE "+part+" AND id > $2 ORDER BY id LIMIT $3) AS part")
 	}
-	return all(ctx, s, what, scanNumber, strings.Join(parts, " UNION ALL ")+" ORDER BY id LIMIT $3", sc.CustomerID, p.After, limit)
+	query, args := forCustomers(sc, strings.Join(parts, " UNION ALL ")+" ORDER BY id LIMIT $3", sc.CustomerID, p.After, limit)
+	return all(ctx, s, what, scanNumber, query, args...)
 }
 
 func (s *Store) CodeSpaces(ctx context.Context, c store.CustomerID, space string) ([]string, error) {
@@ -150,7 +151,8 @@ func (s *Store) AccessNumber(ctx context.Context, sc store.Scope, id store.Acces
 	if sc.CustomerID != "" {
 		condition, args = " AND ("+ownNumber+" OR "+commonNumber+" OR "+entersOwn+")", []any{sc.CustomerID, id}
 	}
-	return find(ctx, s, "access number "+string(id), scanNumber, fmt.Sprintf("SELECT %s FROM access_number WHERE id = $%d%s", numberColumns, len(args), condition), args...)
+	query, args := forCustomers(sc, fmt.Sprintf("SELECT %s FROM access_number WHERE id = $%d%s", numberColumns, len(args), condition), args...)
+	return find(ctx, s, "access number "+string(id), scanNumber, query, args...)
 }
 
 func (s *Store) AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error) {
@@ -251,7 +253,9 @@ func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([
 	w := where{args: []any{username, realm}}
 	w.is("(username, realm) > ($1, $2)")
 	if sc.CustomerID != "" {
-		w.and("account_id IN (SELECT id FROM account WHERE customer_id = ?)", sc.CustomerID)
+		accounts := (&where{args: w.args}).accountScope(sc, isAccount)
+		w.args = accounts.args
+		w.is("account_id IN (SELECT id FROM account" + accounts.text() + ")")
 	}
 	query := fmt.Sprintf("SELECT %s FROM sip_user%s ORDER BY username, realm LIMIT %d", userColumns, w.text(), limit)
 	return all(ctx, s, "list SIP users", scanUser, query, w.args...)
@@ -274,12 +278,18 @@ func (s *Store) DeleteSIPUser(ctx context.Context, realm, username string) error
 	})
 }
 
-const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device"
+const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers"
 
 func scanToken(r scanner) (t store.APIToken, err error) {
 	var customer sql.NullString
-	err = r.Scan(&t.ID, &t.Name, &t.Hash, &t.Role, &customer, instant{&t.CreatedAt}, instant{&t.ExpiresAt}, &t.PersonID, &t.Device)
-	t.CustomerID = store.CustomerID(customer.String)
+	err = r.Scan(&t.ID, &t.Name, &t.Hash, &t.Role, &customer, instant{&t.CreatedAt}, instant{&t.ExpiresAt}, &t.PersonID, &t.Device,
+		&t.AccountID, &t.Customers)
+	switch t.CustomerID = store.CustomerID(customer.String); {
+	case t.AccountID != "":
+		t.Role = store.TokenAccount
+	case t.Customers != "":
+		t.Role, t.CustomerID = store.TokenReseller, ""
+	}
 	return t, err
 }
 
@@ -291,7 +301,20 @@ func (s *Store) CreateToken(ctx context.Context, t store.APIToken) error {
 }
 
 func tokenValues(t store.APIToken) []any {
-	return []any{t.ID, t.Name, t.Hash, t.Role, optional(t.CustomerID), micros(t.CreatedAt), micros(t.ExpiresAt), t.PersonID, t.Device}
+	role, customer := storedRole(t)
+	return []any{t.ID, t.Name, t.Hash, role, optional(customer), micros(t.CreatedAt), micros(t.ExpiresAt), t.PersonID, t.Device,
+		t.AccountID, t.Customers}
+}
+
+// storedRole returns a token's role and customer as the table's checks allow them, which know neither accounts nor resellers.
+func storedRole(t store.APIToken) (store.TokenRole, store.CustomerID) {
+	switch t.Role {
+	case store.TokenAccount:
+		return store.TokenReadOnly, t.CustomerID
+	case store.TokenReseller:
+		return store.TokenReadOnly, t.Customers.IDs()[0]
+	}
+	return t.Role, t.CustomerID
 }
 
 func (s *Store) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
@@ -299,7 +322,14 @@ func (s *Store) TokenByHash(ctx context.Context, hash string) (store.APIToken, e
 }
 
 func (s *Store) ListTokens(ctx context.Context, p store.Page) ([]store.APIToken, error) {
+	return s.TokensOf(ctx, store.Scope{}, p)
+}
+
+func (s *Store) TokensOf(ctx context.Context, sc store.Scope, p store.Page) ([]store.APIToken, error) {
 	var w where
+	if sc.CustomerID != "" {
+		w.is("customers = ''").scope(sc, "customer_id")
+	}
 	return list(ctx, s, "list API tokens", scanToken, tokenColumns, "api_token", *w.is("person_id = ''"), p)
 }
 
@@ -316,8 +346,14 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		if err != nil {
 			return err
 		}
-		is, err := scanToken(queryRow(ctx, q, "UPDATE api_token SET name = $1, expires_at = $2 WHERE id = $3 RETURNING "+tokenColumns,
-			t.Name, micros(t.ExpiresAt), t.ID))
+		is := old
+		if is.Role == store.TokenReseller && t.Role == is.Role {
+			is.Customers = t.Customers
+		}
+		_, customer := storedRole(is)
+		is, err = scanToken(queryRow(ctx, q,
+			"UPDATE api_token SET name = $1, expires_at = $2, customer_id = $3, customers = $4 WHERE id = $5 RETURNING "+tokenColumns,
+			t.Name, micros(t.ExpiresAt), optional(customer), is.Customers, t.ID))
 		if err != nil {
 			return err
 		}

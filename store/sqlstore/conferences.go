@@ -75,14 +75,14 @@ func (s *Store) CloseConference(ctx context.Context, id store.ConferenceID, at t
 
 func (s *Store) Conference(ctx context.Context, sc store.Scope, id store.ConferenceID) (store.Conference, error) {
 	var w where
-	w.and("id = ?", id).scope(sc, "customer_id")
+	w.and("id = ?", id).accountScope(sc, ofAccount)
 	return find(ctx, s, "conference "+string(id), scanConference, "SELECT "+conferenceColumns+" FROM conference"+w.text(), w.args...)
 }
 
 func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.RoomID, ended bool, p store.Page) ([]store.Conference, error) {
 	var w where
 	if room == "" {
-		w.scope(sc, "customer_id")
+		w.accountScope(sc, ofAccount)
 	} else { // which is of one customer: see narrowest
 		w.and("room_id = ?", room)
 	}
@@ -90,12 +90,12 @@ func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.
 		w.is("ended_at = 0")
 	}
 	found, err := list(ctx, s, "list conferences", scanConference, conferenceColumns, "conference", w, p)
-	return slices.DeleteFunc(found, func(c store.Conference) bool { return sc.CustomerID != "" && c.CustomerID != sc.CustomerID }), err
+	return slices.DeleteFunc(found, func(c store.Conference) bool { return !sc.Covers(c.CustomerID, c.AccountID) }), err
 }
 
 func (s *Store) ConferencesNamed(ctx context.Context, sc store.Scope, room string, p store.Page) ([]store.Conference, error) {
 	var w where
-	w.is("ended_at = 0").scope(sc, "customer_id")
+	w.is("ended_at = 0").accountScope(sc, ofAccount)
 	return listNamed(ctx, s, fmt.Sprintf("conferences of rooms called %q", room), scanConference, conferenceColumns, "conference", w, "room_name", room, p)
 }
 

@@ -228,5 +228,5 @@ func failed(err error, what string, args ...any) error {
 
 // visible says whether a scope may see what belongs to a customer.
 func visible(sc store.Scope, owner store.CustomerID) bool {
-	return sc.CustomerID == "" || sc.CustomerID == owner
+	return sc.Covers(owner, "")
 }

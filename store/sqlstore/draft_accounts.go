@@ -36,14 +36,14 @@ func accountRow(a store.Account) []any {
 
 func (p *accountDraft) Account(_ context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
 	a, found := p.accounts.get(keyOf(id))
-	if !found || !visible(sc, a.CustomerID) {
+	if !found || !sc.Covers(a.CustomerID, a.ID) {
 		return store.Account{}, failed(store.ErrNotFound, "account %q", id)
 	}
 	return a, nil
 }
 
 func (p *accountDraft) AccountByName(_ context.Context, sc store.Scope, name string) (store.Account, error) {
-	seen := func(a store.Account) bool { return visible(sc, a.CustomerID) }
+	seen := func(a store.Account) bool { return sc.Covers(a.CustomerID, a.ID) }
 	found := p.accountNames.present.find([]string{name}, seen)
 	if len(found) == 0 {
 		spellings := store.Spellings(name)

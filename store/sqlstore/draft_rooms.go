@@ -55,9 +55,12 @@ func (p *roomDraft) named(sc store.Scope, name string) (found []store.Room) {
 	add := func(name string) {
 		if sc.CustomerID == "" {
 			found = slices.AppendSeq(found, p.byName.rows(key{name}))
-		} else {
-			found = slices.AppendSeq(found, p.byOwnerAndName.rows(key{string(sc.CustomerID), name}))
+			return
 		}
+		for _, customer := range append(sc.Customers.IDs(), sc.CustomerID) {
+			found = slices.AppendSeq(found, p.byOwnerAndName.rows(key{string(customer), name}))
+		}
+		found = slices.DeleteFunc(found, func(r store.Room) bool { return !sc.Covers(r.CustomerID, r.AccountID) })
 	}
 	if add(name); len(found) == 0 {
 		for _, spelling := range store.Spellings(name) {

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,16 +32,21 @@ func (s *Store) ChooseCodes(ctx context.Context, sc store.Scope, r store.Room, a
 			return err
 		}
 		p := s.newPipeline()
-		p.exec("DELETE FROM code_guess WHERE customer_id = $1 AND at <= $2", sc.CustomerID, micros(at.Add(-store.GuessTime)))
+		p.exec("DELETE FROM code_guess WHERE customer_id = $1 AND at <= $2", guesser(sc, r), micros(at.Add(-store.GuessTime)))
 		// To ask for the same code again teaches nothing, and does not count.
 		p.insert("code_guess", "customer_id, code_space, code, at", "ON CONFLICT (customer_id, code_space, code) DO NOTHING",
-			[][]any{{sc.CustomerID, r.CodeSpace, d.guesses[0].code, micros(at)}})
+			[][]any{{guesser(sc, r), r.CodeSpace, d.guesses[0].code, micros(at)}})
 		return q.run(ctx, p)
 	})
 	if err != nil {
 		return err
 	}
 	return refused
+}
+
+// guesser is the customer whose guesses a choice of codes counts to. For a reseller it is the room's.
+func guesser(sc store.Scope, r store.Room) store.CustomerID {
+	return cmp.Or(sc.Customer(), r.CustomerID)
 }
 
 // countGuesses counts the guesses of the last pass. After an error the customer must not be told what the draft found.
@@ -57,7 +63,7 @@ func (d *draft) ChooseCodes(_ context.Context, sc store.Scope, r store.Room, at 
 	if sc.CustomerID == "" {
 		return nil
 	}
-	code, err := d.codes.choose(d.memo, sc.CustomerID, r, at)
+	code, err := d.codes.choose(d.memo, guesser(sc, r), r, at)
 	if code != "" {
 		d.guesses = append(d.guesses, guess{sc, r, code, at})
 	}

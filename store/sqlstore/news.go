@@ -90,7 +90,7 @@ func scanPlace(r scanner) (p place, err error) {
 // of the version before may have listed it.
 func (s *Store) placeOf(ctx context.Context, n news, sc store.Scope, id string) (p place, err error) {
 	var w where
-	w.and("id = ?", id).is(n.among).scope(sc, "customer_id")
+	w.and("id = ?", id).is(n.among).accountScope(sc, ofAccount)
 	for {
 		found, err := all(ctx, s, "xDR "+id, scanPlace, fmt.Sprintf("SELECT %s, %s, id FROM xdr%s", n.batch, n.at, w.text()), w.args...)
 		if err == nil && (len(found) == 0 || found[0].batch == 0) {

@@ -33,7 +33,7 @@ func (s *Store) PutRecording(ctx context.Context, r store.Recording) error {
 
 // keptRecording are the conditions of a recording that has not been removed.
 func keptRecording(sc store.Scope, id store.RecordingID) *where {
-	return new(where).and("id = ?", id).and("removed_at = ?", 0).scope(sc, "customer_id")
+	return new(where).and("id = ?", id).and("removed_at = ?", 0).accountScope(sc, ofConferenceOwner)
 }
 
 func (s *Store) Recording(ctx context.Context, sc store.Scope, id store.RecordingID) (store.Recording, []store.RecordingSegment, error) {
@@ -49,7 +49,7 @@ func (s *Store) Recording(ctx context.Context, sc store.Scope, id store.Recordin
 
 func (s *Store) ListRecordings(ctx context.Context, sc store.Scope, f store.RecordingFilter, p store.Page) ([]store.Recording, error) {
 	var w where
-	w.and("removed_at = ?", 0).scope(sc, "customer_id")
+	w.and("removed_at = ?", 0).accountScope(sc, ofConferenceOwner)
 	named(&w, "room_id", f.RoomID)
 	if f.ConferenceID != "" {
 		w.and("id IN (SELECT recording_id FROM recording_segment WHERE conference_id = ?)", f.ConferenceID)

@@ -31,7 +31,7 @@ func (s *Store) UsageByRoom(ctx context.Context, sc store.Scope, f store.XDRFilt
 // usage adds up xDRs. The columns are the time, the room's id and its name.
 func (s *Store) usage(ctx context.Context, sc store.Scope, f store.XDRFilter, columns, by string) ([]store.UsageSum, error) {
 	var w where
-	w.scope(sc, "customer_id").between("ended_at", f.From, f.To)
+	w.accountScope(sc, ofAccount).between("ended_at", f.From, f.To)
 	named(&w, "account_id", f.AccountID)
 	named(&w, "room_id", f.RoomID)
 	return all(ctx, s, "add up usage", func(r scanner) (u store.UsageSum, err error) {
@@ -46,11 +46,14 @@ func (s *Store) usage(ctx context.Context, sc store.Scope, f store.XDRFilter, co
 // account, and that of one customer. Databases do not know, and expect fewer records the more is
 // asked for, and then sort all of them: so within compares the others.
 func (w *where) narrowest(sc store.Scope, f store.XDRFilter) *where {
+	named(w, "account_id", sc.AccountID)
 	switch {
 	case f.RoomID != "":
 		return w.and("room_id = ?", f.RoomID)
 	case f.AccountID != "":
 		return w.and("account_id = ?", f.AccountID)
+	case sc.AccountID != "":
+		return w
 	}
 	return w.scope(sc, "customer_id")
 }
@@ -58,7 +61,7 @@ func (w *where) narrowest(sc store.Scope, f store.XDRFilter) *where {
 // within leaves out what the scope may not see, or another account pays for.
 func within(list []store.XDR, sc store.Scope, f store.XDRFilter) []store.XDR {
 	return slices.DeleteFunc(list, func(x store.XDR) bool {
-		return f.AccountID != "" && x.AccountID != f.AccountID || sc.CustomerID != "" && x.CustomerID != sc.CustomerID
+		return f.AccountID != "" && x.AccountID != f.AccountID || !sc.Covers(x.CustomerID, x.AccountID)
 	})
 }
 
@@ -88,7 +91,11 @@ func listByTime[T any](ctx context.Context, s *Store, what string, scan func(sca
 // placeOf is the time by which a row stands in such a list.
 func placeOf(ctx context.Context, s *Store, what, table, by string, sc store.Scope, id string) (int64, error) {
 	var w where
-	w.and("id = ?", id).scope(sc, "customer_id")
+	if w.and("id = ?", id); table == "xdr" {
+		w.accountScope(sc, ofAccount)
+	} else {
+		w.scope(sc, "customer_id")
+	}
 	at, err := find(ctx, s, what, func(r scanner) (at int64, err error) {
 		err = r.Scan(&at)
 		return at, err

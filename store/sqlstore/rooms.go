@@ -68,7 +68,7 @@ func (s *Store) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (m
 
 func room(ctx context.Context, q querier, sc store.Scope, id store.RoomID) (store.Room, error) {
 	var w where
-	w.and("id = ?", id).scope(sc, "customer_id")
+	w.and("id = ?", id).accountScope(sc, ofAccount)
 	return scanRoom(q.QueryRowContext(ctx, "SELECT "+roomColumns+" FROM room"+w.text(), w.args...))
 }
 
@@ -82,13 +82,13 @@ func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r st
 
 func (s *Store) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {
 	var w where
-	w.scope(sc, "customer_id")
+	w.accountScope(sc, ofAccount)
 	return list(ctx, s, "list rooms", scanPlainRoom, roomColumns, "room", w, p)
 }
 
 func (s *Store) RoomsNamed(ctx context.Context, sc store.Scope, name string, p store.Page) ([]store.Room, error) {
 	var w where
-	w.scope(sc, "customer_id")
+	w.accountScope(sc, ofAccount)
 	return listNamed(ctx, s, fmt.Sprintf("rooms called %q", name), scanPlainRoom, roomColumns, "room", w, "name", name, p)
 }
 
@@ -103,7 +103,7 @@ func (s *Store) UpdateRoom(ctx context.Context, sc store.Scope, r store.Room) (c
 func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID) error {
 	return s.transact(ctx, "remove room "+string(id), func(q tx) error {
 		var w where
-		w.and("id = ?", id).scope(sc, "customer_id")
+		w.and("id = ?", id).accountScope(sc, ofAccount)
 		var old []store.Room
 		var open, numbers []string
 		read := s.newPipeline()

@@ -250,14 +250,6 @@ func (w *where) is(condition string) *where {
 	return w
 }
 
-// scope limits to a customer's rows.
-func (w *where) scope(s store.Scope, column string) *where {
-	if s.CustomerID != "" {
-		w.and(column+" = ?", s.CustomerID)
-	}
-	return w
-}
-
 // named limits to rows of one thing, if it is named.
 func named[ID ~string](w *where, column string, id ID) {
 	if id != "" {

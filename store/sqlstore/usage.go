@@ -89,6 +89,6 @@ func chargesOf(x store.XDR) (charges []store.LedgerEntry) {
 
 func (s *Store) XDR(ctx context.Context, sc store.Scope, id store.ParticipantID) (store.XDR, error) {
 	var w where
-	w.and("id = ?", id).scope(sc, "customer_id")
+	w.and("id = ?", id).accountScope(sc, ofAccount)
 	return find(ctx, s, "xDR "+string(id), scanXDR, "SELECT "+xdrColumns+", "+correctionColumns+" FROM xdr"+w.text(), w.args...)
 }

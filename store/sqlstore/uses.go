@@ -20,7 +20,7 @@ var usesOf = map[entity][]use{
 	customers: {
 		{"account", "accounts", "name", "account WHERE customer_id = $1 AND removed_at = 0"},
 		{"access number", "access numbers", "number", "access_number WHERE customer_id = $1"},
-		{"API token", "API tokens", "name", "api_token WHERE customer_id = $1 AND person_id = ''"},
+		{"API token", "API tokens", "name", "api_token WHERE person_id = '' AND (customer_id = $1 OR customers LIKE '%' || $1 || '%')"},
 		{"person", "people", "email", "person WHERE customer_id = $1"},
 		{"webhook", "webhooks", "", "webhook WHERE customer_id = $1"},
 		{"prompt", "prompts", "name", "customer_prompt WHERE customer_id = $1"},
@@ -33,6 +33,7 @@ var usesOf = map[entity][]use{
 		{"callback", "callbacks", "number", "customer_callback_phone WHERE account_id = $1"},
 		{"application", "applications", "name", "application WHERE account_id = $1"},
 		{"group", "groups", "name", "call_group WHERE account_id = $1"},
+		{"API token", "API tokens", "name", "api_token WHERE account_id = $1"},
 	},
 	applications: {
 		{"access number", "access numbers", "number", "access_number WHERE application_id = $1"},

@@ -70,6 +70,7 @@ async function identify() {
   const last = localStorage.getItem(lastRole);
   if (last) begin({ role: last });
   const session = await get('/session');
+  if (!pages.some(p => p.roles.includes(session.role))) throw new Refused(401, `The portal has no pages for the role ${session.role}.`);
   localStorage.setItem(lastRole, session.role);
   begin(session);
 }

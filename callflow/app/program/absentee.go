@@ -82,7 +82,7 @@ func (q *queues) claimed(k control.Command) *Absentee {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	a := q.absentees[k.Call]
-	if a == nil || k.Verb != control.Claim || k.Account != a.Account || k.Scope.CustomerID != "" && k.Scope.CustomerID != a.Customer {
+	if a == nil || k.Verb != control.Claim || k.Account != a.Account || !k.Scope.Covers(a.Customer, a.Account) {
 		return nil
 	}
 	return a

@@ -84,7 +84,7 @@ func (l *listeners) stop(of store.ConferenceID) {
 func (a *Application) conferenceOf(k control.Command) *conference.Conference {
 	for _, conf := range a.config.Host.Conferences() {
 		row := conf.Row()
-		visible := (k.Scope.CustomerID == "" || k.Scope.CustomerID == row.CustomerID) && (k.Account == "" || k.Account == row.AccountID)
+		visible := k.Scope.Covers(row.CustomerID, row.AccountID) && (k.Account == "" || k.Account == row.AccountID)
 		if row.ID == k.Conference && visible && (k.By != "" || conference.PolicyOf(*conf.Room()).AppControlled) {
 			return conf
 		}

@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -261,14 +262,16 @@ func readSecret(in io.Reader, prompt io.Writer, name string) (string, error) {
 
 func tokensCommand() *cobra.Command {
 	return group("tokens", "Manage API tokens", `API clients authenticate with a token. An operator token may do everything, a customer token
-everything for one customer, and a read-only token may read one customer's data.`,
+everything for one customer, and a read-only token may read one customer's data. A reseller token manages several
+customers with their accounts and SIP users. An account token controls the calls and conferences of one account.`,
 		func(c *connection) []*cobra.Command {
 			one := thing[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
 			list := &cobra.Command{Use: "list", Short: "List API tokens", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES",
+					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
 						func(v v1.Token) []any {
-							return []any{v.ID, v.Name, v.Role, cmp.Or(v.CustomerName, v.CustomerID), v.CreatedAt, v.ExpiresAt}
+							customer := cmp.Or(v.CustomerName, v.CustomerID, strings.Join(v.CustomerNames, ", "))
+							return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
 						})
 				})}
 			return []*cobra.Command{list, addToken(c), editToken(c, one), one.removeForGood(c, "Name the token by id or name. Clients "+
@@ -287,15 +290,16 @@ func tokenNamed(t task, name string) (string, error) {
 
 func editToken(c *connection, one thing[v1.Token]) *cobra.Command {
 	var name string
+	var customers []string
 	var expires time.Duration
-	cmd := &cobra.Command{Use: "edit TOKEN", Short: "Change the name or expiry of an API token, given by id or name",
+	cmd := &cobra.Command{Use: "edit TOKEN", Short: "Change the name, expiry or customers of an API token, given by id or name",
 		Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
 			path, err := one.path(t, t.args[0])
 			if err != nil {
 				return err
 			}
-			edit := v1.TokenEdit{Name: given(t, "name", &name)}
+			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: customers}
 			if t.cmd.Flags().Changed("expires") {
 				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
 			}
@@ -306,19 +310,30 @@ func editToken(c *connection, one thing[v1.Token]) *cobra.Command {
 			return t.one(v)
 		})}
 	cmd.Flags().StringVar(&name, "name", "", "new name")
+	cmd.Flags().StringArrayVar(&customers, "customer", nil, "a reseller's `CUSTOMER`, by id or name; repeat it to list all of them")
 	cmd.Flags().DurationVar(&expires, "expires", 0, "lifetime from now, such as 720h")
 	return cmd
 }
 
 func addToken(c *connection) *cobra.Command {
 	var in v1.NewToken
+	var customers []string
 	var expires time.Duration
 	cmd := &cobra.Command{Use: "add NAME", Short: "Add an API token and print its secret, once", Args: cobra.ExactArgs(1),
-		Example: "  conclave tokens add billing-export --role readonly --customer Demo --expires 8760h",
+		Example: "  conclave tokens add billing-export --role readonly --customer Demo --expires 8760h\n" +
+			"  conclave tokens add reception --role account --account acme-1\n" +
+			"  conclave tokens add partner --role reseller --customer Acme --customer Demo",
 		RunE: c.run(func(t task) (err error) {
 			in.Name = t.args[0]
-			if in.CustomerID, err = t.customer(in.CustomerID); err != nil {
-				return err
+			switch {
+			case in.Role == "reseller":
+				in.Customers = customers
+			case len(customers) > 1:
+				return errors.New("only a token with --role reseller can have several customers")
+			case len(customers) == 1:
+				if in.CustomerID, err = t.customer(customers[0]); err != nil {
+					return err
+				}
 			}
 			if expires > 0 {
 				in.ExpiresAt = time.Now().Add(expires).UTC()
@@ -330,8 +345,9 @@ func addToken(c *connection) *cobra.Command {
 			return t.one(v)
 		})}
 	f := cmd.Flags()
-	f.StringVar(&in.Role, "role", "operator", "operator, customer or readonly")
-	f.StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` of a customer's or read-only token: id or name")
+	f.StringVar(&in.Role, "role", "operator", "operator, reseller, customer, readonly or account")
+	f.StringArrayVar(&customers, "customer", nil, "`CUSTOMER` of a customer's or read-only token: id or name; repeat it for a reseller")
+	f.StringVar(&in.Account, "account", "", "`ACCOUNT` of an account token: id or name")
 	f.DurationVar(&expires, "expires", 0, "lifetime, such as 720h; 0: it never expires")
 	return cmd
 }

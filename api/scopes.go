@@ -1,0 +1,57 @@
+package api
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// An account token may use only the operations that are listed here, by path or by id, and none that requires an operator.
+// Handlers need no check of their own: the store, the call table and the conferences find only what the caller's store.Scope covers.
+var (
+	accountPaths = []string{
+		"/accounts/{account}", "/Accounts/{account}", "/calls/{call}/", "/conferences/{conference}", "/participants/{participant}",
+	}
+	accountOperations = []string{
+		"get-session", "list-accounts", "list-live-calls", "list-conferences", "read-events",
+		"list-rooms", "get-room", "call-into-room", "list-recordings", "get-recording", "download-recording",
+		"list-xdrs", "get-xdr", "export-xdrs", "export-corrections", "get-usage",
+	}
+)
+
+// resellerOperations are the operator's operations that a reseller may use too. Their handlers keep to the caller's scope.
+var resellerOperations = []string{
+	"add-account", "limit-account", "remove-account", "restore-account", "top-up", "refund", "adjust",
+	"put-sip-user", "remove-sip-user", "list-tokens", "add-token", "edit-token", "remove-token",
+}
+
+// allows reports whether a role may use the operation.
+func (e endpoint) allows(role store.TokenRole) bool {
+	switch {
+	case !e.access.Allows(role):
+		return role == store.TokenReseller && slices.Contains(resellerOperations, e.id)
+	case role == store.TokenAccount:
+		return slices.Contains(accountOperations, e.id) ||
+			slices.ContainsFunc(accountPaths, func(path string) bool { return strings.HasPrefix(e.path, path) })
+	}
+	return true
+}
+
+// The sentences that tell of exceptions to an operation's access level.
+const (
+	alsoResellers = "A reseller token also works, for its customers."
+	alsoAccounts  = "An account token also works, for its account."
+)
+
+// requirement says who may use the operation, for the OpenAPI document and for errors.
+func (e endpoint) requirement() string {
+	switch {
+	case e.allows(store.TokenAccount):
+		return e.access.Requirement() + " " + alsoAccounts
+	case e.access == auth.Operator && e.allows(store.TokenReseller):
+		return e.access.Requirement() + " " + alsoResellers
+	}
+	return e.access.Requirement()
+}
