@@ -70,10 +70,6 @@ func (c *Call) view() *control.Call {
 }
 
 func (c *Call) announce(t store.EventType, v *control.Call) {
-	hub := c.Node.Tracing.Events
-	if !hub.Wanted() {
-		return
-	}
 	data := events.Call{
 		CallID: v.ID, ParentID: v.Parent, CustomerID: v.Customer, AccountID: v.Account, Direction: v.Direction, From: v.From, To: v.To,
 		ConferenceID: v.Conference, ParticipantID: v.Participant, Cause: v.Cause,
@@ -87,7 +83,7 @@ func (c *Call) announce(t store.EventType, v *control.Call) {
 	if t == store.EventCallEnded && c.Answered() {
 		data.Seconds = int(c.Now().Sub(c.answeredAt).Seconds())
 	}
-	hub.Emit(t, About(v), data)
+	c.Node.Tracing.Events.Emit(t, About(v), data)
 }
 
 // About returns the keys by which readers of the event stream filter a call's events.

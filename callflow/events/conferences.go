@@ -11,9 +11,6 @@ import (
 
 // Decided tells of what a conference has decided. It is conference.Config.Happened.
 func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
-	if !h.Wanted() {
-		return
-	}
 	for _, e := range decided {
 		data := conferenceOf(row, e.Participant)
 		data.Change, data.Caller, data.Role, data.Cause = string(e.Kind), e.Caller, e.Role, string(e.Cause)+string(e.Reason)

@@ -114,5 +114,6 @@ type Presence struct {
 // Lost tells that events of a site cannot be had.
 type Lost struct {
 	Site  string    `json:"site"`
-	Until time.Time `json:"until" doc:"The site's events from the reader's last one until about this time are missing"`
+	Until time.Time `json:"until" doc:"The site's events from the reader's last one until about this time may be missing"`
+	Cause string    `json:"cause,omitempty" enum:"node-failure" doc:"With node-failure, only the last events of a failed node may be missing"`
 }

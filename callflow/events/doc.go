@@ -7,7 +7,9 @@
 //	event.go       an event, and a reader's filter
 //	data.go        the payload of each event type
 //	conferences.go events of conferences, speakers and charges
-//	hub.go         a node's hub, which also tracks whether events are wanted
+//	hub.go         a node's hub
+//	demand.go      whether the site has readers, which decides how long events gather
+//	failures.go    tells readers that a node has failed, and may have lost events
 //	publishing.go  batches this node's events into the Raft log
 //	log.go         the latest events of one site
 //	archive.go     each customer's latest events among those evicted from a log
@@ -15,6 +17,5 @@
 //	reading.go     one reader
 //	cursor.go      a reader's position at each site
 //
-// A site produces no events until the first reader has connected. Publishers never wait for a reader: a slow reader gets a
-// stream.lost message for the events that it has missed.
+// Publishers never wait for a reader: a slow reader gets a stream.lost message for the events that it has missed.
 package events

@@ -52,7 +52,9 @@ func (f Filter) scope() store.Scope {
 
 func (f Filter) passes(e *Event) bool {
 	switch {
-	case e.Type == TypeLost: // without a customer it comes from a node of the previous release, and concerns everybody
+	case e.Type == typeStopMarker:
+		return false
+	case e.Type == TypeLost: // without a customer it concerns everybody
 		return e.Customer == "" || f.scope().Covers(e.Customer, "")
 	case !f.scope().Covers(e.Customer, "") && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account:
 		return false

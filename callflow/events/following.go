@@ -16,7 +16,7 @@ const waitTime = 2 * time.Second
 
 // Fetch answers a node that asks for events of this site.
 func (h *Hub) Fetch(ctx context.Context, ask Ask) Page {
-	h.wanted.Store(true)
+	h.noteReader()
 	timer := h.config.Clock.NewTimer(waitTime)
 	defer timer.Stop()
 	for {

@@ -9,7 +9,6 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -31,6 +30,10 @@ type Cluster interface {
 	// Fetch and Wish are answered by the method of Hub with the same name.
 	Fetch(ctx context.Context, node store.Place, ask Ask) (Page, error)
 	Wish(ctx context.Context, node store.Place, w Wish) error
+	// Leads reports whether this node is the site's Raft leader.
+	Leads() bool
+	// Self is this run of the node. understood is false while an older node would deliver a stop marker as an event.
+	Self() (run NodeRun, understood bool)
 }
 
 // Config is what a Hub needs.
@@ -45,7 +48,9 @@ const (
 	DefaultKeep = 100_000
 	// keepOfOthers events of each other site are kept. Readers who are further behind ask there.
 	keepOfOthers = 4096
-	// wishTime is how long speakers are told of after their last reader has gone: it may come back.
+	// keepUnread events of the own site are kept at most until the first reader has asked for any.
+	keepUnread = 10_000
+	// wishTime is how long a wish holds after its last reader has gone: it may come back.
 	wishTime  = 2 * time.Minute
 	wishEvery = 10 * time.Second
 	// askTime bounds a question to another node.
@@ -58,7 +63,8 @@ type Hub struct {
 	cluster Cluster // nil: there is none
 	own     *log
 	began   time.Time
-	wanted  atomic.Bool // somebody has asked for events, at any time
+	demand  demand
+	ends    runEnds
 	outbox  outbox
 	places  *quota.Pool[store.CustomerID] // of customers' readers
 	// Each event wakes all readers. They take turns, or they would fill every processor for a moment and delay the audio.
@@ -76,10 +82,12 @@ type Hub struct {
 
 // New makes the hub of a node without a cluster, until Join.
 func New(c Config) *Hub {
-	h := &Hub{config: c, began: c.Clock.Now().Truncate(time.Microsecond), own: &log{keep: cmp.Or(c.Keep, DefaultKeep)},
+	h := &Hub{config: c, began: c.Clock.Now().Truncate(time.Microsecond), own: &log{keep: min(cmp.Or(c.Keep, DefaultKeep), keepUnread)},
 		outbox: newOutbox(), places: quota.NewPool[store.CustomerID](customerReaders, readersEach), others: map[string]*log{},
 		changed: make(chan struct{}), readers: map[*reader]bool{}, speakers: map[store.CustomerID]time.Time{},
 		turns: quota.NewTurns[store.CustomerID](quota.Limits{Running: max(runtime.NumCPU()/2, 2), RunningEach: 1, WaitingEach: MaxReaders})}
+	h.demand.renewed, h.ends.stopped = make(chan struct{}, 1), map[string]uint64{}
+	h.demand.extend(h.began.Add(2 * wishEvery)) // the readers of other nodes have not told this one yet
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h
 }
@@ -101,6 +109,7 @@ func (h *Hub) Run(ctx context.Context) error {
 		h.own.add(Place{eraOf(h.began.String()), 1}, nil, h.began)
 	} else {
 		h.tasks.Go(h.keepWishing)
+		h.tasks.Go(h.reportFailures)
 	}
 	h.publish(ctx)
 	h.mu.Lock()
@@ -112,7 +121,6 @@ func (h *Hub) Run(ctx context.Context) error {
 
 // Applied takes a batch in the order of the site. It is a raftgroup.Events.
 func (h *Hub) Applied(group string, first uint64, data []byte) {
-	h.wanted.Store(true)
 	var batch []*Event
 	if data != nil {
 		if err := json.Unmarshal(data, &batch); err != nil { // readers are told of the gap with the next batch
@@ -124,6 +132,7 @@ func (h *Hub) Applied(group string, first uint64, data []byte) {
 	if first > 1 {
 		whole = h.config.Clock.Now()
 	}
+	h.ends.observe(batch)
 	h.own.add(Place{eraOf(group), first}, batch, whole)
 	h.wake()
 }
@@ -153,9 +162,9 @@ type Wish struct {
 	Speakers []store.CustomerID `json:",omitempty"` // whose speakers are wanted too; "": those of all
 }
 
-// Wish has this node make events.
+// Wish has this node publish its events without delay, and produce the optional ones.
 func (h *Hub) Wish(w Wish) {
-	h.wanted.Store(true)
+	h.noteReader()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	now := h.config.Clock.Now()
@@ -164,9 +173,6 @@ func (h *Hub) Wish(w Wish) {
 		h.speakers[customer] = now.Add(wishTime)
 	}
 }
-
-// Wanted says whether events are made at all.
-func (h *Hub) Wanted() bool { return h != nil && h.wanted.Load() }
 
 // SpeakersWanted says of each customer whether its speakers are to be told of; nil: nobody's are.
 func (h *Hub) SpeakersWanted() func(store.CustomerID) bool {

@@ -25,6 +25,10 @@ type world struct {
 	nodes map[store.Place]*member
 	next  map[string]uint64
 	cut   bool // between the sites
+	// leader is a node's name, and unready what Ready returns.
+	leader  string
+	unready error
+	batches int
 }
 
 type member struct {
@@ -74,7 +78,19 @@ func (w *world) setCut(cut bool) {
 // network is the world as a node sees it.
 type network struct{ self *member }
 
-func (network) Ready() error { return nil }
+func (n network) Ready() error {
+	n.self.world.mu.Lock()
+	defer n.self.world.mu.Unlock()
+	return n.self.world.unready
+}
+
+func (n network) Leads() bool {
+	n.self.world.mu.Lock()
+	defer n.self.world.mu.Unlock()
+	return n.self.world.leader == n.self.place.Node
+}
+
+func (n network) Self() (NodeRun, bool) { return NodeRun{n.self.place.Node, 1}, true }
 
 func (n network) Publish(_ context.Context, _ uint64, count int, data []byte) error {
 	w, site := n.self.world, n.self.place.Site
@@ -86,6 +102,7 @@ func (n network) Publish(_ context.Context, _ uint64, count int, data []byte) er
 		}
 	}
 	w.next[site] += uint64(count)
+	w.batches++
 	return nil
 }
 
@@ -250,9 +267,7 @@ func TestSlowReaderIsToldWhatItHasLost(t *testing.T) {
 func TestReadersGetWhatTheyAskFor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := newWorld(t).start("a1", 0)
-		if node.emit(nil, 1); node.Stats().Published > 0 {
-			t.Error("events are made though nobody has asked")
-		}
+		node.emit(nil, 1) // before the readers' time
 		queues, _ := Types([]string{" Queue.* ", "speaker.started"})
 		readers := map[string]*customer{"[1 2 3]": {}, "[1 2]": {filter: Filter{Customer: "acme"}}, "[2]": {filter: Filter{Account: "sales"}},
 			"[1 3]": {filter: Filter{Numbers: []string{"49891", "0891"}}}, "[2 4]": {filter: Filter{Types: queues}}}

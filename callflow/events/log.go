@@ -1,6 +1,7 @@
 package events
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -54,9 +55,8 @@ const pageSize = 256
 
 // log has the last events of one site. Events that it has handed out are never written to.
 type log struct {
-	keep int
-
 	mu     sync.RWMutex
+	keep   int
 	first  Place
 	events []*Event
 	whole  time.Time // it has all events after this
@@ -79,6 +79,12 @@ func (l *log) add(at Place, events []*Event, whole time.Time) {
 		l.older.add(l.first.Next, l.events[:over], l.keep)
 		l.whole, l.first.Next, l.events = l.events[over-1].At, l.first.Next+uint64(over), l.events[over:]
 	}
+}
+
+func (l *log) setKeep(keep int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.keep = keep
 }
 
 func (l *log) read(ask Ask) Page {
@@ -109,13 +115,13 @@ func (l *log) read(ask Ask) Page {
 	return page
 }
 
-// firstSince is the index from which on no event is older than a time.
+// firstSince is the index of the first event that is not older than a time. Older ones may follow it, because each node
+// publishes its events in batches.
 func firstSince(events []*Event, since time.Time) int {
-	i := len(events)
-	for i > 0 && !events[i-1].At.Before(since) {
-		i--
+	if i := slices.IndexFunc(events, func(e *Event) bool { return !e.At.Before(since) }); i >= 0 {
+		return i
 	}
-	return i
+	return len(events)
 }
 
 // began is when the first event was. The lock is held.

@@ -67,21 +67,26 @@ type happening struct {
 
 // Emit tells of something that has happened. It does not wait.
 func (h *Hub) Emit(t store.EventType, about About, data any) {
-	if !h.Wanted() {
-		return
+	if h != nil {
+		h.enqueue(t, about, data)
 	}
+}
+
+// enqueue reports whether the outbox had room for the event.
+func (h *Hub) enqueue(t store.EventType, about About, data any) bool {
 	o := &h.outbox
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if !o.put(&Event{Type: t, At: h.config.Clock.Now().UTC(), About: about}, data) {
 		o.lost[cmp.Or(about.Customer, noCustomer)] = true
 		o.dropped.Add(1)
-		return
+		return false
 	}
 	select {
 	case o.more <- struct{}{}:
 	default:
 	}
+	return true
 }
 
 // batch takes the next events out of the outbox.
@@ -90,7 +95,7 @@ func (h *Hub) batch() []*Event {
 	o.mu.Lock()
 	taken, now := o.take(pageSize), h.config.Clock.Now().UTC()
 	for customer := range o.lost {
-		if o.put(&Event{Type: TypeLost, At: now, About: About{Customer: customer}}, Lost{h.config.Site, now}) {
+		if o.put(&Event{Type: TypeLost, At: now, About: About{Customer: customer}}, Lost{Site: h.config.Site, Until: now}) {
 			delete(o.lost, customer)
 		}
 	}
@@ -114,9 +119,10 @@ func (h *Hub) publish(ctx context.Context) {
 		switch {
 		case len(batch) > 0:
 			if h.order(trying, serial, batch); len(batch) < pageSize {
-				h.sleep(ctx, batchPause)
+				h.gather(ctx)
 			}
 		case ctx.Err() != nil:
+			h.markStop(trying, serial)
 			return
 		default:
 			select {
@@ -135,12 +141,12 @@ func (h *Hub) order(ctx context.Context, serial uint64, batch []*Event) {
 		h.wake()
 		return
 	}
-	if h.cluster.Ready() != nil { // then there is no reader either
-		return
-	}
 	data, _ := json.Marshal(batch) // no field can fail
 	for ctx.Err() == nil {
-		err := h.cluster.Publish(ctx, serial, len(batch), data)
+		err := h.cluster.Ready()
+		if err == nil {
+			err = h.cluster.Publish(ctx, serial, len(batch), data)
+		}
 		if err == nil {
 			h.outbox.published.Add(uint64(len(batch)))
 			return

@@ -184,7 +184,7 @@ func (r *reader) seek(site string, ask Ask, have Page) (Page, bool) {
 
 func (r *reader) tellPage(site string, page Page) error {
 	if r.cursor.places[site] = page.Place; !page.Gap.IsZero() {
-		if err := r.say(TypeLost, Lost{site, page.Gap.UTC()}); err != nil {
+		if err := r.say(TypeLost, Lost{Site: site, Until: page.Gap.UTC()}); err != nil {
 			return err
 		}
 	}

@@ -66,7 +66,6 @@ func TestTheLargestBacklogsGiveWay(t *testing.T) {
 // While the site takes no events, one customer cannot fill the queue, and only that customer is told of a loss.
 func TestTheQueueKeepsRoomForEachCustomer(t *testing.T) {
 	h := New(Config{Clock: clockwork.NewFakeClock()})
-	h.Wish(Wish{})
 	for range maxUnpublished {
 		h.Emit(store.EventApplicationError, About{Customer: "loud"}, nil)
 	}

@@ -26,6 +26,8 @@ const (
 const (
 	// eventsLevel is the gossip level from which nodes accept events in the Raft log.
 	eventsLevel = 4
+	// stopMarkerLevel is the gossip level from which nodes keep stop markers from readers.
+	stopMarkerLevel = 10
 	// eventsLabel binds an envelope to its use as a batch of events.
 	eventsLabel = "events"
 )
@@ -62,15 +64,16 @@ type EventStream struct {
 	Client   *rpc.Client
 	Group    *raftgroup.Group
 	Sealer   *envelope.Sealer
+	Run      events.NodeRun
 }
 
 // Ready returns an error until events may be written to the Raft log. The site's dead nodes count too: an old one
 // that came back would stop at the first event.
 func (s EventStream) Ready() error {
-	var begun bool
+	var begun, founded bool
 	var nodes []string
 	if err := s.Group.View(func(r *registry.State) {
-		begun = r.Published() > 0
+		begun, founded = r.Published() > 0, r.Group() != ""
 		for _, n := range r.Nodes() {
 			if !r.Removed(n.Node) {
 				nodes = append(nodes, n.Node)
@@ -78,6 +81,9 @@ func (s EventStream) Ready() error {
 		}
 	}); err != nil || begun {
 		return err
+	}
+	if !founded { // the numbers of events belong to the group's id
+		return fmt.Errorf("site %s has not formed its Raft group", s.Topology.View.Self().Site)
 	}
 	site, members := s.Topology.View.Self().Site, s.Topology.View.Reported()
 	for _, node := range nodes {
@@ -92,6 +98,14 @@ func (s EventStream) Ready() error {
 // Publish encrypts a batch and commits it to the site's Raft log.
 func (s EventStream) Publish(ctx context.Context, serial uint64, count int, data []byte) error {
 	return s.Group.Publish(ctx, serial, count, s.Sealer.Seal(eventsLabel, data))
+}
+
+// Leads reports whether this node is the site's Raft leader.
+func (s EventStream) Leads() bool { return s.Group.Status().Leading }
+
+// Self names this run of the node, and reports whether all nodes know stop markers.
+func (s EventStream) Self() (events.NodeRun, bool) {
+	return s.Run, s.Topology.View.Supports(stopMarkerLevel) == nil
 }
 
 // Sites lists the other sites.

@@ -137,9 +137,6 @@ func (a *announcer) siteOf(user activity.Party, last announcement) string {
 
 func (a *announcer) emitEvent(ctx context.Context, user activity.Party, p Presence) {
 	c := a.service.config
-	if !c.Node.Tracing.Events.Wanted() {
-		return
-	}
 	ctx, cancel := c.Node.StoreContext(ctx)
 	defer cancel()
 	data := events.Presence{CustomerID: user.Customer, Username: user.Name, Status: string(p.Status), Note: p.Note}

@@ -54,7 +54,8 @@ type Config struct {
 	// and after each change. It must not block.
 	Announce func(Member)
 
-	Events Events // nil: events are not delivered
+	Events   Events   // nil: events are not delivered
+	RunEnded RunEnded // may be nil
 
 	Timing Timing
 	// SnapshotEntries is the number of log entries that triggers a snapshot, and the number kept after one for lagging nodes; 4096

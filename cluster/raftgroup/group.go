@@ -71,7 +71,7 @@ func Start(cfg Config) (*Group, error) {
 		machine: newMachine(cfg.Logger), leadership: newLeadership(cfg.Timing.Election), addresses: newAddressBook(cfg.Live),
 		numbers: newNumbers(), asking: make(chan struct{}, maxAsking), dialogs: newBatcher(), syncs: newSyncer(),
 	}
-	g.machine.events = cfg.Events
+	g.machine.events, g.machine.ended = cfg.Events, cfg.RunEnded
 	g.ctx, g.cancel = context.WithCancelCause(context.Background())
 	g.streams = newStreams(cfg, g.self)
 	if g.raft, err = g.startRaft(g.streams); err != nil {

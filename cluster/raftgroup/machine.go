@@ -16,6 +16,7 @@ import (
 type machine struct {
 	logger hclog.Logger
 	events Events // nil: nobody wants them
+	ended  RunEnded
 
 	mu     sync.RWMutex
 	state  *registry.State
@@ -23,9 +24,13 @@ type machine struct {
 	change chan struct{} // closed at the next change
 }
 
-// Events is called once for each registry.Publish, in log order, with the number of its first event. After a snapshot is restored,
-// it is called without data and with the number of the next event. It must neither block nor call the group.
+// Events is called once for each registry.Publish, in log order, with the number of its first event. When the group is founded,
+// and after a snapshot is restored, it is called without data and with the number of the next event. It must neither block nor call
+// the group.
 type Events func(group string, first uint64, data []byte)
+
+// RunEnded is called in log order, like Events, when a run of a node ends without having left the group: it has failed, or was stopped.
+type RunEnded func(node string, incarnation uint64)
 
 // outcome is what Raft hands from Apply to the one who asked.
 type outcome struct {
@@ -54,13 +59,34 @@ func (m *machine) Apply(entry *raft.Log) any {
 		m.logger.Error("failed to apply the Raft log; the site's registry has stopped on this node", "error", m.broken)
 		return outcome{err: m.broken}
 	}
-	before := m.state.Published()
+	before, group, run := m.state.Published(), m.state.Group(), m.liveRunOf(command.Op)
 	result := m.state.Apply(entry.Index, command)
+	if m.events != nil && m.state.Group() != group {
+		m.events(m.state.Group(), before+1, nil)
+	}
+	if now, _ := m.state.Node(run.Node); m.ended != nil && run.Node != "" && (now.Instance != run || now.Gone && !now.Left) {
+		m.ended(run.Node, run.Incarnation)
+	}
 	if p, is := command.Op.(registry.Publish); is && m.events != nil && m.state.Published() > before {
 		m.events(m.state.Group(), before+1, p.Data)
 	}
 	m.changed()
 	return outcome{result: result}
+}
+
+// liveRunOf returns the live run that an op may end, or the zero value.
+func (m *machine) liveRunOf(op registry.Op) registry.Instance {
+	var name string
+	switch op := op.(type) {
+	case registry.NodeUp:
+		name = op.Node
+	case registry.NodeGone:
+		name = op.Node
+	}
+	if n, _ := m.state.Node(name); !n.Gone {
+		return n.Instance
+	}
+	return registry.Instance{}
 }
 
 // Snapshot captures the registry; it is written concurrently with Apply.
@@ -83,7 +109,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.state, m.broken = state, nil
-	if m.events != nil && state.Published() > 0 {
+	if m.events != nil && state.Group() != "" {
 		m.events(state.Group(), state.Published()+1, nil)
 	}
 	m.changed()

@@ -3,6 +3,7 @@ package raftgroup
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"testing"
 
@@ -51,5 +52,31 @@ func TestMachineStandsStillAtWhatItCannotRead(t *testing.T) {
 	}
 	if o := m.Apply(up(9, 9)).(outcome); o.err != nil || !o.result.Changed {
 		t.Errorf("after a snapshot: %+v", o)
+	}
+}
+
+func TestMachineReportsItsGroupAndEachRunThatEnds(t *testing.T) {
+	m := newMachine(hclog.NewNullLogger())
+	var got []string
+	m.events = func(group string, first uint64, _ []byte) { got = append(got, fmt.Sprint(group, " from ", first)) }
+	m.ended = func(node string, incarnation uint64) { got = append(got, fmt.Sprint(node, incarnation)) }
+	run := func(incarnation uint64) registry.Instance {
+		return registry.Instance{Node: "a", Incarnation: incarnation}
+	}
+	for i, op := range []registry.Op{
+		registry.Found{Group: "group"}, registry.Found{Group: "late"},
+		registry.NodeUp{Instance: run(1)}, registry.NodeUp{Instance: run(1)},
+		registry.NodeUp{Instance: run(2)}, // a restart before the site has noticed
+		registry.NodeGone{Instance: run(1)}, registry.NodeGone{Instance: run(2)}, registry.NodeGone{Instance: run(2)},
+		registry.NodeUp{Instance: run(3)}, registry.NodeGone{Instance: run(3), Left: true},
+	} {
+		data, err := registry.Command{Op: op}.Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.Apply(&raft.Log{Index: uint64(i + 1), Data: data})
+	}
+	if fmt.Sprint(got) != "[group from 1 a1 a2]" {
+		t.Error(got)
 	}
 }

@@ -45,6 +45,8 @@ type reader struct {
 	mu   sync.Mutex
 	got  []event
 	cuts int
+	// failures counts the notices of failed nodes. Any other loss fails the test.
+	failures int
 }
 
 func follow(t *testing.T, ctx context.Context, types string, nodes ...*node.Node) *reader {
@@ -92,7 +94,12 @@ func followWith(t *testing.T, ctx context.Context, query url.Values, cut func() 
 }
 
 func (r *reader) note(e event) (isEvent bool) {
-	if e.Type == events.TypeLost {
+	if lost := (events.Lost{}); e.Type == events.TypeLost && json.Unmarshal(e.Data, &lost) == nil && lost.Cause == "node-failure" {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.failures++
+		return false
+	} else if e.Type == events.TypeLost {
 		r.Errorf("a reader has lost events: %s", e.Data)
 	}
 	if e.ID == "" {
@@ -272,4 +279,38 @@ func TestAThousandReaders(t *testing.T) {
 		}
 	}
 	t.Log(lateness(all))
+}
+
+// A node that stops in order has published all its events. After one is killed, and after the whole site is, readers are told.
+func TestReadersAreToldOfFailedNodes(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 4*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
+	a1, a2, a3 := c.nodes["a1"], c.nodes["a2"], c.nodes["a3"]
+	r, changes := follow(t, ctx, "balance", c.nodes["b1"]), 0
+	// toldOf waits for the notices, and then for a later event of the site, which a further notice would precede.
+	toldOf := func(at *node.Node, least, most int) {
+		t.Helper()
+		failures := func() int { r.mu.Lock(); defer r.mu.Unlock(); return r.failures }
+		await(t, ctx, "the notice", func() (int, bool) { return failures(), failures() >= least })
+		command(t, ctx, at, "accounts", "top-up", "acme-1", "1")
+		changes++
+		if r.until("balance.changed", changes); failures() > most {
+			t.Fatalf("%d notices, want at most %d", failures(), most)
+		}
+	}
+	must(t, a3.Stop(ctx))
+	must(t, a3.Restart(ctx))
+	toldOf(a3, 0, 0)
+	a2.Kill9()
+	toldOf(a1, 1, 1)
+	a1.Kill9()
+	a3.Kill9()
+	for _, n := range []*node.Node{a1, a2, a3} {
+		must(t, n.StartAgain())
+	}
+	must(t, a1.WaitReady(ctx))
+	toldOf(a1, 2, 3)
 }

@@ -119,7 +119,7 @@ func (b builder) openRaft() error {
 		Dir: b.config.raftDir(), Listener: listener, Dialer: dialerAt(b.config.address), Seeds: b.config.founders,
 		ServerTLS: b.bundle.ServerTLS(b.bundle.SameSite()), ClientTLS: b.bundle.ClientTLS(b.bundle.SameSite()),
 		Forwarder: link, Live: link.Live, Announce: link.Announce,
-		Events: peers.DecryptEvents(b.encryption.Sealer, b.config.Events, b.logger),
+		Events: peers.DecryptEvents(b.encryption.Sealer, b.config.Events, b.logger), RunEnded: b.config.RunEnded,
 		Timing: b.config.Timing.raft(), Logger: b.logger.Named("raft")})
 	if err != nil {
 		return fmt.Errorf("the site's Raft group: %w", err)

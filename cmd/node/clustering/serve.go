@@ -73,7 +73,8 @@ func (c *Cluster) Switchboards() control.Cluster {
 
 // ShareEvents connects a hub to the cluster. Config.Events must be its Applied.
 func (c *Cluster) ShareEvents(hub *events.Hub) {
-	hub.Join(peers.EventStream{Topology: c.Map, Client: c.client, Group: c.group, Sealer: c.encryption.Sealer})
+	hub.Join(peers.EventStream{Topology: c.Map, Client: c.client, Group: c.group, Sealer: c.encryption.Sealer,
+		Run: events.NodeRun{Node: c.View.Self().Node, Incarnation: c.incarnation}})
 	peers.ServeEvents(c.server, hub)
 }
 
