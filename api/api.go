@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openapi"
@@ -73,6 +74,8 @@ type Config struct {
 	Switchboard Switchboard
 	Copy        Copy
 	Events      *events.Hub
+	// Sockets owns the WebSockets with commands.
+	Sockets *controlsocket.Server
 	// Phones lists SIP registrations. It may be nil.
 	Phones Phones
 	// UngrantedCallbacks returns an error until all nodes support callback telephones without a grant. It may be nil.
@@ -140,7 +143,7 @@ func New(c Config) http.Handler {
 	}
 	c.Store = tokensInTurn{c.Store, c.Database.logins}
 	router := chi.NewRouter()
-	router.Use(limit)
+	router.Use(limit, controlsocket.TokenFromProtocol)
 	router.NotFound(func(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, problem.New(http.StatusNotFound, "unknown path %s; see %s/openapi.json", problem.Excerpt(r.URL.Path), prefix))
 	})
@@ -148,17 +151,17 @@ func New(c Config) http.Handler {
 		writeProblem(w, problem.New(http.StatusMethodNotAllowed, "%s does not support the method %s; see %s/openapi.json",
 			problem.Excerpt(r.URL.Path), problem.Excerpt(r.Method), prefix))
 	})
-	router.Get(prefix+"/asyncapi.json", serveAsyncAPI())
 	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), live: newLiveCalls(c), turns: newTurns(c.ProcessorShare)}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
 	s.huma = humachi.New(router, document())
 	openapi.Serve(router, prefix+"/openapi", s.huma.OpenAPI())
+	router.Get(prefix+"/asyncapi.json", serveAsyncAPI(s.huma.OpenAPI()))
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.callLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
-		s.offices, s.userSettings,
+		s.offices, s.userSettings, s.controlSocket,
 		s.mailboxes, s.callGroups, s.agents,
 		s.applications, s.liveCalls, s.events, s.presence,
 	} {

@@ -2,20 +2,23 @@ package api
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/version"
 )
 
-// serveAsyncAPI serves the description of the events (AsyncAPI 3.0). It is made from the Go types that the events are.
-func serveAsyncAPI() http.HandlerFunc {
-	document := sync.OnceValues(func() ([]byte, error) { return json.MarshalIndent(asyncAPI(), "", "  ") })
+// serveAsyncAPI serves the description of the WebSockets (AsyncAPI 3.0). It is made from the Go types of events, and the REST operations.
+func serveAsyncAPI(rest *huma.OpenAPI) http.HandlerFunc {
+	document := sync.OnceValues(func() ([]byte, error) { return json.MarshalIndent(asyncAPI(rest), "", "  ") })
 	return func(w http.ResponseWriter, _ *http.Request) {
 		text, err := document()
 		if err != nil {
@@ -27,14 +30,14 @@ func serveAsyncAPI() http.HandlerFunc {
 	}
 }
 
-func asyncAPI() map[string]any {
+func asyncAPI(rest *huma.OpenAPI) map[string]any {
 	type object = map[string]any
 	schemas := huma.NewMapRegistry("#/components/schemas/", huma.DefaultSchemaNamer)
 	kinds := append(events.Kinds(),
 		events.Kind{Type: events.TypeReady, Meaning: "The first message. All later events will be delivered."},
 		events.Kind{Type: events.TypeCursor, Meaning: "No matching event has occurred for ten seconds. The client should store this cursor."},
-		events.Kind{Type: events.TypeLost, Meaning: "Events of a site were dropped: the client was too slow, or disconnected for too long.",
-			Data: events.Lost{}})
+		events.Kind{Type: events.TypeLost, Meaning: "Events of a site may be missing: a node has failed, or the client was too slow " +
+			"or disconnected for too long.", Data: events.Lost{}})
 	messages, used := object{}, []object{}
 	for _, k := range kinds {
 		payload := huma.SchemaFromType(schemas, reflect.TypeFor[events.Message]())
@@ -54,14 +57,16 @@ func asyncAPI() map[string]any {
 			query[name] = object{"type": "string", "description": f.Tag.Get("doc")}
 		}
 	}
+	socket := controlsocket.OperationsOf(rest).Describe(prefix+socketPath, slices.Sorted(maps.Keys(messages)), rest.Components.Schemas, schemas)
+	socket.Operations["tellEvents"] = object{"action": "send", "channel": object{"$ref": "#/channels/events"}, "messages": used}
 	return object{
 		"asyncapi": "3.0.0", "defaultContentType": "application/json",
 		"info": object{"title": "Conclave events", "version": version.Number(), "license": object{"name": "Apache-2.0"},
-			"description": "Events of calls, conferences, queues, balances and presence. " +
-				"Open the WebSocket on any node, with an API token in Authorization: Bearer. The events of each site arrive in order."},
-		"channels": object{"events": object{"address": prefix + "/events", "messages": messages,
+			"description": "Events of calls, conferences, queues, balances and presence, and commands to them. " +
+				"Open a WebSocket on any node, with an API token in Authorization: Bearer. The events of each site arrive in order."},
+		"channels": object{"socket": socket.Channel, "events": object{"address": prefix + "/events", "messages": messages,
 			"bindings": object{"ws": object{"method": "GET", "query": object{"type": "object", "properties": query}}}}},
-		"operations": object{"tellEvents": object{"action": "send", "channel": object{"$ref": "#/channels/events"}, "messages": used}},
+		"operations": socket.Operations,
 		"components": object{"schemas": schemas.Map()},
 	}
 }

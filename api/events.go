@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/socket"
@@ -65,6 +65,13 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, problem.New(http.StatusTooManyRequests, "%s", err)
 	}
+	if sub := controlsocket.SubscriptionOf(ctx); sub != nil {
+		return &huma.StreamResponse{Body: func(huma.Context) {
+			defer release()
+			allowed := s.tokenCheck(who)
+			sub.Ended(s.Events.Read(ctx, f, from, sub, func() error { return allowed(ctx) }))
+		}}, nil
+	}
 	if !strings.EqualFold(in.Upgrade, "websocket") {
 		release()
 		return nil, problem.New(http.StatusUpgradeRequired, "events need a WebSocket; open one to this address, or run: conclave events")
@@ -72,7 +79,7 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	return &huma.StreamResponse{Body: func(c huma.Context) {
 		defer release()
 		r, w := humachi.Unwrap(c)
-		if page, err := url.Parse(in.Origin); who.Person != "" && in.Origin != "" && (err != nil || page.Host != r.Host) { // browsers send their cookies for any page
+		if isForeignPage(r, who) {
 			writeProblem(w, problem.New(http.StatusForbidden, "the origin %s may not read events with your session", problem.Excerpt(in.Origin)))
 			return
 		}
@@ -100,8 +107,15 @@ func (s *server) stream(conn *socket.Conn, who auth.Caller, f events.Filter, fro
 		for _, _, err := conn.Read(); err == nil; _, _, err = conn.Read() {
 		}
 	})
+	allowed := s.tokenCheck(who)
+	err := s.Events.Read(ctx, f, from, conn, func() error { return allowed(ctx) })
+	conn.Abandon(problem.Truncate(err.Error(), 100))
+}
+
+// tokenCheck returns a function for one goroutine, which fails once the caller's token or session has ended.
+func (s *server) tokenCheck(who auth.Caller) func(context.Context) error {
 	checked := s.now()
-	err := s.Events.Read(ctx, f, from, conn, func() error {
+	return func(ctx context.Context) error {
 		if who.Secret == "" || s.now().Sub(checked) < checkEvery {
 			return nil
 		}
@@ -113,6 +127,5 @@ func (s *server) stream(conn *socket.Conn, who auth.Caller, f events.Filter, fro
 			return errTokenGone
 		}
 		return nil
-	})
-	conn.Abandon(problem.Truncate(err.Error(), 100))
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
@@ -152,6 +153,8 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
 	f.must(err)
 	f.config.Groups = groups.New(f.config.OfficeState, activity.NewBoard(f.config.Place, f.clock), f.clock)
+	f.config.Sockets = controlsocket.NewServer(controlsocket.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
+	t.Cleanup(f.config.Sockets.Close)
 	f.config.Presence = &somePresence{}
 	f.config.Mailboxes = mailbox.New(mailbox.Config{
 		State: f.config.OfficeState, Clips: &clips.Store{Dir: t.TempDir()}, Clock: f.clock, Logger: hclog.NewNullLogger(),

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
@@ -21,6 +22,10 @@ func (s *server) share(ctx huma.Context, next func(huma.Context)) {
 	who := auth.CallerOf(ctx.Context())
 	customer := who.Scope.CustomerID
 	if who.Role == "" || who.Role == store.TokenOperator {
+		next(ctx)
+		return
+	}
+	if controlsocket.IsCommand(ctx.Context()) { // its socket is counted, and bounds the commands
 		next(ctx)
 		return
 	}

@@ -30,12 +30,22 @@ const (
 // ErrClosed: the peer has closed the socket on purpose.
 var ErrClosed = errors.New("the application has closed the WebSocket")
 
+// Options are those of an accepted socket.
+type Options struct {
+	Protocol  string // the subprotocol that is selected if the client offers it
+	PingEvery time.Duration
+	DeadAfter time.Duration // without any frame from the peer
+}
+
+func defaults() Options { return Options{PingEvery: pingEvery, DeadAfter: deadAfter} }
+
 // Conn is an open WebSocket. One goroutine reads; any may write and close.
 type Conn struct {
 	conn   net.Conn
 	side   ws.State
 	frames wsutil.Reader
 	most   int // bytes of a message that is read
+	timing Options
 	pinger *time.Timer
 	closed sync.Once
 	sends  sync.Mutex
@@ -63,33 +73,42 @@ func Dial(ctx context.Context, dial Dialer, address *url.URL, protocol string, h
 	if early == nil {
 		early = bufio.NewReader(conn)
 	}
-	return newConn(conn, early, ws.StateClientSide, most), nil
+	return newConn(conn, early, ws.StateClientSide, most, defaults()), nil
 }
 
 // Accept takes a request for a WebSocket. After an error the request has been answered.
 func Accept(w http.ResponseWriter, r *http.Request, most int) (*Conn, error) {
-	conn, buffers, _, err := ws.UpgradeHTTP(r, w)
+	return AcceptWith(w, r, most, defaults())
+}
+
+// AcceptWith is Accept with other options.
+func AcceptWith(w http.ResponseWriter, r *http.Request, most int, o Options) (*Conn, error) {
+	var upgrader ws.HTTPUpgrader
+	if o.Protocol != "" {
+		upgrader.Protocol = func(offered string) bool { return offered == o.Protocol }
+	}
+	conn, buffers, _, err := upgrader.Upgrade(r, w)
 	if err != nil {
 		if conn != nil {
 			conn.Close()
 		}
 		return nil, fmt.Errorf("accept a WebSocket: %w", err)
 	}
-	return newConn(conn, buffers.Reader, ws.StateServerSide, most), nil
+	return newConn(conn, buffers.Reader, ws.StateServerSide, most, o), nil
 }
 
-func newConn(conn net.Conn, from io.Reader, side ws.State, most int) *Conn {
-	c := &Conn{conn: conn, side: side, most: most}
+func newConn(conn net.Conn, from io.Reader, side ws.State, most int, timing Options) *Conn {
+	c := &Conn{conn: conn, side: side, most: most, timing: timing}
 	c.frames = wsutil.Reader{Source: from, State: side, CheckUTF8: true, MaxFrameSize: int64(most), OnIntermediate: c.control}
 	c.sends.Lock() // until ping can find the timer
 	defer c.sends.Unlock()
-	c.pinger = time.AfterFunc(pingEvery, c.ping)
+	c.pinger = time.AfterFunc(timing.PingEvery, c.ping)
 	return c
 }
 
 func (c *Conn) ping() {
 	if c.send(ws.OpPing, nil) == nil {
-		c.pinger.Reset(pingEvery)
+		c.pinger.Reset(c.timing.PingEvery)
 	}
 }
 
@@ -99,7 +118,7 @@ func (c *Conn) Read() (message []byte, text bool, err error) { return c.ReadGate
 // ReadGated is like Read, but calls gate after size bytes of a message. The gate may wait, or end the reading with an error.
 func (c *Conn) ReadGated(size int, gate func() error) (message []byte, text bool, err error) {
 	for {
-		_ = c.conn.SetReadDeadline(time.Now().Add(deadAfter)) // the next read tells of a connection that is closed
+		_ = c.conn.SetReadDeadline(time.Now().Add(c.timing.DeadAfter)) // the next read tells of a connection that is closed
 		head, err := c.frames.NextFrame()
 		if err == nil && head.OpCode.IsControl() {
 			if err = c.control(head, &c.frames); err == nil {
@@ -123,7 +142,7 @@ func (c *Conn) readRest(begun []byte, gate func() error) ([]byte, error) {
 	if err := gate(); err != nil {
 		return nil, err
 	}
-	_ = c.conn.SetReadDeadline(time.Now().Add(deadAfter))
+	_ = c.conn.SetReadDeadline(time.Now().Add(c.timing.DeadAfter))
 	return io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(begun), &c.frames), int64(c.most)+1))
 }
 

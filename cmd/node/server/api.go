@@ -58,6 +58,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Presence:           n.office.Presence,
 
 		Events:   n.events,
+		Sockets:  n.sockets,
 		Webhooks: n.reach(),
 		Mail:     n.mail,
 

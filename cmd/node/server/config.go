@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/billing"
@@ -89,6 +90,8 @@ type Config struct {
 	EventsKept            int
 	WebhookPrivate        bool // webhooks may go to private networks and this machine, without TLS
 
+	SocketHeartbeat, SocketTimeout time.Duration // see controlsocket.Config
+
 	Digest string // algorithms by which callers prove passwords, see screening.ParseAlgorithms
 
 	Heartbeat       time.Duration // how far off the end of a stay may be after a crash
@@ -149,6 +152,7 @@ func DevConfig() Config {
 		Site: "local", Node: "node1", DataDir: defaultDataDir(),
 		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5",
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
+		SocketHeartbeat: controlsocket.DefaultHeartbeat, SocketTimeout: controlsocket.DefaultTimeout,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
 		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
@@ -243,6 +247,10 @@ func (c Config) check() (settings, error) {
 	}
 	if c.EventsKept < 1000 || c.EventsKept > 10_000_000 {
 		return s, fmt.Errorf("--events-kept %d: write 1000 to 10000000; each event takes about 500 bytes of memory", c.EventsKept)
+	}
+	if c.SocketHeartbeat < time.Second || c.SocketTimeout < 2*c.SocketHeartbeat {
+		return s, fmt.Errorf("--socket-heartbeat %s and --socket-timeout %s: write a heartbeat of at least 1s, and a timeout of at least "+
+			"twice that", c.SocketHeartbeat, c.SocketTimeout)
 	}
 	for flag, value := range map[string]string{"--monitoring": c.Monitoring, "--profiling": c.Profiling} {
 		if value == "" {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/api/clusterstatus"
+	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/api/webhook"
@@ -92,6 +93,7 @@ type Node struct {
 	copies     *recordingCopies
 	webhooks   *webhook.Deliverer
 	events     *events.Hub
+	sockets    *controlsocket.Server
 	parsers    *isolate.Workers
 	outward    *http.Transport // to the programs of customers
 	host       *conference.Host
@@ -192,6 +194,8 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	n.openCodecs()
 	n.media = engine.New(0, engine.Sending(n.sending()))
 	n.events = events.New(events.Config{Site: n.run.Site, Keep: n.config.EventsKept, Clock: n.clock, Logger: n.logger.Named("events")})
+	n.sockets = controlsocket.NewServer(controlsocket.Config{Heartbeat: n.config.SocketHeartbeat, Timeout: n.config.SocketTimeout,
+		Clock: n.clock, Logger: n.logger.Named("api")})
 	if err := n.makeBilling(s); err != nil {
 		return err
 	}
@@ -284,6 +288,7 @@ func (n *Node) makeLocator(s settings) (locator, error) {
 	var err error
 	config := n.config.clustering(s)
 	config.Draining, config.Status, config.History, config.Events = n.drain, n.status, n.history.From, n.events.Applied
+	config.RunEnded = n.events.RunEnded
 	config.Directory = n.store
 	if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
 		return nil, fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)

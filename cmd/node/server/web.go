@@ -16,6 +16,7 @@ import (
 
 // serveAPI serves the API and the portal until ctx is done, by HTTPS if there is a certificate.
 func (n *Node) serveAPI(ctx context.Context) error {
+	defer n.sockets.Close()
 	connections := httpserver.NewConnections()
 	server := httpserver.Server{Handler: n.routes(connections), Connections: connections, Logger: n.logger.Named("http")}
 	if n.https != nil {

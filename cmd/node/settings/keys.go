@@ -211,6 +211,10 @@ func keys() []key {
 			func(c *server.Config) *string { return &c.SpeechKeyFile }),
 		number(sectionCalls, "events-kept", "`NUMBER` of the site's latest events that the node keeps in memory for readers that "+
 			"reconnect; each takes about 500 bytes", func(c *server.Config) *int { return &c.EventsKept }),
+		duration(sectionCalls, "socket-heartbeat", "`TIME` between heartbeats and pings on the API's WebSocket for commands, at least 1s",
+			func(c *server.Config) *time.Duration { return &c.SocketHeartbeat }),
+		duration(sectionCalls, "socket-timeout", "`TIME` without a message or pong after which that WebSocket is closed, at least twice "+
+			"socket-heartbeat", func(c *server.Config) *time.Duration { return &c.SocketTimeout }),
 		text(sectionCalls, "forward-media", "obsolete, and has no effect: the `MODE` of audio between nodes in earlier releases",
 			func(c *server.Config) *string { return &c.ForwardMedia }),
 		duration(sectionCalls, "heartbeat", "`TIME` between heartbeats in the journal: the maximum error in the end time of a stay "+

@@ -1,0 +1,52 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/controlsocket"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+)
+
+const socketPath = "/socket"
+
+func (s *server) controlSocket() {
+	operations := sync.OnceValue(func() controlsocket.Operations { return controlsocket.OperationsOf(s.huma.OpenAPI()) })
+	register(s, endpoint{method: http.MethodGet, path: socketPath, id: "open-socket", tag: "Events",
+		summary: "Send commands and read events on one WebSocket",
+		doc:     prefix + "/asyncapi.json describes its messages. Each command requires the role of its operation.",
+		access:  auth.Reader, asks: true, streaming: true, status: http.StatusSwitchingProtocols,
+		errors: []int{http.StatusUpgradeRequired, http.StatusTooManyRequests}},
+		func(ctx context.Context, in *struct {
+			Upgrade string `header:"Upgrade"`
+		}) (*huma.StreamResponse, error) {
+			if !strings.EqualFold(in.Upgrade, "websocket") {
+				return nil, problem.New(http.StatusUpgradeRequired, "this address needs a WebSocket; see %s/asyncapi.json", prefix)
+			}
+			who := auth.CallerOf(ctx)
+			return &huma.StreamResponse{Body: func(c huma.Context) {
+				r, w := humachi.Unwrap(c)
+				if isForeignPage(r, who) {
+					writeProblem(w, problem.New(http.StatusForbidden, "the origin %s may not open a socket with your session",
+						problem.Excerpt(r.Header.Get("Origin"))))
+					return
+				}
+				s.Sockets.Serve(w, r, controlsocket.Client{Customer: who.Scope.CustomerID, Allowed: s.tokenCheck(who),
+					API: s.huma.Adapter(), Operations: operations()})
+			}}, nil
+		})
+}
+
+// isForeignPage reports whether another site's page opens a WebSocket with a person's session. Browsers send their cookies for any page.
+func isForeignPage(r *http.Request, who auth.Caller) bool {
+	origin := r.Header.Get("Origin")
+	page, err := url.Parse(origin)
+	return who.Person != "" && origin != "" && (err != nil || page.Host != r.Host)
+}
