@@ -57,7 +57,8 @@ func asyncAPI(rest *huma.OpenAPI) map[string]any {
 			query[name] = object{"type": "string", "description": f.Tag.Get("doc")}
 		}
 	}
-	socket := controlsocket.OperationsOf(rest).Describe(prefix+socketPath, slices.Sorted(maps.Keys(messages)), rest.Components.Schemas, schemas)
+	eventTypes := slices.Sorted(maps.Keys(messages))
+	socket := controlsocket.OperationsOf(rest).Describe(prefix+socketPath, eventTypes, rest.Components.Schemas, schemas)
 	socket.Operations["tellEvents"] = object{"action": "send", "channel": object{"$ref": "#/channels/events"}, "messages": used}
 	return object{
 		"asyncapi": "3.0.0", "defaultContentType": "application/json",

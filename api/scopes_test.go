@@ -163,7 +163,7 @@ func TestLimitedTokensReachNothingOutsideTheirScope(t *testing.T) {
 func TestLimitedTokensWorkWithinTheirScope(t *testing.T) {
 	for token, needed := range map[string][]string{
 		"account": {"make-call", "hold-call", "list-live-calls", "end-conference", "eject-participant", "read-events", "list-xdrs",
-			"get-usage", "jambonz-make-call", "jambonz-update-call"},
+			"open-socket", "get-usage", "jambonz-make-call", "jambonz-update-call"},
 		"reseller": {"add-account", "top-up", "put-sip-user", "add-token", "add-room", "add-person", "make-call", "read-events"},
 	} {
 		t.Run(token, func(t *testing.T) {

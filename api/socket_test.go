@@ -104,7 +104,8 @@ func TestSocketCommandsAreRESTOperations(t *testing.T) {
 	if k := f.calls.commands; len(k) != 3 || k[0].Key != k[1].Key || k[0].Key == k[2].Key || !k[0].On || k[0].By != k[1].By {
 		t.Errorf("by socket, by REST and with another key, the call gets %+v", k)
 	}
-	if log := f.log.String(); !regexp.MustCompile(`audit: operation=hold-call .* who=reader source=127.0.0.1:\d+ status=403`).MatchString(log) {
+	refusal := regexp.MustCompile(`audit: operation=hold-call .* who=reader source=127.0.0.1:\d+ status=403`)
+	if log := f.log.String(); !refusal.MatchString(log) {
 		t.Errorf("the refusal is not in the audit log: %s", log)
 	}
 
