@@ -115,7 +115,7 @@ func TestReadersAreToldOfAFailedNodeOnce(t *testing.T) {
 		w.endRun("a3", 3)
 		a1.stop()
 		w.locked(func() { w.leader = "a2" })
-		time.Sleep(time.Second)
+		time.Sleep(2 * waitTime) // b1 may still be waiting for a1's answer
 		expect("after a failure that the old leader has not reported", "[lost a lost a]")
 	})
 }
