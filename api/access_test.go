@@ -129,6 +129,8 @@ func bodies(d tenantData) map[string]string {
 		"add-application":       fmt.Sprintf(`{"name":"new","account":%q,"url":"wss://example.com/"}`, d.account.ID),
 		"edit-application":      `{"statusUrl":"https://example.com/"}`,
 		"make-call":             `{"to":{"user":"bob"},"verbs":[{"verb":"hangup"}]}`,
+		"deflect-call":          `{"user":"bob"}`,
+		"park-call":             `{}`,
 		"hold-call":             `{"on":true}`,
 		"mute-call":             `{"on":true}`,
 		"record-call":           `{"on":true}`,

@@ -51,15 +51,18 @@ type liveCalls struct {
 	reach       webhook.Reach // the addresses that customers' URLs may have
 	country     telephone.Country
 	clock       clockwork.Clock
+	upgraded    func() error // Config.CallControl
 }
 
 func newLiveCalls(c Config) *liveCalls {
-	return &liveCalls{switchboard: c.Switchboard, inviter: c.Inviter, replica: c.Copy, reach: c.Webhooks, country: c.Country, clock: c.Clock}
+	return &liveCalls{switchboard: c.Switchboard, inviter: c.Inviter, replica: c.Copy, reach: c.Webhooks, country: c.Country, clock: c.Clock,
+		upgraded: c.CallControl}
 }
 
 func (s *server) liveCalls() {
 	s.live.registerDialOut(s)
 	s.live.registerCommands(s)
+	s.live.registerLines(s)
 	s.live.registerQueues(s)
 	s.live.registerStreams(s)
 	s.live.registerJambonz(s)
@@ -77,7 +80,7 @@ func (h *liveCalls) registerCommands(s *server) {
 		doc:     "The account pays, within its limits. The response is sent when ringing starts.", access: auth.Manager,
 		status: http.StatusAccepted, asks: true, errors: append(commandErrors, http.StatusPaymentRequired)}, h.makeCall)
 
-	h.registerPlain(s, control.Answer, "answer", "Answer a call that its application has left ringing")
+	h.registerPlain(s, control.Answer, "answer", "Answer a call that its application has left ringing, or a phone that supports that")
 	h.registerPlain(s, control.End, "end", "Hang up or cancel a call")
 	h.registerPlain(s, control.Leave, "leave", "Remove a call from its conference, which continues")
 	h.registerPlain(s, control.Open, "conference", "Turn a call and its peer into an ad-hoc conference that the call owns")
@@ -89,11 +92,7 @@ func (h *liveCalls) registerCommands(s *server) {
 		return k, h.readScript(b, &k.Hook, &k.Verbs)
 	})
 	registerCommand(s, h, "transfer", "Transfer a call; its current peer is hung up", func(to v1.Target) (control.Command, error) {
-		target, err := targetOf(to)
-		if err != nil {
-			return control.Command{}, err
-		}
-		return verbCommand(control.Redirect, "dial", map[string]any{"target": []verb.Target{target}, "answerOnBridge": true})
+		return dialCommand(control.Redirect, to)
 	})
 	registerCommand(s, h, "whisper", "Speak text to one call only", func(w v1.Words) (control.Command, error) {
 		return verbCommand(control.Whisper, "say", map[string]any{"text": w.Text, "synthesizer": verb.Voice{Language: w.Language}})
@@ -191,7 +190,7 @@ func commandedView(o control.Outcome, err error) (*reply[v1.Commanded], error) {
 	if err != nil {
 		return nil, asRefusal(err)
 	}
-	view := v1.Commanded{CallID: string(o.Call), ParticipantID: string(o.Participant)}
+	view := v1.Commanded{CallID: string(o.Call), ParticipantID: string(o.Participant), Slot: o.Slot}
 	if o.Room != nil {
 		view.RoomID = string(o.Room.ID)
 	}
@@ -348,6 +347,7 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
 	Line
 	Paging
 	Account string `query:"account" maxLength:"255" doc:"Only calls charged to this account: id or name"`
+	User    string `query:"user" maxLength:"255" doc:"Only the calls of this SIP user's phones, including those that ring"`
 }) (*reply[v1.Live[v1.LiveCall]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
@@ -357,18 +357,25 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
 	if f.Account, err = h.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
+	if f.User = in.User; f.User != "" {
+		if err := h.checkLines(); err != nil {
+			return nil, err
+		}
+	}
 	calls, whole := h.switchboard.Board().Live(ctx, f)
 	limit, err := in.page().Size()
 	if err != nil {
 		return nil, err
 	}
-	page := pageOf(in.page(), calls[:min(len(calls), limit)], func(c control.Call) string { return string(c.ID) }, liveView).Body
-	return &reply[v1.Live[v1.LiveCall]]{v1.Live[v1.LiveCall]{Items: page.Items, Next: page.Next, Partial: !whole}}, nil
+	calls = calls[:min(len(calls), limit)]
+	view, paired := h.lineViews(ctx, scope, calls)
+	page := pageOf(in.page(), calls, func(c control.Call) string { return string(c.ID) }, view).Body
+	return &reply[v1.Live[v1.LiveCall]]{v1.Live[v1.LiveCall]{Items: page.Items, Next: page.Next, Partial: !whole || !paired}}, nil
 }
 
 func liveView(c control.Call) v1.LiveCall {
 	return v1.LiveCall{ID: string(c.ID), ParentID: string(c.Parent), CustomerID: string(c.Customer), AccountID: string(c.Account),
 		ApplicationID: string(c.Application), Direction: c.Direction, From: c.From, To: c.To, Status: string(c.Status), StartedAt: c.StartedAt,
 		AnsweredAt: c.AnsweredAt, Node: placeView(c.Node), ConferenceID: string(c.Conference), RoomName: c.RoomName,
-		ParticipantID: string(c.Participant), Muted: c.Muted, Held: c.Held, Queue: c.Queue}
+		ParticipantID: string(c.Participant), Muted: c.Muted, Held: c.Held, Queue: c.Queue, CallLine: lineView(c)}
 }

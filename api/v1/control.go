@@ -25,6 +25,7 @@ type LiveCall struct {
 	Muted         bool      `json:"muted,omitempty"`
 	Held          bool      `json:"held,omitempty"`
 	Queue         string    `json:"queue,omitempty" doc:"The queue that it waits in"`
+	CallLine
 }
 
 // Live is a list of what is going on.
@@ -96,6 +97,7 @@ type Commanded struct {
 	CallID        string `json:"callId,omitempty"`
 	RoomID        string `json:"roomId,omitempty" doc:"Room of the ad-hoc conference. Its callers join a moment later"`
 	ParticipantID string `json:"participantId,omitempty" doc:"The application's participant id in the conference"`
+	Slot          int    `json:"slot,omitempty" doc:"The slot in which the call is parked"`
 }
 
 // Stream asks for audio to a program.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 )
 
@@ -102,6 +103,13 @@ func (u *userDialog) identify(id signaling.DialogID) {
 func (u *userDialog) publish() {
 	if u.dialog.Answered = u.call.Answered(); !u.withdrawn {
 		u.call.Node.Activity.Set(u.dialog)
+	}
+}
+
+// Describe names the user only to its own customer.
+func (u *userDialog) Describe(v *control.Call) {
+	if d := u.dialog; d.Customer == v.Customer {
+		v.User, v.Remote, v.RemoteName, v.Holds = d.Name, d.Remote, d.RemoteName, d.Holds
 	}
 }
 

@@ -66,6 +66,7 @@ type Call struct {
 	Tag         string `json:",omitempty"` // by which other calls in its conference address it
 	Queue       string `json:",omitempty"` // in which it waits
 	Membership
+	Line
 }
 
 // Membership is a call's place in a conference. It is the zero value outside of one.
@@ -86,6 +87,9 @@ type Filter struct {
 	Room    store.RoomID    `json:",omitempty"`
 	Numbers []string        `json:",omitempty"` // forms of one that calls or is called
 	After   store.CallID    `json:",omitempty"`
+
+	User    string                `json:",omitempty"` // as in Line
+	Bridges map[store.RoomID]bool `json:",omitempty"` // as BridgeOf returns them
 }
 
 // Verb says what a Command is about. Nodes of two versions know one another's.
@@ -133,6 +137,8 @@ type Command struct {
 	Room       *store.Room        `json:",omitempty"`
 	Role       store.Role         `json:",omitempty"`
 	Conference store.ConferenceID `json:",omitempty"`
+	To         verb.Target        `json:",omitzero"` // of a Deflect, or of a Redirect that is a transfer
+	Slot       int                `json:",omitempty"`
 }
 
 // Outcome is what has come of a command.
@@ -141,6 +147,8 @@ type Outcome struct {
 	Room        *store.Room         `json:",omitempty"`
 	Participant store.ParticipantID `json:",omitempty"`
 	Data        json.RawMessage     `json:",omitempty"`
+	Slot        int                 `json:",omitempty"`
+	Status      int                 `json:",omitempty"` // of a Refer: 200, or 486 if its target is busy
 }
 
 // Order asks for a call to be made.

@@ -7,6 +7,7 @@
 //	control.go  calls and commands, as they travel between nodes
 //	board.go    sends queries and commands to all nodes
 //	joining.go  commands that involve two calls
+//	lines.go    what a switchboard shows of a call, and its other party
 //	queues.go   assembles a queue from the places of its calls
 //	once.go     idempotency keys: a repeated command is executed once
 package control

@@ -26,7 +26,8 @@ type attempt struct {
 	target    dialplan.Target // the zero value after a failover
 	redirects []string        // the contacts of a phone's 3xx
 	diverted  string          // its reason, if it names one
-	free      func()          // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
+	alerting  alerting
+	free      func() // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
 }
 
 // newAttempt returns a call that has the permit's stay, and is in the node's table.

@@ -16,6 +16,7 @@
 //	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place
 //	redirect.go                   follows the 3xx of a phone or a SIP host
+//	remote.go, deflect.go         commands to a phone that rings: answer, and send the call elsewhere
 //	forwarding.go                 applies a user's forwarding, do not disturb and mailbox
 //	reroute.go                    hands a call to an edge or to another site
 //	watch.go                      ends a call that two nodes share when one of them is lost

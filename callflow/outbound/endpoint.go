@@ -85,6 +85,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	r := a.request(phone.URI)
 	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
 	c.ShowCallee(&r)
+	r.Alerting = a.alerting.set
 	err := a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
 	if errors.Is(err, signaling.ErrTransport) && registrar.MayReconnect(ctx, r) {
 		r.Flow = nil

@@ -20,13 +20,14 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Ringers makes the RPCs for phones that other nodes call. Ring, Unring and Rung are served by the Dialer's methods.
+// Ringers makes the RPCs for phones that other nodes call. All but Edge are served by the Dialer's methods.
 type Ringers interface {
 	// Edge returns the node that makes this one's outbound calls, or false if it makes them itself.
 	Edge() (store.Place, bool)
 	Ring(ctx context.Context, node store.Place, r Ringing) error
 	Unring(ctx context.Context, node store.Place, call store.CallID, why signaling.Reason) error
 	Rung(ctx context.Context, node store.Place, r Rung) (wanted bool, err error)
+	Deflect(ctx context.Context, node store.Place, d Deflection) error
 }
 
 // Ringing asks a node to make one call of a fork. Its field names are the format between nodes.
@@ -82,6 +83,10 @@ type fork struct {
 	claim     func() bool // see Invitation.ClaimBy; may be nil
 	concluded call.Latch  // by the winner's final report
 	outcome   store.Ending
+
+	in         Invitation  // that the fork serves
+	deflection *Invitation // set under forks.mu, together with the winner nobody
+	deflected  call.Latch
 }
 
 // forks are those that this node waits for.
@@ -150,7 +155,7 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	if !result.stayTaken {
 		d.endStay(permit, cmp.Or(result.ending.Cause, store.CauseMoved))
 	}
-	if !redirected && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
+	if !redirected && !d.followDeflection(result) && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
 		in.tell(result.ending)
 	}
 }
@@ -159,11 +164,12 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 type forkResult struct {
 	ending              store.Ending // the empty cause if a call has reached the caller
 	answered, stayTaken bool
+	deflection          *Invitation // the call to make instead, or nil
 }
 
 // isFinal reports whether nobody else may be called.
 func (r forkResult) isFinal() bool {
-	return r.answered || r.ending.Cause == store.CauseCancelled || r.ending.Cause == store.CauseProgram
+	return r.answered || r.deflection != nil || r.ending.Cause == store.CauseCancelled || r.ending.Cause == store.CauseProgram
 }
 
 // ringBranches makes parallel calls, and waits as await does. The one that is answered takes the permit's stay over.
@@ -174,7 +180,7 @@ func (d *Dialer) ringBranches(
 	defer cancel()
 	f := &fork{
 		nodes: map[store.CallID]store.Place{}, users: map[store.CallID]string{}, reports: make(chan Rung, 3*len(branches)+2),
-		claim: in.forked.claim,
+		claim: in.forked.claim, in: in,
 	}
 	var requests []Ringing
 	for i, b := range branches {
@@ -211,7 +217,8 @@ func (d *Dialer) ringBranches(
 	}
 	sent.Wait()
 	ending := d.conclude(f, d.await(f, &in, ringTime, follow))
-	return forkResult{ending: ending, answered: !d.forks.giveUp(f), stayTaken: f.stayTaken.Load()}
+	answered := !d.forks.giveUp(f) // no deflection is accepted after this
+	return forkResult{ending: ending, answered: answered, stayTaken: f.stayTaken.Load(), deflection: f.deflection}
 }
 
 // await returns the outcome of a fork: the empty cause if a phone has reached the caller. A redirect that follow accepts ends the fork,
@@ -252,6 +259,8 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 		case <-over:
 			d.unringAll(ringing, in.cancelReason())
 			return store.Ending{Cause: store.CauseCancelled}
+		case <-f.deflected.Done():
+			return store.Ending{Cause: store.CauseMoved}
 		case <-unanswered:
 			if d.forks.giveUp(f) {
 				return store.Ending{Cause: store.CauseNoAnswer, Status: 480}

@@ -68,7 +68,10 @@ func (g groupCall) ring(permit *gate.Permit) {
 	if !last.stayTaken {
 		d.endStay(permit, cmp.Or(last.ending.Cause, store.CauseMoved))
 	}
-	if last.isFinal() || !g.fallBack(last.ending) {
+	if last.deflection != nil {
+		last.deflection.Parallel = g.in.Parallel
+	}
+	if !d.followDeflection(last) && (last.isFinal() || !g.fallBack(last.ending)) {
 		g.in.tell(last.ending)
 	}
 }

@@ -28,6 +28,7 @@ const (
 	methodUnring    = "phones.unring"
 	methodUnringWhy = "phones.cancel"
 	methodRung      = "phones.rung"
+	methodDeflect   = "phones.deflect"
 )
 
 const (
@@ -45,6 +46,7 @@ type Phones interface {
 	Ring(from store.Place, r callflow.Ringing) error
 	Unring(call store.CallID, why signaling.Reason)
 	Rung(r callflow.Rung) bool
+	Deflect(ctx context.Context, d outbound.Deflection) error
 }
 
 // PhonesOf combines the services of an engine.
@@ -107,6 +109,9 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 	})
 	rpc.Handle(s, methodRung, func(_ context.Context, _ certs.Identity, result callflow.Rung) (bool, error) {
 		return phones.Rung(result), nil
+	})
+	rpc.Handle(s, methodDeflect, func(ctx context.Context, _ certs.Identity, d outbound.Deflection) (empty, error) {
+		return empty{}, phones.Deflect(ctx, d)
 	})
 }
 
@@ -192,6 +197,12 @@ func (r Registrars) Unring(ctx context.Context, node store.Place, call store.Cal
 // Rung reports the result of such a call to the node that requested it.
 func (r Registrars) Rung(ctx context.Context, node store.Place, result callflow.Rung) (bool, error) {
 	return rpc.Ask[callflow.Rung, bool](ctx, r.Client, r.Topology.Identity(node), methodRung, result)
+}
+
+// Deflect asks the node that requested such a call to send its caller elsewhere.
+func (r Registrars) Deflect(ctx context.Context, node store.Place, d outbound.Deflection) error {
+	_, err := controlResult(rpc.Call[outbound.Deflection, empty](ctx, r.Client, r.Topology.Identity(node), methodDeflect, d))
+	return err
 }
 
 // BindingReplicator keeps the registration tables of a site's nodes in sync. Each node polls the others for changes.

@@ -13,7 +13,7 @@ import (
 // Do executes a command. Long-running work, such as speech or an outbound call, has only begun when it returns.
 func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome, err error) {
 	switch k.Verb {
-	case control.Redirect, control.Stream, control.Open, control.Enter, control.Leave, control.Record, control.Coach:
+	case control.Redirect, control.Deflect, control.Stream, control.Open, control.Enter, control.Leave, control.Record, control.Coach:
 		if err := s.line.Steerable(); err != nil {
 			return o, err
 		}
@@ -23,7 +23,7 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 		return o, s.line.Answer()
 	case control.End:
 		s.line.End(store.CauseProgram, 0)
-	case control.Redirect:
+	case control.Redirect, control.Deflect:
 		return o, s.redirected(k)
 	case control.Whisper:
 		return o, s.whisperTo(k.Verbs)

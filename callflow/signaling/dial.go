@@ -50,6 +50,8 @@ type DialRequest struct {
 	Early EarlyHandler
 	// Pending, if set, gets each INVITE as it is sent, and again with each early dialog. It runs on the goroutine of Dial.
 	Pending func(PendingInvite)
+	// Alerting, if set, is called when a callee rings, on the goroutine of Dial. Its argument is nil unless that callee can be made to answer.
+	Alerting func(Talk)
 	// Trying, if set, is called before each server of the target is tried.
 	Trying func()
 	// MakeOffer, if set, makes the Offer for each server that is tried. room is how many bytes of it fit into the INVITE.

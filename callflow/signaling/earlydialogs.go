@@ -51,6 +51,7 @@ type earlyDialog struct {
 	sdp     []byte       // the callee's latest
 	updated bool         // sdp is the offer of an UPDATE, so responses to the INVITE no longer count (RFC 6337 section 3.1.1)
 	ended   bool
+	talks   bool        // it allows the event talk
 	rseq    uint32      // of the latest reliable response
 	pracks  chan uint32 // RSeqs to acknowledge; nil before the first one
 }
@@ -77,6 +78,7 @@ func (all *earlyDialogs) provisional(res *message) (isNew bool) {
 	if rseq, reliable := rseqOf(res); reliable && !all.acknowledge(b, rseq) {
 		return false
 	}
+	all.reportAlerting(b, res)
 	switch sdp, _ := sessionDescription(res); {
 	case res.status == 199:
 		b.end()

@@ -18,6 +18,7 @@
 //
 //	transfer.go       the service, and who may transfer
 //	transferor.go     a transfer at the transferor's call
+//	ordered.go        a transfer that a command asks for
 //	replace.go        an attended transfer at the transferor's other call, on any node
 //	upgrade.go        transfers while nodes of the previous release run
 //	subscription.go   NOTIFYs

@@ -35,7 +35,8 @@ type transferor struct {
 	sub      *subscription // of the latest transfer; nil after a failover, until it is needed
 	deferred bool          // its REFER waits until the caller has joined
 	pending  *Pending
-	replaced bool // the transfer has succeeded, and the call's verbs would go on
+	report   func(*Refusal) // takes the outcome in place of the endpoint; see Service.Order
+	replaced bool           // the transfer has succeeded, and the call's verbs would go on
 }
 
 // transferorOf returns the call's transferor, and attaches one if it has none.
@@ -58,7 +59,12 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	return err
 }
 
-func (t *transferor) Save() any { return Saved{t.pending} }
+func (t *transferor) Save() any {
+	if t.report != nil { // the next node would send the endpoint a NOTIFY
+		return nil
+	}
+	return Saved{t.pending}
+}
 
 func (t *transferor) refer(sub *subscription) {
 	if t.pending != nil || t.deferred {
@@ -166,11 +172,8 @@ func (t *transferor) leave(cause store.ReleaseCause) {
 // finish reports the outcome of the pending transfer.
 func (t *transferor) finish(status int, reason string) {
 	c := t.call
-	if t.sub == nil {
-		t.sub = &subscription{call: c, to: c.Leg.Dialog().RestoreRefer(t.pending.EventID)}
-	}
+	t.tell(status, reason)
 	t.pending = nil
-	t.sub.notify(status)
 	if status == 200 {
 		c.Step("transfer", call.OK, "")
 		return

@@ -47,6 +47,9 @@ func (c *Call) answer(r *sip.Request) *sip.Response {
 		c.end(withReason(Released, r))
 		return response(r, 200, "OK", c.tag)
 	case sip.NOTIFY:
+		if header(r, "Event") == "talk" {
+			return c.takeTalk(r)
+		}
 		c.takeProgress(r)
 		return response(r, 200, "OK", c.tag)
 	case sip.INFO, sip.OPTIONS, sip.MESSAGE:

@@ -19,19 +19,24 @@ type incoming struct {
 	source       netip.AddrPort
 	response     string // the latest
 	final        bool
+	talks        bool          // as in Account
 	ack          chan struct{} // closed by acknowledged
 	acknowledged func()
 }
 
 // receive makes a new call the callee's side of an INVITE.
-func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote) {
+func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote, talks bool) {
 	c.id, c.theirs, c.from, c.to, c.remote = r.CallID().Value(), r.CSeq().SeqNo, r.To().Address, r.From().Address, offer
 	c.remoteTag, _ = r.From().Params.Get("tag")
 	c.follow(r.Contact())
 	ringing := response(r, 180, "Ringing", c.tag)
 	ringing.AppendHeader(&sip.ContactHeader{Address: c.contact})
+	if talks {
+		ringing.AppendHeader(sip.NewHeader("Allow-Events", "talk,hold,conference,refer,check-sync"))
+	}
 	ack := make(chan struct{})
 	c.incoming = &incoming{invite: r, source: from, response: ringing.String(), ack: ack, acknowledged: sync.OnceFunc(func() { close(ack) })}
+	c.incoming.talks = talks
 	c.ear.event(time.Now(), fmt.Sprintf("%s calls through %v", c.dial.Number, from))
 }
 
@@ -72,15 +77,30 @@ func withReason(text string, r *sip.Request) string {
 
 // Answer accepts a call from [Line.Ringing], and waits for the ACK.
 func (c *Call) Answer(ctx context.Context) error {
-	return c.decide(ctx, func(invite *sip.Request) *sip.Response {
-		res := response(invite, 200, "OK", c.tag)
-		res.AppendHeader(&sip.ContactHeader{Address: c.contact})
-		res.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
-		res.SetBody([]byte(c.describe(c.remote.answering(false))))
-		c.answered = true
-		c.ear.event(time.Now(), fmt.Sprintf("answered, audio goes to %v, %s", c.remote.media, c.remote.direction))
-		return res
-	})
+	return c.decide(ctx, c.pickUp)
+}
+
+// pickUp returns the 200 to the first INVITE. mu is held.
+func (c *Call) pickUp(invite *sip.Request) *sip.Response {
+	res := response(invite, 200, "OK", c.tag)
+	res.AppendHeader(&sip.ContactHeader{Address: c.contact})
+	res.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
+	res.SetBody([]byte(c.describe(c.remote.answering(false))))
+	c.answered = true
+	c.ear.event(time.Now(), fmt.Sprintf("answered, audio goes to %v, %s", c.remote.media, c.remote.direction))
+	return res
+}
+
+// takeTalk answers a ringing call on a NOTIFY of the event talk. Its 200 is sent only once. mu is held.
+func (c *Call) takeTalk(r *sip.Request) *sip.Response {
+	in := c.incoming
+	if in == nil || !in.talks {
+		return response(r, 489, "Bad Event", c.tag)
+	}
+	if !in.final {
+		c.conclude(c.pickUp(in.invite))
+	}
+	return response(r, 200, "OK", c.tag)
 }
 
 // Reject refuses a call from [Line.Ringing] with a status such as 486, and waits for the ACK.

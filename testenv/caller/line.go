@@ -19,6 +19,8 @@ type Account struct {
 	Server         netip.AddrPort
 	User, Password string
 	Tone           int // that the user sends in every call, in Hz
+	// Talks lets the node answer a call that rings, by a NOTIFY of the event talk.
+	Talks bool
 }
 
 // Line is a phone's registration for one user.
@@ -101,7 +103,7 @@ func (l *Line) ring(r *sip.Request, from netip.AddrPort) {
 		l.phone.send(from, response(r, 500, "Server Internal Error", "").String())
 		return
 	}
-	c.receive(r, from, offer)
+	c.receive(r, from, offer, a.Talks)
 	if err := l.phone.add(c); err != nil {
 		c.media.Close()
 		return

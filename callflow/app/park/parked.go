@@ -2,10 +2,12 @@ package park
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -64,6 +66,14 @@ func (p *parked) publish() {
 		Party: slotOf(c), Call: c.Row.ID, Called: true, Answered: true, Since: p.state.Since,
 		SIPCallID: c.Row.SIPCallID, LocalTag: "slot", RemoteTag: "parked", Remote: p.state.Number, RemoteName: p.state.Name,
 	})
+}
+
+func (p *parked) Describe(v *control.Call) {
+	v.Slot, _ = strconv.Atoi(p.call.Number.Feature.Argument) // the dial plan allows one digit
+	v.Remote, v.RemoteName = p.state.Number, p.state.Name
+	if other := hairpin.Other(p.call); other != nil && other.Live() != nil {
+		v.Bridge, v.Hairpin = control.BridgeOf(*other.Live()), other.Live().ID
+	}
 }
 
 func (p *parked) Save() any { return saved{&p.state} }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	interp "github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -21,6 +22,7 @@ type Catalogue interface {
 // Config is what an Application depends on.
 type Config struct {
 	Catalogue Catalogue
+	Directory directory.Directory
 	Dialer    *outbound.Dialer
 	Transfers *transfer.Service
 	Host      *conference.Host

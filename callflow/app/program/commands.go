@@ -61,6 +61,8 @@ func mayCommand(k control.Command, c *control.Call) bool {
 	switch k.Verb {
 	case control.Claim:
 		return k.Room != nil && conference.PolicyOf(*k.Room).AppControlled && k.Room.AccountID == c.Account
+	case control.Deflect, control.Refer: // by the other party of its bridge
+		return k.Room != nil && k.Room.ID == control.BridgeOf(*c)
 	case control.Ask:
 		return true
 	case control.Enter, control.Open:
@@ -73,6 +75,9 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	live := c.Live()
 	if k.By == "" && !mayCommand(k, live) {
 		return o, notNow("the requesting call did not create this call")
+	}
+	if o, handled, err := (officeCommand{a, c, *live, k}).execute(ctx); handled {
+		return o, err
 	}
 	if live.Direction == call.Outbound && live.Status == control.Ringing {
 		if k.Verb != control.End {

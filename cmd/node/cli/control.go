@@ -21,14 +21,14 @@ func controlCommands(c *connection) []*cobra.Command {
 		return cmd
 	}
 	state := func([]string) any { return v1.Switch{On: !off} }
-	return []*cobra.Command{liveCalls(c), makeCall(c),
+	return append(lineCommands(c), liveCalls(c), makeCall(c),
 		callCommand(c, "end ID", "End a call", nil),
 		toggle(callCommand(c, "hold ID", "Put a call on hold", state)),
 		toggle(callCommand(c, "mute ID", "Mute a call", state)),
 		callCommand(c, "whisper ID TEXT", "Speak a text to one call alone", func(args []string) any { return v1.Words{Text: args[1]} }),
 		callCommand(c, "transfer ID TO", "Connect a call with a number, a SIP user or a SIP URI", func(args []string) any { return targetOf(args[1]) }),
 		callCommand(c, "bridge ID OTHER", "Bridge two calls", func(args []string) any { return v1.OtherCall{Call: args[1]} }),
-	}
+	)
 }
 
 // callCommand gives a call the command that use begins with. body is nil if that has none.

@@ -59,6 +59,7 @@ func (n *Node) registerApplications(s settings) {
 	core := n.calls
 	config := programapp.Config{
 		Catalogue: n.reader, Dialer: core.Dialer, Transfers: core.Transfers, Host: n.host, Sessions: n.programs(s), VoiceMail: n.sendVoiceMail,
+		Directory: core.Directory,
 	}
 	if n.cluster != nil {
 		config.Cluster, config.Enabled = n.cluster.Switchboards(), n.cluster.Steers

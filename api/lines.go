@@ -1,0 +1,75 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// registerLines registers the commands that a switchboard needs for the calls of desk phones.
+func (h *liveCalls) registerLines(s *server) {
+	registerCommand(s, h, "deflect", "Send a call that still rings to another destination", func(to v1.Target) (control.Command, error) {
+		k, err := dialCommand(control.Deflect, to)
+		if err == nil {
+			err = h.checkLines()
+		}
+		return k, err
+	})
+	registerCommand(s, h, "park", "Park a call that talks to a SIP user, who is hung up", func(p v1.Parking) (control.Command, error) {
+		return control.Command{Verb: control.Park, Slot: p.Slot}, h.checkLines()
+	})
+}
+
+// checkLines returns an error while a node is in the cluster that knows nothing of lines.
+func (h *liveCalls) checkLines() error {
+	if h.upgraded == nil {
+		return nil
+	}
+	if err := h.upgraded(); err != nil {
+		return problem.New(http.StatusConflict, "%s", err)
+	}
+	return nil
+}
+
+// dialCommand returns a command that connects a call to a target. It has a dial verb for the calls that no phone can pass on.
+func dialCommand(v control.Verb, to v1.Target) (control.Command, error) {
+	target, err := targetOf(to)
+	if err != nil {
+		return control.Command{}, err
+	}
+	k, err := verbCommand(v, "dial", map[string]any{"target": []verb.Target{target}, "answerOnBridge": true})
+	k.To = target
+	return k, err
+}
+
+// lineViews returns the view of live calls with their other parties, and whether all nodes have responded.
+func (h *liveCalls) lineViews(ctx context.Context, scope store.Scope, calls []control.Call) (func(control.Call) v1.LiveCall, bool) {
+	peers, whole := h.switchboard.Board().Peers(ctx, scope, calls)
+	return func(c control.Call) v1.LiveCall {
+		v := liveView(c)
+		v.OtherCallID = string(peers[c.ID].ID)
+		return v
+	}, whole
+}
+
+func lineView(c control.Call) v1.CallLine {
+	v := v1.CallLine{User: c.User, State: "active", Remote: c.Remote, RemoteName: c.RemoteName, Slot: c.Slot}
+	switch {
+	case c.Slot != 0:
+		v.State = "parked"
+	case c.Status == control.Ringing && c.Direction == "out":
+		v.State = "ringing"
+	case c.Status == control.Ringing:
+		v.State = "calling"
+	case c.Holds:
+		v.State = "holding"
+	case c.Held:
+		v.State = "held"
+	}
+	return v
+}

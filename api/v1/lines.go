@@ -1,0 +1,16 @@
+package v1
+
+// CallLine is what a switchboard shows of a live call.
+type CallLine struct {
+	User        string `json:"user,omitempty" doc:"The SIP user whose phone has the call. Each phone that rings has a call of its own"`
+	State       string `json:"state,omitempty" enum:"calling,ringing,active,holding,held,parked" doc:"calling: the caller waits for an answer. ringing: the callee rings. holding: its phone has put the call on hold. held: a command has. parked: the call stands for a park slot"`
+	Remote      string `json:"remote,omitempty" doc:"The other party's number or user name, as the phone or the slot's lamp shows it"`
+	RemoteName  string `json:"remoteName,omitempty"`
+	OtherCallID string `json:"otherCallId,omitempty" doc:"The other party's call, which is the one to hold, transfer or park"`
+	Slot        int    `json:"slot,omitempty" doc:"The park slot, in the state parked"`
+}
+
+// Parking asks to park a call.
+type Parking struct {
+	Slot int `json:"slot,omitempty" minimum:"1" maximum:"9" doc:"Default: the first free one"`
+}

@@ -1,0 +1,107 @@
+package outbound
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Deflection sends a call that rings a user's phone elsewhere, as a redirect by that phone would. Its field names are the format between
+// nodes.
+type Deflection struct {
+	Call store.CallID // to the phone
+	To   verb.Target
+	By   string // for the trace
+}
+
+var errOffered = notNow("a queue or a park slot offers this call; transfer the caller's call instead")
+
+// DeflectPhone deflects a call that this node makes to a phone. Any goroutine may call it.
+func (d *Dialer) DeflectPhone(ctx context.Context, c *call.Call, to verb.Target, by string) error {
+	a, err := ringingPhone(c)
+	if err != nil {
+		return err
+	}
+	b := a.in.forked.branch
+	want := Deflection{Call: b.Ringing.Call, To: to, By: by}
+	if b.Fork == d.node.Place {
+		return d.Deflect(ctx, want)
+	}
+	return d.config.Ringers.Deflect(ctx, b.Fork, want)
+}
+
+// Deflect stops a fork of this node, and has its caller sent elsewhere. After an error the phones ring on.
+func (d *Dialer) Deflect(ctx context.Context, want Deflection) error {
+	d.forks.mu.Lock()
+	f := d.forks.byCall[want.Call]
+	d.forks.mu.Unlock()
+	switch {
+	case f == nil:
+		return notNow(ErrAnswered)
+	case f.claim != nil || f.in.Delivery != DeliverAsSet:
+		return errOffered
+	}
+	ctx, cancel := d.node.StoreContext(ctx)
+	defer cancel()
+	user, _ := d.config.Directory.User(ctx, f.users[want.Call])
+	next := f.in.redirectedBy(user, deflectionTarget(want.To), "")
+	next.By = fmt.Sprintf("call %s, which %s has deflected", want.Call, want.By)
+	target, err := d.Check(ctx, next)
+	switch err = cmp.Or(err, next.checkPath(target)); {
+	case errors.Is(err, store.ErrInvalid), errors.Is(err, store.ErrInsufficientFunds):
+		return err
+	case err != nil:
+		return notNow(err)
+	case !d.forks.deflect(f, &next):
+		return notNow(ErrAnswered)
+	}
+	return nil
+}
+
+// deflectionTarget reads a number as a phone dials it, so that it may also be a feature code.
+func deflectionTarget(to verb.Target) dialplan.Destination {
+	switch to.Type {
+	case "phone":
+		return dialplan.Any(to.Number)
+	case "user":
+		return dialplan.User(to.Name)
+	}
+	return dialplan.URI(to.SIPURI)
+}
+
+// deflect refuses all later answers of a fork, and ends its wait. It returns false if the fork is decided already.
+func (all *forks) deflect(f *fork, next *Invitation) bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if f.winner != "" {
+		return false
+	}
+	f.winner, f.deflection = nobody, next
+	f.deflected.Set()
+	return true
+}
+
+// followDeflection makes the call that a deflection has asked for, and reports whether there was one. That call reports the outcome.
+func (d *Dialer) followDeflection(r forkResult) bool {
+	next := r.deflection
+	if next == nil {
+		return false
+	}
+	if call.IsClosed(next.Over) {
+		next.tell(store.Ending{Cause: store.CauseCancelled})
+		return true
+	}
+	ctx, cancel := d.node.StoreContext(context.Background())
+	defer cancel()
+	if _, err := d.Invite(ctx, *next); err != nil {
+		d.node.Logger.Warn("deflection refused", "by", next.By, "reason", err)
+		next.tell(store.Ending{Cause: refusalCause(err), Status: StatusOf(err)})
+	}
+	return true
+}

@@ -1,0 +1,85 @@
+package outbound
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/conference"
+)
+
+// talkTimeout is how long a phone may take to begin ringing, and then to respond to the request to answer.
+const talkTimeout = 4 * time.Second
+
+var errNoTalk = notNow("the phone cannot be answered remotely, because it does not send Allow-Events: talk; answer at the phone")
+
+func notNow(why any) error { return fmt.Errorf("%w: %v", control.ErrNotNow, why) }
+
+// alerting is what a phone that rings has said about remote control. Any goroutine may use it.
+type alerting struct {
+	begun call.Latch
+	talk  atomic.Pointer[signaling.Talk]
+}
+
+func (a *alerting) set(talk signaling.Talk) {
+	if talk != nil {
+		a.talk.Store(&talk)
+	}
+	a.begun.Set()
+}
+
+// Describe shows the line of a call that rings, which is published before its INVITE is sent.
+func (a *attempt) Describe(v *control.Call) {
+	if v.Status != control.Ringing {
+		return
+	}
+	if conference.PolicyOf(a.in.Room).TwoParty {
+		v.Bridge = a.in.Room.ID
+	}
+	if b := a.in.forked.branch; b != nil {
+		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(a.in.shown.Number, call.Anonymous), a.in.shown.Name
+	}
+}
+
+// ringingPhone returns the attempt of a call to a registered phone.
+func ringingPhone(c *call.Call) (*attempt, error) {
+	if a, found := call.Find[*attempt](c); found && a.in.forked.branch != nil {
+		return a, nil
+	}
+	return nil, notNow("it still rings, and not at a SIP user's phone")
+}
+
+// AnswerPhone asks the phone that a call rings to answer it. Any goroutine may call it.
+func AnswerPhone(ctx context.Context, c *call.Call) error {
+	a, err := ringingPhone(c)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, talkTimeout)
+	defer cancel()
+	select {
+	case <-a.alerting.begun.Done():
+	case <-ctx.Done():
+		return notNow("the phone has not begun to ring")
+	}
+	talk := a.alerting.talk.Load()
+	if talk == nil {
+		return errNoTalk
+	}
+	switch err := (*talk)(ctx); {
+	case err == nil:
+		return nil
+	case errors.Is(err, signaling.ErrNotRinging):
+		return notNow(err)
+	case ctx.Err() != nil:
+		return notNow("the phone has not responded to the request to answer")
+	default:
+		return notNow("the phone has refused to answer: " + call.Readable(err.Error()))
+	}
+}

@@ -1,0 +1,54 @@
+package transfer
+
+import (
+	"context"
+	"math"
+	"math/rand/v2"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference"
+)
+
+// Order begins a blind transfer in the name of a call's phone, which gets no NOTIFY. to must be a destination inside the office, because
+// the phone's right to call outside numbers is not checked. Unless Order refuses, report gets the outcome: nil for a success. Both
+// run on the call's turn.
+func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal {
+	m := member.Of(c)
+	if !m.Joined() || !m.State().Connected {
+		return notConnected
+	}
+	ctx, cancel := s.node.StoreContext(context.Background())
+	defer cancel()
+	a, may := s.authorize(ctx, c, m.Room().CustomerID)
+	if !may {
+		return notOwn
+	}
+	t := s.transferorOf(c)
+	if t.pending != nil || t.deferred {
+		return busy
+	}
+	a.ID, a.To, a.Called = 1+rand.Uint32N(math.MaxUint32), to, true
+	if err := m.Transfer(conference.Transfer{Attempt: &a}); err != nil {
+		return refusalOf(err)
+	}
+	t.pending, t.report = &Pending{ID: a.ID, Conference: m.Conference()}, report
+	c.Step("transfer", "begun", call.Readable(to))
+	return nil
+}
+
+// tell sends the outcome of the pending transfer to whoever has asked for it.
+func (t *transferor) tell(status int, reason string) {
+	report := t.report
+	switch t.report = nil; {
+	case report == nil:
+		if t.sub == nil {
+			t.sub = &subscription{call: t.call, to: t.call.Leg.Dialog().RestoreRefer(t.pending.EventID)}
+		}
+		t.sub.notify(status)
+	case status == 200:
+		report(nil)
+	default:
+		report(&Refusal{status, reason})
+	}
+}
