@@ -40,6 +40,9 @@ type Program struct {
 	CreatedAt                time.Time
 }
 
+// ClientURL is the URL of an application that has no address, and connects to a node to take its calls.
+const ClientURL = "client:"
+
 // What an application has at most.
 const (
 	MaxScript    = 32 << 10 // bytes
@@ -61,6 +64,9 @@ func (p Program) Validate() error {
 		if name == "" || len(name)+len(value) > maxVariable {
 			return invalid("variable", name, fmt.Sprintf("give it a name, and at most %d bytes", maxVariable))
 		}
+	}
+	if p.URL == ClientURL {
+		p.URL = ""
 	}
 	return first(identified("application id", p.ID), identified("account of the application", p.AccountID), needed("application name", p.Name),
 		ValidateProgramURL(p.URL), ValidateProgramURL(p.FallbackURL), ValidateProgramURL(p.StatusURL))

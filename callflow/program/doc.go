@@ -12,7 +12,7 @@
 //	commands.go     commands to the call; update.go parses their jambonz form
 //	hooks.go        requests and notifications to the application; notifier.go keeps notifications in order
 //	web.go          transports: HTTP, a script, and the application of a parent call
-//	socket.go       the WebSocket transport
+//	socket.go       the WebSocket transport; tunnelled.go lets it use a WebSocket that the application has opened
 //	connections.go  each customer's quota of connections
 //
 // Each group of verbs has its own type:

@@ -90,6 +90,8 @@ func (cl *client) connect(to verb.Hook, again bool) error {
 	case isAbsolute(to.URL):
 		p, err = cl.peerAt(to, again)
 	case st.Source >= len(sources):
+	case sources[st.Source] == store.ClientURL:
+		p = newSocketPeer(cl, tunnelled, again)
 	case sources[st.Source] != "":
 		p, err = cl.peerAt(verb.Hook{URL: sources[st.Source]}, again)
 	default:

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/socket"
 	"github.com/conclave-voice/conclave/callflow/sounds"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
@@ -29,6 +30,8 @@ type Config struct {
 	Dial   socket.Dialer
 	// Connections counts those that Client and Dial have open for each customer. NewConnections makes it; nil: no limit.
 	Connections *quota.Pool[store.CustomerID]
+	// Clients reaches the applications whose URL is store.ClientURL.
+	Clients *tunnel.Hub
 
 	Sounds *sounds.Library
 	Audio  *audiostream.Intake

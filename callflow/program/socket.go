@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/socket"
-	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/contain"
 )
 
@@ -51,7 +50,7 @@ type socketPeer struct {
 
 // link is an open socket.
 type link struct {
-	*socket.Conn
+	conn
 	broken chan struct{}
 }
 
@@ -123,8 +122,7 @@ func (p *socketPeer) keepOpen() {
 func (p *socketPeer) open() (*link, error) {
 	ctx, cancel := p.client.withTimeout(p.ctx, hookTimeout)
 	defer cancel()
-	dial := p.client.config.DialFor(p.client.line.Call().Customer)
-	conn, err := socket.Dial(ctx, dial, p.address, subprotocol, p.client.header(nil), verb.MaxBytes)
+	conn, err := p.dial(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/media/link"
@@ -64,6 +65,11 @@ func (c *Cluster) ServeRecordings(archive peers.Archive) {
 // ShareCalls lets other nodes list and control this node's calls.
 func (c *Cluster) ShareCalls(local control.Node) {
 	peers.ServeControl(c.server, local, c.users.MayControl)
+}
+
+// ShareClients lets calls reach the applications that have connected to other nodes.
+func (c *Cluster) ShareClients(hub *tunnel.Hub) {
+	hub.Join(tunnel.Cluster{Topology: c.Map, Client: c.client}, c.server)
 }
 
 // Switchboards reaches the calls of other nodes.

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/trust"
 	"github.com/conclave-voice/conclave/media/link"
@@ -52,6 +53,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareGuesses(nil)
 	c.SharePhones(noPhones{})
 	c.ShareCalls(nil)
+	c.ShareClients(new(tunnel.Hub))
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
 	c.CallUsage().Serve(nil)

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cmd/node/office"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -57,6 +58,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 // registerApplications gives the call core the applications that numbers lead to.
 func (n *Node) registerApplications(s settings) {
 	core := n.calls
+	n.clients = tunnel.NewHub(n.run.Place, n.clock)
 	config := programapp.Config{
 		Catalogue: n.reader, Dialer: core.Dialer, Transfers: core.Transfers, Host: n.host, Sessions: n.programs(s), VoiceMail: n.sendVoiceMail,
 		Directory: core.Directory,

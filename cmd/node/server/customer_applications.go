@@ -50,7 +50,7 @@ func (n *Node) programs(s settings) program.Config {
 		// Node.js closes a connection after 5 s, and a request that meets that would fail.
 		IdleConnTimeout: 4 * time.Second}
 	return program.Config{Check: reach.CheckURL, Dial: reach.Dial, Connections: program.NewConnections(),
-		Clock: n.clock, Logger: n.logger.Named("program"),
+		Clients: n.clients, Clock: n.clock, Logger: n.logger.Named("program"),
 		Client: &http.Client{Transport: n.outward,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 		Audio: audiostream.NewIntake(n.parsers, n.customerShare),

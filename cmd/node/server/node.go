@@ -38,6 +38,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/tracing"
 	"github.com/conclave-voice/conclave/callflow/trial"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/office"
@@ -96,6 +97,7 @@ type Node struct {
 	sockets    *controlsocket.Server
 	parsers    *isolate.Workers
 	outward    *http.Transport // to the programs of customers
+	clients    *tunnel.Hub
 	host       *conference.Host
 	voices     *link.Hub // nil outside a cluster
 	guard      *screening.Guard
@@ -257,6 +259,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.ShareGuesses(n.guard)
 		n.cluster.SharePhones(peers.PhonesOf(n.calls))
 		n.cluster.ShareCalls(n.control)
+		n.cluster.ShareClients(n.clients)
 		n.cluster.ShareEvents(n.events)
 		n.cluster.Leasing().Serve(n.leases.Yield)
 		n.cluster.CallUsage().Serve(n.billing.Usage)
