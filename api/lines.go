@@ -16,17 +16,17 @@ func (h *liveCalls) registerLines(s *server) {
 	registerCommand(s, h, "deflect", "Send a call that still rings to another destination", func(to v1.Target) (control.Command, error) {
 		k, err := dialCommand(control.Deflect, to)
 		if err == nil {
-			err = h.checkLines()
+			err = h.checkUpgraded()
 		}
 		return k, err
 	})
 	registerCommand(s, h, "park", "Park a call that talks to a SIP user, who is hung up", func(p v1.Parking) (control.Command, error) {
-		return control.Command{Verb: control.Park, Slot: p.Slot}, h.checkLines()
+		return control.Command{Verb: control.Park, Slot: p.Slot}, h.checkUpgraded()
 	})
 }
 
-// checkLines returns an error while a node is in the cluster that knows nothing of lines.
-func (h *liveCalls) checkLines() error {
+// checkUpgraded returns an error while a node is in the cluster that lacks the commands of switchboards.
+func (h *liveCalls) checkUpgraded() error {
 	if h.upgraded == nil {
 		return nil
 	}

@@ -358,7 +358,7 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
 		return nil, err
 	}
 	if f.User = in.User; f.User != "" {
-		if err := h.checkLines(); err != nil {
+		if err := h.checkUpgraded(); err != nil {
 			return nil, err
 		}
 	}
