@@ -8,7 +8,7 @@ import (
 
 // Commands for the calls of an office. They need call control at all nodes.
 const (
-	Deflect Verb = "deflect" // To: where a call that still rings goes instead
+	Deflect Verb = "deflect" // To: where a call that still rings goes instead. Text stands for By if the caller's call sends it
 	Park    Verb = "park"    // Slot, or 0 for the first free one; the outcome has the Slot
 	// Refer makes a call transfer the other party of its bridge Room to Text, and waits for the outcome. On: it hangs up instead.
 	Refer Verb = "refer"

@@ -38,6 +38,8 @@ func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled 
 	switch handled = true; {
 	case !k.app.node.HasCallControl():
 		handled = false
+	case (k.Verb == control.Answer || k.Verb == control.Deflect) && rings && !k.mayActFor(ctx, k.live.User):
+		err = errOthersPhone
 	case k.Verb == control.Answer && rings:
 		err = outbound.AnswerPhone(ctx, k.call)
 	case k.Verb == control.Deflect && rings:
@@ -53,8 +55,32 @@ func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled 
 	default:
 		handled = false
 	}
-	o.Call = k.live.Known
+	if o.Call = k.live.Known; handled && err == nil && !rings && k.By != "" {
+		k.call.Do(k.record)
+	}
 	return o, handled, err
+}
+
+// record enters the command in the trace, and its idempotency key in the checkpoint.
+func (k officeCommand) record() {
+	ctl := k.app.controllerOf(k.call)
+	if ctl.note("command", string(k.Verb)+" by "+k.By); k.Key != "" {
+		ctl.remember(k.Key)
+	}
+}
+
+var errOthersPhone = notNow("the phone belongs to a SIP user of another account")
+
+// mayActFor reports whether the command's sender may use a SIP user's phone and account. A token for one account also sees the calls that
+// it makes to the users of others.
+func (k officeCommand) mayActFor(ctx context.Context, name string) bool {
+	if k.Scope.AccountID == "" || name == "" {
+		return true
+	}
+	ctx, cancel := k.app.node.StoreContext(ctx)
+	defer cancel()
+	user, _ := k.app.config.Directory.User(ctx, name)
+	return user.AccountID == k.Scope.AccountID
 }
 
 // peer returns the other party's call, or the zero value.
@@ -82,7 +108,7 @@ func (k officeCommand) deflectCaller(ctx context.Context) (handled bool, err err
 	peer, err := k.peer(ctx)
 	switch {
 	case err != nil:
-	case peer.User != "" && peer.Bridge != "":
+	case peer.User != "" && peer.Bridge != "" && k.mayActFor(ctx, peer.User):
 		_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Deflect, To: k.To, Text: k.By})
 	case k.live.Status != control.Ringing:
 		err = notNow("the call has been answered; transfer it instead")
@@ -110,7 +136,7 @@ func (k officeCommand) transferInside(ctx context.Context) (handled bool, err er
 		return false, nil
 	}
 	peer, err := k.peer(ctx)
-	if err != nil || peer.User == "" || !peer.Pair {
+	if err != nil || peer.User == "" || !peer.Pair || !k.mayActFor(ctx, peer.User) {
 		return err != nil, err
 	}
 	_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Refer, Text: target.Name, On: true})
@@ -135,6 +161,9 @@ func (k officeCommand) park(ctx context.Context) (slot int, err error) {
 	}
 	if !peer.Pair || !k.live.Pair || peer.User == "" {
 		return 0, notNow("only a call that talks to a SIP user can be parked; name the call of that user's other party")
+	}
+	if !k.mayActFor(ctx, peer.User) {
+		return 0, errOthersPhone
 	}
 	storeCtx, cancel := k.app.node.StoreContext(ctx)
 	defer cancel()
