@@ -25,6 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
@@ -76,6 +77,8 @@ type Config struct {
 	Events      *events.Hub
 	// Sockets owns the WebSockets with commands.
 	Sockets *controlsocket.Server
+	// Clients gives calls to the sockets that have asked for them.
+	Clients *tunnel.Hub
 	// Phones lists SIP registrations. It may be nil.
 	Phones Phones
 	// UngrantedCallbacks returns an error until all nodes support callback telephones without a grant. It may be nil.
@@ -163,7 +166,7 @@ func New(c Config) http.Handler {
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		s.offices, s.userSettings, s.controlSocket,
 		s.mailboxes, s.callGroups, s.agents,
-		s.applications, s.liveCalls, s.events, s.presence,
+		s.applications, s.applicationClients, s.liveCalls, s.events, s.presence,
 	} {
 		resource()
 	}

@@ -152,6 +152,11 @@ func (s *server) checkApplication(ctx context.Context, p *store.Program, edit v1
 	if err := errors.Join(s.Webhooks.CheckURL(p.URL), s.Webhooks.CheckURL(p.FallbackURL), s.Webhooks.CheckURL(p.StatusURL)); err != nil {
 		return err
 	}
+	if p.URL == store.ClientURL {
+		if err := s.live.checkUpgraded(); err != nil {
+			return err
+		}
+	}
 	if strings.HasPrefix(p.StatusURL, "ws") {
 		return problem.New(http.StatusUnprocessableEntity,
 			"statusUrl: write https://HOST/PATH; a WebSocket application receives status events on its socket")

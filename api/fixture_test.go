@@ -35,6 +35,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/trial"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/media/codec"
@@ -155,6 +156,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.config.Groups = groups.New(f.config.OfficeState, activity.NewBoard(f.config.Place, f.clock), f.clock)
 	f.config.Sockets = controlsocket.NewServer(controlsocket.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
 	t.Cleanup(f.config.Sockets.Close)
+	f.config.Clients = tunnel.NewHub(f.config.Place, f.clock)
 	f.config.Presence = &somePresence{}
 	f.config.Mailboxes = mailbox.New(mailbox.Config{
 		State: f.config.OfficeState, Clips: &clips.Store{Dir: t.TempDir()}, Clock: f.clock, Logger: hclog.NewNullLogger(),

@@ -15,7 +15,7 @@ var (
 		"/accounts/{account}", "/Accounts/{account}", "/calls/{call}/", "/conferences/{conference}", "/participants/{participant}",
 	}
 	accountOperations = []string{
-		"get-session", "list-accounts", "list-live-calls", "list-conferences", "read-events", "open-socket",
+		"get-session", "list-accounts", "list-live-calls", "list-conferences", "read-events", "open-socket", "take-calls", "release-calls",
 		"list-rooms", "get-room", "call-into-room", "list-recordings", "get-recording", "download-recording",
 		"list-xdrs", "get-xdr", "export-xdrs", "export-corrections", "get-usage",
 	}

@@ -46,7 +46,7 @@ func (all Operations) Describe(address string, eventTypes []string, openAPI, sch
 				"reply": object{"channel": channel, "messages": references(typeResponse)}},
 			"sendEvents": object{"action": "send", "channel": channel, "messages": references(append(eventTypes, typeHeartbeat)...)},
 		},
-	}
+	}.describeCalls(schemas)
 }
 
 func correlation() object { return object{"location": "$message.payload#/requestId"} }

@@ -8,6 +8,7 @@
 //	server.go        accepts sockets, and closes them when the node stops
 //	session.go       one socket: reads commands, writes responses and heartbeats
 //	subscription.go  a socket's event stream
+//	calls.go         a socket that is the application of calls
 //	operations.go    which operations are commands, and the HTTP request of a command
 //	messages.go      the JSON messages
 //	asyncapi.go      their description

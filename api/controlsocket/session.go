@@ -25,14 +25,17 @@ type session struct {
 	handshake *http.Request
 	conn      *socket.Conn
 
+	calls        Calls
 	tasks        sync.WaitGroup
 	subscription *Subscription // nil: there is none. Only the reading goroutine uses it
 }
 
 // run reads commands until the socket ends. As with REST, commands still running then are cancelled.
 func (s *session) run() {
+	s.calls.session = s
+	defer s.calls.close()
 	defer s.tasks.Wait()
-	ctx, cancel := context.WithCancel(s.server.open)
+	ctx, cancel := context.WithCancel(context.WithValue(s.server.open, callsKey{}, &s.calls))
 	defer cancel()
 	defer context.AfterFunc(s.server.open, func() { s.abandon(events.ErrStopped.Error()) })()
 	s.tasks.Go(func() { s.sendHeartbeats(ctx) })
@@ -56,6 +59,9 @@ func (s *session) readCommands(ctx context.Context) error {
 		text, _, err := s.conn.Read()
 		if err != nil {
 			return err
+		}
+		if s.calls.receive(text) {
+			continue
 		}
 		switch c, invalid := parseCommand(text); {
 		case invalid != nil:

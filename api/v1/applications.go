@@ -23,7 +23,7 @@ type Application struct {
 
 // ApplicationEdit changes what it has fields for.
 type ApplicationEdit struct {
-	URL          *string           `json:"url,omitempty" maxLength:"2000" doc:"The application's URL: https:// or wss://" example:"wss://example.com/calls"`
+	URL          *string           `json:"url,omitempty" maxLength:"2000" doc:"The application's URL: https:// or wss://. Write client: if it connects to a node, and sends take-calls" example:"wss://example.com/calls"`
 	FallbackURL  *string           `json:"fallbackUrl,omitempty" maxLength:"2000" doc:"Used when the URL fails"`
 	Script       *string           `json:"script,omitempty" doc:"Verbs in YAML, which need no server. With a URL, they run when it and the fallback fail"`
 	StatusURL    *string           `json:"statusUrl,omitempty" maxLength:"2000" doc:"Receives call status and application errors by HTTP"`

@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"encoding/json"
 	"net"
 	"net/http"
 	"net/netip"
@@ -198,6 +199,27 @@ func (d lineDesk) deflectsAGroupAndRejects(account string) {
 	noCalls(d.T, d.ctx, d.api)
 }
 
+// The account that pays for a call does not own the phone that rings.
+func (d lineDesk) refusesAnotherAccount() {
+	command(d.T, d.ctx, d.api, "accounts", "add", "branch", "--customer", "Acme", "--tariff", "Standard", "--balance", "1.00")
+	var token struct{ Secret string }
+	must(d.T, d.api.Read(d.ctx, &token, "tokens", "add", "branch", "--role", "account", "--account", "branch"))
+	branch, err := client.New(d.api.API(), token.Secret)
+	must(d.T, err)
+	var made v1.Commanded
+	call := v1.NewCall{To: v1.Target{User: "bob"}, Script: v1.Script{Verbs: []json.RawMessage{[]byte(`{"verb":"hangup"}`)}}}
+	must(d.T, client.Send(d.ctx, branch, http.MethodPost, "/accounts/branch/calls", call, &made))
+	bobs := d.rings(d.bob)
+	for name, body := range map[string]any{"answer": nil, "deflect": v1.Target{User: "cat"}} {
+		err := client.Send(d.ctx, branch, http.MethodPost, client.Path("calls", made.CallID, name), body, nil)
+		if err == nil || !strings.Contains(err.Error(), "another account") {
+			d.Errorf("%s: %v", name, err)
+		}
+	}
+	must(d.T, client.Send(d.ctx, branch, http.MethodPost, client.Path("calls", made.CallID, "end"), nil, nil))
+	d.ends(bobs)
+}
+
 func TestDeskPhonesAreCommanded(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -206,6 +228,7 @@ func TestDeskPhonesAreCommanded(t *testing.T) {
 	d.answersHoldsAndParks()
 	d.deflectsAndTransfers()
 	d.deflectsAGroupAndRejects("conf1234")
+	d.refusesAnotherAccount()
 	d.charged(n, 3)
 }
 

@@ -80,7 +80,7 @@ type applicationFlags struct {
 
 func (a *applicationFlags) add(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&a.url, "url", "", "`URL` of the customer application: https:// or wss://")
+	f.StringVar(&a.url, "url", "", "`URL` of the customer application: https://, wss://, or client: if it connects to a node")
 	f.StringVar(&a.fallback, "fallback-url", "", "`URL` that is used when the application at --url fails")
 	f.StringVar(&a.status, "status-url", "", "`URL` that receives call status updates and application errors")
 	f.StringVar(&a.file, "script", "", "`FILE` with verbs; together with --url, the fallback when the application fails")

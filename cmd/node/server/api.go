@@ -59,6 +59,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 
 		Events:   n.events,
 		Sockets:  n.sockets,
+		Clients:  n.clients,
 		Webhooks: n.reach(),
 		Mail:     n.mail,
 
