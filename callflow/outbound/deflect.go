@@ -22,8 +22,12 @@ type Deflection struct {
 
 var errOffered = notNow("a queue or a park slot offers this call; transfer the caller's call instead")
 
-// DeflectPhone deflects a call that this node makes to a phone. Any goroutine may call it.
-func (d *Dialer) DeflectPhone(ctx context.Context, c *call.Call, to verb.Target, by string) error {
+// Deflector executes deflections. Any goroutine may use it.
+type Deflector struct{ Dialer *Dialer }
+
+// DeflectPhone deflects a call that this node makes to a phone.
+func (x Deflector) DeflectPhone(ctx context.Context, c *call.Call, to verb.Target, by string) error {
+	d := x.Dialer
 	a, err := ringingPhone(c)
 	if err != nil {
 		return err
@@ -31,13 +35,14 @@ func (d *Dialer) DeflectPhone(ctx context.Context, c *call.Call, to verb.Target,
 	b := a.in.forked.branch
 	want := Deflection{Call: b.Ringing.Call, To: to, By: by}
 	if b.Fork == d.node.Place {
-		return d.Deflect(ctx, want)
+		return x.Deflect(ctx, want)
 	}
 	return d.config.Ringers.Deflect(ctx, b.Fork, want)
 }
 
 // Deflect stops a fork of this node, and has its caller sent elsewhere. After an error the phones ring on.
-func (d *Dialer) Deflect(ctx context.Context, want Deflection) error {
+func (x Deflector) Deflect(ctx context.Context, want Deflection) error {
+	d := x.Dialer
 	d.forks.mu.Lock()
 	f := d.forks.byCall[want.Call]
 	d.forks.mu.Unlock()
@@ -88,7 +93,7 @@ func (all *forks) deflect(f *fork, next *Invitation) bool {
 }
 
 // followDeflection makes the call that a deflection has asked for, and reports whether there was one. That call reports the outcome.
-func (d *Dialer) followDeflection(r forkResult) bool {
+func (r forkResult) followDeflection(d *Dialer) bool {
 	next := r.deflection
 	if next == nil {
 		return false

@@ -20,7 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Ringers makes the RPCs for phones that other nodes call. All but Edge are served by the Dialer's methods.
+// Ringers makes the RPCs for phones that other nodes call. The Dialer and the Deflector serve them.
 type Ringers interface {
 	// Edge returns the node that makes this one's outbound calls, or false if it makes them itself.
 	Edge() (store.Place, bool)
@@ -155,7 +155,7 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	if !result.stayTaken {
 		d.endStay(permit, cmp.Or(result.ending.Cause, store.CauseMoved))
 	}
-	if !redirected && !d.followDeflection(result) && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
+	if !redirected && !result.followDeflection(d) && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
 		in.tell(result.ending)
 	}
 }

@@ -71,7 +71,7 @@ func (g groupCall) ring(permit *gate.Permit) {
 	if last.deflection != nil {
 		last.deflection.Parallel = g.in.Parallel
 	}
-	if !d.followDeflection(last) && (last.isFinal() || !g.fallBack(last.ending)) {
+	if !last.followDeflection(d) && (last.isFinal() || !g.fallBack(last.ending)) {
 		g.in.tell(last.ending)
 	}
 }

@@ -50,10 +50,13 @@ type Phones interface {
 }
 
 // PhonesOf combines the services of an engine.
-func PhonesOf(e *callflow.Engine) Phones { return enginePhones{e.Dialer, e.Registrar} }
+func PhonesOf(e *callflow.Engine) Phones {
+	return enginePhones{e.Dialer, outbound.Deflector{Dialer: e.Dialer}, e.Registrar}
+}
 
 type enginePhones struct {
 	*outbound.Dialer
+	outbound.Deflector
 	registrar *registrar.Service
 }
 

@@ -43,7 +43,7 @@ func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled 
 	case k.Verb == control.Answer && rings:
 		err = outbound.AnswerPhone(ctx, k.call)
 	case k.Verb == control.Deflect && rings:
-		err = k.app.config.Dialer.DeflectPhone(ctx, k.call, k.To, k.By+k.Text)
+		err = outbound.Deflector{Dialer: k.app.config.Dialer}.DeflectPhone(ctx, k.call, k.To, k.By+k.Text)
 	case k.Verb == control.Deflect:
 		handled, err = k.deflectCaller(ctx)
 	case k.Verb == control.Park:

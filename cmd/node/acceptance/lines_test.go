@@ -27,6 +27,7 @@ type lineDesk struct {
 }
 
 func newLineDesk(r reception, api, entry, bobs, cats *node.Node) lineDesk {
+	command(r.T, r.ctx, api, "users", "edit", "bob", "--calls-out=false")
 	bob, err := r.phone().Register(r.ctx, caller.Account{
 		Server: netip.MustParseAddrPort(bobs.SIP()), User: "bob", Password: userPassword, Tone: parkTones["bob"], Talks: true,
 	})
@@ -227,9 +228,9 @@ func TestDeskPhonesAreCommanded(t *testing.T) {
 	d := newLineDesk(newReception(t, ctx, n, "conf1234"), n, n, n, n)
 	d.answersHoldsAndParks()
 	d.deflectsAndTransfers()
+	d.charged(n, 3)
 	d.deflectsAGroupAndRejects("conf1234")
 	d.refusesAnotherAccount()
-	d.charged(n, 3)
 }
 
 // The commands, the caller and each phone have a node of their own.
@@ -242,8 +243,8 @@ func TestDeskPhonesAreCommandedFromAnyNode(t *testing.T) {
 	d := newLineDesk(newReception(t, ctx, c.nodes["a1"], "acme-1"), c.nodes["b1"], c.nodes["a1"], c.nodes["a2"], c.nodes["a3"])
 	d.answersHoldsAndParks()
 	d.deflectsAndTransfers()
-	d.deflectsAGroupAndRejects("acme-1")
 	d.charged(d.api, 3)
+	d.deflectsAGroupAndRejects("acme-1")
 	c.balanced()
 }
 
@@ -270,6 +271,8 @@ func TestBaresipIsCommandedByTheCLI(t *testing.T) {
 		t.Errorf("calls answer: %s %v", out, err)
 	}
 	command(t, ctx, n, "calls", "deflect", ringing.ID, "cat")
+	_, err := bob.Closed(ctx)
+	must(t, err)
 	hearEachOther(t, ctx, outside, 0, cat, 2)
 	var parked v1.Commanded
 	if must(t, n.Read(ctx, &parked, "calls", "park", lineOf("cat").OtherCallID, "--slot", "7")); parked.Slot != 7 {
