@@ -34,6 +34,9 @@ type following struct {
 // Linked reports whether media links are in use, so that each node mixes its own callers, wherever their focus is.
 func (h *Host) Linked() bool { return h.config.Voices != nil && h.config.Tell != nil }
 
+// Mixes reports whether this node mixes a caller whose focus is another node. needed is set if it plays to the caller or listens to it.
+func (h *Host) Mixes(needed bool) bool { return h.Linked() && (needed || !h.config.Relays) }
+
 // Mixers returns the nodes that mix callers of a room's conference, as far as this node knows. The focus is not included.
 func (h *Host) Mixers(room store.RoomID) []store.Place {
 	var list []store.Place

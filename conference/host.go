@@ -66,6 +66,8 @@ type Config struct {
 	// Host.Hear). Both are nil on a node without a cluster.
 	Voices *link.Hub
 	Tell   func(ctx context.Context, node store.Place, n News) error
+	// Relays is set at an edge, which mixes only the callers whose audio it needs itself.
+	Relays bool
 	// Aside returns an error until all nodes support whisper. It is nil on a node without a cluster.
 	Aside func() error
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.

@@ -10,15 +10,18 @@ import (
 )
 
 // A customer application that listens to a conference is a participant: it has a name, and can be muted and ejected. It is announced
-// like a recording. It does not keep a conference open, and does not follow it to another node.
+// like a recording. It does not keep a conference open.
 
-// Attend adds a customer application's audio stream as a participant. It returns the errors of Host.Admit and Seat.Enter.
-func (c *Conference) Attend(name string, by mixer.Wire) (*Seat, error) {
+// Attend adds a customer application's audio stream as a participant. before is its state in the conference that this one continues,
+// or nil. It returns the errors of Host.Admit and Seat.Enter.
+func (c *Conference) Attend(id store.ParticipantID, name string, before *roster.Standing, by mixer.Wire) (*Seat, error) {
 	if <-c.opened; !c.policy.Observable {
 		return nil, fmt.Errorf("%w: this is a two-party bridge; listen to one of its calls instead", roster.ErrForbidden)
 	}
-	a := Admission{Room: *c.room, Role: store.RoleSpeaker, Participant: store.NewParticipantID(), Caller: name, Kind: c.row.Kind, Epoch: c.row.Epoch, Alone: c.alone,
-		Traits: roster.Traits{Program: true}}
+	a := Admission{
+		Room: *c.room, Role: store.RoleSpeaker, Participant: id, Caller: name, Kind: c.row.Kind, Epoch: c.row.Epoch, Alone: c.alone,
+		Traits: roster.Traits{Program: true}, Standing: before,
+	}
 	if _, _, err := c.host.reserve(a); err != nil {
 		return nil, err
 	}
@@ -28,6 +31,13 @@ func (c *Conference) Attend(name string, by mixer.Wire) (*Seat, error) {
 		return nil, fmt.Errorf("%w: %w", roster.ErrEnded, err)
 	}
 	return s, s.Enter(mixer.NewWirePort(by), nil)
+}
+
+// Continues reports whether callers have come from an earlier conference of the room, after a move or a failover, and this one stays.
+func (c *Conference) Continues() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.moved && !c.finished && c.leaveBy.IsZero()
 }
 
 // Participant returns the id of the seat's participant.

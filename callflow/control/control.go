@@ -115,6 +115,7 @@ const (
 	Claim    Verb = "claim"    // a caller who waits in the queue Text: for an agent in Room, or for Hook or Verbs
 	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
 	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
+	Reattend Verb = "reattend" // Data: a stream of a conference that has moved, for the conference that continues it
 )
 
 // Command is what a program or the API wants of a call. It names what is to be, and not a change.

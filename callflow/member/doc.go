@@ -11,7 +11,8 @@
 // # Seats
 //
 // A seat is local, or at another node. The ingress mixes its callers in either case, and the nodes exchange voices over
-// media links (conference.Branch). Only if the ingress is an edge or cannot mix does it relay RTP to the focus.
+// media links (conference.Branch). Only if the ingress is an edge or cannot mix does it relay RTP to the focus. An edge mixes
+// the calls whose audio an application needs.
 //
 // When the focus is lost, the caller gets a seat at the next one, with the same stay, role and mutes; callers hear one another
 // meanwhile. In a planned move the caller holds both seats for a moment, and hears no break.

@@ -29,6 +29,8 @@ type Options struct {
 	Muted bool
 	// Resume is the participant state that a caller who is called back had before, or nil.
 	Resume *roster.Standing
+	// Audible makes an edge mix the caller instead of relaying it; see Member.MakeAudible.
+	Audible bool
 
 	// The following fields are cleared before Left.
 
@@ -168,8 +170,16 @@ func (m *Member) reportHold(to holder) {
 
 func (m *Member) onHold() bool { return m.call.Leg.OnHold() || m.Options.Held }
 
-// Audible reports whether this node can play to the caller and listen to it. It cannot while it relays the caller's RTP.
-func (m *Member) Audible() bool { return m.seat == nil || m.audio.mixed != nil }
+// MakeAudible reports whether this node can play to the caller and listen to it. It cannot while it relays the caller's RTP, so a
+// relayed caller takes its seat anew, with a short gap in its audio. That is not done where the reconnection would be announced.
+func (m *Member) MakeAudible() bool {
+	relayed := func() bool { return m.seat != nil && m.audio.mixed == nil }
+	if relayed() && m.Joined() && !m.Options.Audible && !m.Policy().Announce && m.service.config.Host.Linked() {
+		m.Options.Audible = true
+		m.route.move(store.CauseMoved)
+	}
+	return !relayed()
+}
 
 // SendDTMF sends a digit to the endpoint of an audible caller.
 func (m *Member) SendDTMF(digit byte) { conference.PressAt(m.call.Leg.Port(), digit) }

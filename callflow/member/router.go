@@ -255,7 +255,8 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 
 func (r *router) reserve(ctx context.Context, node store.Place, a conference.Admission, term uint64) (focus.Reserved, error) {
 	config := &r.member.service.config
-	want := focus.Reservation{Admission: a, Name: spokenname.Encode(r.member.Options.Name), Term: term, Mixes: config.Host.Linked()}
+	want := focus.Reservation{Admission: a, Name: spokenname.Encode(r.member.Options.Name), Term: term}
+	want.Mixes = config.Host.Mixes(r.member.Options.Audible)
 	got, err := config.Foci.Reserve(ctx, node, want)
 	if err != nil {
 		r.noteTimeout(node, err)

@@ -122,6 +122,17 @@ func (cs *conferences) conference(ctx context.Context, v *verb.Conference) ([]ve
 	return cs.client.actionHook(ctx, v.ActionHook, nil)
 }
 
+// resume continues the verb after a failover.
+func (cs *conferences) resume(ctx context.Context, v *verb.Conference, seat *Seat) {
+	me := cs.line.Call()
+	me.Room = cs.entryOf(v).Room.ID // the caller has yet to rejoin
+	if cs.await(ctx, seat, seat.In) {
+		me = cs.line.Call()
+	}
+	cs.participate(ctx, v, seat)
+	cs.notifyEvents(v, me, "leave", "end")
+}
+
 // welcome performs the verbs of an enterHook.
 func (cs *conferences) welcome(ctx context.Context, hook verb.Hook) error {
 	verbs, err := cs.client.request(ctx, verbHook, hook, nil)
@@ -139,16 +150,18 @@ func (cs *conferences) participate(ctx context.Context, v *verb.Conference, seat
 	defer cs.line.Leave()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if v.WaitHook.URL != "" && !cs.awaitStart(ctx, v.WaitHook, seat) || !cs.await(ctx, seat, seat.Open) {
+	done := cs.current().consumedVerb() // at an earlier node
+	if v.WaitHook.URL != "" && !done.Opened && !cs.awaitStart(ctx, v.WaitHook, seat) || !cs.await(ctx, seat, seat.Open) {
 		return
 	}
-	if v.Record != nil {
+	if v.Record != nil && !done.Opened {
 		cs.client.reportIfFailed(cs.line.Record(true))
 	}
-	if want := v.Wanted(); want != nil {
+	if want := v.Wanted(); want != nil && !done.Opened {
 		cs.background(func() { cs.client.reportIfFailed(cs.stream(ctx, *want)) })
 	}
-	if v.SpeakOnlyTo != "" {
+	cs.change(func(st *State) { st.progress(func(c *Consumed) { c.Opened = true }) })
+	if v.SpeakOnlyTo != "" && !done.Coaches {
 		cs.background(func() { cs.speakOnlyTo(ctx, v.SpeakOnlyTo, v.Muted) })
 	}
 	cs.await(ctx, seat, nil)
@@ -173,6 +186,7 @@ func (cs *conferences) speakOnlyTo(ctx context.Context, tag string, muted bool) 
 			return
 		}
 	}
+	cs.change(func(st *State) { st.progress(func(c *Consumed) { c.Coaches = true }) })
 	if !muted {
 		cs.client.reportIfFailed(cs.line.Mute(false))
 	}

@@ -186,17 +186,27 @@ func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with diale
 	other := with.view(dl.line.Call(), control.Answered)
 	other.AnsweredAt = dl.now()
 	dl.client.notifyStatus(other)
-	defer func() {
-		other.Status = control.Ended
-		dl.client.notifyStatus(other)
-	}()
 	var until time.Time
 	if v.TimeLimit > 0 {
 		until = dl.now().Add(v.TimeLimit.Duration())
 	}
-	dl.change(func(st *State) { st.Due, st.Until = &Due{v.ActionHook, with.outcome()}, until })
+	dl.change(func(st *State) {
+		st.Due, st.Until = &Due{v.ActionHook, with.outcome()}, until
+		st.progress(func(c *Consumed) { c.Callee = &other })
+	})
+	dl.bridged(ctx, v, seat, other, until, false)
+}
+
+// bridged is the part of talk that goes on after a failover.
+func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other control.Call, until time.Time, resumed bool) {
+	defer func() {
+		other.Status = control.Ended
+		dl.client.notifyStatus(other)
+	}()
 	if want := v.Wanted(); want != nil {
-		dl.client.reportIfFailed(dl.streams.setBackground(want))
+		if !resumed { // otherwise it is State.Stream, unless it has ended
+			dl.client.reportIfFailed(dl.streams.setBackground(want))
+		}
 		defer dl.streams.setBackground(nil)
 	}
 	if len(v.Capture) > 0 && v.DTMFHook.URL != "" {

@@ -10,6 +10,7 @@
 //	flow.go         the queue of verbs
 //	perform.go      dispatches each verb; falls back to the application's next source
 //	commands.go     commands to the call; update.go parses their jambonz form
+//	failover.go     continues a verb and its hooks at the next node
 //	hooks.go        requests and notifications to the application; notifier.go keeps notifications in order
 //	web.go          transports: HTTP, a script, and the application of a parent call
 //	socket.go       the WebSocket transport; tunnelled.go lets it use a WebSocket that the application has opened
@@ -27,7 +28,7 @@
 // # Failover
 //
 // The next node restarts the verb that was running. A verb that must not run twice, such as dial, is consumed before it has
-// any effect. The next node then only waits until the call leaves its conference, and calls the verb's action hook.
+// any effect. The next node serves the verb's other hooks until the call leaves its conference, and then calls its action hook.
 //
 // # Tests
 //

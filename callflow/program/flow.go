@@ -76,7 +76,7 @@ func (f *flow) done(ctx context.Context, next []verb.Verb) (itself bool) {
 			}
 		}
 		f.interrupt(nil)
-		f.interrupt, st.Due, st.Until = nil, nil, time.Time{}
+		f.interrupt, st.Due, st.Consumed, st.Until = nil, nil, nil, time.Time{}
 	})
 	return itself
 }
@@ -91,6 +91,9 @@ func (f *flow) drop() {
 // consume keeps the running verb from running again after a failover. The next node calls hook with data instead.
 func (f *flow) consume(hook verb.Hook, data object) {
 	f.change(func(st *State) {
+		if f.listed {
+			st.Consumed = consumed(st.Verbs[0])
+		}
 		f.drop()
 		st.Due = &Due{hook, data}
 	})

@@ -285,6 +285,9 @@ func (cl *client) report(err error) {
 
 // notify queues a notification for the hook, or else for the WebSocket. It does not block.
 func (cl *client) notify(kind string, hook verb.Hook, data object) {
+	if errors.Is(context.Cause(cl.ctx), errFailover) { // the verb has not ended: it continues at another node
+		return
+	}
 	if _, listens := cl.currentPeer().(*socketPeer); listens || hook.URL != "" {
 		m := message{kind, hook, cl.withCallInfo(data)}
 		cl.notifier.add(func(ctx context.Context) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -108,24 +107,6 @@ func (s *Session) begin(ctx context.Context, resumed bool) ([]verb.Verb, error) 
 	return nil, errors.New("the application has answered a new call with no verbs")
 }
 
-// resume finishes the verb that the previous node had consumed.
-func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
-	if st.Stream != nil {
-		s.client.reportIfFailed(s.streams.setBackground(st.Stream))
-	}
-	if seat := s.line.Seat(); seat != nil {
-		if st.Place != nil {
-			s.client.reportIfFailed(s.line.Stand(st.Place, ""))
-		}
-		s.conferences.remain(ctx, seat, st.Until)
-	}
-	if st.Due == nil {
-		return nil, nil
-	}
-	s.queues.stand(nil, "")
-	return s.client.actionHook(ctx, st.Due.Hook, st.Due.Data)
-}
-
 // perform performs a verb.
 func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error) {
 	if st := s.current(); st.Parent != "" {
@@ -137,11 +118,7 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		s.client.notify(verbStatus, verb.Hook{}, object{"event": "starting", "name": v.Name, "id": v.ID})
 		defer s.client.notify(verbStatus, verb.Hook{}, object{"event": "finished", "name": v.Name, "id": v.ID})
 	}
-	if len(v.Ignored) > 0 {
-		s.line.Note(v.Name, "ignored: "+strings.Join(v.Ignored, ", "))
-	} else {
-		s.line.Note(v.Name, "")
-	}
+	s.trace(v)
 	switch does := v.Does.(type) {
 	case *verb.Answer:
 		return nil, s.line.Answer()
@@ -183,6 +160,26 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		return nil, verbError{fmt.Errorf("%s: it is allowed only in a waitHook", v.Name)}
 	}
 	return nil, nil
+}
+
+// maxDetail is the length at which the trace cuts a step's detail off.
+const maxDetail = 100
+
+// trace notes a verb with its ignored properties, in as many steps as those need.
+func (s *Session) trace(v verb.Verb) {
+	detail := ""
+	for _, name := range v.Ignored {
+		if detail != "" && len(detail)+len(", "+name) > maxDetail {
+			s.line.Note(v.Name, detail)
+			detail = ""
+		}
+		if detail == "" {
+			detail = "ignored: " + name
+		} else {
+			detail += ", " + name
+		}
+	}
+	s.line.Note(v.Name, detail)
 }
 
 func (s *Session) hangUp(f Farewell) error {

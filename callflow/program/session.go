@@ -48,15 +48,17 @@ type State struct {
 	// Parent is the call whose application is asked. When its verbs are done, this call joins that one.
 	Parent store.CallID `json:",omitempty"`
 
-	Begun  bool            `json:",omitempty"` // the first verbs have been requested
-	Verbs  []verb.Verb     `json:",omitempty"` // remaining, with the running one unless it is consumed
-	Due    *Due            `json:",omitempty"` // of the consumed verb
-	Until  time.Time       `json:",omitzero"`  // when the call leaves its conference
-	Place  *control.Place  `json:",omitempty"`
-	Stream *verb.Listen    `json:",omitempty"` // that runs beside the verbs
-	Tag    json.RawMessage `json:",omitempty"`
-	Voice  verb.Voice      `json:",omitzero"`
-	Notify bool            `json:",omitempty"` // the application is notified of each verb
+	Begun    bool            `json:",omitempty"` // the first verbs have been requested
+	Verbs    []verb.Verb     `json:",omitempty"` // remaining, with the running one unless it is consumed
+	Due      *Due            `json:",omitempty"` // of the consumed verb
+	Consumed *Consumed       `json:",omitempty"`
+	Paused   bool            `json:",omitempty"` // the call's audio stream
+	Until    time.Time       `json:",omitzero"`  // when the call leaves its conference
+	Place    *control.Place  `json:",omitempty"`
+	Stream   *verb.Listen    `json:",omitempty"` // that runs beside the verbs
+	Tag      json.RawMessage `json:",omitempty"`
+	Voice    verb.Voice      `json:",omitzero"`
+	Notify   bool            `json:",omitempty"` // the application is notified of each verb
 }
 
 // Due is the action hook to call, with its data, when a consumed verb ends.
@@ -67,7 +69,7 @@ type Due struct {
 
 // Brief returns the state without its large fields. A node that resumes from it requests the application's first verbs again.
 func (st State) Brief() State {
-	st.Begun, st.Verbs, st.Stream = false, nil, nil
+	st.Begun, st.Verbs, st.Stream, st.Consumed = false, nil, nil, nil
 	return st
 }
 

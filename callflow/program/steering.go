@@ -14,6 +14,7 @@ type Steering struct {
 	Parent      store.CallID        `json:",omitempty"`
 	Application store.ApplicationID `json:",omitempty"`
 	Program     *State              `json:",omitempty"` // nil if no verbs run
+	Background  *State              `json:",omitempty"` // of a call without verbs; see State.Background
 	Keys        []control.Key       `json:",omitempty"` // the idempotency keys of the last commands
 	Meets       bool                `json:",omitempty"` // the verbs continue when the call leaves its conference
 	Muted       bool                `json:",omitempty"`

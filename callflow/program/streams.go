@@ -40,11 +40,12 @@ func (ss *streams) takeWire(ctx context.Context) (_ context.Context, mine *strea
 	return ctx, mine, func() {
 		stop()
 		_ = ss.line.Wire(nil) // a call that has ended has none
-		ss.mu.Lock()
-		defer ss.mu.Unlock()
-		if close(mine.over); ss.active == mine {
-			ss.active = nil
-		}
+		ss.change(func(st *State) {
+			st.Paused = false
+			if close(mine.over); ss.active == mine {
+				ss.active = nil
+			}
+		})
 	}
 }
 
@@ -66,6 +67,7 @@ func (ss *streams) open(ctx context.Context, want *verb.Listen) (run func() erro
 	}
 	ss.mu.Lock()
 	mine.audio = audio
+	audio.Pause(ss.state.Paused) // it is set only if the stream continues after a failover
 	ss.mu.Unlock()
 	run = func() error {
 		defer release()
@@ -118,14 +120,16 @@ func (ss *streams) command(verbs []verb.Verb) error {
 	return ss.setBackground(want)
 }
 
-func (ss *streams) pause(on bool) error {
-	ss.mu.Lock()
-	defer ss.mu.Unlock()
-	if ss.active == nil || ss.active.audio == nil {
-		return notNow("the call has no audio stream")
-	}
-	ss.active.audio.Pause(on)
-	return nil
+func (ss *streams) pause(on bool) (err error) {
+	ss.change(func(st *State) {
+		if ss.active == nil || ss.active.audio == nil {
+			err = notNow("the call has no audio stream")
+			return
+		}
+		ss.active.audio.Pause(on)
+		st.Paused = on
+	})
+	return err
 }
 
 // forward passes a DTMF digit to the active stream, if there is one.

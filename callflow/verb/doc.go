@@ -5,6 +5,7 @@
 //	verbs.go   each verb, with its supported properties
 //	headers.go custom SIP headers
 //	values.go  property types that have several JSON forms
+//	ignored.go finds the properties that have no effect
 //
 // # Adding a verb
 //

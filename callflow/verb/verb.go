@@ -62,7 +62,7 @@ func (v *Verb) UnmarshalJSON(text []byte) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", v.Name, err)
 	}
-	v.Ignored = ignored(properties, v.Does)
+	v.Ignored = ignored(text, v.Does)
 	return nil
 }
 
@@ -88,24 +88,6 @@ func kindOf(t reflect.Type) string {
 		return "a whole number"
 	}
 	return "a number"
-}
-
-// harmless are properties whose wish is met without them.
-var harmless = []string{"verb", "id", "anchorMedia", "disableTtsCache"}
-
-func ignored(properties map[string]json.RawMessage, does Action) []string {
-	for _, f := range reflect.VisibleFields(reflect.TypeOf(does).Elem()) {
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		delete(properties, name)
-	}
-	list := slices.DeleteFunc(slices.Sorted(maps.Keys(properties)), func(name string) bool { return slices.Contains(harmless, name) })
-	if g, gathers := does.(*Gather); gathers && slices.Contains(g.Input, "speech") {
-		list = append(list, "input by speech")
-	}
-	if custom, has := does.(interface{ unsent() []string }); has {
-		list = append(list, custom.unsent()...)
-	}
-	return list
 }
 
 // Parse reads a list. Nothing at all is an empty one.

@@ -29,19 +29,6 @@ type Absentee struct {
 	expiry clockwork.Timer
 }
 
-// Adopt takes over a checkpoint if it is an absentee's.
-func (a *Application) Adopt(cp *call.Checkpoint) bool {
-	var saved Saved
-	if cp.Decode(&saved) != nil || saved.Absentee == nil {
-		return false
-	}
-	a.keepAbsentee(saved.Absentee)
-	return true
-}
-
-// Lost drops an absentee that another node has taken over.
-func (a *Application) Lost(id store.CallID) { a.dropAbsentee(id) }
-
 func (a *Application) keepAbsentee(absent *Absentee) {
 	id, clock := absent.Place.Call, a.node.Clock
 	a.queues.put(absent.Account, id, &absent.Place)

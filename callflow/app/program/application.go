@@ -44,6 +44,7 @@ type Application struct {
 	done      control.Memory // of commands
 	queues    queues
 	listeners listeners
+	followers followers
 }
 
 // New returns the application.
@@ -52,6 +53,7 @@ func New(node *call.Node, c Config) *Application {
 	a.config.Sessions.Board = control.NewBoard(a, c.Cluster, node.Clock)
 	a.queues.places, a.queues.absentees = map[store.AccountID]map[store.CallID]control.Place{}, map[store.CallID]*Absentee{}
 	a.listeners.byConference = map[store.ConferenceID]map[string]*listener{}
+	a.followers.cancels = map[store.CallID]context.CancelCauseFunc{}
 	return a
 }
 
@@ -104,6 +106,7 @@ func (a *Application) lobby(customer store.CustomerID, account store.AccountID, 
 type Saved struct {
 	Steering *interp.Steering `json:",omitempty"`
 	Absentee *Absentee        `json:",omitempty"` // the checkpoint is of a queue place, and not of a call
+	Stream   *SavedStream     `json:",omitempty"` // or of a conference's audio stream
 }
 
 // Restore leaves the state to ExtendRestored.
@@ -128,7 +131,30 @@ func (a *Application) ExtendOutbound(c *call.Call, in *outbound.Invitation) {
 	}
 }
 
-// Stop disconnects the audio streams of conferences. It does not wait.
-func (a *Application) Stop() { a.listeners.stop("") }
+// Adopt takes over a checkpoint if it is that of an absentee or of a conference's audio stream.
+func (a *Application) Adopt(cp *call.Checkpoint) bool {
+	var saved Saved
+	switch {
+	case cp.Decode(&saved) != nil:
+		return false
+	case saved.Absentee != nil:
+		a.keepAbsentee(saved.Absentee)
+	case saved.Stream == nil:
+		return false
+	case a.node.Tasks.TryAdd(): // otherwise the next node takes it
+		defer a.node.Tasks.Done()
+		a.node.Tasks.Go("audio stream", a.newFollower(cp.Call.ID, *saved.Stream).adopt)
+	}
+	return true
+}
+
+// Lost drops an absentee or a stream that another node has taken over.
+func (a *Application) Lost(id store.CallID) {
+	a.dropAbsentee(id)
+	a.followers.remove(id, errTaken)
+}
+
+// Stop hands the audio streams of conferences over to other nodes, or ends them. It does not wait.
+func (a *Application) Stop() { a.followers.stop() }
 
 func notNow(why string) error { return fmt.Errorf("%w: %s", control.ErrNotNow, why) }

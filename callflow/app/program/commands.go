@@ -42,6 +42,9 @@ func (a *Application) executorOf(ctx context.Context, k control.Command) func() 
 		}
 		return nil
 	}
+	if k.Verb == control.Reattend {
+		return a.relisten(ctx, k)
+	}
 	if k.Call == "" {
 		return nil
 	}

@@ -82,6 +82,7 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 
 // load takes the state from another node, or from the originator of the call.
 func (ctl *controller) load(state interp.Steering) {
+	ctl.member.Options.Audible = state.Application != "" || state.Parent != "" || state.Program != nil || state.Background != nil || state.Held
 	if ctl.state, ctl.member.Options.Held = state, state.Held; state.Program != nil {
 		ctl.call.Switch(verbs{controller: ctl})
 	}
@@ -131,18 +132,30 @@ func (ctl *controller) start(resumed bool) {
 	if state.Meets && ctl.member.HasJoined() {
 		ctl.seat, ctl.member.Options.Returns = interp.NewSeat(), true
 	}
-	ctl.started = true
+	ctl.started, ctl.member.Options.Audible = true, true
 	ctl.session.Start(ctl.program, *state.Program, resumed)
 	c.Failover.Save()
+}
+
+// startBackground starts the stream of a call without verbs, once.
+func (ctl *controller) startBackground() {
+	if st := ctl.state.Background; st != nil {
+		ctl.state.Background = nil
+		ctl.session.StartBackground(*st)
+	}
 }
 
 func (ctl *controller) snapshot() *interp.Steering {
 	s := ctl.state
 	s.Meets, s.Held = ctl.seat != nil, ctl.member.Options.Held
-	if state, running := ctl.session.State(); running {
+	state, running := ctl.session.State()
+	if running {
 		s.Program = &state
 	} else if ctl.started {
 		s.Program = nil
+	}
+	if background := state.Background(); !running && background != nil {
+		s.Background = background
 	}
 	return &s
 }
@@ -152,7 +165,7 @@ func (ctl *controller) Save() any { return Saved{Steering: ctl.snapshot()} }
 // SaveCompact leaves the verbs out. The next node asks the customer application for them again.
 func (ctl *controller) SaveCompact() any {
 	s := ctl.snapshot()
-	if s.Program != nil {
+	if s.Background = nil; s.Program != nil {
 		s.Program = new(s.Program.Brief())
 	}
 	return Saved{Steering: s}
@@ -185,6 +198,8 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 		ctl.app.recall(ctl.state.Keys, cmp.Or(ctl.state.Known, c.Row.ID))
 		if ctl.session.Held(ctl.member.Options.Held); ctl.state.Program != nil {
 			ctl.start(true)
+		} else {
+			ctl.startBackground()
 		}
 	case member.Joined:
 		if ctl.seat != nil {

@@ -12,5 +12,5 @@
 //	controller.go    the call-control state of one call
 //	line.go          what verbs do to the call; conference.go has those about conferences
 //	queues.go        places in queues; absentee.go keeps them for callers who are called back
-//	listeners.go     audio streams that are participants
+//	listeners.go     audio streams that are participants; follower.go takes them along when a conference moves
 package program

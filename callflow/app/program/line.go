@@ -22,7 +22,7 @@ type line struct{ *controller }
 
 var _ interp.Line = line{}
 
-var errRelayed = notNow("another node mixes it, for this one is an edge")
+var errRelayed = notNow("its node is an edge, which relays the audio of a room")
 
 func (l line) inTurn(f func() error) error { return inTurn(l.call, f) }
 
@@ -32,7 +32,7 @@ func (l line) ifActive(f func()) { _ = l.call.InTurn(func() error { f(); return 
 // ifAudible is inTurn for work on the caller's audio.
 func (l line) ifAudible(f func() error) error {
 	return l.inTurn(func() error {
-		if !l.member.Audible() {
+		if !l.member.MakeAudible() {
 			return errRelayed
 		}
 		return f()

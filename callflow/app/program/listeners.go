@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"strings"
@@ -34,6 +35,9 @@ type listener struct {
 	stop        context.CancelFunc
 	participant store.ParticipantID // empty until it is seated
 }
+
+// errUnseated refuses to report a stream as moved while its first attempt to connect may still fail.
+var errUnseated = notNow("the stream is being connected")
 
 // add returns the participant and false if the URL is connected already.
 func (l *listeners) add(conf store.ConferenceID, address string, stop context.CancelFunc) (store.ParticipantID, bool, error) {
@@ -67,16 +71,12 @@ func (l *listeners) remove(conf store.ConferenceID, address string) {
 	}
 }
 
-// stop disconnects the streams of a conference, or of all if the id is empty.
+// stop disconnects the streams of a conference.
 func (l *listeners) stop(of store.ConferenceID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for conf, streams := range l.byConference {
-		for _, s := range streams {
-			if of == "" || of == conf {
-				s.stop()
-			}
-		}
+	for _, s := range l.byConference[of] {
+		s.stop()
 	}
 }
 
@@ -98,7 +98,32 @@ func (a *Application) listen(ctx context.Context, conf *conference.Conference, k
 		a.listeners.stop(conf.ID())
 		return o, nil
 	}
-	want, is := k.Verbs[0].Does.(*verb.Listen)
+	return a.connect(ctx, conf, SavedStream{Verb: k.Verbs[0], Participant: store.NewParticipantID()})
+}
+
+// relisten returns the work of a Reattend command, or nil if the stream's conference does not continue at this node.
+func (a *Application) relisten(ctx context.Context, k control.Command) func() (control.Outcome, error) {
+	var saved SavedStream
+	if json.Unmarshal(k.Data, &saved) != nil {
+		return nil
+	}
+	for _, conf := range a.config.Host.Conferences() {
+		if conf.Row().RoomID == saved.Room && conf.ID() != saved.Conference && conf.Continues() {
+			return func() (control.Outcome, error) {
+				o, err := a.connect(ctx, conf, saved)
+				if err == nil && o.Participant == "" {
+					err = errUnseated
+				}
+				return o, err
+			}
+		}
+	}
+	return nil
+}
+
+// connect opens a stream and seats it, unless the conference has one with its URL.
+func (a *Application) connect(ctx context.Context, conf *conference.Conference, saved SavedStream) (o control.Outcome, err error) {
+	want, is := saved.Verb.Does.(*verb.Listen)
 	if !is || !strings.HasPrefix(want.URL, "ws") || store.ValidateProgramURL(want.URL) != nil {
 		return o, fmt.Errorf("%w URL: write wss://HOST/PATH", store.ErrInvalid)
 	}
@@ -116,31 +141,22 @@ func (a *Application) listen(ctx context.Context, conf *conference.Conference, k
 		return o, notNow("the conference's node stops")
 	}
 	defer a.node.Tasks.Done()
-	seat, stream, err := a.seatStream(ctx, conf, want)
+	seat, stream, err := a.seatStream(ctx, conf, want, saved)
 	if err != nil {
 		a.listeners.remove(conf.ID(), want.URL)
 		return o, notNow(err.Error())
 	}
 	a.listeners.seated(conf.ID(), want.URL, seat.Participant())
-	stopIfReleased := func() {
-		if len(seat.Released()) > 0 {
-			stop()
-		}
-	}
-	seat.Notify(stopIfReleased)
-	stopIfReleased()
+	saved.Room, saved.Conference = conf.Row().RoomID, conf.ID()
 	a.node.Tasks.Go("audio stream", func() {
-		defer a.listeners.remove(conf.ID(), want.URL)
-		defer seat.Leave(store.CauseProgram)
-		if err := stream.Run(listening); err != nil {
-			a.node.Logger.Info("a conference's audio stream failed", "conference", conf.ID(), "error", err)
-		}
+		f := a.newFollower(store.NewCallID(), saved)
+		f.accompany(listening, seat, stream, func() { a.listeners.remove(conf.ID(), want.URL) })
 	})
 	return control.Outcome{Participant: seat.Participant()}, nil
 }
 
 func (a *Application) seatStream(
-	ctx context.Context, conf *conference.Conference, want *verb.Listen,
+	ctx context.Context, conf *conference.Conference, want *verb.Listen, saved SavedStream,
 ) (*conference.Seat, *audiostream.Stream, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -151,7 +167,7 @@ func (a *Application) seatStream(
 	if err != nil {
 		return nil, nil, err
 	}
-	seat, err := conf.Attend(call.Readable(cmp.Or(want.Name, "program")), stream)
+	seat, err := conf.Attend(saved.Participant, call.Readable(cmp.Or(want.Name, "program")), saved.Standing, stream)
 	if err != nil {
 		cancel()
 		_ = stream.Run(ctx) // closes the connection at once

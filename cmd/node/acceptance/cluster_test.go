@@ -30,7 +30,7 @@ type cluster struct {
 type flags []string
 
 // startCluster sets a cluster up from nothing with the program's commands: sites with
-// the names of their nodes, the first site first. One named "edge" has that role, and those named "inside…" are behind it. Each node is ready.
+// the names of their nodes, the first site first. Those named "edge…" have that role, and "inside…" are behind them. Each node is ready.
 func startCluster(t *testing.T, ctx context.Context, sites ...[]string) *cluster {
 	t.Helper()
 	return startClusterWith(t, ctx, nil, sites...)
@@ -66,7 +66,7 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 			address := loopback.Address(loopback.Ports(t, 4))
 			flags := []string{"--store", dsn, "--cluster-dir", dir, "--cluster", address, "--founders", strings.Join(names, ",")}
 			flags = append(flags, more...)
-			if name == "edge" {
+			if strings.HasPrefix(name, "edge") {
 				flags = append(flags, "--role", "edge")
 			}
 			if strings.HasPrefix(name, "inside") {

@@ -13,7 +13,7 @@ import (
 const forwardMedia = "auto"
 
 // openVoices has this node mix its callers also if their conference is at another one. An edge leaves that to the others,
-// and needs its links only to send early media.
+// but for early media and the calls that applications control.
 func (n *Node) openVoices() error {
 	if n.config.ForwardMedia != forwardMedia {
 		n.logger.Warn("the setting forward-media is obsolete: each node mixes its own callers; remove it from the configuration")

@@ -226,8 +226,8 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if n.cluster != nil {
 		hosting.Aside = n.cluster.TalksAside
 	}
-	if n.voices != nil && n.config.Role != "edge" {
-		hosting.Voices, hosting.Tell = n.voices, n.cluster.Foci().Tell
+	if n.voices != nil {
+		hosting.Voices, hosting.Tell, hosting.Relays = n.voices, n.cluster.Foci().Tell, n.config.Role == "edge"
 	}
 	n.host = conference.NewHost(hosting)
 	n.parsers = isolate.NewWorkers(n.logger.Named("isolate"))

@@ -1,0 +1,86 @@
+package program
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
+)
+
+// Consumed is a running dial or conference, whose hooks the next node continues.
+type Consumed struct {
+	Verb    verb.Verb
+	Callee  *control.Call `json:",omitempty"` // of a dial, once it has answered
+	Opened  bool          `json:",omitempty"` // the conference's recording and stream have been requested
+	Coaches bool          `json:",omitempty"` // speakOnlyTo has found its member
+}
+
+// consumed returns nil for a verb that needs only its action hook after a failover.
+func consumed(v verb.Verb) *Consumed {
+	switch v.Does.(type) {
+	case *verb.Dial, *verb.Conference:
+		return &Consumed{Verb: v}
+	}
+	return nil
+}
+
+// progress updates a copy of State.Consumed, because checkpoints share the pointer.
+func (st *State) progress(update func(*Consumed)) {
+	if st.Consumed != nil {
+		st.Consumed = new(*st.Consumed)
+		update(st.Consumed)
+	}
+}
+
+// consumedVerb returns the zero value if no dial or conference runs.
+func (st State) consumedVerb() Consumed {
+	if st.Consumed == nil {
+		return Consumed{}
+	}
+	return *st.Consumed
+}
+
+// Background returns the part of the state that runs beside the verbs, or nil if nothing does. A call without verbs may have it too.
+func (st State) Background() *State {
+	if st.Stream == nil {
+		return nil
+	}
+	return &State{Stream: st.Stream, Paused: st.Paused}
+}
+
+// StartBackground starts what State.Background has returned at another node. It does not block.
+func (s *Session) StartBackground(st State) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.state.Stream, s.state.Paused = st.Stream, st.Paused
+	s.spawn(func() { s.resumeBackground(st) })
+}
+
+func (s *Session) resumeBackground(st State) {
+	if st.Stream != nil {
+		s.client.reportIfFailed(s.streams.setBackground(st.Stream))
+	}
+}
+
+// resume finishes the verb that the previous node had consumed.
+func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
+	s.resumeBackground(st)
+	if seat := s.line.Seat(); seat != nil {
+		if st.Place != nil {
+			s.client.reportIfFailed(s.line.Stand(st.Place, ""))
+		}
+		running := st.consumedVerb()
+		if v, is := running.Verb.Does.(*verb.Conference); is {
+			s.conferences.resume(ctx, v, seat)
+		} else if v, is := running.Verb.Does.(*verb.Dial); is && running.Callee != nil {
+			s.dialer.bridged(ctx, v, seat, *running.Callee, st.Until, true)
+		} else {
+			s.conferences.remain(ctx, seat, st.Until)
+		}
+	}
+	if st.Due == nil {
+		return nil, nil
+	}
+	s.queues.stand(nil, "")
+	return s.client.actionHook(ctx, st.Due.Hook, st.Due.Data)
+}
