@@ -116,6 +116,10 @@ const (
 	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
 	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
 	Reattend Verb = "reattend" // Data: a stream of a conference that has moved, for the conference that continues it
+	Dub      Verb = "dub"      // Verbs: one dub
+	Referred Verb = "referred" // Data: the callee of this call's dial has sent a REFER; the outcome's Data is the status to report
+	AskHold  Verb = "ask-hold" // Data: that callee asks the onHoldHook; the outcome has Data
+	Adopt    Verb = "adopt"    // Data: the state with which that callee leaves the dial, and runs verbs of its own
 )
 
 // Command is what a program or the API wants of a call. It names what is to be, and not a change.

@@ -96,8 +96,9 @@ type Leg struct {
 	early   earlyMedia
 
 	// Owned by the goroutine that handles what happens.
-	audio    audio
-	presence presence
+	audio        audio
+	presence     presence
+	referDecided <-chan struct{} // see DelayAccept
 }
 
 // dialogs holds a leg's current SIP dialog. A leg has several in turn if it is dialled again, or its browser reconnects.

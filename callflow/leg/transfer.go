@@ -38,20 +38,32 @@ func (h handler) Refer(to signaling.Contact) int {
 	if !can {
 		return 403
 	}
+	timeout := h.config.Clock.NewTimer(referTimeout)
+	defer timeout.Stop()
+	await := func(done <-chan struct{}) bool {
+		select {
+		case <-done:
+			return true
+		case <-h.Closed():
+		case <-timeout.Chan():
+		}
+		return false
+	}
 	handled := make(chan struct{})
+	var decided <-chan struct{}
 	h.Do(func() {
 		defer close(handled)
 		app.Transfer(to)
+		decided, h.referDecided = h.referDecided, nil
 	})
-	timeout := h.config.Clock.NewTimer(referTimeout)
-	defer timeout.Stop()
-	select {
-	case <-handled:
-	case <-h.Closed():
-	case <-timeout.Chan():
+	if await(handled) && decided != nil {
+		await(decided)
 	}
 	return 202
 }
+
+// DelayAccept delays the 202 of a leg until decided is closed, within referTimeout. Call it during Transferable.Transfer.
+func DelayAccept(l *Leg, decided <-chan struct{}) { l.referDecided = decided }
 
 // Notify reports a status to the sender of a REFER, and waits for the response. Any goroutine may call it.
 func (l *Leg) Notify(to signaling.Contact, status int) {

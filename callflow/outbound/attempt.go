@@ -197,7 +197,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		a.ringByEdge(ctx, edge)
 		return false
 	}
-	routes := a.target.Routes
+	routes := a.chosenRoutes()
 	if config.Carriers.AllRest(routes) && (a.reroute() || c.Charge.Stay == nil) {
 		return false
 	}

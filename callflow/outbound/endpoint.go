@@ -22,7 +22,9 @@ func (a *attempt) ringHost(ctx context.Context) bool {
 	defer stop()
 	visited := routing.Redirected(a.target.URI, a.in.Room.Forward.Trusted)
 	for uri := a.target.URI; uri != ""; {
-		err := a.offerProfiles(ctx, a.request(uri), hostProfiles(a.target.URI, uri))
+		r := a.request(uri)
+		r.Credentials = a.credentialsFor(uri)
+		err := a.offerProfiles(ctx, r, hostProfiles(a.target.URI, uri))
 		if err == nil {
 			c.Step("contact", string(trunk.Answered), uri)
 			a.endpointAnswered(ctx)

@@ -65,6 +65,12 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 		return o, s.queues.claim(k)
 	case control.Ask:
 		return s.askFor(ctx, k)
+	case control.Dub:
+		return o, s.dubs.command(k.Verbs)
+	case control.Referred, control.AskHold:
+		return s.bridgeHooks.serveCallee(ctx, k)
+	case control.Adopt:
+		return o, s.bridgeHooks.adopt(k.Data)
 	default:
 		return o, fmt.Errorf("%w command %.40q: this node's release does not support it", store.ErrInvalid, k.Verb)
 	}

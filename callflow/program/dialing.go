@@ -100,6 +100,7 @@ func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room store.Room, seat 
 	defer stop()
 	var answered atomic.Bool
 	ring := Ring{Room: room, Shown: v.CallerID, Over: ctx.Done(), AnsweredElsewhere: answered.Load, Parallel: len(v.Targets) > 1}
+	ring.Name, ring.Hooks, ring.Background = v.CallerName, hooksOf(v), dl.calleeTracks(v)
 	if v.Music != "" {
 		dl.background(func() { dl.dialMusic(ctx, v.Music) })
 	}
@@ -200,8 +201,9 @@ func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with diale
 // bridged is the part of talk that goes on after a failover.
 func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other control.Call, until time.Time, resumed bool) {
 	defer func() {
-		other.Status = control.Ended
-		dl.client.notifyStatus(other)
+		if other.Status = control.Ended; !dl.current().consumedVerb().Adopted {
+			dl.client.notifyStatus(other)
+		}
 	}()
 	if want := v.Wanted(); want != nil {
 		if !resumed { // otherwise it is State.Stream, unless it has ended

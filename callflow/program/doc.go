@@ -20,6 +20,9 @@
 //
 //	ivr.go, dtmf.go  say, play, gather, dtmf, and the treatment of waiting callers
 //	dialing.go       dial, sip:refer
+//	bridgehooks.go   referHook and onHoldHook
+//	sip.go           alert, sip:request
+//	dubs.go          dub
 //	conference.go    conference
 //	queueing.go      enqueue, dequeue
 //	streams.go       listen

@@ -9,8 +9,9 @@ import (
 
 // Consumed is a running dial or conference, whose hooks the next node continues.
 type Consumed struct {
-	Verb    verb.Verb
+	Verb    verb.Verb     `json:",omitzero"`
 	Callee  *control.Call `json:",omitempty"` // of a dial, once it has answered
+	Adopted bool          `json:",omitempty"` // the callee has verbs of its own, and reports its own end
 	Opened  bool          `json:",omitempty"` // the conference's recording and stream have been requested
 	Coaches bool          `json:",omitempty"` // speakOnlyTo has found its member
 }
@@ -42,21 +43,22 @@ func (st State) consumedVerb() Consumed {
 
 // Background returns the part of the state that runs beside the verbs, or nil if nothing does. A call without verbs may have it too.
 func (st State) Background() *State {
-	if st.Stream == nil {
+	if st.Stream == nil && len(st.Tracks) == 0 && st.Voice.Language == "" && st.Voice.Name == nil {
 		return nil
 	}
-	return &State{Stream: st.Stream, Paused: st.Paused}
+	return &State{Stream: st.Stream, Paused: st.Paused, Tracks: st.Tracks, Voice: st.Voice}
 }
 
-// StartBackground starts what State.Background has returned at another node. It does not block.
+// StartBackground starts what State.Background has returned at another node, or the tracks of a dialled call. It does not block.
 func (s *Session) StartBackground(st State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.state.Stream, s.state.Paused = st.Stream, st.Paused
-	s.spawn(func() { s.resumeBackground(st) })
+	s.state.Stream, s.state.Paused, s.state.Voice = st.Stream, st.Paused, st.Voice
+	s.dubs.restore(st.Tracks)
+	s.spawn(func() { s.resumeStream(st) })
 }
 
-func (s *Session) resumeBackground(st State) {
+func (s *Session) resumeStream(st State) {
 	if st.Stream != nil {
 		s.client.reportIfFailed(s.streams.setBackground(st.Stream))
 	}
@@ -64,7 +66,7 @@ func (s *Session) resumeBackground(st State) {
 
 // resume finishes the verb that the previous node had consumed.
 func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
-	s.resumeBackground(st)
+	s.resumeStream(st)
 	if seat := s.line.Seat(); seat != nil {
 		if st.Place != nil {
 			s.client.reportIfFailed(s.line.Stand(st.Place, ""))

@@ -165,3 +165,30 @@ func TestFailover(t *testing.T) {
 		},
 	})
 }
+
+func TestPausedStreamStaysPausedAfterFailover(t *testing.T) {
+	run(t, map[string]scenario{"listen": {
+		verbs: `[{"verb": "listen", "url": "/audio", "maxLength": 3}]`,
+		during: func(t *testing.T, n *testNode, call *fakeLine) {
+			n.at(1)
+			if _, err := call.session.Do(t.Context(), control.Command{Verb: control.Pause, On: true}); err != nil {
+				t.Fatal(err)
+			}
+			<-n.app.sockets
+			call = n.failover(t, call)
+			socket := <-n.app.sockets
+			socket.expect(t, `*"callSid":"call"*`)
+			n.at(2)
+			call.wire.Push([]int16{1}, []int16{1})
+			n.at(5)
+			socket.expect(t, "closed 1000")
+		},
+		want: `
+			0s answer
+			0s stream on
+			1s failover
+			1s stream on
+			4s stream off
+			4s end program`,
+	}})
+}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -293,5 +294,41 @@ func (l *fakeLine) speak(length time.Duration) {
 	defer l.mu.Unlock()
 	for range length / (20 * time.Millisecond) {
 		l.wire.Push(make([]int16, 160), make([]int16, 160))
+	}
+}
+
+func (l *fakeLine) Alert(info string) error { return l.do("Alert", "alert "+info, nil) }
+
+// Send gets the status 200 after a second.
+func (l *fakeLine) Send(ctx context.Context, r *verb.Request) (int, error) {
+	if err := l.do("Send", "send "+r.Method, nil); err != nil {
+		return 0, err
+	}
+	select {
+	case <-time.After(time.Second):
+		return 200, nil
+	case <-ctx.Done():
+		return 0, ctx.Err()
+	}
+}
+
+func (l *fakeLine) Adopt(st State) error { return l.do("Adopt", "adopt "+st.Verbs[0].Name, nil) }
+
+func (l *fakeLine) MuteMusic(on bool) { _ = l.do("", "music "+onOff(!on), nil) }
+
+// Overlay takes a second, unless it loops.
+func (l *fakeLine) Overlay(ctx context.Context, _ mixer.Sound, loop bool, gain verb.Decibels) error {
+	if err := l.do("Overlay", fmt.Sprint("overlay at ", gain), nil); err != nil {
+		return err
+	}
+	var over <-chan time.Time
+	if !loop {
+		over = time.After(time.Second)
+	}
+	select {
+	case <-over:
+		return nil
+	case <-ctx.Done():
+		return l.do("", fmt.Sprint("stop overlay at ", gain), nil)
 	}
 }

@@ -31,17 +31,23 @@ func (iv *ivr) answerUnless(early bool) error {
 	return iv.line.Answer()
 }
 
-func (iv *ivr) say(ctx context.Context, v *verb.Say) error {
+// speech synthesizes a text, which counts against the customer's quota until the list is closed.
+func (iv *ivr) speech(ctx context.Context, list *sounds.Playlist, v *verb.Say) (prompt.Recording, error) {
 	voice := iv.current().Voice
 	name, _ := v.Voice.Name.(string)
 	usual, _ := voice.Name.(string)
 	sound, err := iv.config.Sounds.Say(ctx, iv.line.Call().Customer, v.Text[rand.N(len(v.Text))],
 		cmp.Or(v.Voice.Language, voice.Language, iv.line.Language()), cmp.Or(name, usual))
-	list := iv.playlist()
-	defer list.Close()
 	if err == nil {
 		err = list.Add(sound)
 	}
+	return sound, err
+}
+
+func (iv *ivr) say(ctx context.Context, v *verb.Say) error {
+	list := iv.playlist()
+	defer list.Close()
+	sound, err := iv.speech(ctx, list, v)
 	if err != nil {
 		return verbError{fmt.Errorf("say: %w", err)}
 	}

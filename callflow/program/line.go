@@ -30,9 +30,18 @@ type Line interface {
 	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, over must be
 	// called once, with the final status of that call; 0: the telephone has told none.
 	Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error)
+	// Alert sends a 180 with Alert-Info, and Send a request in the call's dialog. They may return any error.
+	Alert(info string) error
+	Send(ctx context.Context, r *verb.Request) (status int, err error)
+	// Adopt takes a dialled call out of its bridge, and starts its session with a state.
+	Adopt(st State) error
 
 	// Play returns when the caller has heard a sound. If ctx is done before, the sound stops.
 	Play(ctx context.Context, sound mixer.Sound) error
+	// Overlay is Play for a sound on top of all others. Hush does not end it.
+	Overlay(ctx context.Context, sound mixer.Sound, loop bool, gain verb.Decibels) error
+	// MuteMusic keeps the node's music on hold from the caller.
+	MuteMusic(on bool)
 	// Hush ends what the caller is being played.
 	Hush()
 	Prompt(id prompt.ID) mixer.Sound
@@ -110,13 +119,16 @@ func NewSeat() *Seat {
 
 // Ring asks to call somebody.
 type Ring struct {
-	Room    store.Room
-	To      verb.Target
-	Shown   string   // the number that is to be shown, if the account may
-	Trusted []string // SIP hosts that may be called
-	Confirm *State   // what the called person goes through first; nil: nothing
-	Over    <-chan struct{}
-	Headers []store.Header // for the INVITE
+	Room       store.Room
+	To         verb.Target
+	Shown      string   // the number that is to be shown, if the account may
+	Trusted    []string // SIP hosts that may be called
+	Confirm    *State   // what the called person goes through first; nil: nothing
+	Name       string   // the display name to show
+	Hooks      DialHooks
+	Background *State // what runs in the call once it is bridged; nil: nothing
+	Over       <-chan struct{}
+	Headers    []store.Header // for the INVITE
 	// Parallel is set if the verb has other targets too.
 	Parallel bool
 	// AnsweredElsewhere reports, once Over is closed, whether another target has answered.

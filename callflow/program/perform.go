@@ -148,6 +148,12 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		return s.voiceMail.record(ctx, does)
 	case *verb.Redirect:
 		return s.redirect(ctx, does.ActionHook, does.StatusHook)
+	case *verb.Alert:
+		s.alert(does)
+	case *verb.Request:
+		return s.sipRequest(ctx, does)
+	case *verb.Dub:
+		return nil, s.dubs.dub(*does)
 	case *verb.Config:
 		return nil, s.configure(does)
 	case *verb.Tag:
@@ -214,6 +220,9 @@ func (s *Session) configure(c *verb.Config) error {
 	s.change(func(st *State) {
 		if c.Voice != nil {
 			st.Voice = *c.Voice
+		}
+		if c.Refer != nil {
+			st.Refer = *c.Refer
 		}
 		if c.Notify != nil {
 			st.Notify = *c.Notify

@@ -56,6 +56,8 @@ type State struct {
 	Until    time.Time       `json:",omitzero"`  // when the call leaves its conference
 	Place    *control.Place  `json:",omitempty"`
 	Stream   *verb.Listen    `json:",omitempty"` // that runs beside the verbs
+	Tracks   []verb.Dub      `json:",omitempty"` // the sounds that loop; only Session.State fills it in
+	Refer    verb.Hook       `json:",omitzero"`  // the referHook of config
 	Tag      json.RawMessage `json:",omitempty"`
 	Voice    verb.Voice      `json:",omitzero"`
 	Notify   bool            `json:",omitempty"` // the application is notified of each verb
@@ -69,7 +71,7 @@ type Due struct {
 
 // Brief returns the state without its large fields. A node that resumes from it requests the application's first verbs again.
 func (st State) Brief() State {
-	st.Begun, st.Verbs, st.Stream, st.Consumed = false, nil, nil, nil
+	st.Begun, st.Verbs, st.Stream, st.Consumed, st.Tracks = false, nil, nil, nil, nil
 	return st
 }
 
@@ -86,6 +88,8 @@ type Session struct {
 	dialer      *dialer
 	queues      *queues
 	voiceMail   *voiceMail
+	dubs        *dubs
+	bridgeHooks *bridgeHooks
 
 	// Guarded by core.mu.
 	whisper context.CancelFunc // stops the latest whisper
@@ -108,6 +112,8 @@ func New(config *Config, line Line) *Session {
 	s.dialer = &dialer{core: c, client: s.client, flow: s.flow, ivr: s.ivr, streams: s.streams, conferences: s.conferences}
 	s.queues = &queues{core: c, client: s.client, flow: s.flow, ivr: s.ivr, conferences: s.conferences, redirected: s.redirected}
 	s.voiceMail = &voiceMail{core: c, client: s.client, flow: s.flow, ivr: s.ivr, streams: s.streams, conferences: s.conferences}
+	s.dubs = &dubs{core: c, client: s.client, ivr: s.ivr, tracks: map[string]*track{}}
+	s.bridgeHooks = &bridgeHooks{core: c, client: s.client, perform: s.perform, redirected: s.redirected}
 	return s
 }
 
@@ -115,6 +121,7 @@ func New(config *Config, line Line) *Session {
 func (s *Session) Start(app store.Program, st State, resumed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.dubs.restore(st.Tracks)
 	s.app, s.state = app, st
 	if s.state.StatusHook.URL == "" {
 		s.state.StatusHook.URL = app.StatusURL
@@ -127,7 +134,9 @@ func (s *Session) Start(app store.Program, st State, resumed bool) {
 func (s *Session) State() (st State, steers bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.state, s.flow.runs
+	st = s.state
+	st.Tracks = s.dubs.looping()
+	return st, s.flow.runs
 }
 
 // End stops the session, because its call has ended or continues at another node. It does not block. The returned function notifies

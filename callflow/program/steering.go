@@ -1,9 +1,11 @@
 package program
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -29,4 +31,20 @@ type Steering struct {
 	// as part of identity.Presentation.
 	Name    string         `json:"-"`
 	Headers []store.Header `json:"-"`
+
+	// The following fields are for a call that an application makes.
+
+	Hooks DialHooks `json:",omitzero"`
+	Trunk string    `json:",omitempty"` // the carrier to use
+	Auth  verb.Auth `json:",omitzero"`  // for a SIP host's challenge; after the answer the dialog has them
+}
+
+// Choose takes the carrier or the credentials of a target.
+func (s *Steering) Choose(to verb.Target) {
+	switch to.Type {
+	case "phone":
+		s.Trunk = fmt.Sprintf("%.100s", to.Trunk)
+	case "sip":
+		s.Auth = to.Auth
+	}
 }

@@ -39,6 +39,7 @@ var readers = map[string]func(json.RawMessage) (control.Command, error){
 	"tag": func(text json.RawMessage) (control.Command, error) {
 		return control.Command{Verb: control.Tag, Data: text}, nil
 	},
+	"dub": reads(dubCommand),
 	"conferenceParticipantAction": reads(func(a struct{ Action, Tag string }) (control.Command, error) {
 		k, known := map[string]control.Command{
 			"tag": {Verb: control.Member, Text: a.Tag}, "untag": {Verb: control.Member},
@@ -104,6 +105,7 @@ var properties = map[string]string{
 	"whisper":                 "whisper",
 	"record":                  "record",
 	"dtmf":                    "dtmf",
+	"dub":                     "dub",
 	"tag":                     "tag",
 }
 

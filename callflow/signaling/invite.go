@@ -161,14 +161,14 @@ func (in *Invite) Headers() (all []Header) {
 }
 
 // Ringing sends 180, but to a caller who takes only reliable ones: it can do without.
-func (in *Invite) Ringing() error {
+func (in *Invite) Ringing(extra ...Header) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.closed != nil || in.tx.hasToken("require", "100rel") {
 		return in.closed
 	}
 	contact := Header{"Contact", in.contact(in.way.flow)}
-	return in.way.respond(in.endpoint.response(in.way.message, 180, "", in.localTag, contact, allowHeader))
+	return in.way.respond(in.endpoint.response(in.way.message, 180, "", in.localTag, append([]Header{contact, allowHeader}, extra...)...))
 }
 
 // Rejection is a final response other than 2xx.

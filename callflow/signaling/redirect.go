@@ -20,6 +20,8 @@ type Contact struct {
 	Replaces *Replaced
 	// Leaves: it is no call that is wanted, but the end of one (Refer-To with method=BYE).
 	Leaves bool
+	// Refer is set if the contact comes from a REFER.
+	Refer *ReferDetails
 
 	asked   *Dialog // of the subscription that a REFER has created; nil if there is none
 	eventID string  // the CSeq of that REFER (RFC 3515 section 2.4.6)

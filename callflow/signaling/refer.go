@@ -62,6 +62,7 @@ func (uas *dialogServer) refer(t *serverTx) (status int, extra []Header) {
 		return 403, nil
 	}
 	contact := Contact{URI: to.spec, User: uriUser(&to.uri), Host: destination(&to.uri), Replaces: replaces, Leaves: leaves}
+	contact.Refer = referDetails(t)
 	extra = []Header{{"Contact", d.State().LocalContact}}
 	if subscribes(t) {
 		contact.asked, contact.eventID = d, strconv.FormatUint(uint64(t.cseq), 10)

@@ -23,5 +23,6 @@
 //	upgrade.go        transfers while nodes of the previous release run
 //	subscription.go   NOTIFYs
 //	moderator.go      a moderator's REFER
+//	offered.go        a REFER that a customer application handles
 //	referral.go       a REFER that we send
 package transfer

@@ -64,6 +64,9 @@ func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory, no
 // Refer handles a received REFER, on the call's turn.
 func (s *Service) Refer(c *call.Call, to signaling.Contact) {
 	sub := subscribe(c, to)
+	if offer(c, sub) {
+		return
+	}
 	if member.Of(c).Policy().Refer == conference.ReferTransfers {
 		s.transferorOf(c).refer(sub)
 	} else {

@@ -4,6 +4,7 @@
 //	verb.go    parses a list of verbs
 //	verbs.go   each verb, with its supported properties
 //	headers.go custom SIP headers
+//	sip.go     alert and sip:request; dub.go has dub
 //	values.go  property types that have several JSON forms
 //	ignored.go finds the properties that have no effect
 //

@@ -25,11 +25,7 @@ type partial interface {
 
 // ignored returns the paths of a verb's properties that have no effect, such as "target.proxy", and then such values.
 func ignored(text []byte, does Action) []string {
-	var given any
-	_ = json.Unmarshal(text, &given) // it has been parsed before
-	found := map[string]bool{}
-	findIgnored(given, reflect.ValueOf(does), "", nil, found)
-	list := slices.Sorted(maps.Keys(found))
+	list := IgnoredIn(text, does)
 	switch does := does.(type) {
 	case *Gather:
 		if slices.Contains(does.Input, "speech") {
@@ -49,6 +45,15 @@ func ignored(text []byte, does Action) []string {
 		return append(list[:maxIgnored:maxIgnored], "and more")
 	}
 	return list
+}
+
+// IgnoredIn returns the sorted paths of the properties that have no effect in the value that JSON was decoded into.
+func IgnoredIn(text []byte, decoded any) []string {
+	var given any
+	_ = json.Unmarshal(text, &given) // it has been parsed before
+	found := map[string]bool{}
+	findIgnored(given, reflect.ValueOf(decoded), "", nil, found)
+	return slices.Sorted(maps.Keys(found))
 }
 
 // findIgnored compares JSON with the value that it was decoded into. unused are paths below prefix.
@@ -128,5 +133,7 @@ func (c Conference) unused() []string {
 }
 
 func (t Target) unused() []string {
-	return map[string][]string{"phone": {"name", "sipUri"}, "user": {"number", "sipUri"}, "sip": {"number", "name"}}[t.Type]
+	return map[string][]string{
+		"phone": {"name", "sipUri", "auth"}, "user": {"number", "sipUri", "auth", "trunk"}, "sip": {"number", "name", "trunk"},
+	}[t.Type]
 }

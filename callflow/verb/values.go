@@ -101,7 +101,7 @@ func (h *Hook) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-const maxURL = 2000
+const maxURL, maxCredentials = 2000, 256
 
 // Target is who is called.
 type Target struct {
@@ -110,6 +110,8 @@ type Target struct {
 	Name        string `json:"name,omitempty"`
 	SIPURI      string `json:"sipUri,omitempty"`
 	ConfirmHook Hook   `json:"confirmHook,omitzero"`
+	Auth        Auth   `json:"auth,omitzero"`   // for the digest challenge of a sip target
+	Trunk       string `json:"trunk,omitempty"` // the carrier for a phone target
 }
 
 // Check says what it lacks.
@@ -120,6 +122,8 @@ func (t Target) Check() error {
 		return fmt.Errorf("unknown target type %.20q; use phone, user or sip", t.Type)
 	case t.String() == "":
 		return fmt.Errorf("a target of the type %s needs a %s", t.Type, needs)
+	case len(t.Auth.Username+t.Auth.Password) > maxCredentials || strings.ContainsFunc(t.Auth.Username, unicode.IsControl):
+		return fmt.Errorf("auth needs a username in one line, and %d bytes at most", maxCredentials)
 	}
 	return nil
 }

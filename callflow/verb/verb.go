@@ -36,6 +36,9 @@ type Action interface {
 // MarshalJSON gives the verb as the program has written it.
 func (v Verb) MarshalJSON() ([]byte, error) { return v.raw, nil }
 
+// IsZero reports whether it has no JSON, because it was not parsed.
+func (v Verb) IsZero() bool { return v.raw == nil }
+
 // UnmarshalJSON reads one verb, and checks it.
 func (v *Verb) UnmarshalJSON(text []byte) error {
 	var properties map[string]json.RawMessage
@@ -123,6 +126,11 @@ func Of(name string, properties map[string]any) (v Verb, err error) {
 		return v, fmt.Errorf("%s: %w", name, err)
 	}
 	return v, v.UnmarshalJSON(text)
+}
+
+// NeedsCallControl reports whether a list has a verb that nodes below gossip level 10 cannot parse.
+func NeedsCallControl(verbs []Verb) bool {
+	return slices.ContainsFunc(verbs, func(v Verb) bool { return v.Name == "alert" || v.Name == "sip:request" || v.Name == "dub" })
 }
 
 // Only says which verb of a list is none of some, for a place where only those can be.

@@ -19,7 +19,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		`<html>`:                                                             "not a JSON array",
 		`[{"verb":"answer"},"hangup"]`:                                       "verb 2: it is not an object",
 		`[{"say":"Hello"}]`:                                                  "it has no name",
-		`[{"verb":"sing"}]`:                                                  `unknown verb "sing"; the verbs are answer,`,
+		`[{"verb":"sing"}]`:                                                  `unknown verb "sing"; the verbs are alert, answer,`,
 		`[{"verb":"say"}]`:                                                   "say: it needs a text",
 		`[{"verb":"say","text":7}]`:                                          "neither a string nor",
 		`[{"verb":"pause","length":-1}]`:                                     "not a duration",

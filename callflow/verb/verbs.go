@@ -18,6 +18,7 @@ var known = map[string]func() Action{
 	"listen": blank[Listen], "stream": blank[Listen], "redirect": blank[Redirect], "hangup": blank[Hangup],
 	"sip:decline": blank[Decline], "sip:refer": blank[Refer],
 	"config": blank[Config], "tag": blank[Tag], "callback": blank[Callback], "voicemail": blank[VoiceMail],
+	"alert": blank[Alert], "sip:request": blank[Request], "dub": blank[Dub],
 }
 
 func blank[T any, P interface {
@@ -161,6 +162,10 @@ type Dial struct {
 	TimeLimit      Seconds  `json:"timeLimit"`
 	Capture        Texts    `json:"dtmfCapture"`
 	DTMFHook       Hook     `json:"dtmfHook"`
+	CallerName     string   `json:"callerName"`
+	ReferHook      Hook     `json:"referHook"`
+	OnHoldHook     Hook     `json:"onHoldHook"`
+	Dubs           []Dub    `json:"dub"` // for the callee
 	Custom
 	Streams
 }
@@ -183,7 +188,7 @@ func (d *Dial) check() error {
 		}
 	}
 	return errors.Join(needs(fmt.Sprintf("1 to %d in target", maxTargets), len(d.Targets) > 0 && len(d.Targets) <= maxTargets),
-		within("stream", d.Wanted()))
+		checkDubs(d.Dubs), within("stream", d.Wanted()))
 }
 
 // Conference brings the caller into one that has a name among those of the account.
@@ -341,6 +346,7 @@ type Config struct {
 	Voice  *Voice  `json:"synthesizer"`
 	Notify *bool   `json:"notifyEvents"`
 	Record *Record `json:"record"`
+	Refer  *Hook   `json:"referHook"`
 	Streams
 }
 

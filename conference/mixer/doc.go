@@ -27,7 +27,8 @@
 // A [Port] is one caller's audio. It is in one mixer at a time: a private one during the IVR, then that of the conference. Its
 // [Mode] determines what it hears, and whether it is heard. A new port neither speaks nor hears until the conference sets the mode,
 // so no audio leaks while a caller moves. A port whose processing panics is removed, and the tick continues for the others
-// (expel.go). A [Wire] streams a port's audio to a customer application and back (wire.go). A [Feed] replaces the
+// (expel.go). A [Wire] streams a port's audio to a customer application and back (wire.go). Overlays are
+// background sounds for one port (overlay.go). A [Feed] replaces the
 // music with live audio (feed.go).
 //
 // # Locks and memory

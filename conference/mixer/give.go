@@ -40,7 +40,7 @@ func (m *Mixer) giveAll(by *session.Traffic) {
 // shared is what the port hears, its own voice and sounds apart.
 func (m *Mixer) shared(p *Port) *frame {
 	switch {
-	case p.mode.Music && (!p.mode.Hears || !m.announcing):
+	case p.mode.Music && !p.noMusic && (!p.mode.Hears || !m.announcing):
 		return &m.tune
 	case p.mode.Hears && !p.mode.Private:
 		return &m.full
@@ -69,7 +69,7 @@ func (m *Mixer) alone(p *Port) bool {
 
 // differs says whether a port hears something that nobody else does.
 func (m *Mixer) differs(p *Port) bool {
-	if p.player.playing() || m.isTold(p) || p.wire != nil {
+	if p.player.playing() || m.isTold(p) || p.wire != nil || len(p.overlays) > 0 {
 		return true
 	}
 	switch m.shared(p) {
@@ -91,7 +91,7 @@ func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
 	out := m.narrow[:p.rate/50]
 	from := m.shared(p)
 	still := p.wire == nil && !m.isTold(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
-	if still && m.calm && from == &m.full && p.input.mixed && p.rate == m.rate.now {
+	if still && len(p.overlays) == 0 && m.calm && from == &m.full && p.input.mixed && p.rate == m.rate.now {
 		// What most speakers hear needs no more than this.
 		vector.Subtract(out, m.full.wide(), p.input.own)
 	} else {
@@ -133,6 +133,7 @@ func (m *Mixer) compose(p *Port, from *frame, pcm []int16) {
 			out[i] += int32(v)
 		}
 	}
+	p.addOverlays(out)
 	p.output.limit.limit(out, p.rate).write(pcm, out)
 }
 

@@ -56,14 +56,16 @@ type Port struct {
 	media *session.Session
 	far   *link.Voice // of a caller whom another node mixes; nil: this one does
 
-	mu      sync.Mutex
-	mode    Mode
-	player  player
-	hear    int // gains that the caller chose
-	speak   int
-	capture capture
-	speaker *link.Speaker // nil: no other node is to hear it
-	wire    *wiring       // nil: no program is
+	mu       sync.Mutex
+	mode     Mode
+	player   player
+	hear     int // gains that the caller chose
+	speak    int
+	capture  capture
+	speaker  *link.Speaker // nil: no other node is to hear it
+	wire     *wiring       // nil: no program is
+	overlays []overlay
+	noMusic  bool
 
 	// Owned by the tick: the mixer's lock guards them.
 	quiet  bool // the far voice has ended

@@ -12,6 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/member"
 	interp "github.com/conclave-voice/conclave/callflow/program"
+	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -47,6 +49,8 @@ type controller struct {
 	errors      atomic.Int64 // counted by any goroutine
 	earlyDigits int
 	playing     map[int]chan struct{} // by tag; closed when the sound is over
+	overlays    map[int]chan struct{} // likewise
+	referred    *transfer.Offered     // the latest REFER that a referHook has got
 
 	seat      *interp.Seat // of the verb that waits for the conference to end
 	opened    *store.Room  // the conference that its two-party call is about to become
@@ -73,7 +77,7 @@ func (v verbs) Start() {
 func (a *Application) controllerOf(c *call.Call) *controller {
 	ctl, found := call.Find[*controller](c)
 	if !found {
-		ctl = &controller{app: a, call: c, member: member.Of(c), playing: map[int]chan struct{}{}}
+		ctl = &controller{app: a, call: c, member: member.Of(c), playing: map[int]chan struct{}{}, overlays: map[int]chan struct{}{}}
 		ctl.session = interp.New(&a.config.Sessions, line{ctl})
 		c.Attach(ctl)
 	}
@@ -137,7 +141,7 @@ func (ctl *controller) start(resumed bool) {
 	c.Failover.Save()
 }
 
-// startBackground starts the stream of a call without verbs, once.
+// startBackground starts the stream and the tracks of a call without verbs, once.
 func (ctl *controller) startBackground() {
 	if st := ctl.state.Background; st != nil {
 		ctl.state.Background = nil
@@ -149,7 +153,10 @@ func (ctl *controller) snapshot() *interp.Steering {
 	s := ctl.state
 	s.Meets, s.Held = ctl.seat != nil, ctl.member.Options.Held
 	state, running := ctl.session.State()
-	if running {
+	if verb.NeedsCallControl(state.Verbs) && !ctl.call.Node.HasCallControl() { // an older node could not restore the call
+		state = state.Brief()
+	}
+	if s.Auth = (verb.Auth{}); running {
 		s.Program = &state
 	} else if ctl.started {
 		s.Program = nil
@@ -206,11 +213,19 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 			closeIf(true, ctl.seat.In)
 		}
 	case member.Changed:
-		ctl.changed(e.State)
+		if ctl.changed(e.State); e.State.Connected {
+			ctl.startBackground()
+		}
+		ctl.session.PeerHolds(e.State.PeerHolds, ctl.state.Hooks)
+	case *transfer.Offered:
+		return ctl.refer(e)
+	case call.Releasing:
+		ctl.finishRefer()
 	case member.Detached:
 		ctl.hush()
 	case member.Reset:
-		ctl.opened, ctl.recording = nil, false
+		ctl.opened, ctl.recording, ctl.state.Hooks = nil, false, interp.DialHooks{}
+		ctl.session.PeerHolds(false, ctl.state.Hooks)
 	case member.Left:
 		ctl.left(e.Cause)
 	case call.Closing:
@@ -261,9 +276,11 @@ func isFree(nth int, after time.Duration) bool {
 }
 
 func (ctl *controller) played(tag int) {
-	if over := ctl.playing[tag]; over != nil {
-		delete(ctl.playing, tag)
-		close(over)
+	for _, sounds := range []map[int]chan struct{}{ctl.playing, ctl.overlays} {
+		if over := sounds[tag]; over != nil {
+			delete(sounds, tag)
+			close(over)
+		}
 	}
 }
 

@@ -32,7 +32,7 @@ var (
 
 // SavedStream is what the next conference needs to connect a stream again. Its field names are the format between nodes.
 type SavedStream struct {
-	Verb        verb.Verb
+	Verb        verb.Verb `json:",omitzero"`
 	Room        store.RoomID
 	Conference  store.ConferenceID // that it is in, or was in last
 	Participant store.ParticipantID

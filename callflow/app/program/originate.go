@@ -17,11 +17,13 @@ import (
 func (l line) Ring(r interp.Ring) (store.CallID, error) {
 	a, c, me := l.app, l.call, l.Call()
 	state := interp.Steering{Known: store.NewCallID(), Parent: me.Known, Application: me.Application, Program: r.Confirm}
+	state.Hooks, state.Background = r.Hooks, r.Background
+	state.Choose(r.To)
 	in := outbound.Invitation{
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
 		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel, Steering: &state,
 	}
-	state.Headers = r.Headers
+	state.Name, state.Headers = call.Readable(r.Name), r.Headers
 	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Number.Language
 	in.Report(func(e store.Ending) { r.Told(state.Known, e) })
 	err := l.inTurn(func() error {
@@ -77,6 +79,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 		}
 	}
 	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
+	state.Choose(o.To)
 	if state.Name, state.Headers = o.Name, o.Headers; o.Key != "" {
 		state.Keys = []control.Key{o.Key}
 	}
