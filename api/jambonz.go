@@ -118,6 +118,11 @@ func (b jambonzCall) ignored(body rawObject) (names []string) {
 			names = append(names, fmt.Sprintf("%.40s", name))
 		}
 	}
+	for _, name := range verb.IgnoredIn(body["to"], b.To) {
+		if len(names) < maxIgnored {
+			names = append(names, fmt.Sprintf("to.%.40s", name))
+		}
+	}
 	return append(names, b.Headers.Unsent()...)
 }
 

@@ -32,7 +32,7 @@ func TestVerbsShapeSIP(t *testing.T) {
 	ctx := within(t, 3*time.Minute)
 	c := startClusterWith(t, ctx, forPrograms, []string{"inside1", "edge"})
 	n := c.nodes["inside1"]
-	pbx := sipp.Answer(t, sipp.Answerer{Username: "gate", Password: "sesame"})
+	pbx := sipp.Answer(t, sipp.Answerer{Username: "gate", Password: "sesame", End: sipp.AwaitBye})
 	p := startProgram(t, ctx, map[string]string{
 		"/": `[{"verb":"alert","message":"https://example.com/ring.wav"},
 			{"verb":"sip:request","method":"info","body":"Signal=5\r\nDuration=250","actionHook":"/sent",
