@@ -146,7 +146,7 @@ func New(c Config) http.Handler {
 	}
 	c.Store = tokensInTurn{c.Store, c.Database.logins}
 	router := chi.NewRouter()
-	router.Use(limit, controlsocket.TokenFromProtocol)
+	router.Use(limit, jambonzPaths, controlsocket.TokenFromProtocol)
 	router.NotFound(func(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, problem.New(http.StatusNotFound, "unknown path %s; see %s/openapi.json", problem.Excerpt(r.URL.Path), prefix))
 	})

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -42,7 +43,7 @@ type InApplication struct {
 func wholeApplication(p store.Program) v1.Application {
 	return v1.Application{ID: string(p.ID), CustomerID: string(p.CustomerID), AccountID: string(p.AccountID), Name: p.Name, URL: p.URL,
 		FallbackURL: p.FallbackURL, Script: p.Script, StatusURL: p.StatusURL, Variables: p.Variables, Phones: p.Phones, Trusted: p.Trusted,
-		ReferNumbers: p.ReferNumbers, HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
+		ReferNumbers: p.ReferNumbers, Dialect: cmp.Or(string(p.Dialect), defaultDialect), HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
 }
 
 // applicationView leaves out what may have a secret in it, for who may not change it.
@@ -125,6 +126,9 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	set(&p.Phones, edit.Phones)
 	set(&p.Trusted, edit.Trusted)
 	set(&p.ReferNumbers, edit.ReferNumbers)
+	if err := s.setDialect(&p, edit.Dialect); err != nil {
+		return nil, err
+	}
 	if p.Variables == nil {
 		p.Variables = map[string]string{}
 	}
@@ -142,6 +146,22 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 		view.Secret = p.Secret
 	}
 	return &reply[v1.Application]{view}, nil
+}
+
+// defaultDialect is the API's name for store.DialectConclave.
+const defaultDialect = "conclave"
+
+func (s *server) setDialect(p *store.Program, name *string) error {
+	switch {
+	case name == nil:
+	case *name == defaultDialect:
+		p.Dialect = store.DialectConclave
+	default:
+		if p.Dialect = store.Dialect(*name); s.CallControl != nil {
+			return s.CallControl()
+		}
+	}
+	return nil
 }
 
 // checkApplication says what is wrong with one. Variables of before go that a new script does not have.

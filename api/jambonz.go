@@ -275,3 +275,14 @@ func (h *liveCalls) listJambonzQueues(ctx context.Context, in *struct {
 	}
 	return &reply[[]map[string]string]{list}, nil
 }
+
+// jambonzPaths removes the slash that @jambonz/node-client puts at the end of a list's path.
+func jambonzPaths(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, prefix+"/Accounts/") && strings.HasSuffix(r.URL.EscapedPath(), "/") {
+			r = r.Clone(r.Context())
+			r.URL.Path, r.URL.RawPath = strings.TrimSuffix(r.URL.Path, "/"), strings.TrimSuffix(r.URL.RawPath, "/")
+		}
+		next.ServeHTTP(w, r)
+	})
+}

@@ -3,6 +3,10 @@ package callflow
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -72,5 +76,42 @@ func TestDeclineIsSentAsWritten(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestApplicationIsToldOnlyWhatItMayKnowOfTheINVITE(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	bodies := make(chan string, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		bodies <- string(body)
+		fmt.Fprint(w, `[{"verb": "hangup"}]`)
+	}))
+	defer server.Close()
+	p.scripted(store.Program{URL: server.URL})
+	h := p.handset(0, 0)
+	told := func(headers ...signaling.Header) string {
+		offer, err := h.LocalOffer()
+		p.must(err)
+		_, _, _ = h.sip.Dial(t.Context(), signaling.DialRequest{ // the application declines it
+			Target: "sip:" + scriptNumber + "@" + p.nodes["a"].sip.Addrs()[0].Addr.String(), From: signaling.Party{User: "+4940555123"},
+			Offer:   append(offer, "a=ice-pwd:secret\r\n"...),
+			Headers: append(headers, signaling.Header{Name: "X-CRM-id", Value: "M\xfcller"}),
+		}, h)
+		if len(bodies) == 0 {
+			t.Fatal("the application was not asked")
+		}
+		return <-bodies
+	}
+	body := told(
+		signaling.Header{Name: "Proxy-Authorization", Value: `Digest username="secret"`}, signaling.Header{Name: "P-Charge-Info", Value: "secret"},
+		signaling.Header{Name: "Diversion", Value: "<sip:secret@example.com>;privacy=full"},
+	)
+	if strings.Contains(body, "secret") || !strings.Contains(body, "\"X-CRM-id\":\"M\ufffdller\"") || !strings.Contains(body, "m=audio") {
+		t.Errorf("the application is told %s", body)
+	}
+	if body := told(signaling.Header{Name: "Privacy", Value: "id"}); strings.Contains(body, "4940555123") || strings.Contains(body, "X-CRM") {
+		t.Errorf("of an anonymous caller, the application is told %s", body)
 	}
 }

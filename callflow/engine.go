@@ -188,6 +188,9 @@ func (e *Engine) dispatch(ctx context.Context, c *call.Call, in *signaling.Invit
 	if rejection := e.admit(ctx, c, in); rejection != nil {
 		return call.Acceptance{}, rejection
 	}
+	if c.Number.Application == store.ApplicationProgram {
+		call.Disclose(c, in)
+	}
 	factory, err := e.apps.factoryOf(c.Number)
 	if err != nil {
 		return call.Acceptance{}, &call.Rejection{Status: 503, Cause: store.CauseError, Step: "application", Detail: err.Error()}

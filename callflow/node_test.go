@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"net/netip"
 	"regexp"
 	"strings"
@@ -161,7 +162,9 @@ func (n *testNode) register(db *sqlstore.Store) {
 	allow := func(string) error { return nil }
 	n.control = programapp.New(e.Node, programapp.Config{
 		Catalogue: db, Dialer: e.Dialer, Transfers: e.Transfers, Host: n.host,
-		Sessions: program.Config{Check: allow, Dial: new(net.Dialer).DialContext, Clock: e.Node.Clock, Logger: e.Node.Logger},
+		Sessions: program.Config{
+			Check: allow, Client: &http.Client{}, Dial: new(net.Dialer).DialContext, Clock: e.Node.Clock, Logger: e.Node.Logger,
+		},
 	})
 	e.Register(store.ApplicationConference, conferencing.New(e.Codes, e.Dialer, dialogue.DefaultConfig()))
 	e.Register(store.ApplicationForward, bridge.New(db))

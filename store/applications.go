@@ -36,12 +36,22 @@ type Program struct {
 	Phones                   bool              // it takes what the account's SIP users dial, if that is nothing else
 	Trusted                  []string          // networks and names of SIP hosts that it may call, as in Forwarding
 	ReferNumbers             bool              // sip:refer may name telephone numbers
-	HomeSite                 string            // of its conferences
+	Dialect                  Dialect
+	HomeSite                 string // of its conferences
 	CreatedAt                time.Time
 }
 
 // ClientURL is the URL of an application that has no address, and connects to a node to take its calls.
 const ClientURL = "client:"
+
+// Dialect selects an application's behaviour where Conclave's first release and jambonz contradict each other.
+type Dialect string
+
+// The dialects.
+const (
+	DialectConclave Dialect = ""
+	DialectJambonz  Dialect = "jambonz"
+)
 
 // What an application has at most.
 const (
@@ -56,6 +66,9 @@ func (p Program) Validate() error {
 	}
 	if len(p.Script) > MaxScript {
 		return invalid("script of the application", p.Name, fmt.Sprintf("it has %d bytes; write at most %d", len(p.Script), MaxScript))
+	}
+	if p.Dialect != DialectConclave && p.Dialect != DialectJambonz {
+		return invalid("dialect", string(p.Dialect), "write conclave or jambonz")
 	}
 	if len(p.Variables) > maxVariables {
 		return invalid("variables of the application", p.Name, fmt.Sprintf("give at most %d", maxVariables))

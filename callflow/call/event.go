@@ -38,6 +38,8 @@ type (
 
 // Events of a running call.
 type (
+	// Responded reports each INVITE of an outbound call, and each response to it. It comes before the call has begun.
+	Responded struct{ control.Response }
 	// Answered comes once, when the answer is published.
 	Answered struct{ View control.Call }
 	// Delivered is emitted by a part when the call has reached its destination. It may come more than once.

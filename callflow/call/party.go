@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/store"
@@ -36,6 +37,8 @@ type Party struct {
 	Hops int
 	// ByAddress is set if the party was called as a SIP user or URI, and not by a number, or has picked such a call up.
 	ByAddress bool
+	// Invite is set for an inbound call to a customer application, until a failover.
+	Invite *control.Invite
 
 	// The following fields are as in store.CallerIdentity. A failover keeps only Customer and Outside.
 

@@ -67,6 +67,8 @@ type Call struct {
 	Queue       string `json:",omitempty"` // in which it waits
 	Membership
 	Line
+	Payload  Payload  `json:",omitzero"`
+	Response Response `json:",omitzero"` // of a call that an application has made
 }
 
 // Membership is a call's place in a conference. It is the zero value outside of one.
@@ -101,7 +103,7 @@ const (
 	Redirect Verb = "redirect" // Hook or Verbs; On: after the verbs that there are
 	Whisper  Verb = "whisper"  // Verbs
 	Mute     Verb = "mute"     // On
-	Hold     Verb = "hold"     // On
+	Hold     Verb = "hold"     // On; Hook: for verbs in place of the music
 	Record   Verb = "record"   // On
 	Keys     Verb = "keys"     // Text
 	Tag      Verb = "tag"      // Data
@@ -114,6 +116,8 @@ const (
 	Enter    Verb = "enter"    // Room, Role
 	Claim    Verb = "claim"    // a caller who waits in the queue Text: for an agent in Room, or for Hook or Verbs
 	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
+	Progress Verb = "progress" // Data: the Response to an outbound call, for the node that has asked for it
+	Report   Verb = "report"   // Hook: where the call's status goes from now on
 	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
 	Reattend Verb = "reattend" // Data: a stream of a conference that has moved, for the conference that continues it
 	Dub      Verb = "dub"      // Verbs: one dub

@@ -30,7 +30,9 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 	case control.Mute:
 		return o, s.line.Mute(k.On)
 	case control.Hold:
-		return o, s.hold(k.On)
+		return o, s.hold(k.On, k.Hook)
+	case control.Report:
+		return o, s.reportTo(k.Hook)
 	case control.Record:
 		return o, s.line.Record(k.On)
 	case control.Keys:
@@ -79,13 +81,28 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 
 func invalid(err error) error { return fmt.Errorf("%w command: %w", store.ErrInvalid, err) }
 
+// checkHook returns an error if the hook of a command, which may be empty, cannot be called.
+func (s *Session) checkHook(hook verb.Hook) (err error) {
+	if isAbsolute(hook.URL) {
+		_, err = s.client.resolve(hook.URL, nil)
+	} else if hook.URL != "" && s.client.currentPeer() == nil {
+		err = invalid(fmt.Errorf("the hook %.64q is relative, but the call has no application; write an absolute URL", hook.URL))
+	}
+	return err
+}
+
+// reportTo changes the call's status hook.
+func (s *Session) reportTo(hook verb.Hook) error {
+	err := s.checkHook(hook)
+	if err == nil {
+		s.change(func(st *State) { st.StatusHook = hook })
+	}
+	return err
+}
+
 func (s *Session) redirected(k control.Command) error {
-	if isAbsolute(k.Hook.URL) {
-		if _, err := s.client.resolve(k.Hook.URL, nil); err != nil {
-			return err
-		}
-	} else if k.Hook.URL != "" && s.client.currentPeer() == nil {
-		return invalid(fmt.Errorf("the hook %.64q is relative, but the call has no application; write an absolute URL", k.Hook.URL))
+	if err := s.checkHook(k.Hook); err != nil {
+		return err
 	}
 	if k.On {
 		return s.flow.extend(k.Verbs)
@@ -123,9 +140,17 @@ func (s *Session) whisperTo(verbs []verb.Verb) error {
 	return nil
 }
 
-func (s *Session) hold(on bool) error {
+// hold has a held caller hear the verbs of a hook, or without one the node's music.
+func (s *Session) hold(on bool, hook verb.Hook) error {
+	if err := s.checkHook(hook); err != nil {
+		return err
+	}
 	if err := s.line.Hold(on); err != nil {
 		return err
+	}
+	if on && hook != s.current().WaitHook {
+		s.Held(false)
+		s.change(func(st *State) { st.WaitHook = hook })
 	}
 	s.Held(on)
 	return nil
@@ -139,10 +164,15 @@ func (s *Session) Held(on bool) {
 	case on && s.music == nil:
 		var ctx context.Context
 		ctx, s.music = context.WithCancel(s.ctx)
-		s.spawn(func() { s.ivr.loop(ctx, s.line.Music()) })
+		hook := s.state.WaitHook
+		s.spawn(func() {
+			if s.ivr.whileWaiting(ctx, hook, func() object { return nil }) != nil { // only a command ends a hold
+				s.ivr.loop(ctx, s.line.Music())
+			}
+		})
 	case !on && s.music != nil:
 		s.music()
-		s.music = nil
+		s.music, s.state.WaitHook = nil, verb.Hook{}
 	}
 }
 
@@ -167,7 +197,7 @@ func (s *Session) askFor(ctx context.Context, k control.Command) (o control.Outc
 	if err != nil {
 		return o, err
 	}
-	verbs, err := verb.Parse(answer)
+	verbs, err := s.client.parse(k.Text, answer)
 	if s.client.reportIfFailed(err); len(verbs) > 0 {
 		o.Data = encode(verbs)
 	}

@@ -30,40 +30,32 @@ const defaultRingTimeout = time.Minute
 
 // dialed is the result of the call to one target.
 type dialed struct {
-	target verb.Target
-	call   store.CallID
-	cause  store.ReleaseCause // empty: it is connected
-	status int                // of its refusal; 0 if there was none
-	q850   store.Q850
+	store.Ending              // the empty cause if it is connected
+	call         control.Call // as the application sees it
 }
 
-// view returns the dialled call as the application sees it.
-func (d dialed) view(parent control.Call, status control.Status) control.Call {
-	c := control.Call{Known: d.call, Parent: parent.Known, Account: parent.Account, Application: parent.Application, Direction: "out",
-		From: parent.From, To: d.target.String(), Status: status, Cause: d.cause}
-	switch d.cause {
-	case "":
-		c.SIPStatus = 200
-	case store.CauseBusy, store.CauseDeclined:
-		c.SIPStatus = 486
-	case store.CauseNoAnswer, store.CauseCancelled:
-		c.SIPStatus = 487
-	case store.CauseNoNumber:
-		c.SIPStatus = 404
-	case store.CauseRefused:
-		c.SIPStatus = 403
-	default:
-		c.SIPStatus = 503
+// unmade returns a result that belongs to none of the calls.
+func (dl *dialer) unmade(cause store.ReleaseCause) dialed {
+	e := store.Ending{Cause: cause}
+	return dialed{e, ended(dl.callee(), e)}
+}
+
+// callee returns what all dialled calls have in common.
+func (dl *dialer) callee() control.Call {
+	me := dl.line.Call()
+	return control.Call{
+		Parent: me.Known, Account: me.Account, Application: me.Application, Direction: "out", From: me.From,
+		Payload: control.Payload{Dialect: me.Payload.Dialect, From: me.Payload.From},
 	}
-	c.SIPStatus = cmp.Or(d.status, c.SIPStatus)
-	return c
 }
 
 func (d dialed) outcome() object {
-	c := d.view(control.Call{}, control.Ended)
-	o := object{"dial_call_status": statusOf(c), "dial_sip_status": c.SIPStatus, "dial_call_sid": d.call}
-	if d.cause == "" {
+	o := object{"dial_call_status": statusOf(d.call), "dial_sip_status": d.call.SIPStatus, "dial_call_sid": d.call.Known}
+	if d.Cause == "" {
 		o["dial_call_status"] = "completed"
+	}
+	if id := d.call.Response.SIPCallID; id != "" {
+		o["dial_sbc_callid"] = id
 	}
 	return o
 }
@@ -74,7 +66,7 @@ func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
 	}
 	room := control.PairOf(dl.line.Call(), v.Targets[0].String())
 	room.Music = v.Music == ""
-	result := dialed{cause: store.CauseNoAnswer}
+	result := dl.unmade(store.CauseNoAnswer)
 	dl.flow.consume(v.ActionHook, result.outcome())
 	seat, err := dl.line.Enter(Entry{Room: room, Role: store.RoleModerator})
 	if err != nil {
@@ -83,12 +75,12 @@ func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
 	if dl.conferences.await(ctx, seat, seat.In) {
 		result = dl.ring(ctx, v, room, seat)
 	} else if ctx.Err() == nil {
-		result.cause = store.CauseError
+		result = dl.unmade(store.CauseError)
 	}
-	if result.cause == "" {
+	if result.Cause == "" {
 		dl.talk(ctx, v, seat, result)
 	} else if ctx.Err() == nil {
-		dl.line.PassOn(store.Ending{Cause: result.cause, Status: result.status, Q850: result.q850}.ForCaller())
+		dl.line.PassOn(result.ForCaller())
 	}
 	dl.line.Leave()
 	return dl.client.actionHook(ctx, v.ActionHook, result.outcome())
@@ -108,24 +100,24 @@ func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room store.Room, seat 
 	for _, target := range v.Targets {
 		dl.ringTarget(v, ring, target, results)
 	}
-	result := dialed{cause: store.CauseError}
+	result := dl.unmade(store.CauseError)
 	for range v.Targets {
 		select {
 		case d := <-results:
-			if d.cause == "" {
+			if d.Cause == "" {
 				answered.Store(true)
 				return d
 			}
-			if result.cause != store.CauseBusy && (d.cause != store.CauseError || result.call == "") { // the most informative
+			if result.Cause != store.CauseBusy && (d.Cause != store.CauseError || result.call.Known == "") { // the most informative
 				result = d
 			}
 		case <-seat.Connected: // its result comes by another path
 			answered.Store(true)
 			return dl.winner(results)
 		case <-seat.Out:
-			return dialed{cause: store.CauseNoAnswer}
+			return dl.unmade(store.CauseNoAnswer)
 		case <-ctx.Done():
-			return dialed{cause: store.CauseNoAnswer}
+			return dl.unmade(store.CauseNoAnswer)
 		}
 	}
 	return result
@@ -136,37 +128,37 @@ func (dl *dialer) winner(results <-chan dialed) dialed {
 	for late := dl.config.Clock.After(time.Second / 4); ; {
 		select {
 		case d := <-results:
-			if d.cause == "" {
+			if d.Cause == "" {
 				return d
 			}
 		case <-late:
-			return dialed{}
+			return dl.unmade("")
 		}
 	}
 }
 
 func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results chan<- dialed) {
-	me := dl.line.Call()
+	callee := &outboundCall{notify: dl.client.notifyStatus, view: dl.callee()}
+	callee.view.To, callee.view.Payload.To = target.String(), target.String()
+	callee.view.Payload.From = cmp.Or(v.CallerID, callee.view.Payload.From)
 	dl.mu.Lock()
 	r.To, r.Trusted, r.Headers = target, dl.app.Trusted, v.Headers.Allowed
 	if hook := cmp.Or(target.ConfirmHook, v.ConfirmHook); hook.URL != "" {
-		r.Confirm = &State{Parent: me.Known, Hook: hook, Voice: dl.state.Voice}
+		r.Confirm = &State{Parent: callee.view.Parent, Hook: hook, Voice: dl.state.Voice}
 	}
 	dl.mu.Unlock()
+	r.Payload, r.Capture, r.Responded = callee.view.Payload, calleeCapture(v, r.Room, callee.view), callee.responded
+	r.Watched = dl.client.reaches(dl.current().StatusHook)
 	r.Told = func(call store.CallID, e store.Ending) {
-		d := dialed{target, call, e.Cause, e.Status, e.Q850}
-		if results <- d; e.Cause != "" {
-			dl.client.notifyStatus(d.view(me, control.Ended))
+		d := dialed{e, callee.conclude(call, e)}
+		if e.Cause != "" {
+			dl.client.notifyStatus(d.call)
 		}
+		results <- d
 	}
-	call, err := dl.line.Ring(r)
-	if err != nil {
+	if _, err := dl.line.Ring(r); err != nil {
 		dl.client.reportIfFailed(fmt.Errorf("dial %.64s: %w", target, err))
 		r.Told("", store.Ending{Cause: store.CauseRefused})
-	} else if call != "" {
-		ringing := dialed{target: target, call: call}.view(me, control.Ringing)
-		ringing.SIPStatus = 0
-		dl.client.notifyStatus(ringing)
 	}
 }
 
@@ -184,7 +176,7 @@ func (dl *dialer) dialMusic(ctx context.Context, address string) {
 
 // talk returns when the bridge has ended.
 func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with dialed) {
-	other := with.view(dl.line.Call(), control.Answered)
+	other := with.call
 	other.AnsweredAt = dl.now()
 	dl.client.notifyStatus(other)
 	var until time.Time
@@ -211,13 +203,13 @@ func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other c
 		}
 		defer dl.streams.setBackground(nil)
 	}
-	if len(v.Capture) > 0 && v.DTMFHook.URL != "" {
+	if len(v.Capture.Caller) > 0 && v.DTMFHook.URL != "" {
 		watching, stop := context.WithCancel(ctx)
 		watched := make(chan struct{})
 		defer func() { stop(); <-watched }()
 		go func() {
 			defer close(watched)
-			dl.ivr.capture(watching, v.Capture, v.DTMFHook)
+			dl.ivr.capture(watching, v.Capture.Caller, v.DTMFHook)
 		}()
 	}
 	dl.conferences.remain(ctx, seat, until)
@@ -249,7 +241,11 @@ func (dl *dialer) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error)
 				outcome["final_referred_call_status"] = status
 			}
 			if v.EventHook.URL != "" {
-				dl.client.notify(verbHook, v.EventHook, object{"event": "transfer-status", "refer_status": status})
+				event := object{"event": "transfer-status", "refer_status": status}
+				if speaksJambonz(dl.line.Call()) {
+					event["call_status"] = status
+				}
+				dl.client.notify(verbHook, v.EventHook, event)
 			}
 		case <-waiting.Done():
 		}

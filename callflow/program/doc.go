@@ -12,6 +12,8 @@
 //	commands.go     commands to the call; update.go parses their jambonz form
 //	failover.go     continues a verb and its hooks at the next node
 //	hooks.go        requests and notifications to the application; notifier.go keeps notifications in order
+//	payloads.go     the fields about the call in those
+//	outbound.go     the statuses of an outbound call until its answer
 //	web.go          transports: HTTP, a script, and the application of a parent call
 //	socket.go       the WebSocket transport; tunnelled.go lets it use a WebSocket that the application has opened
 //	connections.go  each customer's quota of connections
@@ -19,7 +21,7 @@
 // Each group of verbs has its own type:
 //
 //	ivr.go, dtmf.go  say, play, gather, dtmf, and the treatment of waiting callers
-//	dialing.go       dial, sip:refer
+//	dialing.go       dial, sip:refer; capture.go reports the callee's DTMF
 //	bridgehooks.go   referHook and onHoldHook
 //	sip.go           alert, sip:request
 //	dubs.go          dub

@@ -3,7 +3,6 @@ package program
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 	"time"
 
@@ -68,7 +67,8 @@ func (iv *ivr) playPrompt(ctx context.Context, v *verb.Gather) {
 		err = iv.say(ctx, v.Say)
 	}
 	if v.Play != nil {
-		err = cmp.Or(err, iv.playFiles(ctx, v.Play))
+		_, failure := iv.playFiles(ctx, v.Play)
+		err = cmp.Or(err, failure)
 	}
 	if ctx.Err() == nil {
 		iv.client.reportIfFailed(err)
@@ -84,8 +84,9 @@ func (iv *ivr) collect(
 	for {
 		select {
 		case <-spoken:
-			if spoken = nil; digits == "" {
-				late = iv.config.Clock.After(v.Timeout.Duration())
+			spoken = nil
+			if timeout := iv.timeoutOf(v); digits == "" && timeout > 0 {
+				late = iv.config.Clock.After(timeout)
 			}
 		case k := <-iv.keys:
 			finishes := strings.Contains(v.FinishOnKey, string(k.digit))
@@ -108,6 +109,17 @@ func (iv *ivr) collect(
 			return "", false
 		}
 	}
+}
+
+// timeoutOf returns how long a gather waits for its first digit, or 0 for no limit.
+func (iv *ivr) timeoutOf(v *verb.Gather) time.Duration {
+	switch jambonz := speaksJambonz(iv.line.Call()); {
+	case v.Timeout != nil && (jambonz || *v.Timeout > 0):
+		return v.Timeout.Duration()
+	case jambonz:
+		return 15 * time.Second
+	}
+	return 10 * time.Second
 }
 
 // finishOn calls stop when the caller presses one of keys, and sends that digit. If ctx is done first, it sends nothing.
@@ -133,16 +145,14 @@ func (iv *ivr) finishOn(ctx context.Context, keys string, stop func()) <-chan st
 
 // capture notifies a hook whenever the caller has pressed one of the wanted DTMF sequences.
 func (iv *ivr) capture(ctx context.Context, wanted []string, hook verb.Hook) {
-	for since, last := iv.now(), ""; ; {
+	for since, last := iv.now(), recentDigits(""); ; {
 		select {
 		case k := <-iv.keys:
 			if k.at.Before(since) {
 				continue
 			}
-			last = last[max(0, len(last)-maxKeys):] + string(k.digit)
-			if i := slices.IndexFunc(wanted, func(keys string) bool { return strings.HasSuffix(last, keys) }); i >= 0 {
-				last = ""
-				iv.client.notify(verbHook, hook, object{"dtmf": wanted[i]})
+			if sequence, found := last.press(k.digit, wanted); found {
+				iv.client.notify(verbHook, hook, object{"dtmf": sequence})
 			}
 		case <-ctx.Done():
 			return

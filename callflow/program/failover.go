@@ -72,6 +72,7 @@ func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
 			s.client.reportIfFailed(s.line.Stand(st.Place, ""))
 		}
 		running := st.consumedVerb()
+		ctx = context.WithValue(ctx, verbID{}, running.Verb.ID)
 		if v, is := running.Verb.Does.(*verb.Conference); is {
 			s.conferences.resume(ctx, v, seat)
 		} else if v, is := running.Verb.Does.(*verb.Dial); is && running.Callee != nil {

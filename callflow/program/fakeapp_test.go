@@ -102,9 +102,10 @@ func (a *fakeApp) request(i int) request {
 	return a.requests[i]
 }
 
-// describe lists a message's fields, without those that every message has.
+// describe lists a message's fields, without those that every message or every new call has.
 func describe(data object) (text string) {
 	common := Facts(control.Call{Parent: "any"})
+	common["sip"], common["defaults"] = nil, nil
 	for _, key := range slices.Sorted(maps.Keys(data)) {
 		if _, is := common[key]; !is {
 			text += fmt.Sprintf(" %s=%v", key, data[key])

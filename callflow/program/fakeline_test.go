@@ -64,6 +64,8 @@ func (l *fakeLine) Call() control.Call {
 	return l.call
 }
 
+func (l *fakeLine) Invite() control.Invite { return l.node.invite }
+
 func (l *fakeLine) Steerable() error { return l.do("Steerable", "", nil) }
 
 func (l *fakeLine) Answer() error {
@@ -215,7 +217,11 @@ func (l *fakeLine) Tag(member string) {
 
 func (l *fakeLine) Ring(r Ring) (store.CallID, error) {
 	to := r.To.String()
-	return store.CallID("to-" + to), l.do("Ring", "ring "+to+listed(r.Headers), func() { l.rings[to] = r })
+	id, err := store.CallID("to-"+to), l.do("Ring", "ring "+to+listed(r.Headers), func() { l.rings[to] = r })
+	if err == nil {
+		r.Responded(id, control.Response{Status: 100})
+	}
+	return id, err
 }
 
 func (l *fakeLine) PassOn(store.Ending) {}

@@ -161,8 +161,13 @@ func TestHookRequests(t *testing.T) {
 			during: func(t *testing.T, n *testNode, _ *fakeLine) {
 				n.at(1)
 				const body = `{"account_sid":"account","application_sid":"application","call_id":"sip-call-id","call_sid":"call",` +
-					`"call_status":"trying","caller_name":"Ann","direction":"inbound","env_vars":{"company":"A&B"},` +
-					`"from":"100","sip_status":100,"to":"200"}`
+					`"call_status":"trying","caller_id":"100","caller_name":"Ann",` +
+					`"defaults":{"recognizer":{"language":"en","vendor":"default"},"synthesizer":{"language":"en","vendor":"default"}},` +
+					`"direction":"inbound","env_vars":{"company":"A&B"},"from":"100","sbc_callid":"sip-call-id",` +
+					`"sip":{"body":"","calledNumber":"+200","callingNumber":"100",` +
+					`"headers":{"call-id":"sip-call-id","from":"<sip:100@unknown.invalid>","to":"<sip:+200@unknown.invalid>"},` +
+					`"method":"INVITE","payload":[],"source":"network","type":"request","uri":"sip:+200@unknown.invalid","version":"2.0"},` +
+					`"sip_reason":"Trying","sip_status":100,"to":"200","trace_id":"call"}`
 				r, mac, now := n.app.request(0), hmac.New(sha256.New, []byte("secret")), n.actions.start.Unix()
 				fmt.Fprintf(mac, "%d.%s", now, body)
 				if r.Method != "POST" || string(r.body) != body || r.Header.Get("Content-Type") != "application/json" {

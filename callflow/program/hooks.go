@@ -187,12 +187,27 @@ func (cl *client) send(ctx context.Context, m message) ([]byte, error) {
 func (cl *client) request(ctx context.Context, kind string, hook verb.Hook, data object) (verbs []verb.Verb, err error) {
 	answer, err := cl.send(ctx, message{kind, hook, cl.withCallInfo(data)})
 	if err == nil {
-		verbs, err = verb.Parse(answer)
+		verbs, err = cl.parse(kind, answer)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("request to the application for %s: %w", cmp.Or(redacted(hook.URL), "a new call"), err)
 	}
 	return verbs, nil
+}
+
+// parse reads the verbs of a response. Like jambonz, it ignores a verb hook's acknowledgement, such as {"ok": true}. Other text may be
+// an error page, and a verb outside of an array is a mistake: only the jambonz dialect ignores those too.
+func (cl *client) parse(kind string, answer []byte) ([]verb.Verb, error) {
+	verbs, err := verb.Parse(answer)
+	if err == nil || kind != verbHook || bytes.HasPrefix(bytes.TrimLeft(answer, "\ufeff \t\r\n"), []byte("[")) {
+		return verbs, err
+	}
+	var single struct{ Verb string }
+	if _ = json.Unmarshal(answer, &single); !speaksJambonz(cl.line.Call()) && (!json.Valid(answer) || single.Verb != "") {
+		return nil, err
+	}
+	cl.line.Note("program", "ignored: a response that is no array of verbs")
+	return nil, nil
 }
 
 // redacted returns a URL without credentials and query, which may be secret.
@@ -209,58 +224,16 @@ func (cl *client) actionHook(ctx context.Context, hook verb.Hook, data object) (
 	if cause := context.Cause(ctx); hook.URL == "" || cause != nil && !errors.Is(cause, ErrEnded) {
 		return nil, nil
 	}
+	if id, _ := ctx.Value(verbID{}).(string); id != "" {
+		with := object{"verb_id": id}
+		maps.Copy(with, data)
+		data = with
+	}
 	return cl.request(ctx, verbHook, hook, data)
 }
 
-// withCallInfo adds the fields that every message has.
-func (cl *client) withCallInfo(data object) object {
-	all := Facts(cl.line.Call())
-	if tag := cl.current().Tag; tag != nil {
-		all["customerData"] = tag
-	}
-	maps.Copy(all, data)
-	return all
-}
-
-// Facts returns the call info fields of the jambonz protocol.
-func Facts(c control.Call) map[string]any {
-	o := object{"call_sid": c.Known, "account_sid": c.Account, "application_sid": c.Application, "direction": c.Direction + "bound",
-		"from": c.From, "to": c.To,
-		"caller_name": c.Name, "call_id": c.SIPCallID, "call_status": statusOf(c), "sip_status": cmp.Or(c.SIPStatus, 100)}
-	if c.Verstat != "" {
-		o["verstat"] = c.Verstat
-	}
-	if c.Parent != "" {
-		o["parent_call_sid"] = c.Parent
-	}
-	return o
-}
-
-func statusOf(c control.Call) string {
-	switch {
-	case c.Status == control.Answered:
-		return "in-progress"
-	case c.Status == control.Ringing:
-		return "trying"
-	case !c.AnsweredAt.IsZero():
-		return "completed"
-	case c.Cause == store.CauseBusy || c.Cause == store.CauseDeclined:
-		return "busy"
-	case c.Cause == store.CauseNoAnswer || c.Cause == store.CauseCancelled || c.Cause == store.CauseHangup:
-		return "no-answer"
-	}
-	return "failed"
-}
-
-// sessionInfo returns the additional fields for a call that is new to the application.
-func (cl *client) sessionInfo() object {
-	cl.mu.Lock()
-	defer cl.mu.Unlock()
-	if len(cl.app.Variables) == 0 {
-		return nil
-	}
-	return object{"env_vars": cl.app.Variables}
-}
+// verbID is the context key of the id that the application has given the running verb.
+type verbID struct{}
 
 // notifyStatus sends a call:status notification.
 func (cl *client) notifyStatus(c control.Call) {
@@ -288,7 +261,7 @@ func (cl *client) notify(kind string, hook verb.Hook, data object) {
 	if errors.Is(context.Cause(cl.ctx), errFailover) { // the verb has not ended: it continues at another node
 		return
 	}
-	if _, listens := cl.currentPeer().(*socketPeer); listens || hook.URL != "" {
+	if cl.reaches(hook) {
 		m := message{kind, hook, cl.withCallInfo(data)}
 		cl.notifier.add(func(ctx context.Context) {
 			if _, err := cl.send(ctx, m); err != nil {
@@ -296,6 +269,12 @@ func (cl *client) notify(kind string, hook verb.Hook, data object) {
 			}
 		})
 	}
+}
+
+// reaches reports whether a notification for a hook, which may be empty, goes anywhere.
+func (cl *client) reaches(hook verb.Hook) bool {
+	_, listens := cl.currentPeer().(*socketPeer)
+	return listens || hook.URL != ""
 }
 
 // encode writes JSON as JavaScript does, because the jambonz SDK verifies the signature of the re-encoded body.

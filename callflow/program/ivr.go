@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/sounds"
@@ -105,7 +106,7 @@ func (iv *ivr) file(ctx context.Context, list *sounds.Playlist, address string) 
 
 func (iv *ivr) play(ctx context.Context, v *verb.Play) ([]verb.Verb, error) {
 	began := iv.now()
-	err := iv.playFiles(ctx, v)
+	reached, err := iv.playFiles(ctx, v)
 	if v.ActionHook.URL == "" || ctx.Err() != nil {
 		return nil, err
 	}
@@ -114,31 +115,40 @@ func (iv *ivr) play(ctx context.Context, v *verb.Play) ([]verb.Verb, error) {
 		return iv.client.actionHook(ctx, v.ActionHook, object{"reason": "playFailed", "status": "fail"})
 	}
 	took := iv.now().Sub(began)
-	return iv.client.actionHook(ctx, v.ActionHook,
-		object{"reason": "playCompleted", "playback_seconds": int(took.Seconds()), "playback_milliseconds": took.Milliseconds()})
+	return iv.client.actionHook(ctx, v.ActionHook, object{
+		"reason": "playCompleted", "playback_seconds": int(took.Seconds()), "playback_milliseconds": took.Milliseconds(),
+		"playback_last_offset_pos": strconv.Itoa(int(reached)),
+	})
 }
 
-func (iv *ivr) playFiles(ctx context.Context, v *verb.Play) error {
+// playFiles returns how far the first file has been played.
+func (iv *ivr) playFiles(ctx context.Context, v *verb.Play) (reached verb.Offset, _ error) {
 	list := iv.playlist()
 	defer list.Close()
 	var sounds []mixer.Sound
+	var first prompt.Recording
 	for _, address := range v.URL {
 		sound, err := iv.file(ctx, list, address)
 		if err != nil {
-			return verbError{fmt.Errorf("play: %w", err)}
+			return 0, verbError{fmt.Errorf("play: %w", err)}
 		}
-		if len(sounds) == 0 && v.From > 0 {
-			sounds = append(sounds, rest{sound, v.From.Duration()})
-		} else {
-			sounds = append(sounds, sound)
+		if sounds = append(sounds, sound); len(sounds) == 1 {
+			first = sound
 		}
 	}
+	from := v.From.In(first.FileRate)
+	if from > 0 {
+		sounds[0] = rest{first, from}
+	}
 	if err := iv.answerUnless(v.EarlyMedia); err != nil {
-		return err
+		return 0, err
 	}
 	ctx, cancel := iv.withTimeout(ctx, v.Longest.Duration())
 	defer cancel()
-	return iv.repeat(ctx, v.Loop.Times(), sounds...)
+	began := iv.now()
+	err := iv.repeat(ctx, v.Loop.Times(), sounds...)
+	length := time.Duration(len(first.PCM(prompt.Wideband))) * time.Second / prompt.Wideband
+	return verb.OffsetOf(min(from+iv.now().Sub(began), length), first.FileRate), err
 }
 
 // rest is a sound from an offset on.

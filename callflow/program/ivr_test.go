@@ -65,7 +65,7 @@ func TestPlay(t *testing.T) {
 				0s answer
 				0s play a.wav
 				0.75s play cdn.test/b.wav
-				1.75s hook /done playback_milliseconds=1750 playback_seconds=1 reason=playCompleted
+				1.75s hook /done playback_last_offset_pos=16000 playback_milliseconds=1750 playback_seconds=1 reason=playCompleted
 				1.75s end program`,
 		},
 		"the timeout ends an endless loop": {

@@ -20,6 +20,8 @@ var ErrEnded = errors.New("the call has ended")
 type Line interface {
 	// Call is what it is now.
 	Call() control.Call
+	// Invite is that of an inbound call. After a failover it is the zero value.
+	Invite() control.Invite
 	// Steerable returns an error if an application may not route the call.
 	Steerable() error
 	Answer() error
@@ -133,6 +135,12 @@ type Ring struct {
 	Parallel bool
 	// AnsweredElsewhere reports, once Over is closed, whether another target has answered.
 	AnsweredElsewhere func() bool
+	// Payload, Capture and Watched are as in Steering.
+	Payload control.Payload
+	Capture *Capture
+	Watched bool
+	// Responded gets the responses to the call until Told. It must not wait.
+	Responded func(store.CallID, control.Response)
 	// Told is told once which call has come in, or why none has. It must not wait.
 	Told func(call store.CallID, e store.Ending)
 }

@@ -115,10 +115,11 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 			return nil, err
 		}
 	} else if st.Notify {
-		s.client.notify(verbStatus, verb.Hook{}, object{"event": "starting", "name": v.Name, "id": v.ID})
-		defer s.client.notify(verbStatus, verb.Hook{}, object{"event": "finished", "name": v.Name, "id": v.ID})
+		s.client.notify(verbStatus, verb.Hook{}, object{"event": "starting", "verb": v.Name, "name": v.Name, "id": v.ID})
+		defer s.client.notify(verbStatus, verb.Hook{}, object{"event": "finished", "verb": v.Name, "name": v.Name, "id": v.ID})
 	}
 	s.trace(v)
+	ctx = context.WithValue(ctx, verbID{}, v.ID)
 	switch does := v.Does.(type) {
 	case *verb.Answer:
 		return nil, s.line.Answer()

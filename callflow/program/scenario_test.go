@@ -84,6 +84,7 @@ type testNode struct {
 	control.Here
 	config                 *Config
 	program                store.Program
+	invite                 control.Invite
 	app                    *fakeApp
 	sounds                 soundServer
 	actions, notifications transcript
@@ -130,6 +131,7 @@ func (n *testNode) newLine(id store.CallID, refuses map[string]error) *fakeLine 
 	l.call = control.Call{
 		ID: id, Known: id, Customer: "customer", Account: "account", Application: "application", Direction: "in",
 		From: "100", To: "200", Name: "Ann", SIPCallID: "sip-call-id", Status: control.Ringing, Node: store.Place{Site: "west"},
+		Payload: control.Payload{Dialect: n.program.Dialect, To: "+200"},
 	}
 	if id != "call" {
 		l.name = string(id) + ": "

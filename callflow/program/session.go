@@ -1,7 +1,6 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -45,6 +44,7 @@ type State struct {
 	Source     int       `json:",omitempty"` // how many of the application's sources have failed
 	Hook       verb.Hook `json:",omitzero"`  // the application's URL after a redirect
 	StatusHook verb.Hook `json:",omitzero"`
+	WaitHook   verb.Hook `json:",omitzero"` // while a command holds the call
 	// Parent is the call whose application is asked. When its verbs are done, this call joins that one.
 	Parent store.CallID `json:",omitempty"`
 
@@ -90,6 +90,8 @@ type Session struct {
 	voiceMail   *voiceMail
 	dubs        *dubs
 	bridgeHooks *bridgeHooks
+
+	captured recentDigits // see CaptureDigit
 
 	// Guarded by core.mu.
 	whisper context.CancelFunc // stops the latest whisper
@@ -172,19 +174,3 @@ func (s *Session) Changed(c control.Call) { s.client.notifyStatus(c) }
 func notNow(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", control.ErrNotNow, fmt.Sprintf(format, args...))
 }
-
-// TellUnanswered notifies an application that an outbound call for it has failed. It blocks until that is sent.
-func TellUnanswered(c *Config, app store.Program, st State, call control.Call) {
-	s := New(c, unanswered{call: call})
-	st.StatusHook.URL = cmp.Or(st.StatusHook.URL, app.StatusURL)
-	s.app, s.state = app, st
-	s.End(false)()
-}
-
-// unanswered is the Line of such a call. An ended session calls no other method.
-type unanswered struct {
-	Line
-	call control.Call
-}
-
-func (u unanswered) Call() control.Call { return u.call }

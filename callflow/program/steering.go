@@ -27,6 +27,11 @@ type Steering struct {
 	TimeLimit   time.Duration       `json:",omitempty"` // from the answer
 	Ignored     []string            `json:",omitempty"` // as in control.Order, until it is in the trace
 
+	Payload  control.Payload  `json:",omitzero"`
+	Response control.Response `json:",omitzero"`
+	Watched  bool             `json:",omitempty"` // another node that has asked for the call wants its responses
+	Capture  *Capture         `json:",omitempty"`
+
 	// Name is the display name for an outbound call, unless that is anonymous, and Headers are for its INVITE. They reach other nodes
 	// as part of identity.Presentation.
 	Name    string         `json:"-"`

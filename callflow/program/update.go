@@ -18,10 +18,14 @@ var readers = map[string]func(json.RawMessage) (control.Command, error){
 	"call_hook": reads(func(h verb.Hook) (control.Command, error) {
 		return control.Command{Verb: control.Redirect, Hook: h}, nil
 	}),
+	"call_status_hook": reads(func(h verb.Hook) (control.Command, error) {
+		return control.Command{Verb: control.Report, Hook: h}, nil
+	}),
+	"conf_hold_status": either(control.Hold, "hold", "unhold"),
+	"stream_status":    either(control.Pause, "pause", "resume"),
 	"call_status":      either(control.End, "completed", "no-answer"),
 	"mute_status":      either(control.Mute, "mute", "unmute"),
 	"conf_mute_status": either(control.Mute, "mute", "unmute"),
-	"conf_hold_status": either(control.Hold, "hold", "unhold"),
 	"listen_status":    either(control.Pause, "pause", "resume"),
 	"whisper": func(text json.RawMessage) (control.Command, error) {
 		if !strings.HasPrefix(string(text), "[") {
@@ -80,15 +84,25 @@ func Commands(update map[string]json.RawMessage) (list []control.Command, err er
 		return nil, fmt.Errorf("%w update: it is empty; give one of %s", store.ErrInvalid, known)
 	}
 	for _, name := range slices.Sorted(maps.Keys(update)) {
+		if name == "wait_hook" && update["conf_hold_status"] != nil {
+			continue
+		}
 		read := readers[name]
 		if read == nil {
 			return nil, fmt.Errorf("%w update: unknown property %.40q; the properties are %s", store.ErrInvalid, name, known)
 		}
 		k, err := read(update[name])
+		if err == nil && name == "conf_hold_status" && update["wait_hook"] != nil {
+			err = json.Unmarshal(update["wait_hook"], &k.Hook)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("%w %s: %w", store.ErrInvalid, name, err)
 		}
-		list = append(list, k)
+		if k.Verb == control.Report { // first, so that it gets what the other commands cause
+			list = slices.Insert(list, 0, k)
+		} else {
+			list = append(list, k)
+		}
 	}
 	return list, nil
 }
@@ -122,7 +136,11 @@ func commandOf(m appMessage) (control.Command, error) {
 	if json.Unmarshal(m.Data, &within) == nil && within[name] != nil && name != "tag" && name != "conferenceParticipantAction" {
 		m.Data = within[name]
 	}
-	return readers[name](m.Data)
+	k, err := readers[name](m.Data)
+	if err == nil && name == "conf_hold_status" && within["wait_hook"] != nil {
+		err = json.Unmarshal(within["wait_hook"], &k.Hook)
+	}
+	return k, err
 }
 
 // execute runs a command from the application's WebSocket, on this call or on one that it has dialled.

@@ -68,6 +68,9 @@ func (w webPeer) request(ctx context.Context, m message) (*http.Request, error) 
 		for name, value := range texts(m.data) {
 			query.Set(name, value)
 		}
+		if m.data["sip"] != nil { // too long for a URL; jambonz leaves it out too
+			query.Del("sip")
+		}
 		address.RawQuery, body = query.Encode(), nil
 	}
 	req, err := http.NewRequestWithContext(ctx, cmp.Or(m.hook.Method, http.MethodPost), address.String(), bytes.NewReader(body))

@@ -166,7 +166,9 @@ func (l *Library) load(ctx context.Context, customer store.CustomerID, name stri
 	if err != nil {
 		return sound, err
 	}
-	return l.playing.find(customer, prompt.NewRecording(converted.PCM, prompt.Wideband)), nil
+	sound = l.playing.find(customer, prompt.NewRecording(converted.PCM, prompt.Wideband))
+	sound.FileRate = converted.FileRate
+	return sound, nil
 }
 
 // read reads a file. It calls beforeLarge before it takes the memory for a large one.

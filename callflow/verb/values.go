@@ -32,6 +32,56 @@ func (s *Seconds) UnmarshalJSON(text []byte) error {
 // Duration is the same as one.
 func (s Seconds) Duration() time.Duration { return time.Duration(float64(s) * float64(time.Second)) }
 
+// Offset is a position in a sound file. jambonz documents seconds and counts samples, so both are read: no sound is longer than
+// maxOffsetSeconds, and no application skips so few samples.
+type Offset float64
+
+const maxOffsetSeconds = 600
+
+func (o *Offset) UnmarshalJSON(text []byte) error {
+	if string(text) == "null" {
+		return nil
+	}
+	n, err := strconv.ParseFloat(strings.Trim(string(text), `" `), 64)
+	if err != nil || !(n >= 0 && n <= math.MaxInt32) {
+		return fmt.Errorf("%.20s is not an offset; write up to %d seconds, or a larger number of samples", text, maxOffsetSeconds)
+	}
+	*o = Offset(n)
+	return nil
+}
+
+// OffsetOf returns a position as samples of a file with a rate.
+func OffsetOf(position time.Duration, rate int) Offset {
+	if samples := math.Round(position.Seconds() * float64(rate)); samples > maxOffsetSeconds {
+		return Offset(samples)
+	}
+	return 0
+}
+
+// In returns the position in a file with a rate.
+func (o Offset) In(rate int) time.Duration {
+	if o > maxOffsetSeconds {
+		o /= Offset(rate)
+	}
+	return Seconds(o).Duration()
+}
+
+// Capture has the DTMF sequences that a dial reports. It is written as a list, or as an object with one list for each party.
+type Capture struct {
+	Caller Texts `json:"parentCall"`
+	Callee Texts `json:"childCall"`
+	// Listed is set for a list, which is in Caller. The dialect decides whether it is for the callee too.
+	Listed bool `json:"-"`
+}
+
+func (c *Capture) UnmarshalJSON(text []byte) error {
+	type byParty Capture
+	if c.Listed = text[0] != '{'; c.Listed {
+		return json.Unmarshal(text, &c.Caller)
+	}
+	return json.Unmarshal(text, (*byParty)(c))
+}
+
 // Loop is how often something is played. The zero value is once.
 type Loop int
 

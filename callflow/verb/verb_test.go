@@ -49,7 +49,7 @@ func TestVerbsAsProgramsWriteThem(t *testing.T) {
 	for text, want := range map[string]Action{
 		`{"verb":"say","text":["Hi","Hello"],"loop":"2"}`:                                            &Say{Text: Texts{"Hi", "Hello"}, Loop: 2},
 		`{"verb":"pause","length":"1.5"}`:                                                            &Pause{Length: 1.5},
-		`{"verb":"gather","numDigits":4}`:                                                            &Gather{NumDigits: 4, MinDigits: 4, MaxDigits: 4, Timeout: 10, Between: 5},
+		`{"verb":"gather","numDigits":4}`:                                                            &Gather{NumDigits: 4, MinDigits: 4, MaxDigits: 4, Between: 5},
 		`{"verb":"enqueue","name":"a","priority":0}`:                                                 &Enqueue{Name: "a", Priority: new(0)},
 		`{"verb":"enqueue","name":"a"}`:                                                              &Enqueue{Name: "a", Priority: new(999)},
 		`{"verb":"redirect","actionHook":{"url":"/a","method":"get","username":"u","password":"p"}}`: &Redirect{ActionHook: Hook{"/a", "GET", Auth{"u", "p"}}},

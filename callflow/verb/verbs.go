@@ -86,7 +86,7 @@ type Play struct {
 	URL        Texts   `json:"url"`
 	Loop       Loop    `json:"loop"`
 	EarlyMedia bool    `json:"earlyMedia"`
-	From       Seconds `json:"seekOffset"`
+	From       Offset  `json:"seekOffset"`
 	Longest    Seconds `json:"timeoutSecs"`
 	ActionHook Hook    `json:"actionHook"`
 }
@@ -102,7 +102,7 @@ type Gather struct {
 	MinDigits   int      `json:"minDigits"`
 	MaxDigits   int      `json:"maxDigits"`
 	Between     Seconds  `json:"interDigitTimeout"`
-	Timeout     Seconds  `json:"timeout"`
+	Timeout     *Seconds `json:"timeout"` // its default depends on the dialect
 	Listens     *bool    `json:"listenDuringPrompt"`
 	BargeIn     *bool    `json:"dtmfBargein"`
 	Say         *Say     `json:"say"`
@@ -119,7 +119,7 @@ func (g *Gather) check() error {
 		return fmt.Errorf("it takes 1 to %d digits", maxDigits)
 	}
 	g.MinDigits, g.MaxDigits = cmp.Or(g.NumDigits, g.MinDigits, 1), cmp.Or(g.NumDigits, g.MaxDigits, maxDigits)
-	g.Timeout, g.Between = cmp.Or(g.Timeout, 10), cmp.Or(g.Between, 5)
+	g.Between = cmp.Or(g.Between, 5)
 	return errors.Join(within("say", g.Say), within("play", g.Play))
 }
 
@@ -160,7 +160,7 @@ type Dial struct {
 	Music          string   `json:"dialMusic"`
 	Timeout        Seconds  `json:"timeout"`
 	TimeLimit      Seconds  `json:"timeLimit"`
-	Capture        Texts    `json:"dtmfCapture"`
+	Capture        Capture  `json:"dtmfCapture"`
 	DTMFHook       Hook     `json:"dtmfHook"`
 	CallerName     string   `json:"callerName"`
 	ReferHook      Hook     `json:"referHook"`

@@ -23,6 +23,8 @@ type Conversion struct {
 // Converted is the result of a [Conversion].
 type Converted struct {
 	PCM []int16
+	// FileRate is the sample rate before the conversion.
+	FileRate int
 	// Found and Wanted are the lengths that the file has and that its header names, if it is cut short. Otherwise Wanted is 0.
 	Found, Wanted time.Duration
 }
@@ -37,7 +39,7 @@ func Convert(ctx context.Context, workers *isolate.Workers, customer string, c C
 		return c.apply(f)
 	}
 	p, err := convertTask.Run(ctx, workers, customer, c, content)
-	return Converted{PCM: p.pcm, Found: p.Found, Wanted: p.Wanted}, err
+	return Converted{PCM: p.pcm, FileRate: f.rate, Found: p.Found, Wanted: p.Wanted}, err
 }
 
 func refusal(err error) error { return &isolate.Refusal{Reason: "the file " + err.Error()} }
@@ -54,7 +56,7 @@ func (c Conversion) apply(f *File) (Converted, error) {
 	if c.Level != 0 {
 		sound = Level(sound, c.Level)
 	}
-	return Converted{PCM: sound.PCM(), Found: found, Wanted: sound.Wanted}, nil
+	return Converted{PCM: sound.PCM(), FileRate: f.rate, Found: found, Wanted: sound.Wanted}, nil
 }
 
 // packed is a Converted on its way from the child. It is an [isolate.Bulk].

@@ -9,11 +9,11 @@ import (
 )
 
 const applicationColumns = `id, customer_id, account_id, name, url, fallback_url, script, status_url, variables, secret, phones, trusted,
-	home_site, created_at, refer_numbers`
+	home_site, created_at, refer_numbers, dialect`
 
 func scanApplication(r scanner) (p store.Program, err error) {
 	err = r.Scan(&p.ID, &p.CustomerID, &p.AccountID, &p.Name, &p.URL, &p.FallbackURL, &p.Script, &p.StatusURL, asJSON{&p.Variables}, &p.Secret, &p.Phones,
-		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt}, &p.ReferNumbers)
+		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt}, &p.ReferNumbers, &p.Dialect)
 	return p, err
 }
 
@@ -26,7 +26,7 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 		return fmt.Errorf("put application: %w", err)
 	}
 	row := []any{p.ID, p.CustomerID, p.AccountID, p.Name, p.URL, p.FallbackURL, p.Script, p.StatusURL, variables, p.Secret, flag(p.Phones),
-		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers)}
+		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers), p.Dialect}
 	return s.transact(ctx, "put application "+p.Name, func(q tx) error {
 		if err := there(ctx, q, accounts, p.AccountID); err != nil {
 			return err

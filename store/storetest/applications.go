@@ -9,6 +9,7 @@ func testApplications(f *fixture) {
 	ctx := f.Context()
 	stranger, _, theirs := f.tenant("two", 0)
 	menu := store.Program{ID: store.NewApplicationID(), CustomerID: f.customer.ID, AccountID: f.account.ID, Name: "menu", URL: "wss://example.com/",
+		Dialect:   store.DialectJambonz,
 		Variables: map[string]string{"greeting": "Grüß Gott"}, Secret: "s", Phones: true, Trusted: []string{"pbx.example.com"}, HomeSite: "a", CreatedAt: t0}
 	desk := store.Program{ID: store.NewApplicationID(), CustomerID: f.customer.ID, AccountID: f.account.ID, Name: "desk", Script: "hooks: {}", Phones: true, CreatedAt: t0}
 	other := store.Program{ID: store.NewApplicationID(), CustomerID: stranger.ID, AccountID: theirs.ID, Name: "menu", URL: "https://example.com/", CreatedAt: t0}

@@ -45,6 +45,7 @@ type Application struct {
 	queues    queues
 	listeners listeners
 	followers followers
+	watches   watches
 }
 
 // New returns the application.
@@ -90,9 +91,18 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	}
 	ctl := a.controllerOf(c)
 	ctl.program, ctl.state = app, interp.Steering{Application: app.ID, Program: &interp.State{}}
+	ctl.state.Payload = payloadOf(app, line{ctl}.Invite())
 	ctl.member.SetRoom(a.lobby(app.CustomerID, app.AccountID, app.Name), store.RoleSpeaker)
 	c.Row.CustomerID, c.Number.EarlyMedia = app.CustomerID, true
 	return call.Acceptance{App: verbs{controller: ctl}}, nil
+}
+
+func payloadOf(app store.Program, invite control.Invite) control.Payload {
+	p := control.Payload{Dialect: app.Dialect, From: invite.From, To: invite.To}
+	if invite.Source.IsValid() {
+		p.Source = invite.Source.Addr().String()
+	}
+	return p
 }
 
 // lobby returns the room that a controlled call is billed to while it is in no conference.

@@ -45,6 +45,9 @@ func (a *Application) executorOf(ctx context.Context, k control.Command) func() 
 	if k.Verb == control.Reattend {
 		return a.relisten(ctx, k)
 	}
+	if k.Verb == control.Progress {
+		return a.watches.executorOf(k)
+	}
 	if k.Call == "" {
 		return nil
 	}

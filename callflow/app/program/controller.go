@@ -180,6 +180,7 @@ func (ctl *controller) SaveCompact() any {
 
 func (ctl *controller) Describe(v *control.Call) {
 	s := &ctl.state
+	v.Payload, v.Response = s.Payload, s.Response
 	if v.Known, v.Parent, v.Application, v.Tag = cmp.Or(s.Known, v.ID), s.Parent, s.Application, s.Member; ctl.waits() {
 		v.Queue = ctl.place.Queue
 	}
@@ -199,6 +200,8 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 			ctl.note("timeLimit", ctl.state.TimeLimit.String())
 			c.Release(store.CauseProgram)
 		}
+	case call.Responded:
+		ctl.responded(e.Response)
 	case call.Answered:
 		ctl.session.Changed(e.View)
 	case call.Resumed:
@@ -266,7 +269,9 @@ func (ctl *controller) press(digit byte) (consumed bool) {
 			return true
 		}
 	}
-	ctl.session.Press(digit)
+	if ctl.session.Press(digit); ctl.state.Capture != nil {
+		ctl.session.CaptureDigit(ctl.state.Capture, digit)
+	}
 	return ctl.member.Policy().AppControlled && !ctl.member.Joined()
 }
 

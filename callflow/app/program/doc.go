@@ -8,7 +8,7 @@
 //	application.go   inbound calls, and calls that fail over
 //	commands.go      finds the call of a command
 //	office.go        commands that act for a SIP user's phone: answer, deflect, transfer, park
-//	originate.go     calls that verbs and the API make
+//	originate.go     calls that verbs and the API make; responses.go reports their progress
 //	controller.go    the call-control state of one call
 //	line.go          what verbs do to the call; conference.go has those about conferences
 //	sip.go           SIP messages that verbs send, and REFERs for a referHook; overlays.go plays the tracks of dub

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,6 +41,9 @@ func (l line) ifAudible(f func() error) error {
 }
 
 func (l line) Call() control.Call { return *l.call.Live() }
+
+// Invite is set before the call begins.
+func (l line) Invite() control.Invite { return *cmp.Or(l.call.Party.Invite, &control.Invite{}) }
 
 // Language does not change during a controlled call.
 func (l line) Language() string { return l.call.Number.Language }

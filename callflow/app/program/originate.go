@@ -24,8 +24,9 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel, Steering: &state,
 	}
 	state.Name, state.Headers = call.Readable(r.Name), r.Headers
+	state.Payload, state.Capture, state.Watched = r.Payload, r.Capture, r.Watched
+	state.Payload.From, state.Payload.To = call.Readable(r.Payload.From), call.Readable(r.Payload.To) // they go into checkpoints
 	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Number.Language
-	in.Report(func(e store.Ending) { r.Told(state.Known, e) })
 	err := l.inTurn(func() error {
 		l.member.AwaitPeer()
 		if in.Caller = c.Forwarded(); c.Outgoing() {
@@ -43,7 +44,14 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 			l.Note("dial", "callerId is not shown: it is no number of the customer")
 		}
 	}
-	_, err = a.config.Dialer.Invite(ctx, in)
+	unwatch := a.watch(state.Known, r.Responded)
+	in.Report(func(e store.Ending) {
+		unwatch()
+		r.Told(state.Known, e)
+	})
+	if _, err = a.config.Dialer.Invite(ctx, in); err != nil {
+		unwatch()
+	}
 	return state.Known, err
 }
 
@@ -80,6 +88,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 	}
 	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
 	state.Choose(o.To)
+	state.Payload = control.Payload{Dialect: app.Dialect, From: call.Readable(o.From), To: call.Readable(o.To.String())}
 	if state.Name, state.Headers = o.Name, o.Headers; o.Key != "" {
 		state.Keys = []control.Key{o.Key}
 	}
@@ -93,19 +102,30 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 		Room: *o.Room, Origin: dialplan.FromAPI, To: destinationOf(o.To), Shown: o.From, By: o.By, Over: wanted.Done(), Steering: &state,
 	}
 	in.Room.Forward.Trusted = app.Trusted
+	conclude, unwatch := a.reportPlaced(o, app, &state)
 	in.Report(func(e store.Ending) {
-		if timeout.Stop(); e.Cause == "" || state.Program == nil {
-			return
-		}
-		failed := control.Call{
-			Known: state.Known, Account: o.Account.ID, Application: app.ID, Direction: call.Outbound, From: o.From, To: o.To.String(),
-			Status: control.Ended, Cause: e.Cause, SIPStatus: e.Status,
-		}
-		a.node.Tasks.Notify(func(context.Context) { interp.TellUnanswered(&a.config.Sessions, app, *state.Program, failed) })
+		timeout.Stop()
+		unwatch()
+		conclude(e)
 	})
 	if _, err = a.config.Dialer.Invite(ctx, in); err != nil {
 		timeout.Stop()
+		unwatch()
 		giveUp()
 	}
 	return state.Known, err
+}
+
+// reportPlaced has the status hook of a call with verbs notified until conclude is called with the call's answer or failure.
+func (a *Application) reportPlaced(o control.Order, app store.Program, state *interp.Steering) (conclude func(store.Ending), unwatch func()) {
+	if state.Program == nil {
+		return func(store.Ending) {}, func() {}
+	}
+	id := state.Known
+	placed := interp.NewPlaced(&a.config.Sessions, app, *state.Program, control.Call{
+		Known: id, Customer: o.Account.CustomerID, Account: o.Account.ID, Application: app.ID, Direction: call.Outbound,
+		From: o.From, To: o.To.String(), Name: o.Name, Payload: state.Payload,
+	})
+	state.Watched = placed.Wanted()
+	return func(e store.Ending) { a.node.Tasks.Go("program", placed.Conclude(id, e)) }, a.watch(id, placed.Responded)
 }

@@ -73,9 +73,9 @@ func showApplication(c *connection) *cobra.Command {
 
 // applicationFlags are what add and edit share.
 type applicationFlags struct {
-	url, fallback, status, file, example, site string
-	variables, trusted                         []string
-	phones, referNumbers                       bool
+	url, fallback, status, file, example, site, dialect string
+	variables, trusted                                  []string
+	phones, referNumbers                                bool
 }
 
 func (a *applicationFlags) add(cmd *cobra.Command) {
@@ -91,6 +91,7 @@ func (a *applicationFlags) add(cmd *cobra.Command) {
 		"colleague")
 	f.StringSliceVar(&a.trusted, "trust", nil, "`NETWORKS` and names of SIP hosts that it may call")
 	f.BoolVar(&a.referNumbers, "refer-numbers", false, "allow sip:refer to telephone numbers; the account pays one minute for each")
+	f.StringVar(&a.dialect, "dialect", "", "`NAME` of the behaviour where they differ: conclave (the default) or jambonz")
 	f.StringVar(&a.site, "home-site", "", "`SITE` of its conferences")
 	cmd.MarkFlagsMutuallyExclusive("script", "example")
 }
@@ -98,7 +99,7 @@ func (a *applicationFlags) add(cmd *cobra.Command) {
 func (a *applicationFlags) edit(t task) (e v1.ApplicationEdit, err error) {
 	e = v1.ApplicationEdit{URL: given(t, "url", &a.url), FallbackURL: given(t, "fallback-url", &a.fallback), StatusURL: given(t, "status-url", &a.status),
 		Phones: given(t, "phones", &a.phones), Trusted: given(t, "trust", &a.trusted), HomeSite: given(t, "home-site", &a.site), Variables: map[string]string{}}
-	e.ReferNumbers = given(t, "refer-numbers", &a.referNumbers)
+	e.ReferNumbers, e.Dialect = given(t, "refer-numbers", &a.referNumbers), given(t, "dialect", &a.dialect)
 	for _, pair := range a.variables {
 		name, value, found := strings.Cut(pair, "=")
 		if !found {

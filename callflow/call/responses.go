@@ -1,0 +1,40 @@
+package call
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/ladder"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+)
+
+// emitsResponses makes dial emit Responded. It leaves out repeated provisional responses, of which a peer can send any number.
+func emitsResponses(c *Call, dial ladder.Dial) ladder.Dial {
+	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+		r.CallID = cmp.Or(r.CallID, rand.Text())
+		emit := func(status int, phrase string, media bool) {
+			c.Emit(Responded{control.Response{SIPCallID: r.CallID, Status: status, Phrase: Readable(phrase), Media: media}})
+		}
+		also, seen := r.Progress, map[bool]bool{}
+		r.Progress = func(status int, sdp []byte) {
+			if also != nil {
+				also(status, sdp)
+			}
+			if media := len(sdp) > 0; status > 100 && status < 199 && !seen[media] { // 199 ends an early dialog (RFC 6228)
+				seen[media] = true
+				emit(status, "", media)
+			}
+		}
+		emit(100, "", false)
+		dialog, answer, err := dial(ctx, r, h)
+		if refused, is := errors.AsType[*signaling.StatusError](err); is {
+			emit(refused.Status, refused.Reason, false)
+		} else if err == nil {
+			emit(200, "", false)
+		}
+		return dialog, answer, err
+	}
+}

@@ -1,0 +1,5 @@
+-- +goose NO TRANSACTION
+-- +goose Up
+
+-- 'jambonz', or empty for the behaviour of Conclave's first release.
+ALTER TABLE application ADD COLUMN IF NOT EXISTS dialect TEXT NOT NULL DEFAULT '';
