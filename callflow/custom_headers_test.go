@@ -49,10 +49,12 @@ func TestDeclineIsSentAsWritten(t *testing.T) {
 		contacts   []string
 		record     string
 	}{
-		"a reason":       {properties: "status: 480, reason: Gone Fishing", status: 480, phrase: "Gone Fishing"},
-		"a trusted host": {properties: redirect("sip:100@127.0.0.1"), status: 302, contacts: []string{"<sip:100@127.0.0.1>"}, record: "0.00"},
-		"another host":   {properties: redirect("sip:100@pbx.invalid"), status: 603},
-		"a number":       {properties: redirect("sip:" + personNumber + "@127.0.0.1"), status: 603},
+		"a reason": {properties: "status: 480, reason: Gone Fishing", status: 480, phrase: "Gone Fishing"},
+		"a trusted host": {
+			properties: redirect("sip:100@127.0.0.1"), status: 302, contacts: []string{"<sip:100@127.0.0.1>"}, record: "0.00",
+		},
+		"another host": {properties: redirect("sip:100@pbx.invalid"), status: 603},
+		"a number":     {properties: redirect("sip:" + personNumber + "@127.0.0.1"), status: 603},
 		"an allowed number": {
 			properties: redirect("sip:" + personNumber + "@127.0.0.1"), numbers: true, status: 302,
 			contacts: []string{"<sip:" + personNumber + "@127.0.0.1>"}, record: "0.05",
@@ -105,13 +107,15 @@ func TestApplicationIsToldOnlyWhatItMayKnowOfTheINVITE(t *testing.T) {
 		return <-bodies
 	}
 	body := told(
-		signaling.Header{Name: "Proxy-Authorization", Value: `Digest username="secret"`}, signaling.Header{Name: "P-Charge-Info", Value: "secret"},
+		signaling.Header{Name: "Proxy-Authorization", Value: `Digest username="secret"`},
+		signaling.Header{Name: "P-Charge-Info", Value: "secret"},
 		signaling.Header{Name: "Diversion", Value: "<sip:secret@example.com>;privacy=full"},
 	)
 	if strings.Contains(body, "secret") || !strings.Contains(body, "\"X-CRM-id\":\"M\ufffdller\"") || !strings.Contains(body, "m=audio") {
 		t.Errorf("the application is told %s", body)
 	}
-	if body := told(signaling.Header{Name: "Privacy", Value: "id"}); strings.Contains(body, "4940555123") || strings.Contains(body, "X-CRM") {
+	body = told(signaling.Header{Name: "Privacy", Value: "id"})
+	if strings.Contains(body, "4940555123") || strings.Contains(body, "X-CRM") {
 		t.Errorf("of an anonymous caller, the application is told %s", body)
 	}
 }

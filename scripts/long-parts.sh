@@ -7,7 +7,7 @@ rules='
 media       ^(media|conference)(/|$)        .
 store       ^(store|billing)(/|$)           .
 release     ^cmd/node/acceptance$           ^TestRelease
-sdk         ^cmd/node/acceptance$           ^TestSDK$
+sdk         ^cmd/node/acceptance$           ^TestSDK
 timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]
 calls-2     ^cmd/node/acceptance$           ^Test[E-O]

@@ -117,6 +117,7 @@ const (
 	Claim    Verb = "claim"    // a caller who waits in the queue Text: for an agent in Room, or for Hook or Verbs
 	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
 	Progress Verb = "progress" // Data: the Response to an outbound call, for the node that has asked for it
+	Split    Verb = "split"    // Data: how the callee of its dial goes on; Hook or Verbs, if any, as for Redirect
 	Report   Verb = "report"   // Hook: where the call's status goes from now on
 	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
 	Reattend Verb = "reattend" // Data: a stream of a conference that has moved, for the conference that continues it

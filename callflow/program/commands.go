@@ -25,6 +25,8 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 		s.line.End(store.CauseProgram, 0)
 	case control.Redirect, control.Deflect:
 		return o, s.redirected(k)
+	case control.Split:
+		return o, s.split(k)
 	case control.Whisper:
 		return o, s.whisperTo(k.Verbs)
 	case control.Mute:

@@ -22,6 +22,7 @@
 //
 //	ivr.go, dtmf.go  say, play, gather, dtmf, and the treatment of waiting callers
 //	dialing.go       dial, sip:refer; capture.go reports the callee's DTMF
+//	split.go         the command that redirects both parties of a dial
 //	bridgehooks.go   referHook and onHoldHook
 //	sip.go           alert, sip:request
 //	dubs.go          dub

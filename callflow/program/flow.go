@@ -113,6 +113,14 @@ func (f *flow) replace(first step, verbs []verb.Verb) {
 	})
 }
 
+// follow runs next when the running verb has ended.
+func (f *flow) follow(next step) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.urgent = next
+	f.start()
+}
+
 // extend appends verbs.
 func (f *flow) extend(verbs []verb.Verb) (err error) {
 	f.change(func(st *State) {

@@ -9,7 +9,10 @@ func TestCustomHeaders(t *testing.T) {
 	const headers = `"headers": {"X-Ticket": 42, "From": "forged"}`
 	const redirect = `{"verb": "sip:decline", "status": 302, "headers": {"Contact": "<sip:bob@pbx.test>"}}`
 	run(t, map[string]scenario{
-		"dial":   {verbs: dialBob(", " + headers), during: bobTalks, want: ringsBob + " [X-Ticket: 42]\n10s released\n10s hook *\n10s end program"},
+		"dial": {
+			verbs: dialBob(", " + headers), during: bobTalks,
+			want: ringsBob + " [X-Ticket: 42]\n10s released\n10s hook *\n10s end program",
+		},
 		"hangup": {verbs: `[{"verb": "hangup", ` + headers + `}]`, want: "0s [X-Ticket: 42]\n0s end program"},
 		"sip:decline": {
 			verbs: `[{"verb": "sip:decline", "status": 480, "reason": "Gone Fishing", ` + headers + `}]`,

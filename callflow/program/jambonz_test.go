@@ -2,6 +2,7 @@ package program
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
 	"testing"
@@ -32,14 +33,18 @@ func TestStatusesOfADialledCall(t *testing.T) {
 		cause             store.ReleaseCause
 		conclave, jambonz string
 	}{
-		{480, store.CauseNoAnswer, "no-answer", "failed"}, {603, store.CauseDeclined, "busy", "failed"}, {600, store.CauseBusy, "busy", "busy"},
+		{480, store.CauseNoAnswer, "no-answer", "failed"}, {603, store.CauseDeclined, "busy", "failed"},
+		{600, store.CauseBusy, "busy", "busy"},
 		{484, store.CauseNoNumber, "failed", "failed"}, {487, store.CauseNoAnswer, "no-answer", "no-answer"},
 	} {
 		for i, app := range []store.Program{{}, jambonzApp} {
 			name := []string{c.conclave, c.jambonz}[i]
 			scenarios[fmt.Sprint(c.status, app.Dialect)] = scenario{
 				app: app, verbs: dialBob(""), during: refused(c.status, c.cause),
-				want: ringsBob + fmt.Sprintf("\n1s leave\n1s hook /dialed * dial_call_status=%s dial_sip_status=%d\n1s end program", name, c.status),
+				want: ringsBob + fmt.Sprintf(`
+					1s leave
+					1s hook /dialed * dial_call_status=%s dial_sip_status=%d
+					1s end program`, name, c.status),
 				notified: fmt.Sprintf(`
 					0s to-bob trying 100
 					1s to-bob ringing 180
@@ -88,7 +93,8 @@ func TestPayloadOfANewCall(t *testing.T) {
 				n.at(0)
 				data := payload(t, n, 0)
 				sip := data["sip"].(object)
-				got := fmt.Sprintln(data["to"], data["sip_reason"], sip["headers"], sip["source_address"], data["defaults"].(object)["synthesizer"])
+				got := fmt.Sprintln(data["to"], data["sip_reason"], sip["headers"], sip["source_address"],
+					data["defaults"].(object)["synthesizer"])
 				want := to + " Trying map[X-Ticket:7, 8 call-id:sip-call-id from:<sip:ann@example.com> to:<sip:+200@unknown.invalid>] " +
 					"192.0.2.1 map[language:en vendor:default]\n"
 				if got != want {
@@ -121,10 +127,11 @@ func TestGatherTimeoutOfEachDialect(t *testing.T) {
 
 func TestActionHookAnswersThatAreNoVerbs(t *testing.T) {
 	answers := func(app store.Program, response string, ignored bool) scenario {
+		outcome := map[bool]string{true: "2s end program", false: "1s error *\n1s end program-failed"}[ignored]
 		return scenario{
 			app: app, verbs: `[{"verb": "gather", "timeout": 1, "actionHook": "/key"}, {"verb": "pause", "length": 1}]`,
 			hooks: map[string]string{"/key": response},
-			want:  "0s answer\n1s hook /key *\n" + map[bool]string{true: "2s end program", false: "1s error *\n1s end program-failed"}[ignored],
+			want:  "0s answer\n1s hook /key *\n" + outcome,
 		}
 	}
 	run(t, map[string]scenario{
@@ -139,7 +146,8 @@ func TestActionHookAnswersThatAreNoVerbs(t *testing.T) {
 // The files of the fake application last a second, at 16,000 Hz.
 func TestSeekOffset(t *testing.T) {
 	play := func(properties, want string) scenario {
-		return scenario{verbs: `[{"verb": "play", "url": "/a.wav", "actionHook": "/done", ` + properties + `}]`, want: "0s answer\n0s play a.wav\n" + want}
+		verbs := `[{"verb": "play", "url": "/a.wav", "actionHook": "/done", ` + properties + `}]`
+		return scenario{verbs: verbs, want: "0s answer\n0s play a.wav\n" + want}
 	}
 	const quarter = "* hook /done playback_last_offset_pos=16000 playback_milliseconds=250 *\n* end program"
 	run(t, map[string]scenario{
@@ -225,4 +233,25 @@ func TestUpdatesWithHooks(t *testing.T) {
 	if err != nil || k.Hook != (verb.Hook{URL: "/held"}) {
 		t.Errorf("by WebSocket: %+v, %v", k, err)
 	}
+}
+
+func TestRedirectOfBothParties(t *testing.T) {
+	for _, text := range []string{
+		`{"call_hook": "/caller", "child_call_hook": "/callee"}`, `{"call_hook": "/caller", "child_call": [{"verb": "hangup"}]}`,
+	} {
+		k, err := commandOf(appMessage{Command: "redirect", Data: []byte(text)})
+		if err != nil || k.Verb != control.Split || k.Hook.URL != "/caller" || len(k.Data) == 0 {
+			t.Errorf("%s: %+v, %v", text, k, err)
+		}
+	}
+	run(t, map[string]scenario{"it needs a callee": {
+		verbs: `[{"verb": "pause", "length": 2}]`, want: "2s end program",
+		during: func(t *testing.T, n *testNode, call *fakeLine) {
+			n.at(1)
+			_, err := call.session.Do(t.Context(), control.Command{Verb: control.Split, Data: []byte(`{}`)})
+			if !errors.Is(err, control.ErrNotNow) {
+				t.Errorf("got %v", err)
+			}
+		},
+	}})
 }

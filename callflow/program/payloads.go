@@ -36,7 +36,8 @@ func Facts(c control.Call) map[string]any {
 		"call_status": statusOf(c), "sip_status": status, "sip_reason": phrase,
 		"trace_id": strings.ReplaceAll(string(cmp.Or(c.ID, c.Known)), "-", ""), // as in package tracing
 	}
-	for name, value := range map[string]string{"verstat": c.Verstat, "parent_call_sid": string(c.Parent), "originating_sip_ip": c.Payload.Source} {
+	optional := map[string]string{"verstat": c.Verstat, "parent_call_sid": string(c.Parent), "originating_sip_ip": c.Payload.Source}
+	for name, value := range optional {
 		if value != "" {
 			o[name] = value
 		}

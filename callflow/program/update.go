@@ -15,9 +15,6 @@ import (
 
 // readers turn each property of a jambonz call update into a command.
 var readers = map[string]func(json.RawMessage) (control.Command, error){
-	"call_hook": reads(func(h verb.Hook) (control.Command, error) {
-		return control.Command{Verb: control.Redirect, Hook: h}, nil
-	}),
 	"call_status_hook": reads(func(h verb.Hook) (control.Command, error) {
 		return control.Command{Verb: control.Report, Hook: h}, nil
 	}),
@@ -79,12 +76,19 @@ func either(v control.Verb, on, off string) func(json.RawMessage) (control.Comma
 
 // Commands parses a call update of the jambonz REST API. Errors wrap store.ErrInvalid.
 func Commands(update map[string]json.RawMessage) (list []control.Command, err error) {
-	known := strings.Join(slices.Sorted(maps.Keys(readers)), ", ")
+	known := strings.Join(slices.Concat(redirectProperties, slices.Sorted(maps.Keys(readers))), ", ")
 	if len(update) == 0 {
 		return nil, fmt.Errorf("%w update: it is empty; give one of %s", store.ErrInvalid, known)
 	}
+	if redirects(update) {
+		k, err := redirectOf(update)
+		if err != nil {
+			return nil, fmt.Errorf("%w %w", store.ErrInvalid, err)
+		}
+		list = append(list, k)
+	}
 	for _, name := range slices.Sorted(maps.Keys(update)) {
-		if name == "wait_hook" && update["conf_hold_status"] != nil {
+		if slices.Contains(redirectProperties, name) || name == "wait_hook" && update["conf_hold_status"] != nil {
 			continue
 		}
 		read := readers[name]
@@ -105,6 +109,10 @@ func Commands(update map[string]json.RawMessage) (list []control.Command, err er
 		}
 	}
 	return list, nil
+}
+
+func redirects(update map[string]json.RawMessage) bool {
+	return slices.ContainsFunc(redirectProperties, func(name string) bool { return update[name] != nil })
 }
 
 // properties maps WebSocket commands to update properties. A command's data is the property's value, or an object that has it.
@@ -133,7 +141,14 @@ func commandOf(m appMessage) (control.Command, error) {
 		return control.Command{Verb: control.Redirect, Verbs: verbs, On: m.Later}, err
 	}
 	var within map[string]json.RawMessage
-	if json.Unmarshal(m.Data, &within) == nil && within[name] != nil && name != "tag" && name != "conferenceParticipantAction" {
+	_ = json.Unmarshal(m.Data, &within) // it may be the bare value
+	if m.Command == "redirect" {
+		if !redirects(within) {
+			within = map[string]json.RawMessage{name: m.Data}
+		}
+		return redirectOf(within)
+	}
+	if within[name] != nil && name != "tag" && name != "conferenceParticipantAction" {
 		m.Data = within[name]
 	}
 	k, err := readers[name](m.Data)

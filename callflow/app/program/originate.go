@@ -117,7 +117,9 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 }
 
 // reportPlaced has the status hook of a call with verbs notified until conclude is called with the call's answer or failure.
-func (a *Application) reportPlaced(o control.Order, app store.Program, state *interp.Steering) (conclude func(store.Ending), unwatch func()) {
+func (a *Application) reportPlaced(
+	o control.Order, app store.Program, state *interp.Steering,
+) (conclude func(store.Ending), unwatch func()) {
 	if state.Program == nil {
 		return func(store.Ending) {}, func() {}
 	}

@@ -31,7 +31,7 @@ func TestSDK(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 15*time.Minute)
 	if !isAlone() {
-		againAlone(t, ctx, sdkDir+"="+installSDK(t, ctx))
+		againAlone(t, ctx, sdkDir+"="+installNPM(t, ctx, "@jambonz/sdk@0.10.1", "express@5.3.0", "tsx@4.23.16"))
 		return
 	}
 	c := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
@@ -62,10 +62,11 @@ func TestSDK(t *testing.T) {
 	c.balanced()
 }
 
-func installSDK(t *testing.T, ctx context.Context) (dir string) {
+func installNPM(t *testing.T, ctx context.Context, packages ...string) (dir string) {
 	tools.Need(t, tools.NPM)
 	dir = t.TempDir()
-	if out, err := exec.CommandContext(ctx, "npm", "install", "--prefix", dir, "--ignore-scripts", "@jambonz/sdk@0.10.1", "express@5.3.0", "tsx@4.23.16").CombinedOutput(); err != nil {
+	args := append([]string{"install", "--prefix", dir, "--ignore-scripts"}, packages...)
+	if out, err := exec.CommandContext(ctx, "npm", args...).CombinedOutput(); err != nil {
 		t.Fatalf("npm: %v\n%s", err, out)
 	}
 	return dir
