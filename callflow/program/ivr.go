@@ -147,8 +147,11 @@ func (iv *ivr) playFiles(ctx context.Context, v *verb.Play) (reached verb.Offset
 	defer cancel()
 	began := iv.now()
 	err := iv.repeat(ctx, v.Loop.Times(), sounds...)
-	length := time.Duration(len(first.PCM(prompt.Wideband))) * time.Second / prompt.Wideband
-	return verb.OffsetOf(min(from+iv.now().Sub(began), length), first.FileRate), err
+	position := time.Duration(len(first.PCM(prompt.Wideband))) * time.Second / prompt.Wideband
+	if ctx.Err() != nil {
+		position = min(position, from+iv.now().Sub(began))
+	}
+	return verb.OffsetOf(position, first.FileRate), err
 }
 
 // rest is a sound from an offset on.

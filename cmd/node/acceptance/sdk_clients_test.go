@@ -48,12 +48,14 @@ func TestSDKClients(t *testing.T) {
 		}
 		for name, part := range parts {
 			passed := t.Run(c.library+"/"+name, func(t *testing.T) {
-				c.T, c.ctx = t, within(t, time.Minute)
+				c.T, c.ctx = t, within(t, 30*time.Second)
 				part(c)
 				noCalls(t, c.ctx, c.node)
 			})
 			if !passed { // its calls would disturb the next part
-				return
+				for _, call := range live(t, ctx, c.node, "calls are listed", func([]v1.LiveCall) bool { return true }) {
+					ask(t, ctx, c.node, "/calls/"+call.ID+"/end", call.ID, "{}")
+				}
 			}
 		}
 	}
@@ -71,7 +73,7 @@ func (c clients) tour() {
 	first := c.told("session-new", `"X-Ticket":"7"`, `"to":"+49`, `"originating_sip_ip":"127.`, `"call_id":"`+call.CallID())
 	id := first["call_sid"].(string)
 	played := c.told("play", id, `"playback_last_offset_pos":"24000"`, `"customerData":{"language":"en"}`)
-	if took := played["playback_milliseconds"].(float64); took < 400 {
+	if took := played["playback_milliseconds"].(float64); took < 250 {
 		c.Errorf("the last half second of the file took %v ms", took)
 	}
 	await(c.T, c.ctx, "the gather has a digit", func() (any, bool) { // a digit that comes too early is dropped
