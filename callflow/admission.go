@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/replaces"
 	"github.com/conclave-voice/conclave/callflow/screening"
@@ -64,6 +65,11 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	c.Party.Guesser = e.guesserOf(c, in, fromTrusted)
 	e.Registrar.Track(c, cmp.Or(c.Party.User, in.From().User), in.Flow())
 
+	if isAsserted(action, fromTrusted, c.Party.User) {
+		if rejection = (ims.Server{Peers: e.admission.IMSPeers, Directory: e.Directory}).Admit(ctx, c, in); rejection != nil {
+			return rejection
+		}
+	}
 	// A replica may be behind, so the database confirms a refusal.
 	store.Confirm(ctx, func(ctx context.Context) (refused bool) {
 		rejection, err = e.resolve(ctx, c, in, fromTrusted)
@@ -107,6 +113,9 @@ func (e *Engine) rulesFor(ctx context.Context, caller screening.Caller) (rules [
 
 // resolve sets the call's number by the dial plan. It challenges a caller whose target only SIP users reach.
 func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite, fromTrusted bool) (*call.Rejection, error) {
+	if s := c.Party.IMS; s != nil && s.Terminating { // the served user is the callee
+		return nil, nil
+	}
 	name, _ := url.PathUnescape(in.RequestURI().User)
 	to := dialplan.Called(call.Readable(name), e.Node.Called(in))
 	if named, replacing := in.Replaces(); replacing {
@@ -116,6 +125,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 		}
 	}
 	r := e.requestOf(ctx, c.Party.User, to)
+	r.IMS = c.Party.IMS
 	target, err := e.Dialer.Resolve(ctx, r)
 	if errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "" && e.needsPassword(ctx, in.From().User, to) {
 		if rejection := e.authenticate(ctx, c, in, fromTrusted); rejection != nil {

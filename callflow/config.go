@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -69,6 +70,8 @@ type Admission struct {
 	Country telephone.Country
 	// Own reports whether an address is one of this machine's. It may be nil.
 	Own func(netip.Addr) bool
+	// IMSPeers may have their calls served for a user, if a call rule trusts them too.
+	IMSPeers ims.Peers
 	// MaxCalls limits the calls in any state; 0 means no limit.
 	MaxCalls int
 	// Refuses returns why the node takes no new calls, or "". Callers from other nodes are exempt. It may be nil.

@@ -23,6 +23,8 @@ type CallerIdentity struct {
 	Diversions []Diversion `json:",omitempty"`
 	// Headers are the SIP headers that may be passed on.
 	Headers []Header `json:",omitempty"`
+	// IMS is set if an S-CSCF expects the call back.
+	IMS *IMSSession `json:",omitempty"`
 }
 
 // Diversion is one forwarding of a call (RFC 5806).

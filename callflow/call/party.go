@@ -47,6 +47,7 @@ type Party struct {
 	Verstat    string
 	Diversions []store.Diversion
 	Headers    []store.Header
+	IMS        *store.IMSSession
 }
 
 // CheckHops returns a rejection if the call may not be forwarded any further.
@@ -107,6 +108,9 @@ func (c *Call) Identity() store.CallerIdentity {
 // Forwarded is Identity for a call that the called access number passes on.
 func (c *Call) Forwarded() store.CallerIdentity {
 	id := c.Identity()
+	if s := c.Party.IMS; s != nil && s.Customer == c.Payer.Customer { // another customer must not call in the served user's name
+		id.IMS = s
+	}
 	if c.Number.ID == "" { // a SIP user has dialled the target itself
 		return id
 	}

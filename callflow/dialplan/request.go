@@ -34,6 +34,8 @@ type Request struct {
 	Trusted []string
 	// Office is the customer's phone system. Without one there are no extensions, groups or feature codes.
 	Office Office
+	// IMS is set if an S-CSCF routes the request's outside calls, which then need no carrier.
+	IMS *store.IMSSession
 }
 
 // Destination is what was dialled.

@@ -40,6 +40,15 @@ type Facts interface {
 // Resolve returns the target of a call. The errors are refusals, or those of the facts.
 func Resolve(r Request, f Facts) (Target, error) {
 	p := plan{Request: r, facts: f}
+	t, err := p.resolve()
+	if err == nil && r.IMS != nil {
+		return p.throughIMS(t)
+	}
+	return t, err
+}
+
+func (p plan) resolve() (Target, error) {
+	r, f := p.Request, p.facts
 	switch to := r.To; {
 	case to.form == typed:
 		return p.typed(to.text)
@@ -232,6 +241,9 @@ func (p plan) outside(text string, read telephone.Number) (Target, error) {
 	}
 	if p.User != nil && !p.User.CallsOut {
 		return Target{}, ErrNotGranted
+	}
+	if p.IMS != nil {
+		return Target{Kind: Carrier, Name: number}, nil
 	}
 	routes, err := p.facts.Routes(number)
 	switch {

@@ -43,6 +43,8 @@ type Presentation struct {
 	Verstat    string            `json:",omitempty"`
 	Diversions []store.Diversion `json:",omitempty"`
 	Headers    []store.Header    `json:",omitempty"`
+	// IMS is set if the call returns to an S-CSCF. The session's From and headers then identify the caller.
+	IMS *store.IMSSession `json:",omitempty"`
 }
 
 // Present returns what a callee is shown of a caller.

@@ -29,7 +29,7 @@ func (m part) Save() any {
 		s.Found = &store.CodeMatch{Room: *m.room, Role: m.role}
 		if caller := m.room.Forward.Caller; caller != nil { // a signature alone would take a quarter of the checkpoint
 			short := *caller
-			short.Headers, s.Found.Room.Forward.Caller = nil, &short
+			short.Headers, short.IMS, s.Found.Room.Forward.Caller = nil, nil, &short
 		}
 	}
 	m.savedMuted = s.Standing.Muted

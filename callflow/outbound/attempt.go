@@ -151,16 +151,7 @@ func (a *attempt) ring() (answered bool) {
 		case <-ctx.Done():
 		}
 	})
-	switch a.target.Kind {
-	case dialplan.Carrier:
-		answered = a.ringNumber(ctx)
-	case dialplan.OwnNumber, dialplan.OwnRoom, dialplan.Service, dialplan.Group:
-		answered = a.ringInside(ctx)
-	case dialplan.SIPUser:
-		answered = a.ringPhone(ctx)
-	case dialplan.SIPHost:
-		answered = a.ringHost(ctx)
-	}
+	answered = a.ringTarget(ctx)
 	cancel(nil)
 	watcher.Wait()
 	switch {
@@ -178,6 +169,23 @@ func (a *attempt) ring() (answered bool) {
 		if why := a.in.cancelReason(); why.Protocol == signaling.ProtocolQ850 {
 			c.Row.Q850 = store.Q850(why.Cause)
 		}
+	}
+	return answered
+}
+
+func (a *attempt) ringTarget(ctx context.Context) (answered bool) {
+	if a.in.shown.IMS != nil {
+		return a.ringIMS(ctx)
+	}
+	switch a.target.Kind {
+	case dialplan.Carrier:
+		answered = a.ringNumber(ctx)
+	case dialplan.OwnNumber, dialplan.OwnRoom, dialplan.Service, dialplan.Group:
+		answered = a.ringInside(ctx)
+	case dialplan.SIPUser:
+		answered = a.ringPhone(ctx)
+	case dialplan.SIPHost:
+		answered = a.ringHost(ctx)
 	}
 	return answered
 }

@@ -12,6 +12,7 @@
 //	facts.go                      the catalogue as the dial plan sees it
 //	attempt.go                    one call until its answer, and the ringing of a carrier
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
+//	ims.go                        the ringing of a call that returns to an S-CSCF
 //	fork.go                       rings all phones of a user, each from its own node
 //	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place

@@ -133,6 +133,10 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 	if (callee{d, in, user}).refuse(permit) {
 		return
 	}
+	if in.shown.IMS != nil {
+		d.fork(permit, in, d.imsBranch())
+		return
+	}
 	d.fork(permit, in, d.branchesTo(d.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username]))
 }
 
@@ -345,6 +349,8 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 	target := dialplan.Target{Kind: dialplan.SIPHost, Name: r.Room.Forward.Contact, URI: r.Room.Forward.Contact}
 	if r.Phone != nil {
 		target, in.forked.branch = dialplan.Target{Kind: dialplan.SIPUser, Name: r.Phone.User}, &Branch{from, r}
+	} else if s := in.shown.IMS; s != nil {
+		target = dialplan.Target{Kind: dialplan.SIPUser, Name: s.User}
 	}
 	a, err := d.newAttempt(gate.Delegated(target), in)
 	if err == nil {

@@ -60,7 +60,7 @@ func (d *Dialer) Check(ctx context.Context, in Invitation) (dialplan.Target, err
 // plan returns the paying account and the target of a call that this node can make.
 func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account, target dialplan.Target, err error) {
 	r := dialplan.Request{Origin: in.Origin, To: in.To, Customer: in.Room.CustomerID, Account: in.Room.AccountID, Trusted: in.Room.Forward.Trusted}
-	if in.User != "" {
+	if r.IMS = in.Caller.IMS; in.User != "" {
 		user, customer := d.config.Directory.User(ctx, in.User)
 		if customer != r.Customer {
 			return payer, target, fmt.Errorf("%w SIP user %.64q: it is not a user of the customer", store.ErrInvalid, in.User)
@@ -116,6 +116,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 		}
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
+	in.shown.IMS = returnsToIMS(in.Caller.IMS, target)
 	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom
 	if inside {
 		in.Caller = identity.Inside(in.Caller, cmp.Or(target.AccessNumber.CustomerID, target.Room.CustomerID), payer)

@@ -26,6 +26,8 @@ type DialRequest struct {
 	Target string
 	// Proxy, if set, is the URI of an outbound proxy, without lr. It decides the address and the transport (RFC 3261 section 8.1.2).
 	Proxy string
+	// Route, if set instead, has the values of a preloaded Route header, which begins with a loose router. Target may then be a tel URI.
+	Route []string
 	// TLSName, if set, is the name that the next hop's certificate must have, instead of its host.
 	TLSName string
 	// Node, if set, names the node of the cluster that is at Target. The call then uses mutual TLS (Config.Nodes).
@@ -35,6 +37,8 @@ type DialRequest struct {
 	Path []string
 	From Party // an empty Host means our address
 	To   Party // the zero value means Target
+	// FromAddress, if set, is a name-addr that replaces From.
+	FromAddress string
 	// Headers are added to the INVITE; those that a dialog depends on are not theirs
 	// to set.
 	Headers []Header
@@ -106,9 +110,15 @@ func (r DialRequest) lookUp(ctx context.Context) (target sip.Uri, _ []candidate,
 	return target, candidates, err
 }
 
-// firstHop is the proxy, or else the target.
+// firstHop is the first route, the proxy, or else the target.
 func (r DialRequest) firstHop(next sip.Uri) (hop, error) {
-	if r.Proxy != "" {
+	if len(r.Route) > 0 {
+		first, err := parseAddress(r.Route[0])
+		if err != nil {
+			return hop{}, fmt.Errorf("read the route: %w", err)
+		}
+		next = first.uri
+	} else if r.Proxy != "" {
 		next = sip.Uri{}
 		if err := parseURI(r.Proxy, &next); err != nil {
 			return hop{}, fmt.Errorf("read the outbound proxy: %w", err)
@@ -196,10 +206,12 @@ func (l *leg) init(f flow) {
 		CallID: cmp.Or(clean(r.CallID), rand.Text()), LocalTag: rand.Text(), Initiator: true, Registered: r.Flow != nil, RouteSet: r.Path,
 		// RFC 3261 section 8.1.1.5: less than 2^31; leave room to count.
 		LocalCSeq: uint32(mathrand.IntN(1 << 16)),
-		LocalURI:  partyAddr(from), RemoteURI: to,
+		LocalURI:  cmp.Or(clean(r.FromAddress), partyAddr(from)), RemoteURI: to,
 		LocalContact: withSchemeOf(to, e.transport.contact(rand.Text()[:12], f), f),
 	}
-	if r.Proxy != "" {
+	if len(r.Route) > 0 {
+		l.dialog.state.RouteSet, l.dialog.target = r.Route, l.target // setTarget takes only SIP URIs
+	} else if r.Proxy != "" {
 		l.dialog.state.RouteSet = []string{"<" + clean(r.Proxy) + ";lr>"}
 	}
 	if r.Flow == nil {

@@ -164,9 +164,12 @@ func route(target sip.Uri, targetText string, routes []string) (sip.Uri, []strin
 		return target, nil
 	}
 	first, err := parseAddress(routes[0])
-	loose := slices.ContainsFunc(first.uri.UriParams, func(p sip.HeaderKV) bool { return strings.EqualFold(p.K, "lr") })
-	if err != nil || loose {
+	if err != nil || isLoose(first.uri) {
 		return target, routes
 	}
 	return first.uri, append(slices.Clone(routes[1:]), "<"+targetText+">")
+}
+
+func isLoose(router sip.Uri) bool {
+	return slices.ContainsFunc(router.UriParams, func(p sip.HeaderKV) bool { return strings.EqualFold(p.K, "lr") })
 }

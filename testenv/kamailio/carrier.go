@@ -86,14 +86,22 @@ func Start(t testing.TB, c Config) *Carrier {
 	if err := gateway.Poll(ctx, func() error { return ask(values.Control, "1 d7:command4:pinge") }); err != nil {
 		t.Fatal(err)
 	}
-	k.proxy = process.Start(t, process.Command{Name: "kamailio", Path: tools.Kamailio.Program, Dir: dir,
+	k.proxy = startProxy(t, ctx, file, k.Subscribers)
+	return k
+}
+
+// startProxy runs Kamailio with a configuration file, and waits until it responds at a UDP address.
+func startProxy(t testing.TB, ctx context.Context, file, address string) *process.Process {
+	t.Helper()
+	dir := filepath.Dir(file)
+	proxy := process.Start(t, process.Command{Name: "kamailio", Path: tools.Kamailio.Program, Dir: dir,
 		Args: []string{"-f", file, "-DD", "-E", "-m", "64", "-Y", dir, "-w", dir}})
 	const options = "OPTIONS sip:ready SIP/2.0\r\nVia: SIP/2.0/UDP 127.0.0.1;rport;branch=z9hG4bK1\r\nFrom: <sip:ready>;tag=1\r\n" +
 		"To: <sip:ready>\r\nCall-ID: ready\r\nCSeq: 1 OPTIONS\r\nContent-Length: 0\r\n\r\n"
-	if err := k.proxy.Poll(ctx, func() error { return ask(k.Subscribers, options) }); err != nil {
+	if err := proxy.Poll(ctx, func() error { return ask(address, options) }); err != nil {
 		t.Fatal(err)
 	}
-	return k
+	return proxy
 }
 
 // ask sends a datagram, and returns an error unless a response comes soon.
@@ -111,8 +119,10 @@ func ask(address, request string) error {
 }
 
 // Log returns what the proxy has written so far. It has a line "request METHOD URI over TRANSPORT from URI" for each request.
-func (k *Carrier) Log() string {
-	text, err := os.ReadFile(k.proxy.Log())
+func (k *Carrier) Log() string { return logOf(k.proxy) }
+
+func logOf(proxy *process.Process) string {
+	text, err := os.ReadFile(proxy.Log())
 	if err != nil {
 		return err.Error()
 	}

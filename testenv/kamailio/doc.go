@@ -4,4 +4,6 @@
 // Toward its one customer it is as strict as carriers are. It requires TLS with a client certificate, SRTP, digest credentials with
 // growing nonce counts, its own domain in From, P-Asserted-Identity, an account header, and registrations of at least half an hour.
 // Its subscribers are phones with plain SIP and RTP.
+//
+// [StartSCSCF] runs Kamailio as the S-CSCF of an IMS instead.
 package kamailio

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/turn"
@@ -54,6 +55,7 @@ type Config struct {
 	Monitoring      string // HOST:PORT of health and metrics; empty: that of HTTP
 	Profiling       string // HOST:PORT; empty: none
 	RTP             string // FROM-TO, on the hosts of SIP
+	IMSPeers        string // networks, addresses and names of S-CSCFs, separated by commas
 	Realm           string // of digest authentication
 	Country         string // two letters: where numbers are from that come without their country; empty: nobody knows
 	Prompts         string // directory with the operator's prompts; empty: the built-in ones
@@ -197,6 +199,7 @@ func defaultDataDir() string {
 
 // settings are the values of a Config that had to be understood.
 type settings struct {
+	imsPeers ims.Peers
 	sip      []netip.AddrPort // one of each family at most; the first is that which other nodes use
 	public   addresses.Public
 	rtpFirst uint16
@@ -229,6 +232,9 @@ func (c Config) check() (settings, error) {
 	}
 	if s.country, err = telephone.In(c.Country); err != nil {
 		return s, fmt.Errorf("--country: %w", err)
+	}
+	if s.imsPeers, err = ims.ParsePeers(c.IMSPeers); err != nil {
+		return s, fmt.Errorf("--ims-peers: %w", err)
 	}
 	if _, err = hostPort("--http", c.HTTP); err != nil {
 		return s, err

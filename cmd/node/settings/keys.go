@@ -84,6 +84,9 @@ func keys() []key {
 			f.BoolVar(&c.SIPTLSWildcards, "sip-tls-wildcards", c.SIPTLSWildcards, "accept wildcard certificates from all hosts "+
 				"that the node calls over TLS; false: refuse them, as RFC 5922 requires")
 		}},
+		text(sectionNetwork, "ims-peers", "`HOSTS` of the S-CSCFs that use the cluster as an IMS application server: networks, addresses "+
+			"and names, separated by commas. Their calls must come from there, and return there. Empty: P-Served-User is ignored",
+			func(c *server.Config) *string { return &c.IMSPeers }),
 		text(sectionNetwork, "public", "public `ADDRESS` of this machine behind a 1:1 NAT, as on AWS and GCP, or one of each family, "+
 			"separated by a comma; the NAT must keep the port numbers of sip and rtp. It is advertised instead of the host of sip, "+
 			"except to callers with a private address, which count as inside the machine's network, like other nodes. Empty: no NAT",

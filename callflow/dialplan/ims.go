@@ -1,0 +1,42 @@
+package dialplan
+
+import (
+	"strings"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// throughIMS makes a call to another subscriber an outside call. The S-CSCF routes it, and brings it back as that subscriber's
+// terminating call, which is when the callee's services and charges apply.
+func (p plan) throughIMS(t Target) (Target, error) {
+	var number string
+	switch {
+	case t.Kind == OwnNumber && (p.userOf(t.AccessNumber) != "" || p.IMS.Terminating && t.Name == p.IMS.Number):
+		number = t.Name
+	case t.Kind == SIPUser && !p.IMS.Delivers(t.Name) && t.User.Number != "":
+		// Colleagues may share a caller ID, so it is the user's own number only if it leads to the user.
+		if own, err := p.facts.AccessNumber(p.facts.Country().Read("+" + t.User.Number)); err == nil && p.userOf(own) == t.Name {
+			number = own.Number
+		}
+	}
+	switch {
+	case number == "":
+		return t, nil
+	case p.User != nil && !p.User.CallsOut:
+		return Target{}, ErrNotGranted
+	}
+	return Target{Kind: Carrier, Name: number, Shortcut: t.Shortcut}, nil
+}
+
+// userOf returns the name of the SIP user that an access number is forwarded to, or "".
+func (p plan) userOf(n store.AccessNumber) string {
+	if !strings.HasPrefix(strings.ToLower(n.Forwarding.Contact), "sip:") {
+		return ""
+	}
+	a, err := p.facts.Parse(n.Forwarding.Contact)
+	if err != nil || !p.isOurs(a) {
+		return ""
+	}
+	user, _ := p.facts.User(a.name()) // it may be a group
+	return user.Username
+}
