@@ -12,7 +12,7 @@ import (
 
 // Order begins a blind transfer in the name of a call's phone, which gets no NOTIFY. to must be a destination inside the office, because
 // the phone's right to call outside numbers is not checked. Unless Order refuses, report gets the outcome: nil for a success. Both
-// run on the call's turn.
+// run on the call's turn. report is nil for a call that hangs up at once.
 func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal {
 	m := member.Of(c)
 	if !m.Joined() || !m.State().Connected {
@@ -32,7 +32,9 @@ func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal
 	if err := m.Transfer(conference.Transfer{Attempt: &a}); err != nil {
 		return refusalOf(err)
 	}
-	t.pending, t.report = &Pending{ID: a.ID, Conference: m.Conference()}, report
+	if report != nil {
+		t.pending, t.report = &Pending{ID: a.ID, Conference: m.Conference()}, report
+	}
 	c.Step("transfer", "begun", call.Readable(to))
 	return nil
 }

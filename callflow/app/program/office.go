@@ -193,8 +193,12 @@ func (k officeCommand) park(ctx context.Context) (slot int, err error) {
 // refer returns the status of a transfer by this call: 200, or 486 for a busy target. Any other outcome is an error.
 func (k officeCommand) refer(ctx context.Context) (status int, err error) {
 	outcome := make(chan *transfer.Refusal, 1)
+	var report func(*transfer.Refusal)
+	if !k.On {
+		report = func(r *transfer.Refusal) { outcome <- r }
+	}
 	err = k.call.InTurn(func() error {
-		if r := k.app.config.Transfers.Order(k.call, k.Text, func(r *transfer.Refusal) { outcome <- r }); r != nil {
+		if r := k.app.config.Transfers.Order(k.call, k.Text, report); r != nil {
 			return notNow(r.Reason)
 		}
 		if k.On {

@@ -46,8 +46,9 @@ func (d lineDesk) line(user, state string) v1.LiveCall {
 	return await(d.T, d.ctx, "the call of "+user+" is "+state, func() ([]v1.LiveCall, bool) {
 		list, err := client.Get[v1.Live[v1.LiveCall]](d.ctx, apiOf(d.T, d.api), "/live-calls", url.Values{"user": {user}})
 		must(d.T, err)
-		return list.Items, len(list.Items) == 1 && list.Items[0].User == user && list.Items[0].State == state && list.Items[0].OtherCallID != "" &&
-			(state == "ringing" || list.Items[0].ConferenceID != "")
+		return list.Items, len(list.Items) == 1 && slices.ContainsFunc(list.Items, func(c v1.LiveCall) bool {
+			return c.User == user && c.State == state && c.OtherCallID != "" && (state == "ringing" || c.ConferenceID != "")
+		})
 	})[0]
 }
 
@@ -200,6 +201,22 @@ func (d lineDesk) deflectsAGroupAndRejects(account string) {
 	noCalls(d.T, d.ctx, d.api)
 }
 
+// A transfer to a colleague who does not take it ends in that colleague's mailbox.
+func (d lineDesk) transfersToAMailbox() {
+	command(d.T, d.ctx, d.api, "office", "set", "Acme", "--voice-mail")
+	outside, bobs, line := d.answersForBob()
+	d.do(line.OtherCallID, "transfer", "", `{"user":"cat"}`)
+	d.ends(bobs)
+	must(d.T, d.rings(d.cat).Reject(d.ctx, 486))
+	live(d.T, d.ctx, d.api, "the mailbox has answered", func(calls []v1.LiveCall) bool {
+		return len(calls) == 3 && slices.ContainsFunc(calls, func(c v1.LiveCall) bool {
+			return c.OtherCallID == line.OtherCallID && c.State == "active" && c.User == "" && strings.Contains(c.To, "cat")
+		})
+	})
+	must(d.T, outside.HangUp(d.ctx))
+	noCalls(d.T, d.ctx, d.api)
+}
+
 // The account that pays for a call does not own the phone that rings.
 func (d lineDesk) refusesAnotherAccount() {
 	command(d.T, d.ctx, d.api, "accounts", "add", "branch", "--customer", "Acme", "--tariff", "Standard", "--balance", "1.00")
@@ -231,6 +248,7 @@ func TestDeskPhonesAreCommanded(t *testing.T) {
 	d.charged(n, 3)
 	d.deflectsAGroupAndRejects("conf1234")
 	d.refusesAnotherAccount()
+	d.transfersToAMailbox()
 }
 
 // The commands, the caller and each phone have a node of their own.
