@@ -27,6 +27,7 @@ type attempt struct {
 	redirects []string        // the contacts of a phone's 3xx
 	diverted  string          // its reason, if it names one
 	alerting  alerting
+	delivered bool
 	free      func() // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
 }
 
@@ -89,6 +90,7 @@ func (a *attempt) Save() any {
 func (a *attempt) Handle(e call.Event) bool {
 	switch e.(type) {
 	case call.Delivered:
+		a.delivered = true
 		joined := a.in.Joined
 		if a.in.Told, a.in.Joined = nil, nil; joined != nil {
 			joined()

@@ -36,13 +36,10 @@ func (a *alerting) set(talk signaling.Talk) {
 
 // Describe shows the line of a call that rings, which is published before its INVITE is sent.
 func (a *attempt) Describe(v *control.Call) {
-	if v.Status != control.Ringing {
-		return
-	}
-	if conference.PolicyOf(a.in.Room).TwoParty {
+	if !a.delivered && conference.PolicyOf(a.in.Room).TwoParty { // also between the answer and the joining
 		v.Bridge = a.in.Room.ID
 	}
-	if b := a.in.forked.branch; b != nil {
+	if b := a.in.forked.branch; b != nil && v.Status == control.Ringing {
 		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(a.in.shown.Number, call.Anonymous), a.in.shown.Name
 	}
 }

@@ -108,7 +108,7 @@ func (k officeCommand) deflectCaller(ctx context.Context) (handled bool, err err
 	peer, err := k.peer(ctx)
 	switch {
 	case err != nil:
-	case peer.User != "" && peer.Bridge != "" && k.mayActFor(ctx, peer.User):
+	case peer.User != "" && peer.Status == control.Ringing && !peer.Pair && k.mayActFor(ctx, peer.User):
 		_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Deflect, To: k.To, Text: k.By})
 	case k.live.Status != control.Ringing:
 		err = notNow("the call has been answered; transfer it instead")

@@ -244,8 +244,17 @@ func TestDeskPhonesAreCommanded(t *testing.T) {
 	n := startRun(t, ctx)
 	d := newLineDesk(newReception(t, ctx, n, "conf1234"), n, n, n, n)
 	d.answersHoldsAndParks()
+	d.charged(n, 2)
+}
+
+func TestDeskPhonesAreDeflectedAndTransferred(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startRun(t, ctx)
+	d := newLineDesk(newReception(t, ctx, n, "conf1234"), n, n, n, n)
 	d.deflectsAndTransfers()
-	d.charged(n, 3)
+	d.charged(n, 1)
 	d.deflectsAGroupAndRejects("conf1234")
 	d.refusesAnotherAccount()
 	d.transfersToAMailbox()
