@@ -80,9 +80,11 @@ func New(c Config) *Engine {
 		Place: c.Place, Incarnation: c.Incarnation, Clock: c.Clock, Logger: c.Logger, Legs: c.Legs, Billing: c.Billing, Prompts: c.Prompts,
 		Tracing: c.Tracing, Replication: c.Cluster.Replication, MediaTimeout: c.MediaTimeout, StoreTimeout: c.StorePatience,
 		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, OlderNodes: c.Cluster.OlderNodes,
-		OnRefer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
-		OnSubscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
-		Carriers:    c.Carriers, LacksOffice: c.Cluster.LacksOffice, LacksCallControl: c.Cluster.LacksCallControl,
+		InDialog: call.Requests{
+			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
+			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
+		},
+		Carriers: c.Carriers, LacksOffice: c.Cluster.LacksOffice, LacksCallControl: c.Cluster.LacksCallControl,
 	})
 	e.Focus = focus.New(e.Node, focus.Config{
 		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Handovers: c.Cluster.Handovers,

@@ -25,8 +25,8 @@ var (
 func (c legEvents) Pressed(digit byte, how leg.Method) { c.Emit(DTMF{digit, how}) }
 func (c legEvents) Captured(samples []int16, rate int) { c.Emit(Recorded{samples, rate}) }
 func (c legEvents) Wished(body string)                 { c.Emit(Info{body}) }
-func (c legEvents) Transfer(to signaling.Contact)      { c.Node.OnRefer(c.Call, to) }
-func (c legEvents) Watch(s *signaling.Subscription)    { c.Node.OnSubscribe(c.Call, s) }
+func (c legEvents) Transfer(to signaling.Contact)      { c.Node.InDialog.Refer(c.Call, to) }
+func (c legEvents) Watch(s *signaling.Subscription)    { c.Node.InDialog.Subscribe(c.Call, s) }
 func (c legEvents) Thawed()                            { c.Failover.confirmOwner() }
 func (c legEvents) Over() bool                         { return c.state == ended }
 

@@ -53,9 +53,13 @@ type Config struct {
 	// StoreTimeout is the timeout of one database query, after which the replica answers.
 	StoreTimeout time.Duration
 
-	// OnRefer and OnSubscribe handle in-dialog requests, on the call's turn.
-	OnRefer     func(*Call, signaling.Contact)
-	OnSubscribe func(*Call, *signaling.Subscription)
+	InDialog Requests
+}
+
+// Requests handles the REFER and the SUBSCRIBE in a call's dialog, on the call's turn.
+type Requests struct {
+	Refer     func(*Call, signaling.Contact)
+	Subscribe func(*Call, *signaling.Subscription)
 }
 
 // Tracing is where calls are reported. Only Store must be set.
