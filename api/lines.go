@@ -58,7 +58,8 @@ func (h *liveCalls) lineViews(ctx context.Context, scope store.Scope, calls []co
 }
 
 func lineView(c control.Call) v1.CallLine {
-	v := v1.CallLine{User: c.User, State: "active", Remote: c.Remote, RemoteName: c.RemoteName, Slot: c.Slot}
+	v := v1.CallLine{User: c.User, State: "active", Remote: c.Remote, RemoteName: c.RemoteName, Slot: c.Slot,
+		HairpinCallID: string(c.Hairpin)}
 	switch {
 	case c.Slot != 0:
 		v.State = "parked"

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -38,6 +39,8 @@ func Other(c *call.Call) *call.Call {
 	}
 	return nil
 }
+
+func (e *end) Describe(v *control.Call) { v.Hairpin = e.peer }
 
 // other returns the other end, or nil if this node does not have it.
 func (e *end) other() *end {

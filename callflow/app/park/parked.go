@@ -72,7 +72,7 @@ func (p *parked) Describe(v *control.Call) {
 	v.Slot, _ = strconv.Atoi(p.call.Number.Feature.Argument) // the dial plan allows one digit
 	v.Remote, v.RemoteName = p.state.Number, p.state.Name
 	if other := hairpin.Other(p.call); other != nil && other.Live() != nil {
-		v.Bridge, v.Hairpin = control.BridgeOf(*other.Live()), other.Live().ID
+		v.Bridge = control.BridgeOf(*other.Live())
 	}
 }
 
