@@ -14,6 +14,7 @@
 //	words.js    dates, durations, numbers, money
 //	icons.js    icons
 //	api.js      the API: get, post, put, edit, remove, all
+//	socket.js   the API's WebSocket for commands and events, which the switchboard uses instead
 //	style.css   colours, typography and component styles
 //
 // The room form takes most of its inputs from roomform.json, which roomform.go generates from package roomfield and from
@@ -27,6 +28,7 @@
 //	load(...rest)        calls the API. It may return a promise, whose result becomes data
 //	draw(data, ...rest)  returns the elements: a list that begins with head('Title', button(...))
 //	every                optional refresh interval in milliseconds: 2000 by default, 0 for forms and static pages
+//	open(redraw)         optional, for a page with a connection: called before its first draw. It returns the function that closes it
 //
 // Each refresh draws the whole page and patches the differences into the DOM. So draw keeps no state, and typed input
 // survives. Give the rows of changing lists a key; table does that for items with an id.

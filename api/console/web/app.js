@@ -16,6 +16,7 @@ const menu = document.getElementById('menu');
 
 let who;       // has signed in
 let view;      // the module that is shown
+let closeView; // ends what its open has begun
 let of = [];   // what of it
 let round = 0; // of showing; an answer to an earlier one comes too late
 let timer;
@@ -27,6 +28,13 @@ function where() {
   const [name, ...rest] = location.hash.replace(/^#\/?/, '').split('/').map(decodeURIComponent);
   const page = mine().find(p => p.name === name);
   return page ? { page, rest } : { page: mine()[0], rest: [] };
+}
+
+/** setView makes a module, or none, the one that is shown. */
+function setView(module) {
+  closeView?.();
+  view = module;
+  closeView = module?.open?.(show);
 }
 
 async function show() {
@@ -48,7 +56,7 @@ async function show() {
     }
     const data = await loading;
     if (turn !== round) return;
-    view = module;
+    if (view !== module) setView(module);
     patch(main, h('div', null, view.draw(data, ...rest)));
     document.title = (main.querySelector('h1')?.textContent ?? page.title) + ' – Conclave';
     tell('');
@@ -112,7 +120,8 @@ async function signIn(problem) {
   const turn = ++round;
   token.forget();
   localStorage.removeItem(lastRole);
-  who = view = undefined;
+  who = undefined;
+  setView(undefined);
   const page = await (await import('./views/signin.js')).draw(problem);
   if (turn !== round) return;
   for (const part of [menu, document.getElementById('tabs')]) patch(part, h('div'));
@@ -142,7 +151,7 @@ window.addEventListener('unhandledrejection', event => tell('The page failed: ' 
 window.addEventListener('hashchange', () => {
   if (location.hash && !location.hash.startsWith('#/')) return; // a place within the page
   if (menu.matches(':popover-open')) menu.hidePopover();
-  view = undefined;
+  setView(undefined);
   patch(main, h('div', null, h('p', { class: 'wait' }, 'Loading …')));
   window.scrollTo(0, 0);
   main.focus();

@@ -12,6 +12,7 @@ export const pages = [
   { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers.js') },
   { name: 'recordings', title: 'Recordings', icon: 'recording', roles: all, module: () => import('./views/recordings.js') },
   { name: 'voicemail', title: 'Voice mail', icon: 'voicemail', roles: all, module: () => import('./views/voicemail.js') },
+  { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
   { name: 'usage', title: 'Usage', icon: 'usage', roles: customer, module: () => import('./views/usage.js') },
   { name: 'users', title: 'SIP users', icon: 'call', roles: customer, module: () => import('./views/users.js') },
   { name: 'calls', title: 'Calls', icon: 'call', roles: operator, module: () => import('./views/calls.js') },

@@ -1,0 +1,140 @@
+// What the switchboard's buttons do.
+
+import { button, h } from '../../dom.js';
+import { ask, dialog, toast } from '../../dialogs.js';
+import { field } from '../../forms.js';
+import { newKey } from '../../socket.js';
+import { badge, colleaguesByName, partyOf } from './names.js';
+
+/** @typedef {import('./board.js').Board} Board */
+/** @typedef {import('./conversations.js').Call} Call */
+/** @typedef {import('./conversations.js').Conversation} Conversation */
+/** @typedef {{user: string} | {number: string}} Target */
+
+export class Commands {
+  #board;
+
+  /** @param {Board} board */
+  constructor(board) { this.#board = board; }
+
+  /** @param {Call} call */
+  answer(call) { return this.#control('answer-call', call); }
+
+  /** @param {Call} call */
+  end(call) { return this.#control('end-call', call); }
+
+  /** @param {Call} call */
+  toggleHold(call) { return this.#control('hold-call', call, { on: !call.held }); }
+
+  /** @param {Call} call */
+  toggleMute(call) { return this.#control('mute-call', call, { on: !call.muted }); }
+
+  /** @param {Call} call */
+  async park(call) {
+    const { slot } = await this.#control('park-call', call, {});
+    toast(`Parked ${partyOf(this.#board, call)} in slot ${slot}.`);
+  }
+
+  /** @param {Call} call */
+  transfer(call) {
+    return this.#pickTarget(`Transfer ${partyOf(this.#board, call)}`, 'Transfer', to => this.#control('transfer-call', call, to));
+  }
+
+  /** @param {Conversation} conversation which still rings */
+  redirect({ subject, parties }) {
+    const call = parties.find(party => party.state === 'ringing' && party.user) ?? subject;
+    return this.#pickTarget(`Redirect ${partyOf(this.#board, subject)}`, 'Redirect', to => this.#control('deflect-call', call, to));
+  }
+
+  /**
+   * Calls a further party into a conversation. The conference belongs to the user's own call, or else to a colleague's.
+   * @param {Conversation} conversation
+   */
+  addParty({ own, parties, subject }) {
+    const owner = own ?? parties.find(call => call.user) ?? subject;
+    return this.#pickTarget('Add to the call', 'Add', to => this.#place(owner.accountId, { to, join: owner.id }));
+  }
+
+  /** @param {Conversation} conference */
+  async endConference({ parties, subject }) {
+    if (!await ask('End the conference?', `All ${parties.length} participants are hung up.`, 'End', true)) return;
+    await this.#send({ command: 'end-conference', params: { conference: subject.conferenceId } });
+  }
+
+  /**
+   * Rings the user's own phone, and then the target.
+   * @param {string} ownUser
+   * @param {Target} to
+   */
+  async call(ownUser, to) {
+    const { accountId } = await this.#board.socket.send({ command: 'get-sip-user', params: { username: ownUser } });
+    const target = 'user' in to ? { type: 'user', name: to.user } : { type: 'phone', number: to.number };
+    await this.#place(accountId, { to: { user: ownUser }, verbs: [{ verb: 'dial', target: [target] }] });
+    toast('Answer your phone to make the call.');
+  }
+
+  /** @param {string} ownUser */
+  newCall(ownUser) { return this.#pickTarget('New call', 'Call', to => this.call(ownUser, to)); }
+
+  /**
+   * @param {import('./board.js').Queue} queue
+   * @param {import('./board.js').Agent} agent
+   */
+  toggleLogin(queue, { username, loggedIn }) {
+    return this.#send({ command: 'put-agent-login', params: { group: queue.id, username }, body: { loggedIn: !loggedIn } });
+  }
+
+  /**
+   * @param {string} command
+   * @param {Call} call
+   * @param {object} [body]
+   */
+  #control(command, call, body) { return this.#send({ command, params: { call: call.id }, body, idempotencyKey: newKey() }); }
+
+  /**
+   * @param {string | undefined} account
+   * @param {object} body
+   */
+  #place(account, body) { return this.#send({ command: 'make-call', params: { account }, body, idempotencyKey: newKey() }); }
+
+  /** @param {import('../../socket.js').Command} command */
+  #send(command) { return this.#board.socket.send(command).finally(() => this.#board.refresh()); }
+
+  /**
+   * Asks for a colleague, a group or a number. Typing filters the list, and a click on an entry accepts it.
+   * @param {string} title
+   * @param {string} verb
+   * @param {(to: Target) => Promise<unknown>} accept
+   */
+  #pickTarget(title, verb, accept) {
+    const { groups } = this.#board, colleagues = colleaguesByName(this.#board);
+    const entry = (/** @type {string} */ address, /** @type {Node} */ content) => h('li', null, button(content, () => {
+      input.value = address;
+      input.form?.requestSubmit();
+      return false;
+    }, { class: 'plain' }));
+    const list = h('ul', { class: 'targets' },
+      colleagues.map(colleague => entry(colleague.username, badge(colleague))),
+      groups.map(({ name, extension, kind }) =>
+        entry(name, badge({ username: name, extension, status: kind === 'queue' ? 'Queue' : 'Ring group' }))));
+    const filter = () => {
+      for (const item of list.children) item.hidden = !item.textContent.toLowerCase().includes(input.value.trim().toLowerCase());
+    };
+    const label = field('Name, extension or number', 'to', '', { required: true, autocomplete: 'off', oninput: filter });
+    /** @type {HTMLInputElement} */
+    const input = label.querySelector('input');
+    return dialog(title, [label, list], verb, false, () => accept(this.#targetOf(input.value.trim())));
+  }
+
+  /**
+   * @param {string} text
+   * @returns {Target}
+   */
+  #targetOf(text) {
+    const colleagues = [...this.#board.colleagues.values()];
+    const named = colleagues.filter(({ name }) => name?.toLowerCase() === text.toLowerCase());
+    const colleague = colleagues.find(c => c.username === text || c.extension === text) ?? (named.length === 1 ? named[0] : undefined);
+    if (colleague) return { user: colleague.username };
+    return /^[+*#\d][\d\s*#()/.-]*$/.test(text) ? { number: text } : { user: text };
+  }
+}
