@@ -8,7 +8,8 @@ import (
 
 func TestNestedPropertiesAreNamedIfIgnored(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"verb":"say","text":"a","synthesizer":{"vendor":"google","voice":{"a":1},"options":{"b":2}}}`: "synthesizer.options, synthesizer.vendor",
+		`{"verb":"say","text":"a","synthesizer":{"vendor":"google","voice":{"a":1},"options":{"b":2}}}`: "" +
+			"synthesizer.options, synthesizer.vendor",
 		`{"verb":"dial","target":[{"type":"user","name":"a","proxy":"p"},{"type":"sip","sipUri":"s","name":"b","proxy":"p"}]}`: "" +
 			"target.name, target.proxy",
 		`{"verb":"dial","target":[{"type":"phone","number":"1"}],"listen":{"url":"/a","actionHook":"/b","timeout":1}}`: "" +
@@ -36,5 +37,12 @@ func TestIgnoredPropertiesAreBounded(t *testing.T) {
 	}
 	if v, err := Of("answer", properties); err != nil || len(v.Ignored) != maxIgnored+1 {
 		t.Errorf("%d names, %v", len(v.Ignored), err)
+	}
+}
+
+func TestIgnoredPropertiesOfATarget(t *testing.T) {
+	text := []byte(`{"type": "user", "name": "bob", "trunk": "a", "overrideTo": "b"}`)
+	if got := strings.Join(IgnoredIn(text, Target{Type: "user", Name: "bob"}), ", "); got != "overrideTo, trunk" {
+		t.Errorf("got %q", got)
 	}
 }

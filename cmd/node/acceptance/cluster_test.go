@@ -30,7 +30,8 @@ type cluster struct {
 type flags []string
 
 // startCluster sets a cluster up from nothing with the program's commands: sites with
-// the names of their nodes, the first site first. Those named "edge…" have that role, and "inside…" are behind them. Each node is ready.
+// the names of their nodes, the first site first.
+// Those named "edge…" have that role, and "inside…" are behind them. Each node is ready.
 func startCluster(t *testing.T, ctx context.Context, sites ...[]string) *cluster {
 	t.Helper()
 	return startClusterWith(t, ctx, nil, sites...)
