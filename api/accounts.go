@@ -57,7 +57,8 @@ func accountView(a store.Account) v1.Account {
 	return v1.Account{ID: string(a.ID), CustomerID: string(a.CustomerID), Name: a.Name, Currency: a.Currency, TariffID: string(a.TariffID),
 		ProductID: string(a.ProductID), Balance: a.Balance, CreditLimit: a.CreditLimit, Reserved: a.Reserved, Leased: a.Leased,
 		Funds: a.Funds(), Blocked: a.Blocked, LowBalance: a.LowBalance, OfflineCredit: a.OfflineCredit, MaxParticipants: a.MaxParticipants,
-		CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt, Calls: v1.AccountCalls{To: append([]string{}, a.Calls.To...), PerMinute: a.Calls.Price,
+		AdHoc: !a.AdHocOff, CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt,
+		Calls: v1.AccountCalls{To: append([]string{}, a.Calls.To...), PerMinute: a.Calls.Price,
 			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
 }
 
@@ -226,6 +227,13 @@ func checkCallerID(ctx context.Context, s *server, a store.Account, from *string
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.
 func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.AccountEdit, err error) {
 	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked}
+	if b.AdHoc != nil {
+		if e.AdHocOff = new(!*b.AdHoc); *e.AdHocOff {
+			if err := adHocUpgraded(s.CallControl, "adHocConferences"); err != nil {
+				return e, err
+			}
+		}
+	}
 	if b.Name != nil {
 		name, err := store.CleanName(*b.Name)
 		if err != nil {

@@ -83,7 +83,7 @@ func (h *liveCalls) registerCommands(s *server) {
 	h.registerPlain(s, control.Answer, "answer", "Answer a call that its application has left ringing, or a phone that supports that")
 	h.registerPlain(s, control.End, "end", "Hang up or cancel a call")
 	h.registerPlain(s, control.Leave, "leave", "Remove a call from its conference, which continues")
-	h.registerPlain(s, control.Open, "conference", "Turn a call and its peer into an ad-hoc conference that the call owns")
+	h.registerAdHoc(s)
 	h.registerToggle(s, control.Hold, "hold", "Put a call on hold with music, or resume it")
 	h.registerToggle(s, control.Mute, "mute", "Mute or unmute a call; a self-muted caller is asked to unmute")
 	h.registerToggle(s, control.Record, "record", "Record a call's conversation, now or as soon as it is connected")
@@ -279,12 +279,9 @@ func (h *liveCalls) makeCall(ctx context.Context, in *struct {
 	case len(slices.DeleteFunc(given, func(is bool) bool { return !is })) != 1:
 		return nil, problem.New(http.StatusUnprocessableEntity, "give one of application, url, verbs and join to handle the answered call")
 	case b.Join != "":
-		opened, err := h.switchboard.Board().Do(ctx,
-			asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: store.CallID(b.Join), Account: o.Account.ID}))
-		if err != nil {
+		if o.Room, err = h.conferenceToJoin(ctx, o.Account.ID, store.CallID(b.Join)); err != nil {
 			return nil, fmt.Errorf("join: %w", err)
 		}
-		o.Room = opened.Room
 	case b.Application == "":
 		err = h.readScript(b.Script, &o.Hook, &o.Verbs)
 	}

@@ -33,7 +33,7 @@ func (s *server) prompts() {
 		summary: "List custom prompts", access: auth.Reader}, s.listPrompts)
 	register(s, endpoint{method: http.MethodPost, path: "/prompts", id: "add-prompt", tag: "Prompts",
 		summary: "Upload a prompt",
-		doc: fmt.Sprintf("The body is the file: WAV, .au, MP3 or G.711 of at most %d MiB, and %v of speech or %v of music. "+
+		doc: fmt.Sprintf("The body is the file: WAV, .au, MP3, G.711 or G.729 of at most %d MiB, and %v of speech or %v of music. "+
 			"It replaces the customer's prompt with the same name, language and room. Callers hear it within seconds.", maxSound>>20,
 			longestWords, longestMusic),
 		access: auth.Manager, status: http.StatusCreated, file: maxSound, streaming: true, errors: []int{http.StatusRequestTimeout}},
@@ -124,7 +124,7 @@ func playable(law []byte, version string) *huma.StreamResponse {
 
 func (s *server) tryPrompt(ctx context.Context, in *struct {
 	Name string `query:"name" maxLength:"64" doc:"The prompt that it would replace; music may be longer than speech"`
-	File string `query:"file" maxLength:"255" doc:"The file name; raw G.711 is recognized by its extension"`
+	File string `query:"file" maxLength:"255" doc:"The file name; raw G.711 and G.729 are recognized by their extensions"`
 }) (*huma.StreamResponse, error) {
 	unentered(ctx)
 	law, _, err := s.convertUpload(ctx, store.Prompt{Name: in.Name, File: in.File})
@@ -141,11 +141,11 @@ func (s *server) listSentences(_ context.Context, in *struct {
 }
 
 func (s *server) addPrompt(ctx context.Context, in *struct {
-	Name     string `query:"name" required:"true" maxLength:"64" doc:"The prompt to replace: a built-in name (conclave prompts texts), music, or room-name" example:"welcome"`
+	Name     string `query:"name" required:"true" maxLength:"64" doc:"The prompt to replace: a built-in name (conclave prompts texts), music, or room-name. For ad-hoc conferences: custom-NAME or music-NAME" example:"welcome"`
 	Language string `query:"language" maxLength:"35" doc:"Default: all languages"`
 	Room     string `query:"room" maxLength:"255" doc:"With room-name: the room, by id or name"`
 	Customer string `query:"customer" maxLength:"255" doc:"The customer, by id or name. Default: that of the token or of the room"`
-	File     string `query:"file" maxLength:"255" doc:"The file name; raw G.711 is recognized by its extension"`
+	File     string `query:"file" maxLength:"255" doc:"The file name; raw G.711 and G.729 are recognized by their extensions"`
 }) (*reply[v1.Prompt], error) {
 	p := store.Prompt{ID: store.NewPromptID(), Name: strings.TrimSpace(in.Name), Language: store.Language(in.Language), File: path.Base(strings.ReplaceAll(in.File, `\`, "/")), CreatedAt: s.now()}
 	if in.File == "" {
@@ -176,11 +176,12 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 	case p.Name != store.PromptRoomName && room != "":
 		return problem.New(http.StatusUnprocessableEntity, "name %q: a room's only own prompt is room-name; use that, or omit the room",
 			problem.Excerpt(p.Name))
-	case p.Name == store.PromptMusic && p.Language != "":
+	case prompt.IsMusic(prompt.ID(p.Name)) && p.Language != "":
 		return problem.New(http.StatusUnprocessableEntity, "language: music has no language; omit it")
+	case prompt.IsCustom(prompt.ID(p.Name)):
 	case p.Name != store.PromptRoomName && p.Name != store.PromptMusic && prompt.CheckID(prompt.ID(p.Name)) != nil:
-		return problem.New(http.StatusUnprocessableEntity, "unknown prompt %q; use music, room-name, or a name from conclave prompts texts",
-			problem.Excerpt(p.Name))
+		return problem.New(http.StatusUnprocessableEntity,
+			"unknown prompt %q; use music, room-name, or a name from conclave prompts texts, or custom-NAME or music-NAME", problem.Excerpt(p.Name))
 	}
 	if p.RoomID, err = s.roomIn(ctx, room); err != nil {
 		return err
@@ -210,7 +211,7 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 // convertUpload returns the request's file as callers are to hear it, in mu-law at 16 kHz.
 func (s *server) convertUpload(ctx context.Context, p store.Prompt) (law []byte, note string, err error) {
 	c := soundfile.Conversion{Name: p.File, Longest: longestWords, Rate: prompt.Wideband, Trim: true, Level: soundfile.Speech}
-	if p.Name == store.PromptMusic {
+	if prompt.IsMusic(prompt.ID(p.Name)) {
 		c.Longest, c.Loop, c.Trim, c.Level = longestMusic, true, false, soundfile.Music
 	}
 	sound, err := soundfile.Convert(ctx, s.Workers, string(auth.CallerOf(ctx).Scope.CustomerID), c, uploaded(ctx))

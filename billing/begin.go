@@ -13,7 +13,11 @@ import (
 // through the method by, or from the offline credit. twoParty marks one of two calls that end together.
 func (s *Stay) begin(ctx context.Context, by beginning, twoParty bool) error {
 	service, p := s.service, s.Participant
-	s.half = twoParty && s.scarce(min(s.Account.Funds(), s.Account.Calls.ADay))
+	funds := s.Account.Funds()
+	if p.CalledOut {
+		funds = min(funds, s.Account.Calls.ADay)
+	}
+	s.half = twoParty && s.scarce(funds)
 	shares, err := s.firstShares()
 	if err != nil {
 		return err

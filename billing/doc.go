@@ -17,6 +17,7 @@
 //	external.go               authorization by an external billing system, through RADIUS
 //	accounting.go             the accounting records for that system
 //	calls.go                  outbound calls, and the accounts' limits for them
+//	adhoc.go                  the time in ad-hoc conferences
 //	inside.go                 calls to our own numbers and rooms
 //	daily.go                  the daily spending limit of outbound calls
 //	free.go                   calls without carrier charges, and calls transferred by REFER

@@ -133,9 +133,14 @@ func (s *Service) AuthorizeStay(ctx context.Context, p store.Participant, n stor
 	if err != nil {
 		return nil, err
 	}
+	return s.beginConferencing(ctx, &Stay{Participant: p, Account: account, RoomName: roomName, service: s, granted: g}, false)
+}
+
+// beginConferencing reserves the first share of a priced stay in a conference. twoParty is as for begin.
+func (s *Service) beginConferencing(ctx context.Context, stay *Stay, twoParty bool) (*Stay, error) {
+	p, account := &stay.Participant, stay.Account
 	p.Currency, p.Steady, p.Places = account.Currency, store.Steady(p.JoinedAt), account.MaxParticipants
-	stay := &Stay{Participant: p, Account: account, RoomName: roomName, service: s, granted: g}
-	if err := stay.begin(ctx, s.store.BeginStay, false); err != nil {
+	if err := stay.begin(ctx, s.store.BeginStay, twoParty); err != nil {
 		return nil, fmt.Errorf("authorize a stay: %w", err)
 	}
 	stay.applyGrants()

@@ -161,7 +161,7 @@ func (n *testNode) register(db *sqlstore.Store) {
 	e := n.engine
 	allow := func(string) error { return nil }
 	n.control = programapp.New(e.Node, programapp.Config{
-		Catalogue: db, Dialer: e.Dialer, Transfers: e.Transfers, Host: n.host,
+		Catalogue: db, Directory: e.Directory, Dialer: e.Dialer, Transfers: e.Transfers, Host: n.host,
 		Sessions: program.Config{
 			Check: allow, Client: &http.Client{}, Dial: new(net.Dialer).DialContext, Clock: e.Node.Clock, Logger: e.Node.Logger,
 		},

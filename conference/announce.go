@@ -1,6 +1,8 @@
 package conference
 
 import (
+	"cmp"
+
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -151,9 +153,12 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	if !b.policy.EntrySounds {
 		return
 	}
-	b.tellAll(b.passing(b.room.EntrySound, id, prompt.ToneJoin, prompt.HasJoined)...)
+	b.tellAll(b.passing(b.room.EntrySound, id, cmp.Or(prompt.ID(b.room.Prompts.Join), prompt.ToneJoin), prompt.HasJoined)...)
 	c, r := b.callers[id], b.last().roster
 	m := r.Member(id)
+	if welcome := b.room.Prompts.Welcome; c != nil && welcome != "" {
+		c.say(prompt.ID(welcome))
+	}
 	if c == nil || m == nil || !b.policy.Announce {
 		return // another node mixes it, or a program says what it is to hear
 	}
@@ -178,7 +183,7 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 
 // soundLeft tells of one who has gone.
 func (b *Branch) soundLeft(m roster.Member, cause store.ReleaseCause) {
-	b.tellAll(b.passing(b.room.ExitSound, m.ID, prompt.ToneLeave, prompt.HasLeft)...)
+	b.tellAll(b.passing(b.room.ExitSound, m.ID, cmp.Or(prompt.ID(b.room.Prompts.Leave), prompt.ToneLeave), prompt.HasLeft)...)
 	if m.Moderates() && b.room.Moderated && b.policy.Announce && b.last().roster.Moderators() == 0 && lostWithout(*b.room, cause) {
 		b.tellAll(b.announce.say(prompt.ModeratorLost)...)
 	}

@@ -91,7 +91,7 @@ func (b *Branch) waitingSound() mixer.Sound {
 	case b.policy.Ringback:
 		return b.announce.say(prompt.ToneRings)[0]
 	}
-	return b.announce.music()
+	return MusicOf(b.room, b.announce.library)
 }
 
 // chooseMusic has the mixer play music on hold in place of ringback while a party of a bridge is left on hold. The lock is held.

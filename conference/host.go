@@ -212,7 +212,7 @@ func (h *Host) Admit(ctx context.Context, a Admission) (*Seat, error) {
 	}
 	if a.Standing != nil { // who comes back from a lost conference does not wait for words
 		h.config.Prompts.Want(string(a.Room.CustomerID))
-	} else if err := h.config.Prompts.Fetch(ctx, string(a.Room.CustomerID)); err != nil {
+	} else if err := h.config.Prompts.Fetch(ctx, string(a.Room.CustomerID), PromptsOf(&a.Room)...); err != nil {
 		h.config.Logger.Warn("loading the customer's prompts failed", "error", err)
 	}
 	for {

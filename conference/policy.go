@@ -37,6 +37,8 @@ type Policy struct {
 
 	// ChargesStays: the time in the conference is billed. Otherwise the account pays only for the calls.
 	ChargesStays bool
+	// SeparateStays: that time is a stay of its own, beside that of the call, which may be another account's and may outlast it.
+	SeparateStays bool
 	// CountsTowardLimit: the account's limit of conference participants applies.
 	CountsTowardLimit bool
 }
@@ -82,6 +84,7 @@ func PolicyOf(room store.Room) Policy {
 	p.AnswersOnJoin, p.EntrySounds, p.Observable, p.CountsTowardLimit = true, true, true, true
 	if room.Made {
 		p.Keys, p.Refer, p.CallCommands = KeysIgnored, ReferRefused, true
+		p.ChargesStays, p.SeparateStays = room.Billed, room.Billed
 		return p
 	}
 	p.ConfirmsDialOut, p.Announce, p.ChargesStays = true, true, true

@@ -20,6 +20,10 @@ func TestPolicyOfEachKindOfConference(t *testing.T) {
 			AppControlled: true, Keys: KeysIgnored, Refer: ReferRefused, Dial: DialList, AnswersOnJoin: true, EntrySounds: true,
 			Observable: true, CallCommands: true, CountsTowardLimit: true,
 		}},
+		"billed ad-hoc conference": {store.Room{Made: true, Billed: true}, Policy{
+			AppControlled: true, Keys: KeysIgnored, Refer: ReferRefused, Dial: DialList, AnswersOnJoin: true, EntrySounds: true,
+			Observable: true, CallCommands: true, CountsTowardLimit: true, ChargesStays: true, SeparateStays: true,
+		}},
 		"bridge": {store.Room{Pair: true}, Policy{
 			TwoParty: true, Keys: KeysPassThrough, Refer: ReferTransfers, Dial: DialPeer, Ringback: true, PassesCallerID: true,
 			CallCommands: true,

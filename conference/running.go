@@ -15,6 +15,17 @@ type Question struct {
 	Conference  store.ConferenceID  `json:",omitempty"`
 	Participant store.ParticipantID `json:",omitempty"` // a current participant
 	Page        store.Page          `json:",omitzero"`  // of conferences, ordered by id
+	// AdHocOf selects the conferences that were made from live calls, and asks for their Events. Older nodes ignore it.
+	AdHocOf *AdHocFilter `json:",omitempty"`
+}
+
+// AdHocFilter narrows a list of ad-hoc conferences. An empty field matches all.
+type AdHocFilter struct {
+	Owner store.AccountID `json:",omitempty"`
+}
+
+func (f *AdHocFilter) matches(room *store.Room) bool {
+	return f == nil || room.Opener != "" && (f.Owner == "" || f.Owner == room.AccountID)
 }
 
 // One reports whether the query is for a single conference rather than a list.
@@ -52,7 +63,7 @@ func (h *Host) Hosted(s store.Scope, id store.ConferenceID) (row store.Conferenc
 
 // running is what the conference tells, if it is one of those that are asked about.
 func (c *Conference) running(q Question) (told Running, asked bool) {
-	if !q.asksFor(c.row) {
+	if !q.asksFor(c.row) || !q.AdHocOf.matches(c.room) {
 		return told, false
 	}
 	told.Row = c.row
@@ -63,7 +74,7 @@ func (c *Conference) running(q Question) (told Running, asked bool) {
 		return told, false
 	}
 	told.Seats = len(c.seats)
-	if q.One() {
+	if q.One() || q.AdHocOf != nil {
 		told.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))
 	}
 	c.mu.Unlock()

@@ -19,6 +19,7 @@ type AccountEdit struct {
 	CallsADay   *money.Amount
 	CallsFrom   *string
 	Blocked     *bool
+	AdHocOff    *bool
 }
 
 // Validate says what is wrong with it, or nil.
@@ -64,6 +65,7 @@ func (e AccountEdit) Applied(a Account) Account {
 	apply(&a.Calls.ADay, e.CallsADay)
 	apply(&a.Calls.From, e.CallsFrom)
 	apply(&a.Blocked, e.Blocked)
+	apply(&a.AdHocOff, e.AdHocOff)
 	if len(a.Calls.To) == 0 {
 		a.Calls.To = nil // as the store reads it
 	}

@@ -43,6 +43,7 @@ type Account struct {
 	// MaxParticipants limits all conferences of the account together; 0 is no limit.
 	MaxParticipants int
 	Calls           CallLimits `json:",omitzero"`
+	AdHocOff        bool       `json:",omitzero"` // it may own no ad-hoc conferences
 	CreatedAt       time.Time
 	RemovedAt       time.Time `json:",omitzero"` // as that of a Customer; a removed account is Blocked
 }

@@ -27,6 +27,14 @@ const (
 	PromptRoomName = "room-name" // heard by who joins the room
 )
 
+// ConferencePrompts are the names of the customer's prompts that an ad-hoc conference plays. Each may be empty.
+type ConferencePrompts struct {
+	Welcome string `json:",omitempty"` // to each participant who joins
+	Join    string `json:",omitempty"` // to all, when somebody joins
+	Leave   string `json:",omitempty"` // to all, when somebody leaves
+	Music   string `json:",omitempty"` // to a participant who is alone or on hold
+}
+
 // What a customer may have.
 const (
 	MaxPrompts      = 200

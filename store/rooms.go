@@ -76,13 +76,17 @@ type Room struct {
 	Made bool `json:",omitzero"`
 	// Opener is the call that has asked for a conference on the spot. Such a conference ends when one caller is left.
 	Opener CallID `json:",omitzero"`
+	// Billed is set if AccountID pays for each participant's time in such a conference. It is not set while older nodes run.
+	Billed bool `json:",omitzero"`
+	// Prompts are those that the opener has chosen.
+	Prompts ConferencePrompts `json:",omitzero"`
 
 	Version   int64 // grows by one with every change; updates name the version they read
 	CreatedAt time.Time
 	UpdatedAt time.Time
 }
 
-// Kept says whether it is a room of the store. In other ones, callers pay for their calls and nothing else.
+// Kept reports whether it is a stored room.
 func (r *Room) Kept() bool { return !r.Pair && !r.Made }
 
 // How many codes of others a customer may hit upon, and within what time.

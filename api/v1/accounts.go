@@ -44,6 +44,7 @@ type Account struct {
 	LowBalance      *money.Amount `json:"lowBalance,omitempty" doc:"Balance below which a webhook event is sent. Absent: no event" example:"10.00"`
 	OfflineCredit   *money.Amount `json:"offlineCredit,omitempty" doc:"Amount that it may spend per site while the database is unavailable. Absent: the nodes' default" example:"5.00"`
 	MaxParticipants int           `json:"maxParticipants" doc:"Limit across all conferences of the account; 0 is no limit"`
+	AdHoc           bool          `json:"adHocConferences" doc:"The account may own ad-hoc conferences"`
 	Calls           AccountCalls  `json:"calls"`
 	CreatedAt       time.Time     `json:"createdAt"`
 	RemovedAt       time.Time     `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
@@ -89,6 +90,7 @@ type AccountLimits struct {
 	OfflineCredit   *string       `json:"offlineCredit,omitempty" pattern:"^([0-9]{1,12}(\\.[0-9]{1,6})?)?$" patternDescription:"a decimal such as 5.00, or empty" doc:"Amount that it may spend per site while the database is unavailable. 0: none. Empty: the nodes' default" example:"5.00"`
 	MaxParticipants *int          `json:"maxParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"0 is no limit"`
 	Blocked         *bool         `json:"blocked,omitempty"`
+	AdHoc           *bool         `json:"adHocConferences,omitempty" doc:"false refuses new ad-hoc conferences and participants"`
 
 	Calls *AccountCallsEdit `json:"calls,omitempty" doc:"Outbound call limits; only the given fields change"`
 }

@@ -66,10 +66,10 @@ func (a *Audio) Language() string {
 }
 
 // Fetch loads a customer's own prompts. If that fails, the caller hears the system's.
-func (a *Audio) Fetch(customer store.CustomerID) {
+func (a *Audio) Fetch(customer store.CustomerID, needed ...prompt.ID) {
 	ctx, cancel := a.call.Node.StoreContext(context.Background())
 	defer cancel()
-	if err := a.call.Node.Prompts.Fetch(ctx, string(customer)); err != nil {
+	if err := a.call.Node.Prompts.Fetch(ctx, string(customer), needed...); err != nil {
 		a.call.Log().Warn("loading the customer's prompts failed", "error", err)
 	}
 }

@@ -27,6 +27,8 @@ type Payer struct {
 type Charge struct {
 	// Stay is the billed session, or nil while the call costs nothing.
 	Stay *billing.Stay
+	// Conferencing is a second stay for the time in an ad-hoc conference, or nil. It ends with Stay at the latest.
+	Conferencing *billing.Stay
 
 	call *Call
 }
@@ -54,32 +56,44 @@ func (ch *Charge) AuthorizeInbound(ctx context.Context, answerWithin time.Durati
 	return err
 }
 
-func (ch *Charge) due() time.Time {
-	if ch.Stay == nil {
-		return time.Time{}
-	}
-	return ch.Stay.Deadline()
-}
-
-// meter extends the reservation, and releases the call when the money runs out.
-func (ch *Charge) meter(now time.Time) {
-	c := ch.call
-	if ch.Stay == nil {
+// stays yields the call's open stays. The loop may end them.
+func (ch *Charge) stays(yield func(*billing.Stay) bool) {
+	if ch.Conferencing != nil && !yield(ch.Conferencing) {
 		return
 	}
-	ctx := context.Background()
-	if !now.Before(ch.Stay.Deadline()) { // only then is the database queried
+	if ch.Stay != nil {
+		yield(ch.Stay)
+	}
+}
+
+func (ch *Charge) due() (at time.Time) {
+	for stay := range ch.stays {
+		at = Earliest(at, stay.Deadline())
+	}
+	return at
+}
+
+// meter extends the reservations, and releases the call when the money for one of its stays runs out.
+func (ch *Charge) meter(now time.Time) {
+	for stay := range ch.stays {
+		ch.meterStay(stay, now)
+	}
+}
+
+func (ch *Charge) meterStay(stay *billing.Stay, now time.Time) {
+	c, ctx := ch.call, context.Background()
+	if !now.Before(stay.Deadline()) { // only then is the database queried
 		var cancel context.CancelFunc
 		ctx, cancel = c.Node.StoreContext(ctx)
 		defer cancel()
 	}
-	switch a := ch.Stay.Tick(ctx, now); a.Kind {
+	switch a := stay.Tick(ctx, now); a.Kind {
 	case billing.Warn:
 		c.Step("funds", "low", a.Left.Round(time.Second).String()+" left")
 		c.Emit(FundsLow{})
 	case billing.End:
 		why := ""
-		if ch.Stay.DailyLimit() {
+		if stay.DailyLimit() {
 			why = store.ErrCallsADay.Error()
 		}
 		ch.Exhausted(why)
@@ -92,7 +106,7 @@ func (ch *Charge) Exhausted(detail string) {
 	ch.call.Release(store.CauseFunds, prompt.FundsEnded)
 }
 
-// Settle ends the stay, if there is one, and writes its usage record.
+// Settle ends the stays, if there are any, and writes their usage records.
 func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c, stay := ch.call, ch.Stay
 	if stay == nil {
@@ -110,6 +124,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	}
 	c.Emit(Settling{stay.Participant.ID, &q})
 	c.Node.Grades.Add(q)
+	ch.SettleConferencing(at, cause)
 	stay.Rated(q.Inbound.Score(), q.Outbound.Score())
 	encoded, err := json.Marshal(q)
 	if err != nil {
@@ -117,6 +132,20 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	}
 	x := stay.Settle(at, cause, encoded)
 	ch.Stay = nil
+	ch.settled(x)
+}
+
+// SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call's own record has the audio quality.
+func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
+	if stay := ch.Conferencing; stay != nil {
+		x := stay.Settle(at, cause, nil)
+		ch.Conferencing = nil
+		ch.settled(x)
+	}
+}
+
+func (ch *Charge) settled(x store.XDR) {
+	c := ch.call
 	c.Step("settle", OK, x.Billed.String()+", "+x.Total().String()+" "+x.Currency)
-	c.Log().Info("stay ended", "participant", x.ID, "cause", cause, "duration", x.Duration, "amount", x.Total())
+	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", x.Total())
 }

@@ -32,6 +32,8 @@ type Snapshot struct {
 	Leaving  store.ReleaseCause `json:",omitempty"` // set while the call is being released
 	Asserted bool               `json:",omitempty"`
 	User     string             `json:",omitempty"`
+	// Conferencing is as in Charge. Only nodes of gossip level 10 know it.
+	Conferencing *billing.StayState `json:",omitempty"`
 	// As in Party. The names differ, because the fields of all parts share one object.
 	PartyName     string           `json:",omitempty"`
 	PartyCustomer store.CustomerID `json:",omitempty"`
@@ -137,6 +139,9 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 	}
 	if c.Charge.Stay != nil {
 		s.Stay = new(c.Charge.Stay.State(now))
+	}
+	if c.Charge.Conferencing != nil {
+		s.Conferencing = new(c.Charge.Conferencing.State(now))
 	}
 	if c.state == releasing {
 		s.Leaving = c.Row.Cause

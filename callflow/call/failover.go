@@ -93,12 +93,14 @@ type Failover struct {
 type mark struct {
 	leg      leg.Mark
 	reserved money.Amount
+	stays    int
 }
 
 func (f *Failover) mark(of leg.Mark) mark {
 	m := mark{leg: of}
-	if stay := f.call.Charge.Stay; stay != nil {
-		m.reserved = stay.Reserved()
+	for stay := range f.call.Charge.stays {
+		m.reserved += stay.Reserved()
+		m.stays++
 	}
 	return m
 }
@@ -144,10 +146,10 @@ func (f *Failover) Gone() bool { return f.gone }
 
 // Disown notes that another node has the call and its stay.
 func (f *Failover) Disown() {
-	if stay := f.call.Charge.Stay; stay != nil {
+	for stay := range f.call.Charge.stays {
 		stay.HandedOver()
 	}
-	f.call.Charge.Stay, f.gone = nil, true
+	f.call.Charge.Stay, f.call.Charge.Conferencing, f.gone = nil, nil, true
 }
 
 // Shed hands the call over to another node to reduce the load, if a re-INVITE is sure to reach its endpoint. An internal
@@ -199,7 +201,7 @@ func (f *Failover) watchOwner() {
 
 // Lose drops a call that another node has taken over without this node's consent.
 func (f *Failover) Lose(why string) {
-	if stay := f.call.Charge.Stay; stay != nil {
+	for stay := range f.call.Charge.stays {
 		stay.Disown()
 	}
 	f.vanish(why)
@@ -248,7 +250,7 @@ func (f *Failover) resume(s *Snapshot, attempted *Latch) {
 	// If the caller is gone and its node died before this one started, only the database knows how long the stay lasted.
 	// The next run of that node settles it.
 	if saved := c.Node.Replication.savedAt(s); s.Stay != nil && (err == nil || !saved.IsZero()) {
-		f.resumeStay(*s.Stay, saved)
+		f.resumeStays(s, saved)
 	}
 	if err != nil {
 		c.Node.failovers.unreached.Add(1)
@@ -282,16 +284,24 @@ func (f *Failover) reach(st leg.State, attempted *Latch) error {
 	return f.call.Leg.Resume(ctx, st, f.call.Peer().Host)
 }
 
-// resumeStay takes the stay over, even if the database is unavailable.
-func (f *Failover) resumeStay(st billing.StayState, saved time.Time) {
+// resumeStays takes the stays over, even if the database is unavailable.
+func (f *Failover) resumeStays(s *Snapshot, saved time.Time) {
+	c := f.call
+	if c.Charge.Stay = f.resumeStay(*s.Stay, saved); s.Conferencing != nil {
+		c.Charge.Conferencing = f.resumeStay(*s.Conferencing, saved)
+	}
+	c.Emit(StayResumed{})
+}
+
+func (f *Failover) resumeStay(st billing.StayState, saved time.Time) *billing.Stay {
 	c := f.call
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	var err error
-	if c.Charge.Stay, err = c.Node.Billing.Resume(ctx, st, saved, c.Node.Place, c.Node.Incarnation); err != nil {
+	stay, err := c.Node.Billing.Resume(ctx, st, saved, c.Node.Place, c.Node.Incarnation)
+	if err != nil {
 		c.Log().Error("recording the stay's new node in the database failed; it will be retried", "error", err)
 	}
-	c.Emit(StayResumed{})
+	return stay
 }
 
 // unreached ends a call whose caller is gone, as of the start of the attempt.

@@ -176,7 +176,7 @@ func (c legEvents) Broken() {
 	c.Step("panic", Failed, PanicDetail)
 	c.broadcast(Panicked{})
 	_ = c.Contain(func() { c.Charge.Settle(at, store.CauseError) })
-	if stay := c.Charge.Stay; stay != nil { // settling matters more than the quality figures
+	for stay := range c.Charge.stays { // settling matters more than the quality figures
 		_ = c.Contain(func() { stay.Settle(at, store.CauseError, nil) })
 	}
 	c.state = ended

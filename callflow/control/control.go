@@ -112,7 +112,7 @@ const (
 	Leave    Verb = "leave"    // its conference
 	Stream   Verb = "stream"   // Verbs: a listen, which goes on beside other verbs; none: that ends
 	Pause    Verb = "pause"    // On: the stream has no audio
-	Open     Verb = "open"     // a conference on the spot; the outcome has its Room
+	Open     Verb = "open"     // AdHoc: an ad-hoc conference; the outcome has its Room
 	Enter    Verb = "enter"    // Room, Role
 	Claim    Verb = "claim"    // a caller who waits in the queue Text: for an agent in Room, or for Hook or Verbs
 	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
@@ -149,6 +149,7 @@ type Command struct {
 	Conference store.ConferenceID `json:",omitempty"`
 	To         verb.Target        `json:",omitzero"` // of a Deflect, or of a Redirect that is a transfer
 	Slot       int                `json:",omitempty"`
+	AdHoc      AdHoc              `json:",omitzero"`
 }
 
 // Outcome is what has come of a command.

@@ -23,6 +23,13 @@ func RoomOf(customer store.CustomerID, account store.AccountID, name, site strin
 	return r
 }
 
+// AdHoc is what a request wants of an ad-hoc conference. Each field may be empty.
+type AdHoc struct {
+	Name    string                  `json:",omitempty"`
+	Owner   store.AccountID         `json:",omitempty"` // an account of the call's customer
+	Prompts store.ConferencePrompts `json:",omitzero"`
+}
+
 // PairOf is a new room in which a call talks to one other.
 func PairOf(c Call, with string) store.Room {
 	r := RoomOf(c.Customer, c.Account, "", c.Node.Site)

@@ -108,6 +108,7 @@ var refusals = []Refusal{
 	{conference.ErrGone, store.CauseHangup, prompt.Goodbye},
 	{roster.ErrEnded, store.CauseEnded, prompt.ConferenceEnded},
 	{billing.ErrNotAllowed, store.CauseRefused, prompt.NotAllowed},
+	{billing.ErrAdHocOff, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrBlocked, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrOfflineCredit, store.CauseFunds, prompt.NoFunds}, // first, so that the trace does not blame the balance
 	{store.ErrInsufficientFunds, store.CauseFunds, prompt.NoFunds},

@@ -1,6 +1,8 @@
 package member
 
 import (
+	"time"
+
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
@@ -58,7 +60,7 @@ func (m *Member) seatEnded(r conference.Release) {
 		}
 		m.route.move(r.Cause)
 	case m.Options.Returns:
-		m.reset()
+		m.reset(r.At, r.Cause)
 		m.left(r.Cause)
 	default:
 		m.settle(r)
@@ -88,21 +90,22 @@ func (m *Member) dropSeat() {
 	m.state, m.seat, m.released, m.updates = outside, nil, nil, nil
 }
 
-// stepOut leaves the conference and keeps the stay.
+// stepOut leaves the conference and keeps the call's stay.
 func (m *Member) stepOut(cause store.ReleaseCause) {
 	if m.Joined() {
 		m.seat.Leave(cause)
 		<-m.released
 	}
-	m.reset()
+	m.reset(m.call.Now(), cause)
 }
 
-// reset forgets the conference.
-func (m *Member) reset() {
+// reset forgets the conference, and settles the time in it if that is a stay of its own.
+func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.cancelPeer()
 	m.dropSeat()
 	m.audio.restore()
 	m.service.removeStay(m)
+	m.call.Charge.SettleConferencing(at, cause)
 	m.route, m.standing, m.unheard = newRouter(m), roster.Standing{}, unheardDTMF{}
 	m.call.Emit(Reset{})
 }

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 
@@ -82,11 +83,16 @@ func (m *Member) Role() store.Role { return m.role }
 // Policy returns the policy of the room.
 func (m *Member) Policy() conference.Policy { return conference.PolicyOf(*m.room) }
 
-// SetRoom sets the room to join, and makes its account the payer of the call.
+// SetRoom sets the room to join, and makes its account the payer of the call. A call keeps its payer in an ad-hoc conference, whose
+// owner pays only for the time in it.
 func (m *Member) SetRoom(room *store.Room, role store.Role) {
 	m.room, m.role = room, role
+	account := room.AccountID
+	if m.Policy().SeparateStays {
+		account = cmp.Or(m.call.Payer.Account, account)
+	}
 	m.call.Payer = call.Payer{
-		Customer: room.CustomerID, Account: room.AccountID, Language: room.Language, Service: room.ID, ServiceName: room.Name, Role: role,
+		Customer: room.CustomerID, Account: account, Language: room.Language, Service: room.ID, ServiceName: room.Name, Role: role,
 	}
 	m.call.LogWith("room", room.ID)
 }
@@ -118,11 +124,14 @@ func (m *Member) Conference() store.ConferenceID { return m.conference }
 
 // Participant returns the caller's id in its conference, or "" if it is in none.
 func (m *Member) Participant() store.ParticipantID {
-	if stay := m.call.Charge.Stay; m.Joined() && stay != nil {
+	if stay := m.stay(); m.Joined() && stay != nil {
 		return stay.Participant.ID
 	}
 	return ""
 }
+
+// stay returns the stay whose id is the participant's, or nil.
+func (m *Member) stay() *billing.Stay { return cmp.Or(m.call.Charge.Conferencing, m.call.Charge.Stay) }
 
 // State returns the participant state of the last Changed.
 func (m *Member) State() roster.Standing { return m.standing }
@@ -145,7 +154,7 @@ func Waits(st roster.Standing) bool { return !st.Open && st.Role != store.RoleMo
 
 // Do sends the conference a command by and about the caller, who must be joined. It does not wait.
 func (m *Member) Do(k conference.Command) {
-	k.Participant = m.call.Charge.Stay.Participant.ID
+	k.Participant = m.stay().Participant.ID
 	k.By = conference.By{Participant: k.Participant}
 	m.seat.order(k)
 }

@@ -118,7 +118,7 @@ func (r *router) moveTo(where sites.Assignment, a conference.Admission, mayRelay
 
 func (r *router) moveLocal(ctx context.Context, where sites.Assignment, a conference.Admission) error {
 	m := r.member
-	if err := m.service.config.Focus.Fence(a.Participant, m.call.Charge.Stay.Participant.IngressTerm); err != nil {
+	if err := m.service.config.Focus.Fence(a.Participant, m.stay().Participant.IngressTerm); err != nil {
 		return err
 	}
 	s, err := m.service.config.Host.Admit(ctx, a)
@@ -141,7 +141,7 @@ func (r *router) moveLocal(ctx context.Context, where sites.Assignment, a confer
 
 func (r *router) moveRemote(ctx context.Context, where sites.Assignment, a conference.Admission, mayRelay bool) error {
 	m := r.member
-	got, err := r.reserve(ctx, where.Focus, a, m.call.Charge.Stay.Participant.IngressTerm)
+	got, err := r.reserve(ctx, where.Focus, a, m.stay().Participant.IngressTerm)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (r *router) moved(s seat, where sites.Assignment, conf store.Conference, se
 	m, c := r.member, r.member.call
 	r.seated(s, where, "move", conf.ID)
 
-	p := c.Charge.Stay.Participant
+	p := m.stay().Participant
 	p.In(conf)
 	record := store.Move{ID: p.ID, To: conf.ID, Focus: where.Focus, Epoch: where.Epoch, Opened: p.Opened}
 	traces := c.Node.Tracing.Store
@@ -175,7 +175,7 @@ func (r *router) moved(s seat, where sites.Assignment, conf store.Conference, se
 		return traces.MoveStay(ctx, record)
 	}})
 
-	c.Charge.Stay.Move(conf, where.Focus, where.Epoch)
+	m.stay().Move(conf, where.Focus, where.Epoch)
 	m.unheard = unheardDTMF{}
 	r.journey.Returned(where.Focus, c.Now())
 	c.Failover.Save()

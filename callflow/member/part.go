@@ -21,6 +21,8 @@ type Saved struct {
 	Standing roster.Standing
 	Stranger bool `json:",omitempty"` // the caller has been in local conferences only
 	Calling  bool `json:",omitempty"` // the node waits for the second party of the caller's bridge
+	// CallAccount pays for the call, if that is not the room's account.
+	CallAccount store.AccountID `json:",omitempty"`
 }
 
 func (m part) Save() any {
@@ -31,6 +33,9 @@ func (m part) Save() any {
 			short := *caller
 			short.Headers, short.IMS, s.Found.Room.Forward.Caller = nil, nil, &short
 		}
+	}
+	if payer := m.call.Payer.Account; m.Policy().SeparateStays && payer != m.room.AccountID {
+		s.CallAccount = payer
 	}
 	m.savedMuted = s.Standing.Muted
 	return s
@@ -44,6 +49,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	}
 	m := s.Attach(c)
 	if saved.Found != nil {
+		c.Payer.Account = saved.CallAccount
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
 	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
@@ -223,7 +229,7 @@ func (m part) panicked() {
 		_ = c.Contain(func() { m.seat.Leave(store.CauseError) })
 		_ = c.Contain(m.dropSeat)
 	}
-	if stay := c.Charge.Stay; stay != nil && m.room.ID != "" && !m.HasJoined() && !stay.Participant.CalledOut {
+	if stay := m.stay(); stay != nil && m.room.ID != "" && !m.HasJoined() && !stay.Participant.CalledOut {
 		m.route.void(store.CauseError)
 	}
 }

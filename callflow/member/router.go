@@ -145,6 +145,9 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	if err != nil {
 		return "account", err
 	}
+	if own := conference.PromptsOf(m.room); own != nil { // this node may mix the caller
+		c.Audio.Fetch(m.room.CustomerID, own...)
+	}
 	a := r.admission(where)
 	a.Role, a.Muted, a.Traits, a.Standing = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
 	a.CallsPeer = m.callsPeer()
@@ -179,8 +182,8 @@ func (r *router) admission(where sites.Assignment) conference.Admission {
 	if m.Policy().TwoParty {
 		a.Identity = c.Identity()
 	}
-	if c.Charge.Stay != nil {
-		a.Participant = c.Charge.Stay.Participant.ID
+	if stay := m.stay(); stay != nil && (m.HasJoined() || !m.Policy().SeparateStays) {
+		a.Participant = stay.Participant.ID
 	} else {
 		a.Participant = store.NewParticipantID() // for each attempt: a voided stay may have a record
 	}
@@ -299,6 +302,13 @@ func (r *router) authorize(
 	}
 	switch {
 	case !m.Policy().ChargesStays:
+	case m.Policy().SeparateStays:
+		p.AccountID = m.room.AccountID
+		stay, err := c.Node.Billing.AuthorizeAdHoc(ctx, p, m.room.Name)
+		if err != nil {
+			return err
+		}
+		c.Charge.Conferencing = stay
 	case c.Charge.Stay != nil: // of a dial-out: one reservation covers both
 		if err := c.Charge.Stay.Enter(ctx, p); err != nil {
 			return err
@@ -310,7 +320,7 @@ func (r *router) authorize(
 		}
 		c.Charge.Stay = stay
 	}
-	c.Step("authorize", call.OK, c.Charge.Stay.Promise())
+	c.Step("authorize", call.OK, m.stay().Promise())
 	return nil
 }
 
@@ -319,6 +329,11 @@ func (r *router) void(cause store.ReleaseCause) {
 	c := r.member.call
 	switch stay := c.Charge.Stay; {
 	case !r.member.Policy().ChargesStays:
+	case r.member.Policy().SeparateStays:
+		if conferencing := c.Charge.Conferencing; conferencing != nil {
+			conferencing.Void(c.Now(), cause)
+			c.Charge.Conferencing = nil
+		}
 	case stay.Participant.CalledOut:
 		ctx, cancel := c.Node.StoreContext(context.Background())
 		defer cancel()

@@ -116,7 +116,7 @@ func (s *Service) Attach(c *call.Call) *Member {
 var noRoom store.Room
 
 func (s *Service) addStay(m *Member) {
-	p := m.call.Charge.Stay.Participant
+	p := m.stay().Participant
 	origin := Origin{Call: p.CallID, Caller: p.Caller, Called: p.Called, Ingress: p.Ingress}
 	origin.JoinedAt = p.JoinedAt.UTC().Truncate(time.Microsecond) // as the database stores it
 	s.mu.Lock()
@@ -125,7 +125,7 @@ func (s *Service) addStay(m *Member) {
 }
 
 func (s *Service) removeStay(m *Member) {
-	stay := m.call.Charge.Stay
+	stay := m.stay()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if stay != nil && s.stays[stay.Participant.ID].member == m {

@@ -59,7 +59,7 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 	case control.Pause:
 		return o, s.streams.pause(k.On)
 	case control.Open:
-		return s.open()
+		return s.open(k)
 	case control.Enter:
 		s.flow.replace(func(ctx context.Context) ([]verb.Verb, error) {
 			return nil, s.conferences.visit(ctx, Entry{Room: *k.Room, Role: k.Role})
@@ -179,8 +179,8 @@ func (s *Session) Held(on bool) {
 }
 
 // open returns the call's conference, and sends the call into a new one if it has none.
-func (s *Session) open() (control.Outcome, error) {
-	room, in, err := s.line.Open()
+func (s *Session) open(k control.Command) (control.Outcome, error) {
+	room, in, err := s.line.Open(k)
 	if err == nil && !in {
 		s.flow.replace(func(ctx context.Context) ([]verb.Verb, error) {
 			return nil, s.conferences.visit(ctx, Entry{Room: room, Role: store.RoleModerator})

@@ -189,7 +189,7 @@ func (l *fakeLine) leave(entry string, cause store.ReleaseCause) {
 
 func (l *fakeLine) Join() { _ = l.do("Join", "join the parent", nil) }
 
-func (l *fakeLine) Open() (room store.Room, in bool, err error) {
+func (l *fakeLine) Open(control.Command) (room store.Room, in bool, err error) {
 	err = l.do("Open", "", func() {
 		if room, in = l.entry.Room, l.seat != nil; !in {
 			room = control.RoomOf("customer", "account", "ad hoc", "west")

@@ -62,7 +62,7 @@ type Line interface {
 	Join()
 	// Open gives the conference that the call is in. Two who talk to one another become one; a call that is in none gets a new
 	// one, which it has yet to enter.
-	Open() (room store.Room, in bool, err error)
+	Open(control.Command) (room store.Room, in bool, err error)
 	// Mute, Hold and Record are in force in the call's conference when they return. Mute and Record also hold for later ones.
 	Mute(on bool) error
 	Hold(on bool) error

@@ -74,8 +74,8 @@ func (l *Library) Want(customer string) {
 }
 
 // Fetch brings what a customer has uploaded up to date, for who is about to hear it. If it cannot be had in time,
-// callers hear what was there before.
-func (l *Library) Fetch(ctx context.Context, customer string) error {
+// callers hear what was there before. The cache does not count as fresh while it lacks one of the needed prompts.
+func (l *Library) Fetch(ctx context.Context, customer string, needed ...ID) error {
 	if l.shelf == nil || customer == "" {
 		return nil
 	}
@@ -83,7 +83,7 @@ func (l *Library) Fetch(ctx context.Context, customer string) error {
 	defer cancel()
 	u := l.shelf.of(customer)
 	before, _ := u.find("", Music)
-	if err := u.refresh(ctx, l.shelf.from, customer); err != nil {
+	if err := u.refresh(ctx, l.shelf.from, customer, needed); err != nil {
 		return fmt.Errorf("prompts of customer %s: %w", customer, err)
 	}
 	l.shelf.tidy(customer)
@@ -173,15 +173,27 @@ func (u *uploads) find(lang string, id ID) (recording, bool) {
 	return all, found
 }
 
+// lacks reports whether a prompt is missing in every language.
+func (u *uploads) lacks(id ID) bool {
+	if have := u.sound.Load(); have != nil {
+		for upload := range *have {
+			if upload.Prompt == id {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // refresh reads what has changed.
-func (u *uploads) refresh(ctx context.Context, from Uploads, customer string) error {
+func (u *uploads) refresh(ctx context.Context, from Uploads, customer string, needed []ID) error {
 	select {
 	case u.turn <- struct{}{}:
 		defer func() { <-u.turn }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if time.Since(time.Unix(u.asked.Load(), 0)) < freshTime {
+	if time.Since(time.Unix(u.asked.Load(), 0)) < freshTime && !slices.ContainsFunc(needed, u.lacks) {
 		return nil
 	}
 	list, err := from.Uploads(ctx, customer)
@@ -202,7 +214,7 @@ func (u *uploads) refresh(ctx context.Context, from Uploads, customer string) er
 			}
 			pcm, e := make([]int16, len(law)), once
 			_, _ = g711.MuLaw().Decode(pcm, law) // it fails only where the destination is shorter
-			if upload.Prompt == Music {
+			if IsMusic(upload.Prompt) {
 				e = loop
 			}
 			r = newRecording(downsample(pcm, e), pcm, e)

@@ -12,7 +12,7 @@ import (
 
 // Conversion says how a customer's file is made fit for callers.
 type Conversion struct {
-	Name    string        // of the file; it matters for bare G.711 only
+	Name    string        // of the file; it matters for bare G.711 and G.729 only
 	Longest time.Duration // a longer sound is refused
 	Rate    int           // of the result
 	Loop    bool          // the sound is played again and again

@@ -45,7 +45,7 @@ func (s Sound) PCM() []int16 {
 	return pcm
 }
 
-// Decode reads a file at its own sampling rate. name matters for bare G.711 only. longest bounds the sound, and the cost of a
+// Decode reads a file at its own sampling rate. name matters for bare G.711 and G.729 only. longest bounds the sound, and the cost of a
 // wrong file; 0 is no bound. The error completes "the file ...".
 func Decode(name string, content []byte, longest time.Duration) (Sound, error) {
 	f, err := Open(name, content, longest)
@@ -139,6 +139,8 @@ func open(name string, content []byte) (*File, error) {
 		return uncompressed(content, companded(g711.MuLaw()), 8000, 1), nil
 	case ".al", ".alaw", ".alw", ".pcma":
 		return uncompressed(content, companded(g711.ALaw()), 8000, 1), nil
+	case ".g729":
+		return openG729(content)
 	}
 	if isMP3(content) {
 		return openMP3(content)

@@ -43,6 +43,9 @@ func testAccounts(f *fixture) {
 		got, err = f.s.Account(ctx, f.own, a.ID)
 		f.equal(got, err, a)
 	}
+	a.AdHocOff = true
+	got, err = f.s.EditAccount(ctx, f.own, a.ID, store.AccountEdit{AdHocOff: &a.AdHocOff})
+	f.equal(got, err, a)
 	below := money.Amount(-1)
 	f.is(f.s.SetOfflineCredit(ctx, f.own, a.ID, &below), store.ErrInvalid)
 	f.is(f.s.SetOfflineCredit(ctx, store.Scope{CustomerID: "another"}, a.ID, nil), store.ErrNotFound)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/control"
 	interp "github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -86,30 +85,6 @@ func (l line) Seat() *interp.Seat {
 func (l line) Leave() { l.ifActive(func() { l.member.Quit(store.CauseProgram) }) }
 
 func (l line) Join() { l.ifActive(l.member.Join) }
-
-func (l line) Open() (room store.Room, in bool, err error) {
-	c, m := l.call, l.member
-	err = l.inTurn(func() error {
-		switch in = m.Joined() || m.Joining(); {
-		case l.opened != nil:
-			room, in = *l.opened, true
-			return nil
-		case in && !m.Policy().TwoParty:
-			room = *m.Room()
-			return nil
-		case in && (!m.Joined() || !m.State().Connected):
-			return notNow("the other party has not answered yet")
-		}
-		room = control.RoomOf(c.Payer.Customer, c.Payer.Account, "", c.Node.Place.Site)
-		room.Name, room.Opener, room.AfterCut = "Conference of "+c.PublicName(), c.Row.ID, store.AfterCutBridge
-		if in && m.Transfer(conference.Transfer{Next: &room, Both: true}) != nil {
-			return notNow("its conference is moving; try again")
-		}
-		l.opened = new(room)
-		return nil
-	})
-	return room, in, err
-}
 
 // command sends the conference a command, and waits until the participant state shows its effect. prepare runs on the call's turn
 // first, and reports whether the command is needed now.

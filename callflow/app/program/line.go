@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	interp "github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -152,7 +153,7 @@ func (l line) Prompt(id prompt.ID) mixer.Sound {
 }
 
 func (l line) Music() mixer.Sound {
-	return l.recordingOf(func(a *call.Audio) prompt.Recording { return a.Library().MusicRecording() })
+	return l.recordingOf(func(a *call.Audio) prompt.Recording { return conference.MusicOf(l.member.Room(), a.Library()) })
 }
 
 // recordingOf returns silence if the call has ended.

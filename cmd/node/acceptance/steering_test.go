@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -71,7 +72,15 @@ func TestCallBecomesAConference(t *testing.T) {
 	if status, answer := ask(t, ctx, n, "/calls/"+anns+"/mute", "", `{"on":true}`); status != http.StatusNotFound {
 		t.Errorf("a command to a call that is over: %d %s", status, answer)
 	}
-	paid(t, ctx, n, map[string]string{"bob": "0.", "49891234567": "0.05"})
+	await(t, ctx, "the records of two calls and three participants", func() (map[string]int, bool) {
+		var records []v1.XDR
+		must(t, n.Read(ctx, &records, "xdrs", "list"))
+		got := map[string]int{}
+		for _, x := range records {
+			got[x.Service+" "+x.Amount.String()]++
+		}
+		return got, maps.Equal(got, map[string]int{"incoming 0.00": 1, "outgoing 0.05": 1, "conferencing 0.03": 3})
+	})
 }
 
 // Calls are made at one node and commanded at another: answered, bridged, recorded, transferred and redirected.

@@ -89,7 +89,7 @@ func addAccount(c *connection) *cobra.Command {
 func limitAccount(c *connection) *cobra.Command {
 	var credit money.Amount
 	var max int
-	var blocked bool
+	var blocked, adHoc bool
 	var name, tariff, product, low, offline string
 	var calls callFlags
 	cmd := &cobra.Command{Use: "edit ACCOUNT", Short: "Change an account's name, limits or tariff, or block it", Args: cobra.ExactArgs(1),
@@ -98,6 +98,7 @@ func limitAccount(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) error {
 			edit := v1.AccountLimits{Name: given(t, "name", &name), TariffID: given(t, "tariff", &tariff), ProductID: given(t, "product", &product), CreditLimit: given(t, "credit-limit", &credit), LowBalance: given(t, "low-balance", &low),
 				OfflineCredit: given(t, "offline-credit", &offline), MaxParticipants: given(t, "max-participants", &max), Blocked: given(t, "blocked", &blocked), Calls: calls.given(t)}
+			edit.AdHoc = given(t, "ad-hoc-conferences", &adHoc)
 			var a v1.Account
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("accounts", t.args[0]), edit, &a); err != nil {
 				return err
@@ -113,6 +114,7 @@ func limitAccount(c *connection) *cobra.Command {
 		"unavailable; 0: none; \"\": the nodes' default")
 	cmd.Flags().IntVar(&max, "max-participants", 0, "participant limit across all its conferences; 0: no limit")
 	cmd.Flags().BoolVar(&blocked, "blocked", false, "refuse new calls that would be charged to it; --blocked=false allows them again")
+	cmd.Flags().BoolVar(&adHoc, "ad-hoc-conferences", true, "let it own ad-hoc conferences; --ad-hoc-conferences=false turns them off")
 	calls.flags(cmd)
 	return cmd
 }

@@ -19,6 +19,7 @@ func conferencesCommand() *cobra.Command {
 it is active, by its room's name. Name a participant by id or by caller.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{listConferences(c), showConference(c), conferenceQuality(c), history(c), muteCommand(c, true), muteCommand(c, false),
+				listAdHocConferences(c),
 				roleCommand(c), talkCommand(c), kick(c), lockCommand(c, true), lockCommand(c, false), endCommand(c)}
 		})
 }

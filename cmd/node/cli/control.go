@@ -21,7 +21,7 @@ func controlCommands(c *connection) []*cobra.Command {
 		return cmd
 	}
 	state := func([]string) any { return v1.Switch{On: !off} }
-	return append(lineCommands(c), liveCalls(c), makeCall(c),
+	return append(lineCommands(c), liveCalls(c), makeCall(c), openConference(c),
 		callCommand(c, "end ID", "End a call", nil),
 		toggle(callCommand(c, "hold ID", "Put a call on hold", state)),
 		toggle(callCommand(c, "mute ID", "Mute a call", state)),

@@ -26,8 +26,8 @@ recordings. See docs/prompts.md.`,
 func uploadPrompt(c *connection) *cobra.Command {
 	var customer, room, language string
 	cmd := &cobra.Command{Use: "upload NAME FILE", Short: "Upload a customer's own prompt", Args: cobra.ExactArgs(2),
-		Long: `Uploads a sound file: WAV, .au, MP3 or G.711. NAME is the prompt that it replaces (conclave prompts
-texts lists them), or music for music on hold, or room-name.`,
+		Long: `Uploads a sound file: WAV, .au, MP3, G.711 or G.729. NAME is the prompt that it replaces (conclave prompts
+texts lists them), or music for music on hold, or room-name. Ad-hoc conferences use custom-NAME and music-NAME.`,
 		Example: `  conclave prompts upload welcome greeting.mp3 --customer Acme
   conclave prompts upload music waiting.wav --customer Acme
   conclave prompts upload room-name "sales meeting.wav" --room "Sales meeting"`,

@@ -63,7 +63,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 func codes() rpc.Codes {
 	list := peers.Codes()
 	list["not-found"], list["invalid"], list["no-quorum"] = store.ErrNotFound, store.ErrInvalid, raftgroup.ErrNoQuorum
-	list["not-now"] = membership.ErrNotNow
+	list["not-now"], list["no-funds"] = membership.ErrNotNow, store.ErrInsufficientFunds
 	list["no-call"], list["call-not-now"], list["call-unsure"] = control.ErrNoCall, control.ErrNotNow, control.ErrUnsure
 	return list
 }

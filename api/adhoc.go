@@ -1,0 +1,114 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// adHocConferences has the handlers of conferences that are made from live calls. adhoc_list.go has their list.
+type adHocConferences struct {
+	live   *liveCalls
+	server *server
+}
+
+func (h *liveCalls) registerAdHoc(s *server) {
+	a := adHocConferences{live: h, server: s}
+	open := commandEndpoint("conference", "Turn a call and its peer into an ad-hoc conference")
+	open.doc, open.errors = "The owner pays for each participant's time.", append(open.errors, http.StatusPaymentRequired)
+	register(s, open, a.open)
+	register(s, endpoint{method: http.MethodGet, path: "/ad-hoc-conferences", id: "list-ad-hoc-conferences", tag: controlTag,
+		summary: "List active ad-hoc conferences, with participants present and gone", access: auth.Reader, asks: true,
+		errors: []int{http.StatusConflict}}, a.list)
+}
+
+// adHocUpgraded refuses a feature that an older node would ignore. check is Config.CallControl.
+func adHocUpgraded(check func() error, feature string) error {
+	if check == nil {
+		return nil
+	}
+	if err := check(); err != nil {
+		return problem.New(http.StatusConflict, "%s: not available until the upgrade has finished: %s", feature, err)
+	}
+	return nil
+}
+
+func (a adHocConferences) open(ctx context.Context, in *struct {
+	InCall
+	Body *v1.NewAdHocConference
+}) (*reply[v1.Commanded], error) {
+	k := control.Command{Verb: control.Open}
+	if in.Body != nil {
+		var err error
+		if k.AdHoc, err = a.optionsOf(ctx, *in.Body); err != nil {
+			return nil, err
+		}
+	}
+	return a.live.execute(ctx, in.InCall, k)
+}
+
+func (a adHocConferences) optionsOf(ctx context.Context, b v1.NewAdHocConference) (o control.AdHoc, err error) {
+	if b.Owner != "" || b.Prompts != (v1.AdHocPrompts{}) {
+		if err := adHocUpgraded(a.server.CallControl, "owner and prompts"); err != nil {
+			return o, err
+		}
+	}
+	if strings.TrimSpace(b.Name) != "" {
+		if o.Name, err = store.CleanName(b.Name); err != nil {
+			return o, err
+		}
+	}
+	if b.Owner != "" {
+		owner, err := a.live.findAccount(ctx, b.Owner)
+		if err != nil {
+			return o, problem.Reference(err, "owner "+problem.Excerpt(b.Owner))
+		}
+		o.Owner = owner.ID
+	}
+	o.Prompts = store.ConferencePrompts(b.Prompts)
+	return o, checkAdHocPrompts(b.Prompts)
+}
+
+// checkAdHocPrompts checks the form of the names. The call's node checks that the prompts exist.
+func checkAdHocPrompts(p v1.AdHocPrompts) error {
+	for _, name := range []string{p.Welcome, p.Join, p.Leave} {
+		if id := prompt.ID(name); name != "" && (!prompt.IsCustom(id) || prompt.IsMusic(id)) {
+			return problem.New(http.StatusUnprocessableEntity, "prompt %q: name one that was uploaded as custom-NAME", problem.Excerpt(name))
+		}
+	}
+	if p.Music != "" && !prompt.IsMusic(prompt.ID(p.Music)) {
+		return problem.New(http.StatusUnprocessableEntity, "music %q: name one that was uploaded as music-NAME", problem.Excerpt(p.Music))
+	}
+	return nil
+}
+
+// conferenceToJoin returns the room for a new call of an account that is to join another call, and opens the conference if need be.
+// The account must be that of the other call, or the conference's owner.
+func (h *liveCalls) conferenceToJoin(ctx context.Context, account store.AccountID, call store.CallID) (*store.Room, error) {
+	board, k := h.switchboard.Board(), asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account})
+	if c, err := board.Find(ctx, control.Filter{Scope: k.Scope, Call: call}); err == nil && c.Account != account {
+		if c.Room == "" || c.Pair {
+			return nil, control.ErrNoCall
+		}
+		k.Account = ""
+	}
+	opened, err := board.Do(ctx, k)
+	switch {
+	case err != nil || opened.Room == nil || opened.Room.AccountID == account:
+		return opened.Room, err
+	case k.Account == "":
+		return nil, control.ErrNoCall
+	}
+	if _, err = h.replica.Account(ctx, k.Scope, opened.Room.AccountID); errors.Is(err, store.ErrNotFound) {
+		err = problem.New(http.StatusConflict, "another account owns the conference, and would pay for the call; use a token of the customer")
+	}
+	return opened.Room, err
+}
