@@ -206,9 +206,9 @@ func (c *Conn) Abandon(why string) { c.close(ws.StatusGoingAway, why) }
 func (c *Conn) close(code ws.StatusCode, why string) {
 	c.closed.Do(func() {
 		defer c.conn.Close()
-		if !c.sends.TryLock() { // the peer takes nothing; the next ping fails, and is the last
-			return
-		}
+		// The close frame follows a write that is under way, unless the peer has stopped reading.
+		defer time.AfterFunc(closeTime, func() { c.conn.Close() }).Stop()
+		c.sends.Lock()
 		defer c.sends.Unlock()
 		c.pinger.Stop()
 		_ = c.conn.SetWriteDeadline(time.Now().Add(closeTime))
