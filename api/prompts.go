@@ -181,7 +181,8 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 	case prompt.IsCustom(prompt.ID(p.Name)):
 	case p.Name != store.PromptRoomName && p.Name != store.PromptMusic && prompt.CheckID(prompt.ID(p.Name)) != nil:
 		return problem.New(http.StatusUnprocessableEntity,
-			"unknown prompt %q; use music, room-name, or a name from conclave prompts texts, or custom-NAME or music-NAME", problem.Excerpt(p.Name))
+			"unknown prompt %q; use music, room-name, custom-NAME, music-NAME, or a name from conclave prompts texts",
+			problem.Excerpt(p.Name))
 	}
 	if p.RoomID, err = s.roomIn(ctx, room); err != nil {
 		return err

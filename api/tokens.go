@@ -31,11 +31,16 @@ func tokenView(t store.APIToken) v1.Token {
 		AccountID: string(t.AccountID), CustomerIDs: customerIDs(t.Customers), CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt}
 }
 
-func customerIDs(set store.CustomerSet) (ids []string) {
+// customerIDs returns nil for the empty set.
+func customerIDs(set store.CustomerSet) *[]string {
+	var ids []string
 	for _, id := range set.IDs() {
 		ids = append(ids, string(id))
 	}
-	return ids
+	if ids == nil {
+		return nil
+	}
+	return &ids
 }
 
 func (s *server) listTokens(ctx context.Context, in *struct{ Paging }) (*reply[v1.Page[v1.Token]], error) {
@@ -88,8 +93,8 @@ func limitToken(ctx context.Context, s *server, t *store.APIToken, b v1.NewToken
 		}
 		t.CustomerID, t.AccountID = a.CustomerID, a.ID
 	}
-	if len(b.Customers) > 0 {
-		t.Customers, err = customerSet(ctx, s, b.Customers)
+	if b.Customers != nil && len(*b.Customers) > 0 {
+		t.Customers, err = customerSet(ctx, s, *b.Customers)
 	}
 	return err
 }
@@ -120,9 +125,13 @@ func visibleToken(ctx context.Context, s *server, id string) (store.APIToken, er
 
 func tokenLabels(t *v1.Token) []label {
 	labels := []label{{t.CustomerID, &t.CustomerName}, {t.AccountID, &t.AccountName}}
-	t.CustomerNames = make([]string, len(t.CustomerIDs))
-	for i, id := range t.CustomerIDs {
-		labels = append(labels, label{id, &t.CustomerNames[i]})
+	if t.CustomerIDs == nil {
+		return labels
+	}
+	names := make([]string, len(*t.CustomerIDs))
+	t.CustomerNames = &names
+	for i, id := range *t.CustomerIDs {
+		labels = append(labels, label{id, &names[i]})
 	}
 	return labels
 }
@@ -136,8 +145,8 @@ func (s *server) editToken(ctx context.Context, in *struct {
 		return nil, err
 	}
 	set(&t.Name, in.Body.Name)
-	if len(in.Body.Customers) > 0 {
-		if t.Customers, err = customerSet(ctx, s, in.Body.Customers); err != nil {
+	if in.Body.Customers != nil {
+		if t.Customers, err = customerSet(ctx, s, *in.Body.Customers); err != nil {
 			return nil, err
 		}
 	}

@@ -140,8 +140,8 @@ type Token struct {
 	CustomerName  string    `json:"customerName,omitempty"`
 	AccountID     string    `json:"accountId,omitempty"`
 	AccountName   string    `json:"accountName,omitempty"`
-	CustomerIDs   []string  `json:"customerIds,omitempty" doc:"A reseller's customers"`
-	CustomerNames []string  `json:"customerNames,omitempty" doc:"In the order of customerIds"`
+	CustomerIDs   *[]string `json:"customerIds,omitempty" doc:"A reseller's customers"`
+	CustomerNames *[]string `json:"customerNames,omitempty" doc:"In the order of customerIds"`
 	CreatedAt     time.Time `json:"createdAt"`
 	ExpiresAt     time.Time `json:"expiresAt,omitzero"`
 }
@@ -152,7 +152,7 @@ type NewToken struct {
 	Role       string    `json:"role" enum:"operator,reseller,customer,readonly,account" doc:"operator: full access; reseller: manages a set of customers; customer: full access to one customer; readonly: read access to one customer; account: the calls, conferences and usage of one account"`
 	CustomerID string    `json:"customerId,omitempty" maxLength:"64" doc:"Required for customer and readonly; not allowed for operator and reseller"`
 	Account    string    `json:"account,omitempty" maxLength:"255" doc:"Required for the role account: id or name"`
-	Customers  []string  `json:"customers,omitempty" maxItems:"500" doc:"Required for the role reseller: ids or names"`
+	Customers  *[]string `json:"customers,omitempty" maxItems:"500" doc:"Required for the role reseller: ids or names"`
 	ExpiresAt  time.Time `json:"expiresAt,omitzero" doc:"Absent: never"`
 }
 
@@ -160,7 +160,7 @@ type NewToken struct {
 type TokenEdit struct {
 	Name      *string    `json:"name,omitempty" minLength:"1" maxLength:"100" pattern:"^[\\p{L}\\p{N}][\\p{L}\\p{N} ._@-]*$" patternDescription:"letters, digits, spaces and . _ @ -" doc:"New name"`
 	ExpiresAt *time.Time `json:"expiresAt,omitempty" doc:"Expiry time, in the future"`
-	Customers []string   `json:"customers,omitempty" minItems:"1" maxItems:"500" doc:"Replaces a reseller's customers: ids or names"`
+	Customers *[]string  `json:"customers,omitempty" minItems:"1" maxItems:"500" doc:"Replaces a reseller's customers: ids or names"`
 }
 
 // TokenSecret is a token when it is made: the only time that its secret is told.

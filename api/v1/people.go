@@ -150,7 +150,7 @@ type Session struct {
 	Provider      bool      `json:"hasProvider,omitempty" doc:"The user is connected to an OpenID Connect provider"`
 	Role          string    `json:"role" enum:"operator,reseller,customer,readonly,account"`
 	AccountID     string    `json:"accountId,omitempty" doc:"Of an account token"`
-	CustomerIDs   []string  `json:"customerIds,omitempty" doc:"Of a reseller token"`
+	CustomerIDs   *[]string `json:"customerIds,omitempty" doc:"Of a reseller token"`
 	CustomerID    string    `json:"customerId,omitempty"`
 	CustomerName  string    `json:"customerName,omitempty" doc:"Also absent while the database is unavailable"`
 	EndsAt        time.Time `json:"endsAt,omitzero" doc:"When it expires unless it is used. Absent: never"`

@@ -270,7 +270,10 @@ customers with their accounts and SIP users. An account token controls the calls
 				RunE: c.run(func(t task) error {
 					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
 						func(v v1.Token) []any {
-							customer := cmp.Or(v.CustomerName, v.CustomerID, strings.Join(v.CustomerNames, ", "))
+							customer := cmp.Or(v.CustomerName, v.CustomerID)
+							if v.CustomerNames != nil {
+								customer = strings.Join(*v.CustomerNames, ", ")
+							}
 							return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
 						})
 				})}
@@ -299,7 +302,7 @@ func editToken(c *connection, one thing[v1.Token]) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: customers}
+			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: given(t, "customer", &customers)}
 			if t.cmd.Flags().Changed("expires") {
 				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
 			}
@@ -327,7 +330,7 @@ func addToken(c *connection) *cobra.Command {
 			in.Name = t.args[0]
 			switch {
 			case in.Role == "reseller":
-				in.Customers = customers
+				in.Customers = given(t, "customer", &customers)
 			case len(customers) > 1:
 				return errors.New("only a token with --role reseller can have several customers")
 			case len(customers) == 1:
