@@ -43,7 +43,8 @@ type InApplication struct {
 func wholeApplication(p store.Program) v1.Application {
 	return v1.Application{ID: string(p.ID), CustomerID: string(p.CustomerID), AccountID: string(p.AccountID), Name: p.Name, URL: p.URL,
 		FallbackURL: p.FallbackURL, Script: p.Script, StatusURL: p.StatusURL, Variables: p.Variables, Phones: p.Phones, Trusted: p.Trusted,
-		ReferNumbers: p.ReferNumbers, Dialect: cmp.Or(string(p.Dialect), defaultDialect), HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
+		ReferNumbers: p.ReferNumbers, Carriers: p.Carriers, Dialect: cmp.Or(string(p.Dialect), defaultDialect),
+		HomeSite: p.HomeSite, CreatedAt: p.CreatedAt}
 }
 
 // applicationView leaves out what may have a secret in it, for who may not change it.
@@ -116,6 +117,9 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 		return nil, problem.New(http.StatusForbidden,
 			"referNumbers: only an operator can allow an application to REFER calls to telephone numbers")
 	}
+	if edit.Carriers != nil && auth.CallerOf(ctx).Role != store.TokenOperator {
+		return nil, problem.New(http.StatusForbidden, "carriers: only an operator can set the carriers that an application may choose")
+	}
 	for field, value := range map[*string]*string{&p.URL: edit.URL, &p.FallbackURL: edit.FallbackURL, &p.StatusURL: edit.StatusURL,
 		&p.HomeSite: edit.HomeSite} {
 		if value != nil {
@@ -125,6 +129,7 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	set(&p.Script, edit.Script)
 	set(&p.Phones, edit.Phones)
 	set(&p.Trusted, edit.Trusted)
+	set(&p.Carriers, edit.Carriers)
 	set(&p.ReferNumbers, edit.ReferNumbers)
 	if err := s.setDialect(&p, edit.Dialect); err != nil {
 		return nil, err

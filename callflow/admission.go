@@ -118,6 +118,11 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	name, _ := url.PathUnescape(in.RequestURI().User)
 	to := dialplan.Called(call.Readable(name), e.Node.Called(in))
+	if s := c.Party.IMS; s != nil {
+		if dialled, is := ims.HomeLocal(s); is {
+			to = dialplan.Called(call.Readable(dialled), e.Node.Country.Read(dialled))
+		}
+	}
 	if named, replacing := in.Replaces(); replacing {
 		var rejection *call.Rejection
 		if to, rejection = e.replaced(ctx, c, in, named, fromTrusted); rejection != nil {

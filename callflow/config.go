@@ -102,6 +102,7 @@ type Cluster struct {
 // Applications has the customer applications.
 type Applications interface {
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
+	OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error)
 	// PhonesApplication returns the application that takes the calls of an account's SIP users to other numbers.
 	PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error)
 }

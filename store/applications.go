@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -17,6 +18,8 @@ type Applications interface {
 	Application(ctx context.Context, s Scope, idOrName string) (Program, error)
 	// PhonesApplication is the one that takes the calls of an account's SIP users.
 	PhonesApplication(ctx context.Context, account AccountID) (Program, error)
+	// OldestApplication is the first that was added to an account.
+	OldestApplication(ctx context.Context, account AccountID) (Program, error)
 	ListApplications(ctx context.Context, s Scope, p Page) ([]Program, error)
 	// DeleteApplication removes one. It is in use while an access number leads to it.
 	DeleteApplication(ctx context.Context, s Scope, id ApplicationID) error
@@ -36,9 +39,15 @@ type Program struct {
 	Phones                   bool              // it takes what the account's SIP users dial, if that is nothing else
 	Trusted                  []string          // networks and names of SIP hosts that it may call, as in Forwarding
 	ReferNumbers             bool              // sip:refer may name telephone numbers
+	Carriers                 []string          // names of those that a target may choose as its trunk
 	Dialect                  Dialect
 	HomeSite                 string // of its conferences
 	CreatedAt                time.Time
+}
+
+// MayChoose reports whether the application's calls may name a carrier. A costlier one would be at the operator's expense.
+func (p Program) MayChoose(carrier string) bool {
+	return slices.ContainsFunc(p.Carriers, func(name string) bool { return strings.EqualFold(name, carrier) })
 }
 
 // ClientURL is the URL of an application that has no address, and connects to a node to take its calls.
@@ -55,9 +64,10 @@ const (
 
 // What an application has at most.
 const (
-	MaxScript    = 32 << 10 // bytes
-	maxVariables = 50
-	maxVariable  = 1000 // bytes of a name with its value
+	MaxScript      = 32 << 10 // bytes
+	maxCarrierName = 100
+	maxVariables   = 50
+	maxVariable    = 1000 // bytes of a name with its value
 )
 
 func (p Program) Validate() error {
@@ -69,6 +79,11 @@ func (p Program) Validate() error {
 	}
 	if p.Dialect != DialectConclave && p.Dialect != DialectJambonz {
 		return invalid("dialect", string(p.Dialect), "write conclave or jambonz")
+	}
+	for _, name := range p.Carriers {
+		if name == "" || len(name) > maxCarrierName || strings.Contains(name, ",") {
+			return invalid("carrier of the application", name, "write a carrier's name, without a comma")
+		}
 	}
 	if len(p.Variables) > maxVariables {
 		return invalid("variables of the application", p.Name, fmt.Sprintf("give at most %d", maxVariables))

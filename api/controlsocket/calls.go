@@ -75,7 +75,7 @@ func (c *Calls) close() {
 // The messages of the jambonz protocol, for AsyncAPI.
 type (
 	callMessage struct {
-		Type string         `json:"type" enum:"session:new,session:reconnect,session:redirect,verb:hook,dial:confirm,call:status,verb:status,jambonz:error"`
+		Type string         `json:"type" enum:"session:new,session:reconnect,session:adulting,session:redirect,verb:hook,dial:confirm,call:status,verb:status,jambonz:error"`
 		ID   string         `json:"msgid,omitempty" doc:"Absent in an error about a message that has reached no call"`
 		Call string         `json:"call_sid,omitempty" doc:"The call whose application the client is"`
 		Hook string         `json:"hook,omitempty" doc:"The path of a hook"`

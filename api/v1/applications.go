@@ -16,6 +16,7 @@ type Application struct {
 	Phones       bool              `json:"phones,omitempty"`
 	Trusted      []string          `json:"trusted,omitempty"`
 	ReferNumbers bool              `json:"referNumbers,omitempty"`
+	Carriers     []string          `json:"carriers,omitempty"`
 	Dialect      string            `json:"dialect,omitempty" enum:"conclave,jambonz"`
 	HomeSite     string            `json:"homeSite"`
 	CreatedAt    time.Time         `json:"createdAt"`
@@ -32,6 +33,7 @@ type ApplicationEdit struct {
 	Phones       *bool             `json:"phones,omitempty" doc:"Handles what the account's SIP users dial, except access numbers and other SIP users"`
 	Trusted      *[]string         `json:"trusted,omitempty" maxItems:"50" doc:"Networks and names of the SIP hosts that it may call. Only operators can set them"`
 	ReferNumbers *bool             `json:"referNumbers,omitempty" doc:"Allows sip:refer to telephone numbers. Only operators can set it"`
+	Carriers     *[]string         `json:"carriers,omitempty" maxItems:"50" doc:"Names of the carriers that a target may choose as its trunk. Only operators can set them"`
 	Dialect      *string           `json:"dialect,omitempty" enum:"conclave,jambonz" doc:"Decides where they differ"`
 	HomeSite     *string           `json:"homeSite,omitempty" minLength:"1" maxLength:"64" doc:"Home site of its conferences, which an account's applications with the same home site share. Default: the site of the node that serves the request"`
 	NewSecret    bool              `json:"newSecret,omitempty" doc:"Generates a new secret, which the response contains"`

@@ -122,6 +122,7 @@ const (
 	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
 	Reattend Verb = "reattend" // Data: a stream of a conference that has moved, for the conference that continues it
 	Dub      Verb = "dub"      // Verbs: one dub
+	Request  Verb = "request"  // Verbs: one sip:request
 	Referred Verb = "referred" // Data: the callee of this call's dial has sent a REFER; the outcome's Data is the status to report
 	AskHold  Verb = "ask-hold" // Data: that callee asks the onHoldHook; the outcome has Data
 	Adopt    Verb = "adopt"    // Data: the state with which that callee leaves the dial, and runs verbs of its own

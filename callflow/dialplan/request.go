@@ -62,7 +62,7 @@ const (
 // full number.
 func Number(text string) Destination { return Destination{form: typed, text: text} }
 
-// User is the name of a SIP user, with or without the realm.
+// User is the name of a SIP user, with or without a domain.
 func User(name string) Destination { return Destination{form: user, text: name} }
 
 // URI is a SIP URI that must be called as it is, or the address of record of a SIP user.

@@ -53,7 +53,7 @@ func (p plan) resolve() (Target, error) {
 	case to.form == typed:
 		return p.typed(to.text)
 	case to.form == user:
-		return p.user(strings.TrimSuffix(to.text, "@"+f.Realm()))
+		return p.qualifiedUser(to.text)
 	case to.form == uri:
 		return p.uri(to.text)
 	case to.form == admitted:
@@ -216,6 +216,15 @@ func (p plan) user(name string) (Target, error) {
 		return t, nil
 	}
 	return Target{}, fmt.Errorf("%w SIP user %.64q: %w", store.ErrInvalid, name, ErrUnknown)
+}
+
+// qualifiedUser ignores a domain after the name. Phones register with any, and only the customer's own users are found.
+func (p plan) qualifiedUser(name string) (Target, error) {
+	t, err := p.user(name)
+	if at := strings.LastIndex(name, "@"); err != nil && at > 0 {
+		return p.user(name[:at])
+	}
+	return t, err
 }
 
 func (p plan) ownNumber(n telephone.Number) (Target, error) {

@@ -102,7 +102,11 @@ func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
 
 // present decides what the callee is shown.
 func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Account, target dialplan.Target) (err error) {
-	payer := identity.Payer{Customer: account.CustomerID, Chosen: d.OwnNumber(ctx, in.Shown, account.CustomerID)}
+	payer := identity.Payer{Customer: account.CustomerID}
+	session := returnsToIMS(in.Caller.IMS, target)
+	if session == nil { // otherwise the caller's identity stays, and a chosen number would only hide the diversions
+		payer.Chosen = d.OwnNumber(ctx, in.Shown, account.CustomerID)
+	}
 	audience := identity.Carrier
 	switch target.Kind {
 	case dialplan.SIPUser, dialplan.Group, dialplan.Service:
@@ -116,7 +120,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 		}
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
-	in.shown.IMS = returnsToIMS(in.Caller.IMS, target)
+	in.shown.IMS = session
 	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom
 	if inside {
 		in.Caller = identity.Inside(in.Caller, cmp.Or(target.AccessNumber.CustomerID, target.Room.CustomerID), payer)
@@ -131,7 +135,7 @@ func (in *Invitation) customize(inside bool) {
 	if custom == nil {
 		return
 	}
-	if in.shown.Headers = identity.WithCustom(in.shown.Headers, custom.Headers); in.shown.Number != "" {
+	if in.shown.Headers = identity.WithCustom(in.shown.Headers, custom.Headers); in.shown.Number != "" && in.shown.IMS == nil {
 		in.shown.Name = cmp.Or(custom.Name, in.shown.Name)
 	}
 	if !inside {

@@ -99,7 +99,8 @@ func (bh *bridgeHooks) replaceVerbs(verbs []verb.Verb) error {
 // release lets the callee go on with verbs of its own, and with this call's application.
 func (bh *bridgeHooks) release(callee store.CallID, verbs []verb.Verb) error {
 	st, me := bh.current(), bh.line.Call()
-	own := State{Source: st.Source, Hook: st.Hook, StatusHook: st.StatusHook, Tag: st.Tag, Voice: st.Voice, Begun: true, Verbs: verbs}
+	own := State{Source: st.Source, Hook: st.Hook, StatusHook: st.StatusHook, Tag: st.Tag, Voice: st.Voice, Verbs: verbs}
+	own.Begun, own.Adulting = true, true
 	adopted := func(is bool) { bh.change(func(st *State) { st.progress(func(c *Consumed) { c.Adopted = is }) }) }
 	adopted(true) // the dial ends before the command returns
 	k := control.Command{Verb: control.Adopt, Call: callee, From: me.Known, Account: me.Account, Data: encode(own)}

@@ -71,6 +71,8 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 		return s.askFor(ctx, k)
 	case control.Dub:
 		return o, s.dubs.command(k.Verbs)
+	case control.Request:
+		return o, s.commandedRequest(k.Verbs)
 	case control.Referred, control.AskHold:
 		return s.bridgeHooks.serveCallee(ctx, k)
 	case control.Adopt:

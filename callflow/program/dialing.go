@@ -146,7 +146,12 @@ func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results c
 	if hook := cmp.Or(target.ConfirmHook, v.ConfirmHook); hook.URL != "" {
 		r.Confirm = &State{Parent: callee.view.Parent, Hook: hook, Voice: dl.state.Voice}
 	}
+	mayChoose := dl.app.MayChoose(target.Trunk)
 	dl.mu.Unlock()
+	if target.Type == "phone" && target.Trunk != "" && !mayChoose {
+		r.To.Trunk = ""
+		dl.line.Note("dial", "ignored: target."+TrunkNotAllowed)
+	}
 	r.Payload, r.Capture, r.Responded = callee.view.Payload, calleeCapture(v, r.Room, callee.view), callee.responded
 	r.Watched = dl.client.reaches(dl.current().StatusHook)
 	r.Told = func(call store.CallID, e store.Ending) {

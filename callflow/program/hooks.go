@@ -23,6 +23,7 @@ import (
 const (
 	sessionNew       = "session:new"
 	sessionReconnect = "session:reconnect"
+	sessionAdulting  = "session:adulting"
 	sessionRedirect  = "session:redirect"
 	verbHook         = "verb:hook"
 	dialConfirm      = "dial:confirm"

@@ -118,7 +118,7 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		s.client.notify(verbStatus, verb.Hook{}, object{"event": "starting", "verb": v.Name, "name": v.Name, "id": v.ID})
 		defer s.client.notify(verbStatus, verb.Hook{}, object{"event": "finished", "verb": v.Name, "name": v.Name, "id": v.ID})
 	}
-	s.trace(v)
+	NoteIgnored(s.line.Note, v.Name, v.Ignored)
 	ctx = context.WithValue(ctx, verbID{}, v.ID)
 	switch does := v.Does.(type) {
 	case *verb.Answer:
@@ -172,12 +172,12 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 // maxDetail is the length at which the trace cuts a step's detail off.
 const maxDetail = 100
 
-// trace notes a verb with its ignored properties, in as many steps as those need.
-func (s *Session) trace(v verb.Verb) {
+// NoteIgnored traces a step with its ignored properties, as often as those need.
+func NoteIgnored(note func(step, detail string), step string, ignored []string) {
 	detail := ""
-	for _, name := range v.Ignored {
+	for _, name := range ignored {
 		if detail != "" && len(detail)+len(", "+name) > maxDetail {
-			s.line.Note(v.Name, detail)
+			note(step, detail)
 			detail = ""
 		}
 		if detail == "" {
@@ -186,7 +186,7 @@ func (s *Session) trace(v verb.Verb) {
 			detail += ", " + name
 		}
 	}
-	s.line.Note(v.Name, detail)
+	note(step, detail)
 }
 
 func (s *Session) hangUp(f Farewell) error {

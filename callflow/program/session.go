@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -49,6 +50,7 @@ type State struct {
 	Parent store.CallID `json:",omitempty"`
 
 	Begun    bool            `json:",omitempty"` // the first verbs have been requested
+	Adulting bool            `json:",omitempty"` // a former callee whose application does not know it as a call of its own yet
 	Verbs    []verb.Verb     `json:",omitempty"` // remaining, with the running one unless it is consumed
 	Due      *Due            `json:",omitempty"` // of the consumed verb
 	Consumed *Consumed       `json:",omitempty"`
@@ -92,6 +94,7 @@ type Session struct {
 	bridgeHooks *bridgeHooks
 
 	captured recentDigits // see CaptureDigit
+	requests atomic.Int32 // see commandedRequest
 
 	// Guarded by core.mu.
 	whisper context.CancelFunc // stops the latest whisper

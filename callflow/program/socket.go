@@ -130,8 +130,13 @@ func (p *socketPeer) open() (*link, error) {
 	known := p.known
 	p.mu.Unlock()
 	if known { // the response is ignored: the running verbs continue
-		p.client.line.Note("program", "reconnected")
 		m := message{kind: sessionReconnect, data: p.client.withCallInfo(p.client.sessionInfo())}
+		if p.client.current().Adulting {
+			m.kind = sessionAdulting
+			p.client.change(func(st *State) { st.Adulting = false })
+		} else {
+			p.client.line.Note("program", "reconnected")
+		}
 		_ = conn.WriteText(p.envelope(rand.Text(), m)) // reading fails too
 	}
 	return &link{conn, make(chan struct{})}, nil

@@ -44,6 +44,9 @@ type Steering struct {
 	Auth  verb.Auth `json:",omitzero"`  // for a SIP host's challenge; after the answer the dialog has them
 }
 
+// TrunkNotAllowed is traced as an ignored property of a target.
+const TrunkNotAllowed = "trunk (the operator has not allowed this carrier)"
+
 // Choose takes the carrier or the credentials of a target.
 func (s *Steering) Choose(to verb.Target) {
 	switch to.Type {

@@ -40,7 +40,8 @@ var readers = map[string]func(json.RawMessage) (control.Command, error){
 	"tag": func(text json.RawMessage) (control.Command, error) {
 		return control.Command{Verb: control.Tag, Data: text}, nil
 	},
-	"dub": reads(dubCommand),
+	"dub":         reads(dubCommand),
+	"sip_request": reads(requestCommand),
 	"conferenceParticipantAction": reads(func(a struct{ Action, Tag string }) (control.Command, error) {
 		k, known := map[string]control.Command{
 			"tag": {Verb: control.Member, Text: a.Tag}, "untag": {Verb: control.Member},
@@ -124,6 +125,7 @@ var properties = map[string]string{
 	"conf:hold-status":        "conf_hold_status",
 	"conf:participant-action": "conferenceParticipantAction",
 	"listen:status":           "listen_status",
+	"sip:request":             "sip_request",
 	"whisper":                 "whisper",
 	"record":                  "record",
 	"dtmf":                    "dtmf",

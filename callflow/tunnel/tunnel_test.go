@@ -92,7 +92,7 @@ func (p *pair) reads(conn *Conn, want string) {
 func TestCallsShareAClient(t *testing.T) {
 	p := newPair(t)
 	client, written := p.client()
-	first, second := p.dial("first"), p.dial("second")
+	first, _ := p.dial("first"), p.dial("second")
 	p.must(second.WriteText([]byte(`{"type":"session:new","msgid":"1"}`)))
 	var request struct{ MsgID string }
 	p.must(json.Unmarshal(<-written, &request))
@@ -124,7 +124,7 @@ func TestCallsAreSpreadOverClients(t *testing.T) {
 	if one.Receive([]byte(toSecond)) == nil {
 		t.Error("a client commands the call of another")
 	}
-	second = p.dial("second") // as after a failover
+	second := p.dial("second") // as after a failover
 	other.Release(menu.ID)
 	p.must(other.Receive([]byte(toSecond)))
 	p.reads(second, toSecond)

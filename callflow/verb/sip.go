@@ -64,10 +64,7 @@ func (r *Request) check() error {
 	}
 	size := len(r.Body)
 	for name, value := range r.Headers {
-		text, valid := headerValue(value)
-		if !valid {
-			return fmt.Errorf("the header %.40q must be a number, or a string of one line", name)
-		}
+		text, _ := headerValue(value)
 		size += len(name + ": " + text + "\r\n")
 	}
 	return needs(fmt.Sprintf("a body and headers of %d bytes at most", maxRequest), size <= maxRequest)
@@ -84,7 +81,7 @@ func headerValue(value any) (text string, valid bool) {
 // AllowedHeaders yields the headers to send, ordered by name.
 func (r *Request) AllowedHeaders(yield func(name, value string) bool) {
 	for _, name := range slices.Sorted(maps.Keys(r.Headers)) {
-		if value, _ := headerValue(r.Headers[name]); mayRequest(name, value) && !yield(name, value) {
+		if value, valid := headerValue(r.Headers[name]); valid && mayRequest(name, value) && !yield(name, value) {
 			return
 		}
 	}
@@ -92,7 +89,7 @@ func (r *Request) AllowedHeaders(yield func(name, value string) bool) {
 
 func (r Request) unused() (paths []string) {
 	for name, given := range r.Headers {
-		if value, _ := headerValue(given); !mayRequest(name, value) {
+		if value, valid := headerValue(given); !valid || !mayRequest(name, value) {
 			paths = append(paths, "headers."+name)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 func TestBadRequestsAndDubsAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"verb":"sip:request","method":"REFER"}`:                                          "use INFO, NOTIFY, MESSAGE, OPTIONS",
-		`{"verb":"sip:request","method":"INFO","headers":{"X-A":"b\r\nVia: c"}}`:           "one line",
 		`{"verb":"sip:request","method":"INFO","body":"` + strings.Repeat("a", 801) + `"}`: "800 bytes",
 		`{"verb":"alert"}`: "needs a message",
 		`{"verb":"dub","action":"playOnTrack","track":"a"}`:                                          "a URL in play",
@@ -25,7 +24,7 @@ func TestBadRequestsAndDubsAreRefused(t *testing.T) {
 }
 
 func TestRequestSetsOnlyHeadersOfItsContent(t *testing.T) {
-	headers := map[string]any{"X-Ticket": 7, "event": "talk", "Route": "<sip:a>", "X-A\r\nVia": "b"}
+	headers := map[string]any{"X-Ticket": 7, "event": "talk", "Route": "<sip:a>", "X-A\r\nVia": "b", "Accept": "a\r\nVia: b"}
 	v, err := Of("sip:request", map[string]any{"method": "notify", "headers": headers})
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +32,7 @@ func TestRequestSetsOnlyHeadersOfItsContent(t *testing.T) {
 	if got := maps.Collect(v.Does.(*Request).AllowedHeaders); !maps.Equal(got, map[string]string{"X-Ticket": "7", "event": "talk"}) {
 		t.Errorf("it sends %q", got)
 	}
-	if !slices.Equal(v.Ignored, []string{"headers.Route", "headers.X-A\r\nVia"}) {
+	if !slices.Equal(v.Ignored, []string{"headers.Accept", "headers.Route", "headers.X-A\r\nVia"}) {
 		t.Errorf("it ignores %q", v.Ignored)
 	}
 }

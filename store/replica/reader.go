@@ -25,6 +25,7 @@ type Reads interface {
 	ListGroups(ctx context.Context, s store.Scope, p store.Page) ([]store.Group, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
+	OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error)
 	PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error)
 	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)
@@ -166,6 +167,12 @@ func (r *Reader) Application(ctx context.Context, sc store.Scope, idOrName strin
 func (r *Reader) PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
 	return read(ctx, r, anyOf[store.Program]("application"), func(ctx context.Context, s Reads) (store.Program, error) {
 		return s.PhonesApplication(ctx, account)
+	})
+}
+
+func (r *Reader) OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
+	return read(ctx, r, anyOf[store.Program]("application"), func(ctx context.Context, s Reads) (store.Program, error) {
+		return s.OldestApplication(ctx, account)
 	})
 }
 

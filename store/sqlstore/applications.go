@@ -9,11 +9,11 @@ import (
 )
 
 const applicationColumns = `id, customer_id, account_id, name, url, fallback_url, script, status_url, variables, secret, phones, trusted,
-	home_site, created_at, refer_numbers, dialect`
+	home_site, created_at, refer_numbers, dialect, carriers`
 
 func scanApplication(r scanner) (p store.Program, err error) {
 	err = r.Scan(&p.ID, &p.CustomerID, &p.AccountID, &p.Name, &p.URL, &p.FallbackURL, &p.Script, &p.StatusURL, asJSON{&p.Variables}, &p.Secret, &p.Phones,
-		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt}, &p.ReferNumbers, &p.Dialect)
+		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt}, &p.ReferNumbers, &p.Dialect, words{&p.Carriers})
 	return p, err
 }
 
@@ -26,7 +26,7 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 		return fmt.Errorf("put application: %w", err)
 	}
 	row := []any{p.ID, p.CustomerID, p.AccountID, p.Name, p.URL, p.FallbackURL, p.Script, p.StatusURL, variables, p.Secret, flag(p.Phones),
-		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers), p.Dialect}
+		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers), p.Dialect, strings.Join(p.Carriers, ",")}
 	return s.transact(ctx, "put application "+p.Name, func(q tx) error {
 		if err := there(ctx, q, accounts, p.AccountID); err != nil {
 			return err
@@ -85,6 +85,11 @@ func (s *Store) Application(ctx context.Context, sc store.Scope, idOrName string
 func (s *Store) PhonesApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
 	return find(ctx, s, "application for the phones of account "+string(account), scanApplication,
 		"SELECT "+applicationColumns+" FROM application WHERE account_id = $1 AND phones = 1", account)
+}
+
+func (s *Store) OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
+	return find(ctx, s, "oldest application of account "+string(account), scanApplication,
+		"SELECT "+applicationColumns+" FROM application WHERE account_id = $1 ORDER BY created_at, id LIMIT 1", account)
 }
 
 func (s *Store) ListApplications(ctx context.Context, sc store.Scope, p store.Page) ([]store.Program, error) {

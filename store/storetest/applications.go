@@ -9,7 +9,7 @@ func testApplications(f *fixture) {
 	ctx := f.Context()
 	stranger, _, theirs := f.tenant("two", 0)
 	menu := store.Program{ID: store.NewApplicationID(), CustomerID: f.customer.ID, AccountID: f.account.ID, Name: "menu", URL: "wss://example.com/",
-		Dialect:   store.DialectJambonz,
+		Dialect: store.DialectJambonz, Carriers: []string{"Premium", "Tele 2"},
 		Variables: map[string]string{"greeting": "Grüß Gott"}, Secret: "s", Phones: true, Trusted: []string{"pbx.example.com"}, HomeSite: "a", CreatedAt: t0}
 	desk := store.Program{ID: store.NewApplicationID(), CustomerID: f.customer.ID, AccountID: f.account.ID, Name: "desk", Script: "hooks: {}", Phones: true, CreatedAt: t0}
 	other := store.Program{ID: store.NewApplicationID(), CustomerID: stranger.ID, AccountID: theirs.ID, Name: "menu", URL: "https://example.com/", CreatedAt: t0}
@@ -29,6 +29,8 @@ func testApplications(f *fixture) {
 	got, err = f.s.PhonesApplication(ctx, f.account.ID)
 	f.equal(got, err, desk)
 	menu.Phones = false
+	got, err = f.s.OldestApplication(ctx, f.account.ID)
+	f.equal(got, err, menu)
 	list, err := f.s.ListApplications(ctx, f.own, store.Page{})
 	f.equal(list, err, []store.Program{menu, desk})
 	desk.Name = menu.Name

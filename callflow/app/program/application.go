@@ -17,6 +17,7 @@ import (
 // Catalogue has the customer applications.
 type Catalogue interface {
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
+	OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error)
 }
 
 // Config is what an Application depends on.

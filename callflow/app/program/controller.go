@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -86,12 +85,13 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 
 // load takes the state from another node, or from the originator of the call.
 func (ctl *controller) load(state interp.Steering) {
-	ctl.member.Options.Audible = state.Application != "" || state.Parent != "" || state.Program != nil || state.Background != nil || state.Held
+	ctl.member.Options.Audible = state.Application != "" || state.Parent != "" || state.Program != nil ||
+		state.Background != nil || state.Held
 	if ctl.state, ctl.member.Options.Held = state, state.Held; state.Program != nil {
 		ctl.call.Switch(verbs{controller: ctl})
 	}
 	if ctl.state.Ignored = nil; len(state.Ignored) > 0 {
-		ctl.note("request", "ignored: "+strings.Join(state.Ignored, ", "))
+		interp.NoteIgnored(ctl.note, "request", state.Ignored)
 	}
 }
 
@@ -118,14 +118,18 @@ func (ctl *controller) start(resumed bool) {
 		}
 	}
 	confirms := state.Program.Parent != "" // the verbs only screen a callee for another call
-	if state.Application != "" && ctl.program.ID == "" && !confirms {
-		var err error
+	var err error
+	switch {
+	case confirms || ctl.program.ID != "":
+	case state.Application != "":
 		ctl.program, err = ctl.app.config.Catalogue.Application(ctx, store.Scope{}, string(state.Application))
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			c.Log().Error("loading the call's application failed", "error", err)
-			c.Release(store.CauseError, prompt.ServiceError)
-			return
-		}
+	case state.Program.Hook.URL+state.Program.StatusHook.URL != "":
+		ctl.program.Secret, err = ctl.app.accountSecret(ctx, c.Payer.Account)
+	}
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		c.Log().Error("loading the call's application failed", "error", err)
+		c.Release(store.CauseError, prompt.ServiceError)
+		return
 	}
 	if c.Audio.Fetch(c.Payer.Customer); !confirms {
 		c.Emit(call.Delivered{})

@@ -3,6 +3,8 @@ package program
 import (
 	"cmp"
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/control"
@@ -44,6 +46,9 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 			l.Note("dial", "callerId is not shown: it is no number of the customer")
 		}
 	}
+	if in.Caller.IMS != nil && r.To.Type == "phone" && r.Shown+r.Name+r.To.Trunk != "" {
+		l.Note("dial", "ignored for a call that returns to the IMS: callerId, callerName, target.trunk")
+	}
 	unwatch := a.watch(state.Known, r.Responded)
 	in.Report(func(e store.Ending) {
 		unwatch()
@@ -82,9 +87,15 @@ func (a *Application) Make(ctx context.Context, o control.Order, vacant func() (
 func (a *Application) originate(ctx context.Context, o control.Order) (_ store.CallID, err error) {
 	app := store.Program{Name: "API"}
 	if o.Application != "" {
-		if app, err = a.config.Catalogue.Application(ctx, store.Scope{CustomerID: o.Account.CustomerID}, string(o.Application)); err != nil {
-			return "", err
-		}
+		app, err = a.config.Catalogue.Application(ctx, store.Scope{CustomerID: o.Account.CustomerID}, string(o.Application))
+	} else if o.Hook.URL+o.StatusHook.URL != "" {
+		app.Secret, err = a.accountSecret(ctx, o.Account.ID)
+	}
+	if err != nil {
+		return "", err
+	}
+	if o.To.Type == "phone" && o.To.Trunk != "" && !app.MayChoose(o.To.Trunk) {
+		o.To.Trunk, o.Ignored = "", append(slices.Clip(o.Ignored), "to."+interp.TrunkNotAllowed)
 	}
 	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
 	state.Choose(o.To)
@@ -114,6 +125,15 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 		giveUp()
 	}
 	return state.Known, err
+}
+
+// accountSecret signs the hooks of a call without an application, as an account's secret does in jambonz. It may be empty.
+func (a *Application) accountSecret(ctx context.Context, account store.AccountID) (string, error) {
+	oldest, err := a.config.Catalogue.OldestApplication(ctx, account)
+	if errors.Is(err, store.ErrNotFound) {
+		return "", nil
+	}
+	return oldest.Secret, err
 }
 
 // reportPlaced has the status hook of a call with verbs notified until conclude is called with the call's answer or failure.

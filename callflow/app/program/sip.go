@@ -27,7 +27,7 @@ func (l line) Adopt(st interp.State) error {
 		l.member.Quit(store.CauseProgram)
 		l.call.Switch(verbs{controller: l.controller})
 		l.state.Program, l.started = &st, false
-		l.start(true) // an application with a WebSocket knows the call, and gets session:reconnect
+		l.start(true) // it has its verbs, so the application is not asked for any
 		return nil
 	})
 }

@@ -139,13 +139,17 @@ func TestIMSServesAnApplication(t *testing.T) {
 	ctx := within(t, 3*time.Minute)
 	const screened = "+498912345603"
 	n := startApplicationServer(t, ctx, forPrograms...)
-	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"dial","target":[{"type":"phone","number":"` + screened + `"}]}]`})
+	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"dial","callerId":"` + screened + `",
+		"target":[{"type":"phone","number":"` + screened + `"}]}]`})
 	lead(t, ctx, n, "bob", screened, "--url", p.http("/"))
 	caller, callee := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{})
 	core := kamailio.StartSCSCF(t, n.SIP(),
 		kamailio.Subscriber{Name: callee.Name(), Number: screened, Contact: "sip:" + callee.Name() + "@" + callee.Address(), Terminating: true})
 	must(t, caller.Dial(ctx, screened, core.Address))
 	picksUp(t, ctx, caller, 1, callee)
+	if log := core.Log(); !strings.Contains(log, "diverted by <tel:"+screened+">") {
+		t.Errorf("callerId has hidden the diversion:\n%s", log)
+	}
 	awaitCharges(t, ctx, n, "bob", "incoming 0.02", "outgoing 0.05")
 }
 

@@ -41,14 +41,16 @@ func TestVerbsShapeSIP(t *testing.T) {
 			"target":[{"type":"sip","sipUri":"sip:door@%s","auth":{"username":"gate","password":"sesame"},"proxy":"sip:p"}]}]`, pbx.Address()),
 		"/pbx": `[{"verb":"dial","callerName":"Acme \"Support\"\r\nX-Evil: 1","actionHook":"/second",
 			"target":[{"type":"phone","number":"+49891234567","trunk":"Second"}]}]`,
-		"/second": `[{"verb":"dial","target":[{"type":"phone","number":"+49891234567","trunk":"Elsewhere"}]}]`,
+		"/second": `[{"verb":"dial","actionHook":"/third","target":[{"type":"phone","number":"+49891234567","trunk":"Elsewhere"}]}]`,
+		"/third":  `[{"verb":"dial","target":[{"type":"phone","number":"+49891234567","trunk":"Premium"}]}]`,
 	})
-	lead(t, ctx, n, "acme-1", "4930111", "--url", p.http("/"), "--trust", "127.0.0.1")
+	lead(t, ctx, n, "acme-1", "4930111", "--url", p.http("/"), "--trust", "127.0.0.1", "--carriers", "second,Elsewhere")
 	first := outside(t, ctx, n, "acme-1", "49891234567", 1, true)
 	second := baresip.Start(t, baresip.Options{Name: "+49891234567", Tone: tone.Caller(2), Answers: true})
 	for _, args := range [][]string{
 		{"carriers", "set", "Second", second.Address()}, {"routes", "add", "Second", "--number", "49"},
 		{"carriers", "set", "Elsewhere", second.Address()}, {"routes", "add", "Elsewhere", "--number", "33"},
+		{"carriers", "set", "Premium", second.Address()}, {"routes", "add", "Premium", "--number", "49"},
 	} {
 		command(t, ctx, n, args...)
 	}
@@ -62,17 +64,20 @@ func TestVerbsShapeSIP(t *testing.T) {
 	received(t, ctx, second, `From: "Acme \"Support\" X-Evil: 1"`)
 	must(t, second.Hangup(ctx))
 	talk(t, ctx, ann, 0, first, 1) // the carrier that it names has no route for the number
+	must(t, first.Hangup(ctx))
+	talk(t, ctx, ann, 0, first, 1) // the operator has not allowed this one
 	must(t, ann.Hangup(ctx))
 	if strings.Contains(ann.Log(), "mayor") {
 		t.Error("the application has set P-Asserted-Identity")
 	}
 	await(t, ctx, "the trace names what was ignored", func() (string, bool) {
 		trace := command(t, ctx, n, "calls", "show", anns)
-		return trace, strings.Contains(trace, "ignored: headers.P-Asserted-Identity") && strings.Contains(trace, "ignored: target.proxy")
+		return trace, strings.Contains(trace, "ignored: headers.P-Asserted-Identity") && strings.Contains(trace, "ignored: target.proxy") &&
+			strings.Contains(trace, "ignored: target.trunk")
 	})
-	await(t, ctx, "both calls to the number cost the same", func() (string, bool) {
+	await(t, ctx, "all calls to the number cost the same", func() (string, bool) {
 		records := command(t, ctx, n, "xdrs", "list", "--output", "json")
-		return records, strings.Count(records, `"amount": "0.05`) == 2
+		return records, strings.Count(records, `"amount": "0.05`) == 3
 	})
 }
 

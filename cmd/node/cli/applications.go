@@ -74,7 +74,7 @@ func showApplication(c *connection) *cobra.Command {
 // applicationFlags are what add and edit share.
 type applicationFlags struct {
 	url, fallback, status, file, example, site, dialect string
-	variables, trusted                                  []string
+	variables, trusted, carriers                        []string
 	phones, referNumbers                                bool
 }
 
@@ -91,6 +91,7 @@ func (a *applicationFlags) add(cmd *cobra.Command) {
 		"colleague")
 	f.StringSliceVar(&a.trusted, "trust", nil, "`NETWORKS` and names of SIP hosts that it may call")
 	f.BoolVar(&a.referNumbers, "refer-numbers", false, "allow sip:refer to telephone numbers; the account pays one minute for each")
+	f.StringSliceVar(&a.carriers, "carriers", nil, "`NAMES` of the carriers that a target may choose as its trunk, at the usual price")
 	f.StringVar(&a.dialect, "dialect", "", "`NAME` of the behaviour where they differ: conclave (the default) or jambonz")
 	f.StringVar(&a.site, "home-site", "", "`SITE` of its conferences")
 	cmd.MarkFlagsMutuallyExclusive("script", "example")
@@ -100,6 +101,7 @@ func (a *applicationFlags) edit(t task) (e v1.ApplicationEdit, err error) {
 	e = v1.ApplicationEdit{URL: given(t, "url", &a.url), FallbackURL: given(t, "fallback-url", &a.fallback), StatusURL: given(t, "status-url", &a.status),
 		Phones: given(t, "phones", &a.phones), Trusted: given(t, "trust", &a.trusted), HomeSite: given(t, "home-site", &a.site), Variables: map[string]string{}}
 	e.ReferNumbers, e.Dialect = given(t, "refer-numbers", &a.referNumbers), given(t, "dialect", &a.dialect)
+	e.Carriers = given(t, "carriers", &a.carriers)
 	for _, pair := range a.variables {
 		name, value, found := strings.Cut(pair, "=")
 		if !found {
