@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/prompt/pack"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
@@ -35,6 +36,7 @@ func TestPromptsOfTheOperator(t *testing.T) {
 // A caller chooses German. That is what it alone hears, also in the conference. What all hear is in the language
 // of the room, and so is what another caller hears.
 func TestCallersChooseTheirLanguage(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	tools.Need(t, tools.Espeak)
 	dir := t.TempDir()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/node"
 )
@@ -51,6 +52,7 @@ func (h tokenHolder) nextAnswer() (string, error) {
 }
 
 func TestTokensOfAnAccountAndAReseller(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
 	n := startRun(t, ctx, forPrograms...)
