@@ -90,25 +90,24 @@ func checkAdHocPrompts(p v1.AdHocPrompts) error {
 	return nil
 }
 
-// conferenceToJoin returns the room for a new call of an account that is to join another call, and opens the conference if need be.
-// The account must be that of the other call, or the conference's owner.
-func (h *liveCalls) conferenceToJoin(ctx context.Context, account store.AccountID, call store.CallID) (*store.Room, error) {
-	board, k := h.switchboard.Board(), asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account})
-	if c, err := board.Find(ctx, control.Filter{Scope: k.Scope, Call: call}); err == nil && c.Account != account {
-		if c.Room == "" || c.Pair {
-			return nil, control.ErrNoCall
+// joinConference has a new call join another call's conference, and opens that if need be. The order's account must be that of the
+// other call, or else the conference's owner.
+func (h *liveCalls) joinConference(ctx context.Context, o *control.Order, call store.CallID) error {
+	account, board := o.Account.ID, h.switchboard.Board()
+	k := asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account, To: o.To})
+	c, err := board.Find(ctx, control.Filter{Scope: k.Scope, Call: call})
+	if err == nil && c.Account != account {
+		if c.Customer != o.Account.CustomerID || adHocUpgraded(h.upgraded, "owner") != nil {
+			return control.ErrNoCall
 		}
-		k.Account = ""
+		k.Account, k.AdHoc.Owner = "", account
 	}
 	opened, err := board.Do(ctx, k)
-	switch {
-	case err != nil || opened.Room == nil || opened.Room.AccountID == account:
-		return opened.Room, err
-	case k.Account == "":
-		return nil, control.ErrNoCall
+	if o.Room, o.Inviter = opened.Room, c.User; err != nil || o.Room == nil || o.Room.AccountID == account {
+		return err
 	}
-	if _, err = h.replica.Account(ctx, k.Scope, opened.Room.AccountID); errors.Is(err, store.ErrNotFound) {
+	if _, err = h.replica.Account(ctx, k.Scope, o.Room.AccountID); errors.Is(err, store.ErrNotFound) {
 		err = problem.New(http.StatusConflict, "another account owns the conference, and would pay for the call; use a token of the customer")
 	}
-	return opened.Room, err
+	return err
 }

@@ -279,7 +279,7 @@ func (h *liveCalls) makeCall(ctx context.Context, in *struct {
 	case len(slices.DeleteFunc(given, func(is bool) bool { return !is })) != 1:
 		return nil, problem.New(http.StatusUnprocessableEntity, "give one of application, url, verbs and join to handle the answered call")
 	case b.Join != "":
-		if o.Room, err = h.conferenceToJoin(ctx, o.Account.ID, store.CallID(b.Join)); err != nil {
+		if err := h.joinConference(ctx, &o, store.CallID(b.Join)); err != nil {
 			return nil, fmt.Errorf("join: %w", err)
 		}
 	case b.Application == "":

@@ -52,7 +52,8 @@ type Conference struct {
 	homeward  bool        // it goes on in the main conference of its room
 	summoned  bool        // whom the room calls has been called
 	q850      store.Q850  // with which one party of a bridge has ended it
-	leaveBy   time.Time   // its callers have followed it to another node, or are let go; zero: it stays
+	last      lastCaller
+	leaveBy   time.Time // its callers have followed it to another node, or are let go; zero: it stays
 }
 
 // newConference makes one that is not open yet.
@@ -366,6 +367,7 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 				gone = append(gone, s)
 			}
 		case roster.Ended:
+			cancelInvitees(c, e.Cause)
 			for _, s := range c.seats {
 				if s.leave(e.Cause) {
 					gone = append(gone, s)
@@ -400,8 +402,9 @@ func (c *Conference) carryOut(decide decision) (gone []*Seat, err error) {
 	if c.finished {
 		return nil, roster.ErrEnded
 	}
-	events, err := decide(c.roster, c.host.config.Clock.Now().UTC())
-	return c.settle(events), err
+	now := c.host.config.Clock.Now().UTC()
+	events, err := decide(c.roster, now)
+	return c.settle(append(events, c.last.endIfDeserted(c, now)...)), err
 }
 
 // letGo gives up the seats of those who have left, and wakes their calls.

@@ -72,8 +72,10 @@ type Config struct {
 	Aside func() error
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
 	CallOut func(CallOut)
-	Clock   clockwork.Clock
-	Logger  hclog.Logger
+	// Invitees may be nil if no calls are added to ad-hoc conferences.
+	Invitees Invitees
+	Clock    clockwork.Clock
+	Logger   hclog.Logger
 }
 
 // Host is the focus of a node's conferences, and holds its branches of conferences on other nodes. Create one with NewHost, and

@@ -113,7 +113,7 @@ func passes(f control.Filter, c *control.Call) bool {
 	return f.Scope.Covers(c.Customer, c.Account) &&
 		(f.Account == "" || f.Account == c.Account) &&
 		(f.User == "" || f.User == c.User) && (f.Bridges == nil || f.Bridges[control.BridgeOf(*c)]) &&
-		(f.Room == "" || f.Room == c.Room) &&
+		(f.Room == "" || f.Room == c.Room) && (f.Invited == "" || f.Invited == c.Invited) &&
 		(len(f.Numbers) == 0 || slices.Contains(f.Numbers, about.From) || slices.Contains(f.Numbers, about.To)) &&
 		c.ID > f.After
 }

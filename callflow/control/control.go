@@ -91,6 +91,7 @@ type Filter struct {
 	After   store.CallID    `json:",omitempty"`
 
 	User    string                `json:",omitempty"` // as in Line
+	Invited store.RoomID          `json:",omitempty"` // as in Line
 	Bridges map[store.RoomID]bool `json:",omitempty"` // as BridgeOf returns them
 }
 
@@ -148,7 +149,7 @@ type Command struct {
 	Room       *store.Room        `json:",omitempty"`
 	Role       store.Role         `json:",omitempty"`
 	Conference store.ConferenceID `json:",omitempty"`
-	To         verb.Target        `json:",omitzero"` // of a Deflect, or of a Redirect that is a transfer
+	To         verb.Target        `json:",omitzero"` // of a Deflect, of a Redirect that is a transfer, or the first party to add after an Open
 	Slot       int                `json:",omitempty"`
 	AdHoc      AdHoc              `json:",omitzero"`
 }
@@ -171,6 +172,8 @@ type Order struct {
 	By      string
 	Key     Key
 	Rings   time.Duration // at most; 0: as long as telephones do
+	// Inviter is the SIP user who is shown as the caller, if any.
+	Inviter string
 	// Name and Headers are as in program.Steering.
 	Name    string
 	Headers []store.Header

@@ -24,6 +24,8 @@ type Line struct {
 	// Bridge is a two-party room that the call is not in: it rings for that room, or is a park slot whose Hairpin call is in it.
 	Bridge  store.RoomID `json:",omitempty"`
 	Hairpin store.CallID `json:",omitempty"`
+	// Invited is the ad-hoc conference's room for which an outbound call rings.
+	Invited store.RoomID `json:",omitempty"`
 }
 
 // BridgeOf returns the two-party room that a call is in or belongs to, or "".

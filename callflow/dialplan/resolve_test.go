@@ -78,6 +78,8 @@ func TestResolve(t *testing.T) {
 		{origin: FromRoom, to: Number("+33123456789"), err: ErrNoRoute},
 
 		{origin: FromApplication, to: User("bob@conclave"), want: "user bob"},
+		{origin: FromApplication, to: User("bob@acme.example"), want: "user bob"},
+		{origin: FromApplication, to: User("eve@conclave"), err: ErrUnknown},
 		{origin: FromApplication, to: User("eve"), err: ErrUnknown},
 		{origin: FromApplication, to: URI("sip:bob@conclave"), want: "user bob"},
 		{origin: FromApplication, to: URI("sip:4940555000@pbx.example;transport=tcp"), want: "sip-host sip:4940555000@pbx.example;transport=tcp"},

@@ -17,7 +17,7 @@ import (
 // talkTimeout is how long a phone may take to begin ringing, and then to respond to the request to answer.
 const talkTimeout = 4 * time.Second
 
-var errNoTalk = notNow("the phone cannot be answered remotely, because it does not send Allow-Events: talk; answer at the phone")
+var errNoTalk = notNow("this phone cannot be answered remotely; answer at the phone (it would need Allow-Events: talk)")
 
 func notNow(why any) error { return fmt.Errorf("%w: %v", control.ErrNotNow, why) }
 
@@ -38,6 +38,9 @@ func (a *alerting) set(talk signaling.Talk) {
 func (a *attempt) Describe(v *control.Call) {
 	if !a.delivered && conference.PolicyOf(a.in.Room).TwoParty { // also between the answer and the joining
 		v.Bridge = a.in.Room.ID
+	}
+	if !a.delivered && a.in.Room.Opener != "" {
+		v.Invited = a.in.Room.ID
 	}
 	if b := a.in.forked.branch; b != nil && v.Status == control.Ringing {
 		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(a.in.shown.Number, call.Anonymous), a.in.shown.Name

@@ -179,7 +179,10 @@ func TestPausedStreamStaysPausedAfterFailover(t *testing.T) {
 			socket := <-n.app.sockets
 			socket.expect(t, `*"callSid":"call"*`)
 			n.at(2)
-			call.wire.Push([]int16{1}, []int16{1})
+			call.mu.Lock()
+			wire := call.wire
+			call.mu.Unlock()
+			wire.Push([]int16{1}, []int16{1})
 			n.at(5)
 			socket.expect(t, "closed 1000")
 		},

@@ -92,7 +92,7 @@ func (p *pair) reads(conn *Conn, want string) {
 func TestCallsShareAClient(t *testing.T) {
 	p := newPair(t)
 	client, written := p.client()
-	first, _ := p.dial("first"), p.dial("second")
+	first, second := p.dial("first"), p.dial("second")
 	p.must(second.WriteText([]byte(`{"type":"session:new","msgid":"1"}`)))
 	var request struct{ MsgID string }
 	p.must(json.Unmarshal(<-written, &request))
@@ -119,7 +119,7 @@ func TestCallsAreSpreadOverClients(t *testing.T) {
 	}
 	one, _ := p.client()
 	other, _ := p.client()
-	first, second := p.dial("first"), p.dial("second")
+	first, _ := p.dial("first"), p.dial("second")
 	const toFirst, toSecond = `{"type":"command","call_sid":"first"}`, `{"type":"command","call_sid":"second"}`
 	if one.Receive([]byte(toSecond)) == nil {
 		t.Error("a client commands the call of another")

@@ -118,19 +118,34 @@ func (r *Roster) Leave(now time.Time, id store.ParticipantID, cause store.Releas
 	if !Lost(cause) {
 		s.desert(func(m *Member) bool { return m.Aside.To == id })
 	}
+	if !m.Program {
+		r.deserted = r.rules().endsWhenAlone && !Lost(cause)
+	}
 	switch callers := len(r.members) - r.programs; {
 	case callers == 0:
 		s.end(cause)
 	case m.Program:
 	case m.Ends && !Lost(cause):
 		s.end(store.CauseEnded)
-	case r.rules().endsWhenAlone && callers == 1 && !Lost(cause):
-		s.end(store.CauseHangup)
+	case r.Deserted(): // EndDeserted follows, unless a call still rings for the conference
 	case r.rules().twoParty:
 		s.partyLeft(id, cause)
 	case m.Moderates():
 		s.moderatorOut(m.Owner, Lost(cause))
 	}
+	return s.events
+}
+
+// Deserted reports whether a hang-up has left one caller in an ad-hoc conference.
+func (r *Roster) Deserted() bool { return r.deserted && !r.ended && len(r.members)-r.programs == 1 }
+
+// EndDeserted ends the conference if it is still deserted.
+func (r *Roster) EndDeserted(now time.Time) []Event {
+	if !r.Deserted() {
+		return nil
+	}
+	s := r.step(now, By{})
+	s.end(store.CauseHangup)
 	return s.events
 }
 

@@ -79,6 +79,7 @@ type Roster struct {
 	parted      time.Time // when the first came back from a lost conference, before a moderator did
 	alone       time.Time // since when one of two is, who talked to the other before; zero: not so
 	transfer    transfer  // of a bridge
+	deserted    bool      // the last caller to leave an ad-hoc conference has hung up
 	ended       bool
 	recording   Recording         // zero: none goes on
 	recorded    store.RecordingID // the last one that has ended here

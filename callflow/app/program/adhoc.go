@@ -8,6 +8,8 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -65,7 +67,22 @@ func (a adHoc) create(ctx context.Context, bridged bool) (store.Room, error) {
 	if bridged {
 		participants = 2
 	}
-	return room, cmp.Or(a.checkPrompts(&room), a.checkOwner(ctx, &room, participants))
+	return room, cmp.Or(a.checkPrompts(&room), a.checkOwner(ctx, &room, participants), a.checkInvitee(ctx, room))
+}
+
+// checkInvitee refuses a conference whose purpose is a call that cannot be made.
+func (a adHoc) checkInvitee(ctx context.Context, room store.Room) error {
+	if a.request.To.Type == "" {
+		return nil
+	}
+	_, err := a.app.config.Dialer.Check(ctx, outbound.Invitation{Room: room, Origin: dialplan.FromAPI, To: destinationOf(a.request.To)})
+	switch {
+	case err == nil, errors.Is(err, outbound.ErrNodeBusy): // another node may make the call
+		return nil
+	case errors.Is(err, store.ErrInvalid), errors.Is(err, store.ErrInsufficientFunds):
+		return err
+	}
+	return notNow(err.Error())
 }
 
 // reuse checks a request for a conference that exists. It usually precedes one more participant.

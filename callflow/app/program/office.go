@@ -140,6 +140,9 @@ func (k officeCommand) transferInside(ctx context.Context) (handled bool, err er
 		return err != nil, err
 	}
 	_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Refer, Text: target.Name, On: true})
+	if err == nil && k.live.Held { // the phone that is called next could not end the hold
+		_, err = k.app.execute(ctx, k.call, control.Command{Verb: control.Hold, By: k.By})
+	}
 	return true, err
 }
 

@@ -113,6 +113,11 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 		Room: *o.Room, Origin: dialplan.FromAPI, To: destinationOf(o.To), Shown: o.From, By: o.By, Over: wanted.Done(), Steering: &state,
 	}
 	in.Room.Forward.Trusted = app.Trusted
+	if o.Inviter != "" {
+		if u, customer := a.config.Directory.User(ctx, o.Inviter); customer == o.Account.CustomerID {
+			in.Caller = store.CallerIdentity{Name: u.Name, Number: u.Username, User: u.Username, Customer: customer, Outside: u.Number}
+		}
+	}
 	conclude, unwatch := a.reportPlaced(o, app, &state)
 	in.Report(func(e store.Ending) {
 		timeout.Stop()

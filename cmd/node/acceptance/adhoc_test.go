@@ -340,6 +340,89 @@ func TestAdHocConferenceOfTheCallerRunsOutOfFunds(t *testing.T) {
 	o.charged(map[string]int{"alice conferencing 20.00": 2, "bob incoming 0.20": 1})
 }
 
+// Alice hangs up while the colleague whom she has added still rings.
+func TestAdHocConferenceWaitsForARingingCall(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	o := newAdHocOffice(t, ctx, startRun(t, ctx, "--country", "DE"))
+	addUser(t, ctx, o.node, "dave", "bob")
+	dave := deskPhone(t, ctx, 4, "dave", o.node.SIP(), baresip.Options{})
+	addAndLeave := func() {
+		order(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":{"user":"dave"},"join":"`+o.peterCallsAlice(o.node)+`"}`)
+		if call, err := dave.Await(ctx, baresip.Incoming); err != nil || !strings.HasPrefix(call.Peer, "sip:alice@") {
+			t.Fatalf("Dave is shown %q, %v", call.Peer, err)
+		}
+		o.listed(2, 0)
+		must(t, o.alice.Hangup(ctx))
+		_, err := o.alice.Closed(ctx)
+		must(t, err)
+		o.listed(1, 1)
+	}
+
+	t.Log("Dave answers")
+	addAndLeave()
+	must(t, dave.Accept(ctx))
+	talk(t, ctx, o.peter, 0, dave, 4)
+	must(t, dave.Hangup(ctx))
+	_, err := dave.Closed(ctx)
+	must(t, err)
+	closedByNode(t, ctx, o.peter)
+	noCalls(t, ctx, o.node)
+
+	t.Log("Dave declines")
+	addAndLeave()
+	must(t, dave.Hangup(ctx))
+	_, err = dave.Closed(ctx)
+	must(t, err)
+	closedByNode(t, ctx, o.peter)
+	noCalls(t, ctx, o.node)
+
+	t.Log("Peter gives up")
+	addAndLeave()
+	must(t, o.peter.Hangup(ctx))
+	noCalls(t, within(t, 30*time.Second), o.node) // a phone rings for 45 s
+	received(t, ctx, dave, "CANCEL")
+}
+
+// A party is added without a request for the conference, by an account that is not the call's.
+func TestAdHocConferenceBeginsWithItsFirstInvitee(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	o := newAdHocOffice(t, ctx, startRun(t, ctx, "--country", "DE"))
+	must(t, o.alice.Call(ctx, "bob", o.node.SIP()))
+	talk(t, ctx, o.alice, 1, o.bob, 2)
+	call := o.liveCall("in", "bob").ID
+	for _, to := range []string{`{"number":"+33123456789"}`, `{"user":"nobody"}`} {
+		if status, answer := ask(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":`+to+`,"join":"`+call+`"}`); status < 400 {
+			t.Errorf("%s: %d %s", to, status, answer)
+		}
+	}
+	order(t, ctx, o.node, "/calls/"+call+"/conference", "", `{"name":"The refusals have opened none"}`)
+	order(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":{"user":"carol"},"join":"`+call+`"}`)
+	o.hearOneAnother(1, 2, 3)
+	if owner := o.accounts[o.listed(3, 0).AccountID]; owner != "alice" {
+		t.Errorf("the owner is %s", owner)
+	}
+}
+
+// Nothing but a command could end the hold of a command.
+func TestTransferEndsACommandedHold(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 3*time.Minute)
+	o := newAdHocOffice(t, ctx, startRun(t, ctx, "--country", "DE"))
+	o.peterCallsAlice(o.node)
+	call := o.liveCall("in", alicesNumber).ID
+	order(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
+	order(t, ctx, o.node, "/calls/"+call+"/transfer", "", `{"user":"carol"}`)
+	talk(t, ctx, o.peter, 0, o.carol, 3)
+	order(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
+	order(t, ctx, o.node, "/calls/"+call+"/transfer", "", `{"number":"+`+bobsNumber+`"}`)
+	talk(t, ctx, o.peter, 0, o.bob, 2)
+}
+
 func promptTone(nth int) []int16 {
 	return tone.Sine(8000, tone.Caller(nth), -18, 1500*time.Millisecond).Samples
 }

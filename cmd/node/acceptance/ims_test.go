@@ -228,8 +228,10 @@ func TestIMSRouteIsNoFreeWayOut(t *testing.T) {
 		t.Errorf("a call for which the rules ask for a password: %s", got)
 	}
 
-	got := core.invite(n, beyondIMS, headers("<sip:ann@ims.example>;sescase=orig", back))
-	for _, want := range []string{"INVITE tel:" + beyondIMS + " SIP/2.0", "Route: " + back, "P-Charging-Vector: icid-value=7", "Max-Forwards: 69"} {
+	national := "0" + strings.TrimPrefix(beyondIMS, "+49") + ";phone-context=ims.example"
+	got := core.invite(n, national, headers("<sip:ann@ims.example>;sescase=orig", back))
+	target := "INVITE sip:" + beyondIMS + "@ims.example;user=phone SIP/2.0"
+	for _, want := range []string{target, "Route: " + back, "P-Charging-Vector: icid-value=7", "Max-Forwards: 69"} {
 		if !strings.Contains(got, want+"\r\n") || strings.Count(got, "Route:") != 1 {
 			t.Errorf("the returning INVITE lacks %q, or has another Route:\n%s", want, got)
 		}

@@ -62,6 +62,8 @@ func TestVerbsShapeSIP(t *testing.T) {
 
 	talk(t, ctx, ann, 0, second, 2)
 	received(t, ctx, second, `From: "Acme \"Support\" X-Evil: 1"`)
+	order(t, ctx, n, "/Accounts/acme-1/Calls/"+anns, "", `{"sip_request":{"method":"INFO","content_type":"text/x-note","content":"beside"}}`)
+	received(t, ctx, ann, "text/x-note", "beside")
 	must(t, second.Hangup(ctx))
 	talk(t, ctx, ann, 0, first, 1) // the carrier that it names has no route for the number
 	must(t, first.Hangup(ctx))
@@ -145,6 +147,7 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	answers("/refer", `[{"verb":"gather","play":{"url":"/tone/5","loop":0},"numDigits":1,"actionHook":"/rated"}]`)
 	must(t, ann.Transfer(ctx, "sip:survey@example.com"))
 	p.told("/refer", "refer_details", "refer_to_user:survey", "refer_details", "referring_call_sid:"+anns)
+	p.told("session:adulting", "parent_call_sid", anns)
 	must(t, cyd.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 	must(t, cyd.SendDigits(ctx, "7"))
 	p.told("/rated", "digits", "7", "parent_call_sid", anns)

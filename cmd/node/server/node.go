@@ -28,6 +28,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	programapp "github.com/conclave-voice/conclave/callflow/app/program"
 	"github.com/conclave-voice/conclave/callflow/capture"
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ladder"
@@ -222,6 +223,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		Happened: n.events.Decided,
 		Closed:   func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },
 		CallOut:  func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
+		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
 	}
 	if n.cluster != nil {
 		hosting.Aside = n.cluster.TalksAside

@@ -137,8 +137,9 @@ function actionsOf(c) {
 
 /** @param {Call} call */
 const participant = call => h('li', { key: call.id, class: 'line' },
-  h('span', null, partyOf(board, call), call.muted && h('small', null, 'Muted')),
+  h('span', null, partyOf(board, call), call.held ? h('small', { class: 'warn' }, 'On hold') : call.muted && h('small', null, 'Muted')),
   h('span', { class: 'actions' },
+    command(call.held ? 'Resume' : 'Hold', () => commands.toggleHold(call), 'plain'),
     command(call.muted ? 'Unmute' : 'Mute', () => commands.toggleMute(call), 'plain'),
     command('Remove', () => commands.end(call), 'plain')));
 

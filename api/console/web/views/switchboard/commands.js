@@ -50,10 +50,17 @@ export class Commands {
    * Calls a further party into a conversation. The conference belongs to the user's own call, or else to a colleague's.
    * @param {Conversation} conversation
    */
-  addParty({ own, parties, subject }) {
+  addParty({ state, own, parties, subject }) {
     const owner = own ?? parties.find(call => call.user) ?? subject;
-    return this.#pickTarget('Add to the call', 'Add', to => this.#place(owner.accountId, { to, join: owner.id }));
+    return this.#pickTarget('Add to the call', 'Add', async to => {
+      // The callee's account pays for a call between colleagues, so a call's account need not be its user's.
+      const account = owner.user && state !== 'conference' ? await this.#accountOf(owner.user) : owner.accountId;
+      return this.#place(account, { to, join: owner.id });
+    });
   }
+
+  /** @param {string} username */
+  async #accountOf(username) { return (await this.#board.socket.send({ command: 'get-sip-user', params: { username } })).accountId; }
 
   /** @param {Conversation} conference */
   async endConference({ parties, subject }) {
@@ -67,9 +74,8 @@ export class Commands {
    * @param {Target} to
    */
   async call(ownUser, to) {
-    const { accountId } = await this.#board.socket.send({ command: 'get-sip-user', params: { username: ownUser } });
     const target = 'user' in to ? { type: 'user', name: to.user } : { type: 'phone', number: to.number };
-    await this.#place(accountId, { to: { user: ownUser }, verbs: [{ verb: 'dial', target: [target] }] });
+    await this.#place(await this.#accountOf(ownUser), { to: { user: ownUser }, verbs: [{ verb: 'dial', target: [target] }] });
     toast('Answer your phone to make the call.');
   }
 
