@@ -195,7 +195,7 @@ func (s sipSocket) invite(n *node.Node, number, headers string) string {
 func TestIMSRouteIsNoFreeWayOut(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startApplicationServer(t, ctx)
+	n := startApplicationServer(t, ctx, "--country", "DE")
 	core, carrier := openSIPSocket(t, ctx, "127.0.0.1"), openSIPSocket(t, ctx, "127.0.0.2") // a call rule trusts both
 	back, asAnn := fmt.Sprintf("<sip:odi-%%41b@%s;lr;Key=Value>", core.LocalAddr()), "<tel:"+annInIMS+">;sescase=orig"
 	headers := func(served, route string) string {

@@ -3,6 +3,7 @@ package acceptance
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -62,7 +63,10 @@ func TestVerbsShapeSIP(t *testing.T) {
 
 	talk(t, ctx, ann, 0, second, 2)
 	received(t, ctx, second, `From: "Acme \"Support\" X-Evil: 1"`)
-	order(t, ctx, n, "/Accounts/acme-1/Calls/"+anns, "", `{"sip_request":{"method":"INFO","content_type":"text/x-note","content":"beside"}}`)
+	const update = `{"sip_request":{"method":"INFO","content_type":"text/x-note","content":"beside"}}`
+	if status, answer := ask(t, ctx, n, "/Accounts/acme-1/Calls/"+anns, "", update); status != http.StatusNoContent {
+		t.Fatalf("sip_request: %d %s", status, answer)
+	}
 	received(t, ctx, ann, "text/x-note", "beside")
 	must(t, second.Hangup(ctx))
 	talk(t, ctx, ann, 0, first, 1) // the carrier that it names has no route for the number
