@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -35,6 +36,7 @@ type Options struct {
 	DataDir  string           // default a directory that is removed with the test
 	RTPPorts int              // how many; default 200, at most 500
 	Package  string           // the program, from the module's root; default ./cmd/conclave
+	Path     string           // a built program to run instead, such as an older release
 	Several  bool             // other nodes run beside it: see RaceSeveral
 	Faulty   bool             // it makes mistakes on purpose, as Env says: see Faulty
 }
@@ -62,7 +64,7 @@ func Start(t testing.TB, o Options) *Node {
 		t.Fatal(err)
 	}
 	ports := loopback.Ports(t, 4)
-	n := &Node{t: t, options: o, path: path, sip: ports, http: ports + 2, rtp: loopback.Ports(t, o.RTPPorts),
+	n := &Node{t: t, options: o, path: cmp.Or(o.Path, path), sip: ports, http: ports + 2, rtp: loopback.Ports(t, o.RTPPorts),
 		client: &http.Client{Transport: &http.Transport{DialContext: o.In.DialContext, DisableKeepAlives: true}, Timeout: 5 * time.Second}}
 	if o.HTTPS {
 		n.cert = filepath.Join(t.TempDir(), "api.crt")
@@ -181,6 +183,15 @@ func (n *Node) Restart(ctx context.Context) error {
 		return err
 	}
 	return n.WaitReady(ctx)
+}
+
+// Upgrade stops the node, and restarts it with the program at a path.
+func (n *Node) Upgrade(ctx context.Context, path string) error {
+	if err := n.Stop(ctx); err != nil {
+		return err
+	}
+	n.path = path
+	return n.Restart(ctx)
 }
 
 // StartAgain is Restart without the wait, for a node that will not be ready.

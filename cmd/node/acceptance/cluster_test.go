@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os/exec"
@@ -42,7 +43,7 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 	return startClusterOf(t, ctx, node.Options{Flags: more}, sites...)
 }
 
-// startClusterOf gives all nodes the Flags and HTTPS of some options.
+// startClusterOf gives all nodes the Flags, Path and HTTPS of some options.
 func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...[]string) *cluster {
 	t.Helper()
 	more := o.Flags
@@ -50,7 +51,7 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 	dsn, authority := postgres.Start(t), filepath.Join(t.TempDir(), "authority")
 	run := func(args ...string) string {
 		t.Helper()
-		out, err := exec.CommandContext(ctx, node.Several(t), args...).CombinedOutput()
+		out, err := exec.CommandContext(ctx, cmp.Or(o.Path, node.Several(t)), args...).CombinedOutput()
 		if err != nil {
 			t.Fatalf("node %s: %v\n%s", strings.Join(args, " "), err, out)
 		}
@@ -79,7 +80,7 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 				flags = append(flags, "--join", join)
 			}
 			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: 2, // for all calls, and links
-				TLS: slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS})
+				TLS: slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS, Path: o.Path})
 		}
 	}
 	for _, n := range c.nodes {
