@@ -71,6 +71,8 @@ func TestVerbsShapeSIP(t *testing.T) {
 	must(t, second.Hangup(ctx))
 	talk(t, ctx, ann, 0, first, 1) // the carrier that it names has no route for the number
 	must(t, first.Hangup(ctx))
+	p.told("/third", "dial_call_status", "completed")
+	inConference(t, ctx, n, 2)
 	talk(t, ctx, ann, 0, first, 1) // the operator has not allowed this one
 	must(t, ann.Hangup(ctx))
 	if strings.Contains(ann.Log(), "mayor") {
