@@ -143,6 +143,9 @@ func (b *stayBook) promise(s store.PromisedStay) {
 		return
 	}
 	if row.IngressTerm < p.IngressTerm {
+		if row.Ingress == p.Ingress && row.Incarnation == p.Incarnation { // no failover: an inbound call has been answered
+			row.JoinedAt = p.JoinedAt
+		}
 		row.Ingress, row.Incarnation, row.IngressTerm, row.Steady, row.changed = p.Ingress, p.Incarnation, p.IngressTerm, p.Steady, true
 	}
 	if p.CalledOut && row.IngressTerm == p.IngressTerm { // a call has been answered, or has become the way into a conference

@@ -20,6 +20,7 @@ var stayTests = []test{
 	{"Extensions", testExtensions},
 	{"StaysOfAnOutageAreRecorded", testRecordStay},
 	{"ATakenStayIsSettledByItsLastIngress", testTakeStay},
+	{"AnInboundStayBeginsWithItsAnswer", testInboundAnswer},
 	{"CallsToTheOutsideStayWithinLimits", testCallLimits},
 	{"ExtensionsOfCallsStayWithinTheDailyLimit", testDailyLimit},
 	{"CallsThatBeginSideBySideStayWithinLimits", testCallLimitsAtOnce},
@@ -339,6 +340,18 @@ func testCallLimitsAtOnce(f *fixture) {
 	})
 	f.equal(begun.Load(), nil, int32(3))
 	f.consistent(f.account.ID)
+}
+
+// The stay is reserved with the latest time of an answer. A crash must not leave that in its record.
+func testInboundAnswer(f *fixture) {
+	ctx := f.Context()
+	ringing := f.participant(f.open("a"))
+	answered := ringing
+	ringing.JoinedAt, answered.IngressTerm = ringing.JoinedAt.Add(45*time.Second), 1
+	f.must(f.s.BeginStay(ctx, ringing, money.Unit))
+	f.must(f.s.TakeStay(ctx, answered, money.Unit))
+	got, err := f.s.Participant(ctx, f.own, ringing.ID)
+	f.equal(got, err, answered)
 }
 
 func testCallBecomesStay(f *fixture) {
