@@ -10,6 +10,8 @@
 //	views/      the module of each page
 //	dom.js      elements: h, table, button, time, word; patch, which applies only the differences
 //	parts.js    parts of pages: head, panel, facts, link, copy
+//	listing.js  lists with search and paging
+//	editor.js   typed fields, and the dialogs to add, edit and remove an object
 //	dialogs.js  toast, ask, dialog
 //	words.js    dates, durations, numbers, money
 //	icons.js    icons

@@ -92,7 +92,8 @@ function begin(session) {
 function frame() {
   const item = p => h('a', { href: '#/' + p.name }, icon(p.icon), p.title);
   const shown = mine().filter(p => p.icon);
-  patch(menu, h('div', null, shown.map(item), h('div', { class: 'who' },
+  const entry = (p, i) => [p.group && p.group !== shown[i - 1]?.group && h('p', { class: 'group' }, p.group), item(p)];
+  patch(menu, h('div', null, shown.map(entry), h('div', { class: 'who' },
     who.name && h('p', null, h('strong', null, who.name), who.customerName),
     who.kind === 'person' || token.get() ? button('Sign out', leave, { class: 'plain' }) : '')));
   patch(document.getElementById('tabs'), h('div', null, shown.slice(0, tabs).map(item), h('button', { type: 'button', popovertarget: 'menu' }, icon('more'), 'More')));

@@ -2,27 +2,39 @@
 
 const customer = ['customer', 'readonly'], operator = ['operator'], all = [...customer, ...operator];
 
-/** pages are in the order of the menu. The first one that somebody may see is where they begin. Those without an icon are
- * not in the menu: others lead there. */
-export const pages = [
-  { name: 'home', title: 'Home', icon: 'home', roles: customer, module: () => import('./views/home.js') },
-  { name: 'cluster', title: 'Cluster', icon: 'cluster', roles: operator, module: () => import('./views/cluster.js') },
-  { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },
-  { name: 'conferences', title: 'Conferences', icon: 'conference', roles: all, module: () => import('./views/conferences.js') },
-  { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers.js') },
-  { name: 'recordings', title: 'Recordings', icon: 'recording', roles: all, module: () => import('./views/recordings.js') },
-  { name: 'voicemail', title: 'Voice mail', icon: 'voicemail', roles: all, module: () => import('./views/voicemail.js') },
-  { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
-  { name: 'usage', title: 'Usage', icon: 'usage', roles: customer, module: () => import('./views/usage.js') },
-  { name: 'users', title: 'SIP users', icon: 'call', roles: customer, module: () => import('./views/users.js') },
-  { name: 'calls', title: 'Calls', icon: 'call', roles: operator, module: () => import('./views/calls.js') },
-  { name: 'carriers', title: 'Carriers', icon: 'carrier', roles: operator, module: () => import('./views/carriers.js') },
-  { name: 'codecs', title: 'Codecs', icon: 'codec', roles: operator, module: () => import('./views/codecs.js') },
-  { name: 'prompts', title: 'Prompts', icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
-  { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: customer, module: () => import('./views/webhooks.js') },
-  { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
-  { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
-  { name: 'office', title: 'Office settings', roles: all, module: () => import('./views/office.js') },
-  { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
-  { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },
-];
+/** pages are in the order of the menu, under their groups. The first one that somebody may see is where they begin. Those without
+ * an icon are not in the menu: others lead there. */
+export const pages = Object.entries({
+  '': [
+    { name: 'home', title: 'Home', icon: 'home', roles: customer, module: () => import('./views/home.js') },
+    { name: 'cluster', title: 'Cluster', icon: 'cluster', roles: operator, module: () => import('./views/cluster.js') },
+  ],
+  Conferencing: [
+    { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },
+    { name: 'conferences', title: 'Conferences', icon: 'conference', roles: all, module: () => import('./views/conferences.js') },
+    { name: 'recordings', title: 'Recordings', icon: 'recording', roles: all, module: () => import('./views/recordings.js') },
+    { name: 'prompts', title: 'Prompts', icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
+  ],
+  'Phone system': [
+    { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
+    { name: 'users', title: 'SIP users', icon: 'call', roles: customer, module: () => import('./views/users.js') },
+    { name: 'voicemail', title: 'Voice mail', icon: 'voicemail', roles: all, module: () => import('./views/voicemail.js') },
+    { name: 'office', title: 'Office settings', roles: all, module: () => import('./views/office.js') },
+  ],
+  Business: [
+    { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers.js') },
+    { name: 'usage', title: 'Usage', icon: 'usage', roles: customer, module: () => import('./views/usage.js') },
+    { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
+  ],
+  Network: [
+    { name: 'calls', title: 'Calls', icon: 'call', roles: operator, module: () => import('./views/calls.js') },
+    { name: 'carriers', title: 'Carriers', icon: 'carrier', roles: operator, module: () => import('./views/carriers.js') },
+    { name: 'codecs', title: 'Codecs', icon: 'codec', roles: operator, module: () => import('./views/codecs.js') },
+  ],
+  Administration: [
+    { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: customer, module: () => import('./views/webhooks.js') },
+    { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
+    { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
+    { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },
+  ],
+}).flatMap(([group, list]) => list.map(page => ({ ...page, group })));

@@ -30,8 +30,11 @@ export const since = (from, to) => span(((to ? new Date(to) : Date.now()) - new 
 
 export const number = n => new Intl.NumberFormat().format(n);
 
-/** money writes an amount of the API exactly: Intl reads decimal text without rounding it. */
-export const money = (amount, currency) => new Intl.NumberFormat(undefined, { style: 'currency', currency, maximumFractionDigits: 6 }).format(amount);
+/** money writes an amount with the currency's usual digits. */
+export const money = (amount, currency) => new Intl.NumberFormat(undefined, { style: 'currency', currency, signDisplay: 'negative' }).format(amount);
+
+/** exact writes a rate or a single charge with all its digits: Intl reads decimal text without rounding it. */
+export const exact = (amount, currency) => new Intl.NumberFormat(undefined, { style: 'currency', currency, maximumFractionDigits: 6 }).format(amount);
 
 /** count is a number with its noun: 1 room, 2 rooms. */
 export const count = (n, one, many = one + 's') => `${number(n)} ${n === 1 ? one : many}`;
