@@ -101,8 +101,9 @@ function frame() {
 }
 
 function mark(page) {
+  const entry = page.icon ? page.name : page.parent;
   for (const a of document.querySelectorAll('nav a')) {
-    if (a.hash === '#/' + page.name) a.setAttribute('aria-current', 'page');
+    if (a.hash === '#/' + entry) a.setAttribute('aria-current', 'page');
     else a.removeAttribute('aria-current');
   }
 }

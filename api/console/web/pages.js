@@ -3,7 +3,7 @@
 const customer = ['customer', 'readonly'], operator = ['operator'], all = [...customer, ...operator];
 
 /** pages are in the order of the menu, under their groups. The first one that somebody may see is where they begin. Those without
- * an icon are not in the menu: others lead there. */
+ * an icon are not in the menu: others lead there, and parent names the menu entry that is highlighted meanwhile. */
 export const pages = Object.entries({
   '': [
     { name: 'home', title: 'Home', icon: 'home', roles: customer, module: () => import('./views/home.js') },
