@@ -111,7 +111,7 @@ func (s *server) accountIn(ctx context.Context, idOrName string) (store.Account,
 func (s *server) listAccounts(ctx context.Context, in *struct {
 	Tenant
 	Gone
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Account]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {

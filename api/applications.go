@@ -59,7 +59,7 @@ func applicationView(c auth.Caller) func(store.Program) v1.Application {
 
 func (s *server) listApplications(ctx context.Context, in *struct {
 	Tenant
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Application]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {

@@ -38,17 +38,19 @@ type Telephone struct {
 
 func (s *server) listCallbacks(ctx context.Context, in *struct {
 	Tenant
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Callback]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.Store.ListCallbackPhones(ctx, scope, in.page())
+	page := in.page()
+	page.Search = in.searchNumbers(s.Country)
+	rows, err := s.Store.ListCallbackPhones(ctx, scope, page)
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, store.CallbackPhone.Cursor, callbackView), nil
+	return pageOf(page, rows, store.CallbackPhone.Cursor, callbackView), nil
 }
 
 func (s *server) putCallback(ctx context.Context, in *struct {

@@ -85,7 +85,7 @@ type InCarrier struct {
 	Carrier string `path:"carrier" minLength:"1" maxLength:"255" doc:"Id or name" example:"Example Telecom"`
 }
 
-func (s *server) listCarriers(ctx context.Context, in *struct{ Paging }) (*reply[v1.Page[v1.Carrier]], error) {
+func (s *server) listCarriers(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Carrier]], error) {
 	rows, err := s.Store.ListCarriers(ctx, in.page())
 	if err != nil {
 		return nil, err

@@ -51,7 +51,7 @@ func conferenceView(c store.Conference) v1.Conference {
 func (s *server) listConferences(ctx context.Context, in *struct {
 	Tenant
 	Recent
-	Paging
+	SearchPaging
 	Room     string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
 	RoomName string `query:"roomName" maxLength:"255" doc:"Only active conferences of rooms with this name or, failing that, a similar name"`
 	Ended    bool   `query:"ended" doc:"Include ended conferences"`

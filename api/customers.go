@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -47,14 +48,15 @@ func customerView(c store.Customer) v1.Customer {
 func (s *server) listCustomers(ctx context.Context, in *struct {
 	Called
 	Gone
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Customer]], error) {
 	if in.Name != "" {
 		rows, err := s.Store.CustomersNamed(ctx, auth.CallerOf(ctx).Scope, in.Name)
 		if err != nil {
 			return nil, err
 		}
-		return whole(rows, customerView), nil
+		search := in.search()
+		return whole(slices.DeleteFunc(rows, func(c store.Customer) bool { return !search.Matches(c.Name) }), customerView), nil
 	}
 	page := in.page()
 	page.Removed = in.Removed

@@ -82,7 +82,7 @@ func groupLabels(g *v1.Group) []label {
 
 func (h callGroups) list(ctx context.Context, in *struct {
 	Tenant
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Group]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {

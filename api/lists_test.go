@@ -54,7 +54,7 @@ func TestNewest(t *testing.T) {
 func TestRunningByName(t *testing.T) {
 	f, c, _ := withoutDatabase(t)
 	for query, want := range map[string]int{"?newest=true": 1, "?roomName=room%20one": 1, "?roomName=room%20two": 0,
-		"?newest=true&after=" + string(c.ID()): 0, "?roomName=room%20one&after=0": 1} {
+		"?newest=true&after=" + string(c.ID()): 0, "?roomName=room%20one&after=0": 1, "?search=M+ON": 1, "?search=two": 0} {
 		if page := put[v1.Page[v1.Conference]](f, http.StatusOK, http.MethodGet, "/api/v1/conferences"+query, ""); len(page.Items) != want {
 			t.Errorf("%s: %+v, want %d", query, page.Items, want)
 		}

@@ -130,12 +130,21 @@ func (s *server) forwardingContact(contact string) (string, error) {
 	return store.ForwardingTo("", number).Contact, nil
 }
 
-func (s *server) listNumbers(ctx context.Context, in *struct{ Paging }) (*reply[v1.Page[v1.AccessNumber]], error) {
-	rows, err := s.Store.ListAccessNumbers(ctx, auth.CallerOf(ctx).Scope, in.page())
+func (s *server) listNumbers(ctx context.Context, in *struct {
+	Tenant
+	SearchPaging
+}) (*reply[v1.Page[v1.AccessNumber]], error) {
+	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(in.page(), rows, func(n store.AccessNumber) string { return string(n.ID) }, numberView)
+	page := in.page()
+	page.Search = in.searchNumbers(s.Country)
+	rows, err := s.Store.ListAccessNumbers(ctx, scope, page)
+	if err != nil {
+		return nil, err
+	}
+	out := pageOf(page, rows, func(n store.AccessNumber) string { return string(n.ID) }, numberView)
 	return out, named(ctx, s, out.Body.Items, numberLabels)
 }
 

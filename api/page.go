@@ -6,6 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Paging are the parameters of every list.
@@ -15,6 +16,30 @@ type Paging struct {
 }
 
 func (p Paging) page() store.Page { return store.Page{After: p.After, Limit: p.Limit} }
+
+// Searchable is the parameter of the lists that can be searched.
+type Searchable struct {
+	Search string `query:"search" maxLength:"100" doc:"Only items whose name, number or address contains this text, in any letter case"`
+}
+
+func (s Searchable) search() store.Search { return store.NewSearch(s.Search) }
+
+// searchNumbers is search for a list with telephone numbers, which match in any notation.
+func (s Searchable) searchNumbers(country telephone.Country) store.Search {
+	search := s.search()
+	copy(search.Digits[:], country.Sought(search.Text))
+	return search
+}
+
+// SearchPaging is Paging for a list that can be searched.
+type SearchPaging struct {
+	Searchable
+	Paging
+}
+
+func (p SearchPaging) page() store.Page {
+	return store.Page{After: p.After, Limit: p.Limit, Search: p.search()}
+}
 
 // Recent lets a list begin with its end.
 type Recent struct {

@@ -44,7 +44,7 @@ type OnePerson struct {
 
 func (s *server) listPeople(ctx context.Context, in *struct {
 	Tenant
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Person]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
@@ -54,7 +54,11 @@ func (s *server) listPeople(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, func(p store.Person) string { return string(p.ID) }, personView), nil
+	out := pageOf(in.page(), rows, func(p store.Person) string { return string(p.ID) }, personView)
+	if scope.Customer() == "" {
+		err = named(ctx, s, out.Body.Items, func(p *v1.Person) []label { return []label{{p.CustomerID, &p.CustomerName}} })
+	}
+	return out, err
 }
 
 func (s *server) getPerson(ctx context.Context, in *OnePerson) (*reply[v1.Person], error) {

@@ -51,7 +51,7 @@ func (s *server) productID(ctx context.Context, idOrName string) (store.ProductI
 	return p.ID, err
 }
 
-func (s *server) listProducts(ctx context.Context, in *struct{ Paging }) (*reply[v1.Page[v1.Product]], error) {
+func (s *server) listProducts(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Product]], error) {
 	rows, err := s.Store.ListProducts(ctx, in.page())
 	if err != nil {
 		return nil, err

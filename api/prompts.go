@@ -71,7 +71,7 @@ func promptLabels(p *v1.Prompt) []label {
 
 func (s *server) listPrompts(ctx context.Context, in *struct {
 	Tenant
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Prompt]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {

@@ -67,7 +67,7 @@ func segmentView(s store.RecordingSegment) v1.RecordingSegment {
 func (s *server) listRecordings(ctx context.Context, in *struct {
 	Tenant
 	Recent
-	Paging
+	SearchPaging
 	Room       string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
 	Conference string `query:"conference" maxLength:"64" doc:"Only those of this conference: its id"`
 }) (*reply[v1.Page[v1.Recording]], error) {

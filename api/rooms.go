@@ -120,7 +120,7 @@ func setSeconds(value *time.Duration, given *int) {
 func (s *server) listRooms(ctx context.Context, in *struct {
 	Tenant
 	Called
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Room]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
@@ -135,7 +135,11 @@ func (s *server) listRooms(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, func(r store.Room) string { return string(r.ID) }, s.roomView(auth.CallerOf(ctx))), nil
+	out := pageOf(in.page(), rows, func(r store.Room) string { return string(r.ID) }, s.roomView(auth.CallerOf(ctx)))
+	if scope.Customer() == "" {
+		err = named(ctx, s, out.Body.Items, func(r *v1.Room) []label { return []label{{r.CustomerID, &r.CustomerName}} })
+	}
+	return out, err
 }
 
 func (s *server) addRoom(ctx context.Context, in *struct{ Body v1.NewRoom }) (*reply[v1.Room], error) {

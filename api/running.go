@@ -39,8 +39,8 @@ func (s *server) listRunning(ctx context.Context, q conference.Question, room st
 
 func (s *server) runningPage(ctx context.Context, q conference.Question, room string) ([]conference.Running, []peers.Silence) {
 	page := q.Page
-	if room != "" || page.Newest {
-		q.Page = store.Page{} // nodes know neither
+	if room != "" || page.Newest || page.Search.Text != "" {
+		q.Page = store.Page{} // nodes know none of these
 	}
 	list, silent := s.Nodes.Running(ctx, q)
 	if q.Page != page {
@@ -50,7 +50,7 @@ func (s *server) runningPage(ctx context.Context, q conference.Question, room st
 		list = slices.DeleteFunc(list, func(c conference.Running) bool {
 			id := string(c.Row.ID)
 			known := page.After != "" && (page.Newest && id >= page.After || !page.Newest && id <= page.After)
-			return known || room != "" && !store.SameName(c.Row.RoomName, room)
+			return known || room != "" && !store.SameName(c.Row.RoomName, room) || !page.Search.Matches(c.Row.RoomName)
 		})
 		list = list[:min(len(list), page.Limit)]
 	}

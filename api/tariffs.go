@@ -110,7 +110,7 @@ func (s *server) tariff(ctx context.Context, idOrName string) (store.Tariff, err
 
 func (s *server) listTariffs(ctx context.Context, in *struct {
 	Gone
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Tariff]], error) {
 	page := in.page()
 	page.Removed = in.Removed

@@ -43,8 +43,15 @@ func customerIDs(set store.CustomerSet) *[]string {
 	return &ids
 }
 
-func (s *server) listTokens(ctx context.Context, in *struct{ Paging }) (*reply[v1.Page[v1.Token]], error) {
-	rows, err := s.Store.TokensOf(ctx, auth.CallerOf(ctx).Scope, in.page())
+func (s *server) listTokens(ctx context.Context, in *struct {
+	Tenant
+	SearchPaging
+}) (*reply[v1.Page[v1.Token]], error) {
+	scope, err := in.scope(auth.CallerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	rows, err := s.Store.TokensOf(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}

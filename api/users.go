@@ -76,11 +76,17 @@ func (s *server) withPhones(ctx context.Context, users ...store.SIPUser) func(st
 func userLabels(u *v1.SIPUser) []label { return []label{{u.AccountID, &u.AccountName}} }
 
 func (s *server) listUsers(ctx context.Context, in *struct {
+	Tenant
+	Searchable
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.SIPUser]], error) {
-	page := store.Page{After: in.After, Limit: in.Limit}
-	rows, err := s.Store.SIPUsersOf(ctx, auth.CallerOf(ctx).Scope, page)
+	scope, err := in.scope(auth.CallerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	page := store.Page{After: in.After, Limit: in.Limit, Search: in.searchNumbers(s.Country)}
+	rows, err := s.Store.SIPUsersOf(ctx, scope, page)
 	if err != nil {
 		return nil, err
 	}

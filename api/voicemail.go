@@ -121,6 +121,7 @@ func voiceMessageView(m mailbox.Message) v1.VoiceMessage {
 
 func (h mailboxes) list(ctx context.Context, in *struct {
 	Tenant
+	Searchable
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.Mailbox]], error) {
@@ -128,7 +129,7 @@ func (h mailboxes) list(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	page := store.Page{After: in.After, Limit: in.Limit}
+	page := store.Page{After: in.After, Limit: in.Limit, Search: in.search()}
 	users, err := h.store.SIPUsersOf(ctx, scope, page)
 	if err != nil {
 		return nil, err

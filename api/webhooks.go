@@ -78,11 +78,14 @@ func deliveryView(e store.Event) v1.Delivery {
 
 func (s *server) listWebhooks(ctx context.Context, in *struct {
 	Tenant
-	Paging
+	SearchPaging
 }) (*reply[v1.Page[v1.Webhook]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
 		return nil, err
+	}
+	if in.Search != "" && !auth.Manager.Allows(auth.CallerOf(ctx).Role) {
+		return nil, problem.New(http.StatusForbidden, "search: read-only users cannot see the addresses of webhooks, or search them")
 	}
 	rows, err := s.Store.ListWebhooks(ctx, scope, in.page())
 	if err != nil {

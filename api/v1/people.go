@@ -9,6 +9,7 @@ type Person struct {
 	Email         string    `json:"email"`
 	Role          string    `json:"role" enum:"operator,customer,readonly"`
 	CustomerID    string    `json:"customerId,omitempty"`
+	CustomerName  string    `json:"customerName,omitempty" doc:"Only in a list of several customers' people"`
 	Password      bool      `json:"hasPassword" doc:"Whether the user has set a password"`
 	Authenticator bool      `json:"hasAuthenticator" doc:"Whether two-factor authentication is on"`
 	Provider      bool      `json:"hasProvider" doc:"Whether the user is connected to an OpenID Connect provider"`

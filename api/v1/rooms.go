@@ -6,6 +6,7 @@ import "time"
 type Room struct {
 	ID               string            `json:"id"`
 	CustomerID       string            `json:"customerId"`
+	CustomerName     string            `json:"customerName,omitempty" doc:"Only in a list of several customers' rooms"`
 	AccountID        string            `json:"accountId"`
 	Name             string            `json:"name"`
 	CodeSpace        string            `json:"codeSpace"`

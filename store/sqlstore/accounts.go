@@ -71,6 +71,7 @@ func spelled(spellings []string) (w where) {
 func (s *Store) ListAccounts(ctx context.Context, sc store.Scope, p store.Page) ([]store.Account, error) {
 	w := removed(p)
 	w.accountScope(sc, isAccount)
+	w.search(p.Search, sc, "account", searched{texts: nameColumn(p), owner: customers})
 	return list(ctx, s, "list accounts", scanAccount, accountColumns, "account", w, p)
 }
 

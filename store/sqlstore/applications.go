@@ -95,6 +95,7 @@ func (s *Store) OldestApplication(ctx context.Context, account store.AccountID) 
 func (s *Store) ListApplications(ctx context.Context, sc store.Scope, p store.Page) ([]store.Program, error) {
 	var w where
 	w.accountScope(sc, ofAccount)
+	w.search(p.Search, sc, "application", inNameAndOwner)
 	return list(ctx, s, "list applications", scanApplication, applicationColumns, "application", w, p)
 }
 

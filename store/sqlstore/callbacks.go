@@ -120,6 +120,7 @@ func (s *Store) ListCallbackPhones(ctx context.Context, sc store.Scope, p store.
 		w.and("number > ?", number)
 	}
 	w.scope(sc, "customer_id")
+	w.search(p.Search, sc, "phone", searched{numbers: []string{"number", "leads_to"}, owner: customers})
 	query := fmt.Sprintf("%s%s ORDER BY number, customer_id LIMIT %d", selectCallbacks, w.text(), limit)
 	return all(ctx, s, "list callbacks", scanCallback, query, w.args...)
 }

@@ -80,7 +80,9 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 }
 
 func (s *Store) ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error) {
-	return list(ctx, s, "list carriers", scanCarrier, carrierColumns, "carrier", where{}, p)
+	var w where
+	w.search(p.Search, store.Scope{}, "carrier", searched{texts: []string{"name", "address"}})
+	return list(ctx, s, "list carriers", scanCarrier, carrierColumns, "carrier", w, p)
 }
 
 func (s *Store) CarrierNamed(ctx context.Context, idOrName string) (store.Carrier, error) {

@@ -57,6 +57,7 @@ func (s *Store) taken(err error, unique string) error {
 func (s *Store) ListCustomers(ctx context.Context, sc store.Scope, p store.Page) ([]store.Customer, error) {
 	w := removed(p)
 	w.scope(sc, "id")
+	w.search(p.Search, sc, "customer", searched{texts: nameColumn(p)})
 	return list(ctx, s, "list customers", scanCustomer, customerColumns, "customer", w, p)
 }
 
@@ -113,20 +114,24 @@ const (
 
 func (s *Store) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.Page) ([]store.AccessNumber, error) {
 	const what = "list access numbers"
+	in := searched{texts: []string{"code_space"}, numbers: []string{"number"}, owner: customers, room: true}
 	if sc.CustomerID == "" {
-		return list(ctx, s, what, scanNumber, numberColumns, "access_number", where{}, p)
+		return list(ctx, s, what, scanNumber, numberColumns, "access_number", *new(where).search(p.Search, sc, "access_number", in), p)
 	}
 	limit, err := p.Size()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
 	}
+	w := where{args: []any{sc.CustomerID, p.After, limit}}
+	w.is("id > $2").search(p.Search, sc, "access_number", in)
 	// Each part has an index, which no OR would use in the order of ids.
 	var parts []string
 	for _, part := range []string{ownNumber, commonNumber,
 		"id IN (SELECT number.id FROM room JOIN access_number AS number ON number.room_id = room.id WHERE room.customer_id = $1 AND number.customer_id IS NULL)"} {
-		parts = append(parts, "SELECT "+numberColumns+" FROM (SELECT "+numberColumns+" FROM access_number WHERE "+part+" AND id > $2 ORDER BY id LIMIT $3) AS part")
+		parts = append(parts, "SELECT "+numberColumns+" FROM (SELECT "+numberColumns+" FROM access_number"+w.text()+" AND "+part+
+			" ORDER BY id LIMIT $3) AS part")
 	}
-	query, args := forCustomers(sc, strings.Join(parts, " UNION ALL ")+" ORDER BY id LIMIT $3", sc.CustomerID, p.After, limit)
+	query, args := forCustomers(sc, strings.Join(parts, " UNION ALL ")+" ORDER BY id LIMIT $3", w.args...)
 	return all(ctx, s, what, scanNumber, query, args...)
 }
 
@@ -257,6 +262,8 @@ func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([
 		w.args = accounts.args
 		w.is("account_id IN (SELECT id FROM account" + accounts.text() + ")")
 	}
+	w.search(p.Search, sc, "sip_user",
+		searched{texts: []string{"username", "name", "extension", "email"}, numbers: []string{"number"}, owner: accounts})
 	query := fmt.Sprintf("SELECT %s FROM sip_user%s ORDER BY username, realm LIMIT %d", userColumns, w.text(), limit)
 	return all(ctx, s, "list SIP users", scanUser, query, w.args...)
 }
@@ -330,6 +337,7 @@ func (s *Store) TokensOf(ctx context.Context, sc store.Scope, p store.Page) ([]s
 	if sc.CustomerID != "" {
 		w.is("customers = ''").scope(sc, "customer_id")
 	}
+	w.search(p.Search, sc, "api_token", inNameAndOwner)
 	return list(ctx, s, "list API tokens", scanToken, tokenColumns, "api_token", *w.is("person_id = ''"), p)
 }
 

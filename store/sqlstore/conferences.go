@@ -89,6 +89,7 @@ func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.
 	if !ended {
 		w.is("ended_at = 0")
 	}
+	w.search(p.Search, sc, "conference", inRoomName)
 	found, err := list(ctx, s, "list conferences", scanConference, conferenceColumns, "conference", w, p)
 	return slices.DeleteFunc(found, func(c store.Conference) bool { return !sc.Covers(c.CustomerID, c.AccountID) }), err
 }
@@ -96,6 +97,7 @@ func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.
 func (s *Store) ConferencesNamed(ctx context.Context, sc store.Scope, room string, p store.Page) ([]store.Conference, error) {
 	var w where
 	w.is("ended_at = 0").accountScope(sc, ofAccount)
+	w.search(p.Search, sc, "conference", inRoomName)
 	return listNamed(ctx, s, fmt.Sprintf("conferences of rooms called %q", room), scanConference, conferenceColumns, "conference", w, "room_name", room, p)
 }
 

@@ -88,6 +88,7 @@ func (s *Store) FindGroups(ctx context.Context, sc store.Scope, key string) ([]s
 func (s *Store) ListGroups(ctx context.Context, sc store.Scope, p store.Page) ([]store.Group, error) {
 	var w where
 	w.scope(sc, "customer_id")
+	w.search(p.Search, sc, string(groups), searched{texts: []string{"name", "extension"}, owner: customers})
 	return list(ctx, s, "list groups", scanGroup, groupColumns, string(groups), w, p)
 }
 

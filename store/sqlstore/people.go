@@ -113,6 +113,8 @@ func (s *Store) PersonByIdentity(ctx context.Context, id store.Identity) (store.
 func (s *Store) ListPeople(ctx context.Context, sc store.Scope, p store.Page) ([]store.Person, error) {
 	var w where
 	w.scope(sc, "customer_id")
+	const email = "CASE WHEN email = id || '" + placeholderDomain + "' THEN shared_email ELSE email END"
+	w.search(p.Search, sc, "person", searched{texts: []string{"name", email}, owner: customers})
 	return list(ctx, s, "list people", scanPerson, personColumns, "person", w, p)
 }
 

@@ -119,7 +119,9 @@ func enterProduct(ctx context.Context, q tx, p store.Product) error {
 }
 
 func (s *Store) ListProducts(ctx context.Context, p store.Page) ([]store.Product, error) {
-	found, err := list(ctx, s, "list products", scanProduct, productColumns, "product", where{}, p)
+	var w where
+	w.search(p.Search, store.Scope{}, "product", inName)
+	found, err := list(ctx, s, "list products", scanProduct, productColumns, "product", w, p)
 	if err != nil || len(found) == 0 {
 		return found, err
 	}

@@ -87,6 +87,7 @@ func (s *Store) PromptsOf(ctx context.Context, c store.CustomerID) (list []store
 func (s *Store) ListPrompts(ctx context.Context, sc store.Scope, p store.Page) ([]store.Prompt, error) {
 	var w where
 	w.scope(sc, "customer_id")
+	w.search(p.Search, sc, "customer_prompt", searched{texts: []string{"name", "file"}, owner: customers, room: true})
 	return list(ctx, s, "list prompts", scanPrompt, promptColumns, "customer_prompt", w, p)
 }
 

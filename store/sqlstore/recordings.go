@@ -54,6 +54,7 @@ func (s *Store) ListRecordings(ctx context.Context, sc store.Scope, f store.Reco
 	if f.ConferenceID != "" {
 		w.and("id IN (SELECT recording_id FROM recording_segment WHERE conference_id = ?)", f.ConferenceID)
 	}
+	w.search(p.Search, sc, "recording", inRoomName)
 	return list(ctx, s, "list recordings", scanRecording, recordingColumns, "recording", w, p)
 }
 

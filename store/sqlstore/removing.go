@@ -41,6 +41,14 @@ func removed(p store.Page) (w where) {
 	return w
 }
 
+// nameColumn has the names of what removed selects.
+func nameColumn(p store.Page) []string {
+	if p.Removed {
+		return []string{"removed_name"}
+	}
+	return []string{"name"}
+}
+
 // kind is how a table that keeps what is removed is read.
 type kind[T any] struct {
 	table   entity

@@ -83,12 +83,14 @@ func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r st
 func (s *Store) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {
 	var w where
 	w.accountScope(sc, ofAccount)
+	w.search(p.Search, sc, "room", inRoom)
 	return list(ctx, s, "list rooms", scanPlainRoom, roomColumns, "room", w, p)
 }
 
 func (s *Store) RoomsNamed(ctx context.Context, sc store.Scope, name string, p store.Page) ([]store.Room, error) {
 	var w where
 	w.accountScope(sc, ofAccount)
+	w.search(p.Search, sc, "room", inRoom)
 	return listNamed(ctx, s, fmt.Sprintf("rooms called %q", name), scanPlainRoom, roomColumns, "room", w, "name", name, p)
 }
 

@@ -42,7 +42,9 @@ func (s *Store) SetFreeWaiting(ctx context.Context, id store.TariffID, free bool
 }
 
 func (s *Store) ListTariffs(ctx context.Context, p store.Page) ([]store.Tariff, error) {
-	return list(ctx, s, "list tariffs", scanTariff, tariffColumns, "tariff", removed(p), p)
+	w := removed(p)
+	w.search(p.Search, store.Scope{}, "tariff", searched{texts: nameColumn(p)})
+	return list(ctx, s, "list tariffs", scanTariff, tariffColumns, "tariff", w, p)
 }
 
 const rateColumns = "tariff_id, service, prefix, begins_at, per_minute, first_s, next_s, terms"

@@ -77,6 +77,7 @@ func (s *Store) CreateWebhook(ctx context.Context, w store.Webhook) error {
 func (s *Store) ListWebhooks(ctx context.Context, sc store.Scope, p store.Page) ([]store.Webhook, error) {
 	var w where
 	w.scope(sc, "customer_id")
+	w.search(p.Search, sc, "webhook", searched{texts: []string{"url"}, owner: customers})
 	return list(ctx, s, "list webhooks", scanWebhook, webhookColumns, "webhook", w, p)
 }
 

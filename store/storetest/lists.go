@@ -13,6 +13,9 @@ var listTests = []test{
 	{"ConferencesAreFoundByRoom", testConferencesNamed},
 	{"CodeSpacesOfACustomer", testCodeSpaces},
 	{"NewestFirst", testNewest},
+	{"SearchIgnoresCaseAndWildcards", testSearchText},
+	{"SearchShowsNothingHidden", testSearchHides},
+	{"EachListIsSearched", testSearchLists},
 }
 
 // decomposed is a name as earlier releases may have kept it.
