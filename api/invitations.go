@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/invitation"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -23,16 +25,17 @@ func (s *server) invitations() {
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, s.sendInvitation)
 }
 
-// InvitationFor says who is invited.
+// InvitationFor says who is invited, and where to.
 type InvitationFor struct {
-	For string `query:"for" enum:"guests,hosts" default:"guests" doc:"The role whose access code the invitation contains"`
+	For    string `query:"for" enum:"guests,hosts" default:"guests" doc:"The role whose access code the invitation contains"`
+	Origin string `query:"origin" maxLength:"255" pattern:"^https?://[^\\s/?#@]+$" doc:"The link's origin if portal-url is not set"`
 }
 
 func (s *server) getInvitation(ctx context.Context, in *struct {
 	InRoom
 	InvitationFor
 }) (*reply[v1.Invitation], error) {
-	view, err := s.invitationTo(ctx, in.id(), in.For)
+	view, err := s.invitationTo(ctx, in.id(), in.InvitationFor)
 	return &reply[v1.Invitation]{view}, err
 }
 
@@ -51,7 +54,7 @@ func (s *server) sendInvitation(ctx context.Context, in *struct {
 			to = append(to, email)
 		}
 	}
-	view, err := s.invitationTo(ctx, in.id(), in.For)
+	view, err := s.invitationTo(ctx, in.id(), in.InvitationFor)
 	if err != nil {
 		return nil, err
 	}
@@ -90,20 +93,26 @@ func (s *server) mayMailFor(ctx context.Context, id store.RoomID) error {
 }
 
 // invitationTo writes one.
-func (s *server) invitationTo(ctx context.Context, id store.RoomID, whom string) (view v1.Invitation, err error) {
+func (s *server) invitationTo(ctx context.Context, id store.RoomID, in InvitationFor) (view v1.Invitation, err error) {
 	room, err := s.Store.Room(ctx, auth.CallerOf(ctx).Scope, id)
 	if err != nil {
 		return view, err
 	}
 	i := invitation.Invitation{Room: room.Name, ID: string(room.ID), Version: int(room.Version), Schedule: room.Schedule,
-		Code: room.GuestCode, Host: whom == "hosts"}
+		Code: room.GuestCode, Host: in.For == "hosts"}
 	if i.Host {
 		i.Code = room.HostCode
+	}
+	if origin := cmp.Or(s.PortalURL, in.Origin); origin != "" {
+		i.Link = origin + joinlink.PathWithCode(room.ID, i.Code)
+		if s.CallControl != nil && s.CallControl() != nil { // an older node would refuse that link; this page asks for the code
+			i.Link, i.LinkNeedsCode = origin+joinlink.Path(room.ID), true
+		}
 	}
 	if i.Numbers, err = s.numbersOf(ctx, room, i.Host); err != nil {
 		return view, err
 	}
-	view = v1.Invitation{Subject: i.Room, Text: i.Text(s.now()), Numbers: []v1.InvitedNumber{}, Code: i.Code}
+	view = v1.Invitation{Subject: i.Room, Text: i.Text(s.now()), Link: i.Link, Numbers: []v1.InvitedNumber{}, Code: i.Code}
 	for _, n := range i.Numbers {
 		view.Numbers = append(view.Numbers, v1.InvitedNumber{Number: n.Written, Country: n.Country, NoCode: n.NoCode})
 	}
@@ -127,7 +136,7 @@ func (s *server) numbersOf(ctx context.Context, r store.Room, hosts bool) ([]inv
 			if n.Application != store.ApplicationConference || own && hosts || !own && (n.RoomID != "" || n.CodeSpace != r.CodeSpace) {
 				continue
 			}
-			number := s.Country.Read(n.Number)
+			number := s.Country.Stored(n.Number)
 			written, country := number.Written()
 			list = append(list, invitation.Number{Dial: number.String(), Written: written, Country: country, NoCode: own})
 			if len(list) == mostNumbers {

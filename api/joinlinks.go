@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
+	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // For how long a link holds if nothing is said, and at most.
@@ -33,7 +34,7 @@ func (s *server) makeJoinLink(ctx context.Context, in *struct {
 	}
 	want := cmp.Or(in.Body, &v1.MakeJoinLink{})
 	link := joinlink.Link{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
-	if link.Until, err = linkExpiry(want.Until, s.now(), usualLinkTime); err != nil {
+	if link.Until, err = linkExpiry(want.Until, s.now(), linkTime(room.Schedule, s.now())); err != nil {
 		return nil, err
 	}
 	path, err := s.LinkKeys.Sign(room, link)
@@ -45,6 +46,15 @@ func (s *server) makeJoinLink(ctx context.Context, in *struct {
 		view.URL = s.PortalURL + path
 	}
 	return &reply[v1.JoinLink]{view}, nil
+}
+
+// linkTime is the default lifetime of a link to a room: it covers the conference that is open or comes next.
+func linkTime(s schedule.Schedule, now time.Time) time.Duration {
+	end, open := s.Open(now)
+	if next, found := s.Next(now); found && !open {
+		end = next.End
+	}
+	return min(max(end.Sub(now), usualLinkTime), longestLinkTime)
 }
 
 // linkExpiry checks the expiry that a request asks for, which may be zero.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -67,6 +68,41 @@ func TestInvitation(t *testing.T) {
 	}
 	if guests := put[v1.Invitation](f, http.StatusOK, http.MethodGet, room+"/invitation", ""); len(guests.Numbers) != 2 || !strings.Contains(guests.Text, "no code needed") {
 		t.Errorf("%+v", guests)
+	}
+}
+
+func TestInvitationLink(t *testing.T) {
+	f := newFixture(t, false)
+	room, page := f.one.room, "/join/"+string(f.one.room.ID)
+	get := "GET /rooms/" + string(room.ID) + "/invitation"
+	f.exchanges([]exchange{
+		{"operator", "POST /numbers", `{"number":"+49 89 1234567","roomId":"room one"}`, 201, ""},
+		{"customer", get, "", 200, `"text":"room one\n\nJoin by phone`},
+		{"customer", get, "", 200, `{"number":"+49 89 1234567","country":"Germany"`},
+		{"customer", get + "?origin=http://192.0.2.1:8080", "", 200, `"link":"http://192.0.2.1:8080` + page + "#" + room.GuestCode},
+		{"customer", get + "?origin=javascript:alert(1)", "", 422, "origin"},
+	})
+	f.reconfigure(func(c *Config) { c.PortalURL = "https://conf.example" })
+	f.exchanges([]exchange{
+		{"customer", get + "?origin=https://other.example", "", 200,
+			`"room one\n\nJoin in your browser:\nhttps://conf.example` + page + "#" + room.GuestCode},
+		{"customer", get + "?for=hosts", "", 200, `"link":"https://conf.example` + page + "#" + room.HostCode},
+	})
+	f.reconfigure(func(c *Config) { c.CallControl = func() error { return errors.New("a node is older") } })
+	f.exchanges([]exchange{{"customer", get, "", 200, "with the access code " + room.GuestCode + `:\nhttps://conf.example` + page + `\n`}})
+}
+
+// A link lasts until the room's next conference ends: a day at least, and a year at most.
+func TestLinkFollowsTheSchedule(t *testing.T) {
+	f := newFixture(t, false)
+	room := "/rooms/" + string(f.one.room.ID)
+	f.exchanges([]exchange{{"customer", "POST " + room + "/links", "{}", 200, `"until":"2026-03-02T10:00:00Z"`}})
+	for start, until := range map[string]string{"2026-03-01 12:00": "2026-03-02T10", "2026-03-10 10:00": "2026-03-10T11",
+		"2026-06-01 10:00": "2026-06-01T11", "2028-01-01 10:00": "2027-03-02T10"} {
+		f.exchanges([]exchange{
+			{"customer", "PATCH " + room, `{"schedule":{"start":"` + start + `","zone":"UTC","lengthSeconds":3600}}`, 200, ""},
+			{"customer", "POST " + room + "/links", "{}", 200, `"until":"` + until + `:00:00Z"`},
+		})
 	}
 }
 

@@ -34,10 +34,16 @@ func (i Invitation) Calendar(now time.Time) (string, error) {
 		event.AddExdate(except, in)
 	}
 	event.SetSummary(i.Room)
-	event.SetDescription(i.calls())
-	if len(i.Numbers) > 0 {
+	description := i.calls()
+	switch {
+	case i.Link != "":
+		description = i.browser() + "\n" + description
+		event.SetLocation(i.Link)
+		event.SetURL(i.Link)
+	case len(i.Numbers) > 0:
 		event.SetLocation(i.Numbers[0].Written)
 	}
+	event.SetDescription(description)
 	return calendar.Serialize(ics.WithNewLineWindows), nil
 }
 

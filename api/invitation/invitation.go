@@ -11,13 +11,15 @@ import (
 
 // Invitation is to the conferences of a room.
 type Invitation struct {
-	Room     string
-	ID       string // of the event, the same each time
-	Version  int    // of the room: a calendar takes the highest
-	Schedule schedule.Schedule
-	Numbers  []Number
-	Code     string
-	Host     bool // the code makes its callers moderators
+	Room          string
+	ID            string // of the event, the same each time
+	Version       int    // of the room: a calendar takes the highest
+	Schedule      schedule.Schedule
+	Link          string // for joining in a browser; empty if there is none
+	LinkNeedsCode bool
+	Numbers       []Number
+	Code          string
+	Host          bool // the code makes its callers moderators
 }
 
 // Number is one to call.
@@ -35,6 +37,9 @@ const shown = 5
 func (i Invitation) Text(now time.Time) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n", i.Room)
+	if i.Link != "" {
+		b.WriteString("\n" + i.browser())
+	}
 	if next := i.Schedule.After(now, shown+1); len(next) > 0 {
 		zone, err := schedule.ZoneNamed(i.Schedule.Zone)
 		if err != nil { // else there is no next one
@@ -54,6 +59,18 @@ func (i Invitation) Text(now time.Time) string {
 	return b.String()
 }
 
+// browser gives the link a line of its own, so that mail programs find where it ends.
+func (i Invitation) browser() string {
+	text := "Join in your browser"
+	if i.Host {
+		text += ", as a moderator"
+	}
+	if i.LinkNeedsCode {
+		text += ", with the access code " + i.Code
+	}
+	return text + ":\n" + i.Link + "\n"
+}
+
 // calls says which numbers to call, and the code.
 func (i Invitation) calls() string {
 	if len(i.Numbers) == 0 {
@@ -61,7 +78,7 @@ func (i Invitation) calls() string {
 	}
 	var b strings.Builder
 	code := ""
-	b.WriteString("Call one of these numbers:\n")
+	b.WriteString("Join by phone:\n")
 	for _, n := range i.Numbers {
 		fmt.Fprintf(&b, "  %s", n.Written)
 		if n.Country != "" {
@@ -77,12 +94,12 @@ func (i Invitation) calls() string {
 		}
 		b.WriteString("\n")
 	}
-	fmt.Fprintf(&b, "%s\nWith a mobile phone: %s\n", code, i.link(i.Numbers[0]))
+	fmt.Fprintf(&b, "%s\nWith a mobile phone: %s\n", code, i.dialString(i.Numbers[0]))
 	return b.String()
 }
 
-// link calls a number and, after two pauses, keys in the code.
-func (i Invitation) link(n Number) string {
+// dialString calls a number and, after two pauses, keys in the code.
+func (i Invitation) dialString(n Number) string {
 	if n.NoCode {
 		return "tel:" + n.Dial
 	}

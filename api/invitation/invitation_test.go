@@ -18,8 +18,10 @@ func board(t *testing.T) Invitation {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Invitation{Room: "Vorstand; Käse, und\nBrot", ID: "0195", Version: 3, Schedule: s, Code: "123456", Numbers: []Number{
-		{Dial: "+18665552637", Written: "+1 866-555-2637", Country: "United States"}, {Dial: "+4989123456", Written: "+49 89 123456", Country: "Germany", NoCode: true}}}
+	return Invitation{Room: "Vorstand; Käse, und\nBrot", ID: "0195", Version: 3, Schedule: s, Code: "123456",
+		Link: "https://conf.example/join/0195#123456", Numbers: []Number{
+			{Dial: "+18665552637", Written: "+1 866-555-2637", Country: "United States"},
+			{Dial: "+4989123456", Written: "+49 89 123456", Country: "Germany", NoCode: true}}}
 }
 
 // What people read, and what calendars do: the files in testdata were looked at, and read by another program.
@@ -49,7 +51,8 @@ func TestWithoutSchedule(t *testing.T) {
 	if calendar, err := i.Calendar(now); calendar != "" || err != nil {
 		t.Errorf("%q, %v", calendar, err)
 	}
-	if text := i.Text(now); strings.Contains(text, "When") || !strings.Contains(text, "Moderator access code: 123456#") {
+	if text := i.Text(now); strings.Contains(text, "When") || !strings.Contains(text, "Moderator access code: 123456#") ||
+		!strings.Contains(text, "as a moderator:\n"+i.Link+"\n") {
 		t.Error(text)
 	}
 }

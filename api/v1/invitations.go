@@ -3,7 +3,8 @@ package v1
 // Invitation is what people are invited to a room's conferences by.
 type Invitation struct {
 	Subject  string          `json:"subject" doc:"The room's name"`
-	Text     string          `json:"text" doc:"The times, the numbers to call, and the access code"`
+	Text     string          `json:"text" doc:"The browser link, the times, the numbers to call, and the access code"`
+	Link     string          `json:"link,omitempty" doc:"Valid until the access code changes. Needs portal-url or origin"`
 	Calendar string          `json:"calendar,omitempty" doc:"A calendar event (iCalendar, RFC 5545). Absent if the room has no schedule"`
 	Numbers  []InvitedNumber `json:"numbers"`
 	Code     string          `json:"code"`

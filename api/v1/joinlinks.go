@@ -6,7 +6,7 @@ import "time"
 type MakeJoinLink struct {
 	Role  string    `json:"role,omitempty" enum:"guest,host" default:"guest"`
 	Name  string    `json:"name,omitempty" maxLength:"50" doc:"Display name. If omitted, the page asks for one"`
-	Until time.Time `json:"until,omitzero" required:"false" doc:"Expiry, within a year. Default: in 24 hours"`
+	Until time.Time `json:"until,omitzero" required:"false" doc:"Within a year. Default: the next conference's end, or in 24 hours"`
 }
 
 // JoinLink is such a link.

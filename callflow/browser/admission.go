@@ -85,7 +85,17 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 	}
 	c.Number, c.Row.To = directory.NumberOf(room)
 	name := in.From().Display
-	if token := header(in, linkHeader); token != "" {
+	token := header(in, linkHeader)
+	switch {
+	case token == "":
+		if rejection := s.checkCode(c, room, header(in, codeHeader), wrongCode); rejection != nil {
+			return rejection
+		}
+	case joinlink.IsCode(token):
+		if rejection := s.checkCode(c, room, token, wrongCodeInLink); rejection != nil {
+			return rejection
+		}
+	default:
 		grant, err := s.config.LinkKeys.Verify(room, token, c.Now())
 		if errors.Is(err, joinlink.ErrExpired) {
 			return refusal(403, "link", err.Error(), "This link has expired. Ask for a new one.")
@@ -94,15 +104,18 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 		}
 		c.Party.Role, name = grant.Role(room), cmp.Or(grant.Name, name)
 		c.Step("link", call.OK, string(c.Party.Role)+" of "+room.Name)
-	} else if rejection := s.checkCode(c, room, header(in, codeHeader)); rejection != nil {
-		return rejection
 	}
 	c.Row.CustomerID, c.Row.From, c.Row.Withheld = room.CustomerID, displayName(name), false
 	s.attach(c, Identity{Seat: secretHash(in), Role: c.Party.Role})
 	return nil
 }
 
-func (s *Service) checkCode(c *call.Call, room store.Room, code string) *call.Rejection {
+const (
+	wrongCode       = "The access code is wrong. After several wrong ones you have to wait some minutes."
+	wrongCodeInLink = "This link is incomplete, or has been revoked. Ask for a new one. After several tries you have to wait."
+)
+
+func (s *Service) checkCode(c *call.Call, room store.Room, code, ifWrong string) *call.Rejection {
 	s.config.Codes.Throttle(c, room.CodeSpace)
 	if len(code) > maxCodeLength || strings.Trim(code, "0123456789") != "" {
 		code = accesscode.Invalid
@@ -112,7 +125,7 @@ func (s *Service) checkCode(c *call.Call, room store.Room, code string) *call.Re
 		return c.StoreFailed("code", err)
 	}
 	if !found {
-		return refusal(403, "room", "not its access code", "The access code is wrong. After several wrong ones you have to wait some minutes.")
+		return refusal(403, "room", "not its access code", ifWrong)
 	}
 	c.Party.Role = match.Role
 	return nil

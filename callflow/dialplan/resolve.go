@@ -14,7 +14,7 @@ import (
 var (
 	ErrUnknown         = errors.New("the customer has no such user, and it is no number that can be called")
 	ErrEmergency       = errors.New("emergency numbers cannot be called from here; dial them directly from a phone")
-	ErrNoRoute         = errors.New("no carrier takes calls to this number; see the routes")
+	ErrNoRoute         = errors.New("no carrier takes calls to this number; the operator must add a route")
 	ErrNotGranted      = errors.New("the SIP user may not call outside numbers; allow it with conclave users edit --calls-out")
 	ErrUntrusted       = errors.New("its host is not one of the trusted hosts, which an operator sets")
 	ErrNumberAtCarrier = errors.New("it is a telephone number at a carrier; use a target of type phone")

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -45,6 +46,12 @@ type claims struct {
 
 // Path is where a room's page is. It asks for the access code.
 func Path(room store.RoomID) string { return "/join/" + string(room) }
+
+// PathWithCode is the path of a link that carries an access code instead of a token.
+func PathWithCode(room store.RoomID, code string) string { return Path(room) + "#" + code }
+
+// IsCode reports whether a link carries an access code. Codes can be guessed, so they must be checked like those that callers enter.
+func IsCode(token string) bool { return token != "" && strings.Trim(token, "0123456789") == "" }
 
 // Sign makes the path of a link. The token is behind the number sign, so that no proxy logs it.
 func (k Keys) Sign(room store.Room, l Link) (string, error) {

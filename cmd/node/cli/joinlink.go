@@ -39,6 +39,7 @@ func linkToRoom(c *connection) *cobra.Command {
 		})}
 	cmd.Flags().StringVar(&in.Role, "role", "guest", "guest, or host (moderator)")
 	cmd.Flags().StringVar(&in.Name, "name", "", "display name; default: the page asks for one")
-	cmd.Flags().StringVar(&until, "until", "", "`TIME` in UTC at which the link expires, within a year; default: in 24 hours")
+	cmd.Flags().StringVar(&until, "until", "",
+		"`TIME` in UTC at which the link expires, within a year; default: when the next scheduled conference ends, or in 24 hours")
 	return cmd
 }
