@@ -29,7 +29,7 @@ func TestConsoleFindsConferences(t *testing.T) {
 	b.Type("[type=search]", "room two\r")
 	b.Hides("room one")
 	b.Shows("room two")
-	b.Click("nav", "Conferences")
+	b.Click("main", "History")
 	b.Shows("room one", "room two")
 	b.Click("nav", "Calls")
 	b.Shows("The newest calls", "rings")

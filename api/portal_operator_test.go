@@ -96,7 +96,7 @@ func TestCustomerRecordsPrompts(t *testing.T) {
 	b.Shows("the file")
 	b.Choose("dialog [name=file]", file)
 	b.Holds("document.querySelector('dialog audio')?.duration > 0.9")
-	b.Click("dialog", "Use it")
+	b.Click("dialog", "Upload")
 	b.Shows("The next caller hears it", "Music on hold", "hello.wav")
 	b.Click("main", "Play")
 	b.Holds("document.querySelector('main audio')?.duration > 0.9")

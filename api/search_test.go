@@ -34,7 +34,8 @@ func TestSearch(t *testing.T) {
 		"/applications?search=MENU+T": 1, "/tokens?search=read": 1, "/tariffs?search=spa": 0, "/tariffs?removed=true&search=spa": 1,
 		"/customers?name=one&search=n": 1, "/customers?name=one&search=w": 0,
 	}
-	for _, number := range []string{"+49 89 1234567", "089/123 45 67", "0049 (89) 123", "+49 (0)89 1234567", "tel:+49-89-1234567", "45 67"} {
+	for _, number := range []string{"+49 89 1234567", "089/123 45 67", "0049 (89) 123", "+49 (0)89 1234567",
+		"tel:+49-89-1234567", "45 67"} {
 		for _, list := range []string{"/numbers", "/sip-users", "/callbacks"} {
 			want[list+"?search="+url.QueryEscape(number)] = 1
 		}

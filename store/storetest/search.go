@@ -96,7 +96,9 @@ func testSearchLists(f *fixture) {
 			{[]string{"oar"}, true, func(p store.Page) (int, error) { return count(f.s.RoomsNamed(ctx, sc, "Board", p)) }},
 			{[]string{"oar"}, false, func(p store.Page) (int, error) { return count(f.s.ConferencesNamed(ctx, sc, "Board", p)) }},
 			{[]string{"oar"}, false, func(p store.Page) (int, error) { return count(f.s.ListConferences(ctx, sc, "", true, p)) }},
-			{[]string{"oar"}, false, func(p store.Page) (int, error) { return count(f.s.ListRecordings(ctx, sc, store.RecordingFilter{}, p)) }},
+			{[]string{"oar"}, false, func(p store.Page) (int, error) {
+				return count(f.s.ListRecordings(ctx, sc, store.RecordingFilter{}, p))
+			}},
 		} {
 			finds := c.finds
 			if c.byOwner && sc != f.own {

@@ -113,10 +113,18 @@ var statements = []struct {
 func Fill(t testing.TB, dsn string, rooms int) {
 	t.Helper()
 	began := time.Now()
-	if err := fill(t.Context(), dsn, rooms); err != nil {
+	if err := fill(t.Context(), dsn, rooms, true); err != nil {
 		t.Fatalf("fill a database with %d rooms: %v", rooms, err)
 	}
 	t.Logf("a database with %d rooms and %d records was filled within %v", rooms, rooms*RecordsPerRoom, time.Since(began).Round(time.Millisecond))
+}
+
+// FillWithoutRecords is Fill without calls, stays, usage records and ledger entries.
+func FillWithoutRecords(t testing.TB, dsn string, rooms int) {
+	t.Helper()
+	if err := fill(t.Context(), dsn, rooms, false); err != nil {
+		t.Fatalf("fill a database with %d rooms: %v", rooms, err)
+	}
 }
 
 // database is how one is filled quickly. What refers to what is known to be right, and indexes are
@@ -136,7 +144,7 @@ func open(dsn string) database {
 		"SELECT indexname, indexdef FROM pg_indexes WHERE schemaname = 'public' AND indexname NOT IN (SELECT conname FROM pg_constraint)"}
 }
 
-func fill(ctx context.Context, dsn string, rooms int) error {
+func fill(ctx context.Context, dsn string, rooms int, records bool) error {
 	d := open(dsn)
 	db, err := sql.Open(d.driver, d.source)
 	if err != nil {
@@ -151,7 +159,9 @@ func fill(ctx context.Context, dsn string, rooms int) error {
 	}
 	all = append(all, drop...)
 	for _, s := range statements {
-		all = append(all, written(s.statement, rooms, rooms*s.each))
+		if records || s.each != RecordsPerRoom {
+			all = append(all, written(s.statement, rooms, rooms*s.each))
+		}
 	}
 	all = append(append(all, create...), "ANALYZE")
 	for _, s := range all {

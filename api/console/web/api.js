@@ -47,9 +47,6 @@ export const put = (p, body) => ask('PUT', p, body);
 export const edit = (p, body) => ask('PATCH', p, body);
 export const remove = p => ask('DELETE', p);
 
-/** newest reads the end of a list, which is as much as somebody looks through: a page, with next if there is more. */
-export const newest = p => get(p + (p.includes('?') ? '&' : '?') + 'newest=true&limit=200');
-
 /** all reads a list to its end, but not more than most items. */
 export async function all(p, most = 1000) {
   const items = [];

@@ -4,6 +4,7 @@ import { get } from './api.js';
 import { button, h, table } from './dom.js';
 
 const pageSize = 50;
+const maxRequests = 10; // for one page
 const typingPause = 250; // ms
 
 /**
@@ -28,7 +29,7 @@ export class Listing {
   /** @param {string} noun the items, in the plural: rooms */
   constructor(noun) {
     this.#noun = noun;
-    window.addEventListener('hashchange', () => this.#reset(''), { capture: true });
+    window.addEventListener('hashchange', () => { this.#source = ''; this.#reset(''); }, { capture: true });
   }
 
   /** @param {string} search */
@@ -41,18 +42,21 @@ export class Listing {
    * load reads the current page.
    * @template T
    * @param {string} path of a list that has the parameters search, after and limit
-   * @param {Record<string, string | undefined>} [filters] further parameters; empty ones are left out
+   * @param {Record<string, string | undefined>} [filters] further parameters; empty ones are left out. search is the initial search text
    * @returns {Promise<Page<T>>}
    */
   async load(path, filters = {}) {
     const source = path + query(filters);
-    if (source !== this.#source) this.#cursors = [];
+    if (source !== this.#source) this.#reset(filters.search ?? this.#search);
     this.#source = source;
-    const page = await get(path + query({ ...filters, search: this.#search, after: this.#cursors.at(-1), limit: String(pageSize) }));
-    if (page.items.length > 0 || this.#cursors.length === 0) return page;
+    const page = await readPage(path, { ...filters, search: this.#search }, this.#cursors.at(-1));
+    if (page.items.length > 0 || page.next || this.#cursors.length === 0) return page;
     this.#cursors.pop(); // a full page has a cursor even if nothing follows
     return { ...await this.load(path, filters), next: undefined };
   }
+
+  /** searching is true while there is a search text. A search may read a whole table, so do not repeat it every few seconds. */
+  get searching() { return this.#search !== ''; }
 
   /**
    * draw returns the search field, the table and the buttons for paging.
@@ -63,8 +67,18 @@ export class Listing {
    * @param {string} [caption]
    */
   draw(page, columns, empty, caption = '') {
-    const none = this.#search ? `No ${this.#noun} match “${this.#search}”.` : empty;
-    return [(page.items.length > 0 || this.#search !== '') && this.searchField(), table(caption, columns, page.items, none), this.pager(page)];
+    return this.around(page, table(caption, columns, page.items, ''), empty);
+  }
+
+  /**
+   * around is draw for items that are not shown as a table.
+   * @param {Page<unknown>} page
+   * @param {unknown} content
+   * @param {unknown} empty
+   */
+  around(page, content, empty) {
+    const found = page.items.length > 0, none = this.searching ? `No ${this.#noun} match “${this.#search}”.` : empty;
+    return [(found || this.searching) && this.searchField(), found ? content : h('p', { class: 'empty' }, none), this.pager(page)];
   }
 
   /** searchField reloads the page when the typing pauses. */
@@ -83,16 +97,38 @@ export class Listing {
       this.#typing = setTimeout(submit, typingPause);
     };
     return h('form', { role: 'search', 'aria-label': label, class: 'finder', key: label, onsubmit },
-      h('input', { type: 'search', name: 'search', 'aria-label': label, placeholder: label, maxlength: 100, autocomplete: 'off', oninput }));
+      h('input', { type: 'search', name: 'search', 'aria-label': label, placeholder: label, value: this.#search, maxlength: 100,
+        autocomplete: 'off', oninput }));
   }
 
   /** @param {Page<unknown>} page */
   pager({ next }) {
     const number = this.#cursors.length + 1;
+    const turn = (/** @type {string[]} */ cursors) => (/** @type {{target: Element}} */ { target }) => {
+      this.#cursors = cursors;
+      target.closest('.pager')?.parentElement?.scrollIntoView();
+    };
     return (number > 1 || Boolean(next)) && h('div', { class: 'actions pager', role: 'group', 'aria-label': `Pages of ${this.#noun}` },
-      button('Previous', () => { this.#cursors.pop(); }, { disabled: number === 1 }),
+      button('Previous', turn(this.#cursors.slice(0, -1)), { disabled: number === 1 }),
       h('span', { class: 'soft' }, `Page ${number}`),
-      button('Next', () => { if (next) this.#cursors.push(next); }, { disabled: !next }));
+      button('Next', turn([...this.#cursors, next ?? '']), { disabled: !next }));
+  }
+}
+
+/**
+ * readPage fills a page. Some lists, such as calls, answer with fewer items than requested, and a cursor to go on from.
+ * @param {string} path
+ * @param {Record<string, string | undefined>} parameters
+ * @param {string} [after]
+ * @returns {Promise<Page<any>>}
+ */
+async function readPage(path, parameters, after) {
+  const items = [];
+  for (let requests = 1; ; requests++) {
+    const page = await get(path + query({ ...parameters, after, limit: String(pageSize - items.length) }));
+    items.push(...page.items);
+    after = page.next;
+    if (!after || items.length >= pageSize || requests === maxRequests) return { ...page, items };
   }
 }
 

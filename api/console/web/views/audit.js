@@ -1,25 +1,25 @@
-import { get } from '../api.js';
 import { h, table, time, word } from '../dom.js';
 import { head, facts } from '../parts.js';
 import { count } from '../words.js';
-import { asked, field, form, searchTo, span } from './search.js';
+import { Listing } from '../listing.js';
+import { asked, field, form, span } from './search.js';
 
 export let every = 5000;
+
+const listing = new Listing('entries');
 
 export function load(what, text) {
   const q = span(asked(what, text) ?? '');
   every = q.size ? 0 : 5000;
   if (q.has('operation')) q.set('operation', q.get('operation').toLowerCase().replaceAll(' ', '-'));
-  q.set('newest', 'true');
-  return get('/audit?' + q);
+  return listing.load('/audit', { ...Object.fromEntries(q), newest: 'true' });
 }
 
 /** words writes the names of operations and fields as people do: edit-room, recording.maxDays. */
 const words = id => id.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[-.]/g, ' ').toLowerCase();
 
 export function draw({ items, next }, what, text) {
-  const query = asked(what, text) ?? new URLSearchParams(), older = new URLSearchParams(query);
-  older.set('after', next);
+  const query = asked(what, text) ?? new URLSearchParams();
   return [
     head('Audit trail'),
     form('audit',
@@ -34,7 +34,7 @@ export function draw({ items, next }, what, text) {
       ['When', e => time(e.at)],
       ['Changes', changes, 'changes'],
     ], items, query.size ? 'Nothing was found. Names must match exactly; clear a field to see more.' : 'No changes yet.'),
-    next && h('p', null, h('a', { class: 'button', href: searchTo('audit', older) }, 'Older entries')),
+    listing.pager({ items, next }),
   ];
 }
 

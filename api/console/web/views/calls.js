@@ -2,12 +2,13 @@ import { get, path } from '../api.js';
 import { h, table, time, word } from '../dom.js';
 import { head, panel, facts, link } from '../parts.js';
 import { since, telephone } from '../words.js';
-import { asked, field, form, searchTo, span } from './search.js';
+import { Listing } from '../listing.js';
+import { asked, field, form, span } from './search.js';
 import { ladder } from './ladder.js';
 
 export let every = 3000;
 
-const enough = 50, rounds = 10; // a search looks further back until it has found so many, so often at most
+const listing = new Listing('calls');
 
 export async function load(what, text) {
   const query = asked(what, text);
@@ -17,16 +18,7 @@ export async function load(what, text) {
     return call;
   }
   every = query.size ? 0 : 3000;
-  const found = { items: [], next: '' }, q = span(query);
-  q.set('newest', 'true');
-  for (let i = 0; i < rounds; i++) {
-    const page = await get('/calls?' + q);
-    found.items.push(...page.items);
-    found.next = page.next;
-    if (!page.next || found.items.length >= enough) break;
-    q.set('after', page.next);
-  }
-  return found;
+  return listing.load('/calls', { ...Object.fromEntries(span(query)), newest: 'true' });
 }
 
 export const draw = (data, what, text) => {
@@ -41,8 +33,6 @@ const outcomes = [['', 'Any'], ['failed', 'Failed'], ['in-progress', 'In progres
 const number = text => telephone(text) || 'withheld';
 
 function list({ items, next }, query) {
-  const older = new URLSearchParams(query);
-  older.set('after', next);
   return [
     head('Calls'),
     form('calls',
@@ -51,15 +41,15 @@ function list({ items, next }, query) {
       field(query, 'outcome', 'Outcome', null, outcomes),
       field(query, 'from', 'From', { type: 'date' }),
       field(query, 'to', 'Until', { type: 'date' })),
-    table(query.size ? 'Search results, newest first.' : 'The newest calls.', [
+    table(query.size ? 'Search results, newest first.' : 'The newest calls first.', [
       ['From', c => link(path('calls', c.id), number(c.from))],
       ['To', c => number(c.to)],
       ['Started', c => time(c.startedAt)],
       ['Duration', c => c.answeredAt ? since(c.answeredAt, c.endedAt) : ''],
       ['Outcome', outcome],
       ['Node', c => c.node.node],
-    ], items, query.size ? 'No call was found. Try fewer digits, or leave a field empty.' : 'No calls yet.'),
-    next && h('p', null, h('a', { class: 'button', href: searchTo('calls', older) }, items.length ? 'Older calls' : 'Look further back')),
+    ], items, next ? 'No match among the calls searched so far. Next searches older ones.' : query.size ? 'No call was found. Try fewer digits, or leave a field empty.' : 'No calls yet.'),
+    listing.pager({ items, next }),
   ];
 }
 

@@ -1,49 +1,52 @@
-import { get, newest, me, path } from '../api.js';
-import { h, table, time, word, source } from '../dom.js';
-import { head, panel, link } from '../parts.js';
+import { get, me, path } from '../api.js';
+import { h, time, word, source } from '../dom.js';
+import { head, link } from '../parts.js';
+import { Listing } from '../listing.js';
 import { since } from '../words.js';
 import * as running from './running.js';
 import * as ended from './ended.js';
-import { past } from './past.js';
+import { customerNote, isId, loadCustomer } from './customerfilter.js';
 
-// The address is #/conferences/ID for one, #/conferences/of/ROOM for those of a room by its name, and
-// #/conferences/past/ID by its id.
+// #/conferences/ID is one conference. #/conferences lists the live ones and #/conferences/past all; both may be followed by
+// /of/CUSTOMER_ID, or /of/TEXT to search. #/conferences/past/ROOM_ID lists those of a room.
+
+const listing = new Listing('conferences');
 
 let over = false; // the one that is shown changes no more, but for records that come late
-export const every = () => over ? 30000 : 2000;
+export const every = id => id === 'past' ? 0 : over || listing.searching ? 30000 : 2000;
 
-export async function load(id, room) {
+const isList = id => !id || id === 'of' || id === 'past';
+
+export async function load(id, ...rest) {
   over = false;
-  if (!id || id === 'of') return list(room);
-  if (id === 'past') return { ...await get('/conferences?ended=true&newest=true&limit=200&room=' + encodeURIComponent(room)), room: await get(path('rooms', room)) };
+  if (isList(id)) return id === 'past' ? list(true, ...rest) : list(false, id, ...rest);
   const conference = await get(path('conferences', id));
   over = conference.phase === 'ended';
   return (over ? ended : running).load(conference);
 }
 
-async function list(name) {
-  const on = await newest('/conferences' + (name ? '?roomName=' + encodeURIComponent(name) : ''));
-  if (on.fromNodes) return { on };
-  const room = name && (await get('/rooms?limit=1&name=' + encodeURIComponent(name))).items[0];
-  const all = name && !room ? { items: [] } : await get('/conferences?ended=true&newest=true&limit=100' + (room ? '&room=' + encodeURIComponent(room.id) : ''));
-  return { on, before: all.items.filter(c => c.endedAt) };
+async function list(history, what, of) {
+  const roomId = isId(what) ? what : undefined;
+  const filters = { newest: 'true', ended: history ? 'true' : '', room: roomId, [isId(of) ? 'customer' : 'search']: of };
+  const [page, customer, room] = await Promise.all([listing.load('/conferences', filters), loadCustomer(what, of), roomId && get(path('rooms', roomId))]);
+  return { page, customer, room, history };
 }
 
-export function draw(data, id, room) {
-  if (!id || id === 'of') return overview(data, room);
-  if (id === 'past') return [head(`Past conferences of ${data.room.name}`), past(data.items.filter(c => c.endedAt))];
-  return (data.phase === 'ended' ? ended : running).draw(data);
-}
+export const draw = (data, id) => isList(id) ? overview(data) : (data.phase === 'ended' ? ended : running).draw(data);
 
-const overview = ({ on, before }, name) => [
-  head('Conferences'),
-  source(on.fromNodes),
-  h('label', { class: 'finder' }, 'Room', h('input', { type: 'search', value: name, onchange: ({ target }) => { location.hash = target.value ? path('conferences', 'of', target.value) : '/conferences'; } })),
-  panel('On now', table(on.next ? `The newest ${on.items.length}. Find others by the name of their room.` : '', [
-    ['Room', c => link(path('conferences', c.id), c.roomName || 'Two-party call')],
-    ['Started', c => time(c.startedAt)],
-    ['Duration', c => since(c.startedAt)],
-    me.role === 'operator' && ['Where', c => [`${c.focus.site} ${c.focus.node}`, c.kind === 'local' && word(' (its home site cannot be reached)', 'warn')]],
-  ].filter(Boolean), on.items, name ? `No conference of ${name} is in progress.` : 'No conference is in progress.')),
-  before && panel('Past', past(before, true)),
-];
+function overview({ page, customer, room, history }) {
+  const of = customer ? path('of', customer.id) : '';
+  const tab = (to, title, current) => link(to + of, title, { 'aria-current': current && 'page' });
+  return [
+    head(room ? `Conferences of ${room.name}` : 'Conferences', room && link(path('rooms', room.id), 'View room', { class: 'button' })),
+    !room && h('nav', { class: 'views', 'aria-label': 'Conferences' }, tab('/conferences', 'Live', !history), tab('/conferences/past', 'History', history)),
+    customerNote(customer, 'conferences'),
+    source(page.fromNodes),
+    listing.draw(page, [
+      ['Room', c => link(path('conferences', c.id), c.roomName || 'Two-party call')],
+      ['Started', c => time(c.startedAt)],
+      ['Duration', c => history && !c.endedAt ? word('In progress', 'on') : since(c.startedAt, c.endedAt)],
+      me.role === 'operator' && ['Node', c => [`${c.focus.site} ${c.focus.node}`, !c.endedAt && c.kind === 'local' && word(' (its home site cannot be reached)', 'warn')]],
+    ].filter(Boolean), [history ? 'There have been no conferences yet.' : 'No conference is in progress.', ' One begins when somebody joins a ', link('/rooms' + of, 'room'), '.']),
+  ];
+}

@@ -10,14 +10,14 @@ const faces = 8; // that are shown
 
 /** face is a participant as a round sign, which lights up when its voice is heard. */
 export const face = m => h('span', { class: m.talking ? 'face talks' : 'face', key: m.participantId, title: telephone(m.caller) || 'Number withheld' },
-  /^[^\d+]/.test(m.caller) ? initials(m.caller) : icon('call'));
+  /^[^\d+]/.test(m.caller) && initials(m.caller) || icon('call'));
 
-const initials = name => name.split(/[\s._@-]+/).filter(Boolean).slice(0, 2).map(w => [...w][0].toUpperCase()).join('');
+const initials = name => (name.replace(/ \(browser\)$/, '').match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}'’]*/gu) ?? []).slice(0, 2).map(w => [...w][0].toUpperCase()).join('');
 
 /** speakers tells who is heard now. */
 function speakers(list) {
   const names = list.filter(m => m.talking).map(m => telephone(m.caller) || 'Somebody');
-  if (names.length === 0) return 'Nobody speaks';
+  if (names.length === 0) return 'Nobody is speaking';
   return names.slice(0, 2).join(' and ') + (names.length > 2 ? ` and ${names.length - 2} more speak` : names.length > 1 ? ' speak' : ' speaks');
 }
 

@@ -1,24 +1,30 @@
-import { get, all, post, edit, remove, path } from '../api.js';
-import { h, button, table, time, word } from '../dom.js';
+import { get, post, edit, remove, path } from '../api.js';
+import { h, button, time, word } from '../dom.js';
 import { head, copy } from '../parts.js';
 import { dialog, ask, toast } from '../dialogs.js';
+import { picker } from '../editor.js';
+import { Listing } from '../listing.js';
+import { customerId, customerNote, loadCustomer } from './customerfilter.js';
 import { provider } from './signin.js';
 
 export const every = 0;
 
-export async function load() {
-  const [who, people, customers, name] = await Promise.all([get('/session'), all('/people'), all('/customers'), provider()]);
-  return { who, people, customers, name };
+const listing = new Listing('people');
+
+export async function load(what, id) {
+  const [who, people, customer, name] = await Promise.all([get('/session'), listing.load('/people', { customer: id }), loadCustomer(what, id), provider()]);
+  return { who, people, customer, name };
 }
 
 const roles = { operator: 'Operator', customer: 'Manager', readonly: 'Reader' };
 
-export const draw = ({ who, people, customers, name = 'a provider' }) => [
-  head('People', button('Invite user', () => invite(who, customers), { class: 'main' })),
-  table('Users of this portal.', [
+export const draw = ({ who, people, customer, name = 'a provider' }) => [
+  head('People', button('Invite user', () => invite(who, customer), { class: 'main' })),
+  customerNote(customer, 'people'),
+  listing.draw(people, [
     ['Name', p => p.name],
     ['E-mail address', p => p.email],
-    who.role === 'operator' && ['Customer', p => customers.find(c => c.id === p.customerId)?.name],
+    who.role === 'operator' && !customer && ['Customer', p => p.customerName],
     ['Role', p => roles[p.role]],
     ['Signs in with', p => [[p.hasProvider && name, p.hasPassword && (p.hasAuthenticator ? 'password and authenticator' : 'password')].filter(Boolean).join(', or ') ||
       (p.linkEndsAt ? ['invited until ', time(p.linkEndsAt)] : word('has no password yet', 'warn'))]],
@@ -27,7 +33,7 @@ export const draw = ({ who, people, customers, name = 'a provider' }) => [
       p.hasAuthenticator && p.id !== who.personId && button('Lost authenticator', () => lost(p)),
       p.hasProvider && p.id !== who.personId && button('Disconnect ' + name, () => disconnect(p, name)),
       p.id !== who.personId && button('Remove', () => drop(p), { class: 'danger' }))],
-  ].filter(Boolean), people, 'Nobody can sign in yet.'),
+  ].filter(Boolean), 'Nobody can sign in yet. Invite a user to this portal.', 'Users of this portal.'),
 ];
 
 const field = (name, title, value, attributes) => h('label', null, title, h('input', { name, value, required: true, ...attributes }));
@@ -36,13 +42,16 @@ const role = (who, now) => h('label', null, 'Role', h('select', { name: 'role' }
   [['customer', 'Manager: full access to one customer'], ['readonly', 'Reader: read access to one customer'], who.role === 'operator' && ['operator', 'Operator: full access to all customers']]
     .filter(Boolean).map(([value, text]) => h('option', { value, selected: value === now }, text))));
 
-const belongs = (who, customers) => who.role === 'operator' && h('label', null, 'Customer (not for operators)', h('select', { name: 'customerId' },
-  h('option', { value: '' }, '–'), customers.map(c => h('option', { value: c.id }, c.name))));
+const belongs = customer => picker('Customer', 'customer', { path: '/customers' }, { says: 'Leave it empty for an operator.' }).draw({ customer: customer?.name });
 
-async function invite(who, customers) {
+async function invite(who, customer) {
   let person;
-  const done = await dialog('Invite user', [field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'), role(who), belongs(who, customers)], 'Invite', false,
-    async given => { person = await post('/people', Object.fromEntries(given)); });
+  const fields = [field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'), role(who), who.role === 'operator' && belongs(customer)];
+  const done = await dialog('Invite user', fields, 'Invite', false, async given => {
+    const { customer: name, ...body } = Object.fromEntries(given);
+    if (who.role === 'operator' && (name || body.role !== 'operator')) body.customerId = await customerId(name.trim());
+    person = await post('/people', body);
+  });
   if (done) await link(person);
 }
 

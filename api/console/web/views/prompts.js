@@ -1,37 +1,44 @@
 // What customers have recorded for their callers.
 
-import { get, all, me, request, remove, token, path } from '../api.js';
+import { get, me, request, remove, token, path } from '../api.js';
 import { h, button, time } from '../dom.js';
-import { head, panel } from '../parts.js';
+import { head } from '../parts.js';
 import { choice, field } from '../forms.js';
 import { dialog, ask, toast } from '../dialogs.js';
+import { picker } from '../editor.js';
+import { Listing, query } from '../listing.js';
 import { span } from '../words.js';
+import { customerId, customerNote, loadCustomer } from './customerfilter.js';
 
 export const every = 0;
 
 let sentences; // what the system says, which does not change
 
-export async function load() {
-  const [prompts, said] = await Promise.all([all('/prompts'), sentences ?? get('/sentences')]);
+const listing = new Listing('prompts');
+
+export async function load(what, id) {
+  const [prompts, customer, said] = await Promise.all([listing.load('/prompts', { customer: id }), loadCustomer(what, id), sentences ?? get('/sentences')]);
   sentences = said;
-  return prompts;
+  return { prompts, customer };
 }
 
 const may = () => me.role !== 'readonly';
 
-const names = { music: 'Music on hold', 'room-name': 'The name of a room' };
+const names = { music: 'Music on hold', 'room-name': 'Room name' };
 
 const heardAs = p => p.roomName ? `The name of ${p.roomName}` : names[p.name] ?? sentences.items.find(s => s.name === p.name)?.text ?? p.name;
 
 const language = tag => { try { return new Intl.DisplayNames(undefined, { type: 'language' }).of(tag); } catch { return tag; } };
 
-export const draw = prompts => [
-  head('Prompts', may() && button('Upload a prompt', add, { class: 'main' })),
-  prompts.length === 0 ? h('p', { class: 'empty' }, 'Callers hear the built-in prompts and music. You can replace them with your own.')
-    : panel('Your custom prompts', h('ul', { class: 'rows' }, prompts.map(p => h('li', { key: p.id, class: 'recording' },
+export const draw = ({ prompts, customer }) => [
+  head('Prompts', may() && button('Upload a prompt', () => add(customer), { class: 'main' })),
+  customerNote(customer, 'prompts'),
+  listing.around(prompts,
+    h('div', { class: 'panel' }, h('ul', { class: 'rows' }, prompts.items.map(p => h('li', { key: p.id, class: 'recording' },
       h('div', null, h('strong', null, heardAs(p)), h('span', { class: 'soft' }, [me.role === 'operator' && p.customerName, p.language && language(p.language), span(p.lengthSeconds), p.file].filter(Boolean).join(', '), ', ', time(p.createdAt))),
       h('div', { class: 'actions' }, button('Play', event => play(p, event.target.closest('li').querySelector('.player')), { class: 'main' }), may() && button('Remove', () => drop(p))),
       h('div', { class: 'player', own: true }))))),
+    'Callers hear the built-in prompts and music. You can replace them with your own.'),
 ];
 
 /** sounds shows a sound, and plays it. */
@@ -61,28 +68,40 @@ async function hear({ target }) {
   }
 }
 
-async function add() {
-  const [rooms, customers] = await Promise.all([all('/rooms'), me.role === 'operator' ? all('/customers') : []]);
+/** roomId returns the id of the room whose name or guest code was entered. */
+async function roomId(text, customer) {
+  if (!text) throw new Error('Choose a room.');
+  let { items } = await get('/rooms' + query({ name: text, customer, limit: '2' }));
+  if (items.length === 0) items = (await get('/rooms' + query({ search: text, customer }))).items.filter(r => r.guestCode === text);
+  if (items.length === 1) return items[0].id;
+  throw new Error(items.length ? `Several rooms are called ${text}. Enter the guest code instead.` : `No room is called ${text}. Choose one of the suggestions.`);
+}
+
+async function add(customer) {
+  const operator = me.role === 'operator';
+  const room = picker('Room', 'room', { path: '/rooms', filters: { customer: customer?.id } }).draw({});
+  room[0].hidden = true;
   let kept;
   const done = await dialog('Upload a prompt', [
-    choice('Instead of', 'name', 'music', [...Object.entries(names).filter(([name]) => name === 'music' || rooms.length), ...sentences.items.map(s => [s.name, s.text])], { onchange: hear }),
-    rooms.length > 0 && h('label', { hidden: true }, 'Room', h('select', { name: 'room' }, rooms.map(r => h('option', { value: r.id }, r.name)))),
-    customers.length > 0 && choice('Customer', 'customer', customers[0].id, customers.map(c => [c.id, c.name])),
+    choice('Replaces', 'name', 'music', [...Object.entries(names), ...sentences.items.map(s => [s.name, s.text])], { onchange: hear }),
+    operator && picker('Customer', 'customer', { path: '/customers' }, { required: true }).draw({ customer: customer?.name }),
+    room,
     field('Language', 'language', '', { maxlength: 35, placeholder: 'any language', says: 'Such as en or de.' }),
     field('File', 'file', null, { type: 'file', required: true, accept: 'audio/*,.wav,.au,.mp3,.ulaw,.alaw', onchange: hear, says: 'WAV, MP3, .au or G.711. You hear it here before your callers do.' }),
     h('div', { class: 'player', own: true }),
-  ], 'Use it', false, async given => {
+  ], 'Upload', false, async given => {
     const name = given.get('name'), file = given.get('file');
     const q = new URLSearchParams({ name, file: file.name, language: name === 'music' ? '' : given.get('language') });
-    if (name === 'room-name') q.set('room', given.get('room'));
-    else if (given.get('customer')) q.set('customer', given.get('customer'));
+    const owner = operator ? await customerId(given.get('customer').trim()) : undefined;
+    if (name === 'room-name') q.set('room', await roomId(given.get('room').trim(), owner));
+    else if (owner) q.set('customer', owner);
     kept = await (await request('POST', '/prompts?' + q, file)).json();
   });
   if (done) toast(kept.note ?? 'The next caller hears it.', Boolean(kept.note));
 }
 
 async function drop(p) {
-  if (!await ask('Remove this recording?', `Callers hear the built-in prompt again: ${heardAs(p)}`, 'Remove', true)) return false;
+  if (!await ask('Remove this prompt?', `Callers hear the built-in prompt again: ${heardAs(p)}`, 'Remove', true)) return false;
   await remove(path('prompts', p.id));
-  toast('Removed the recording.');
+  toast('Removed the prompt.');
 }

@@ -1,15 +1,18 @@
-import { newest } from '../api.js';
 import { h } from '../dom.js';
-import { head, panel, finder } from '../parts.js';
+import { head } from '../parts.js';
+import { Listing } from '../listing.js';
+import { customerNote, loadCustomer } from './customerfilter.js';
 import { recordings } from './player.js';
 
-export const every = 10000;
+const listing = new Listing('recordings');
 
-export const load = () => newest('/recordings');
+export const every = () => listing.searching ? 0 : 10000;
 
-export const draw = ({ items, next }) => [
+export const load = (what, customer) => Promise.all([listing.load('/recordings', { newest: 'true', customer }), loadCustomer(what, customer)]);
+
+export const draw = ([page, customer]) => [
   head('Recordings'),
-  items.length > 5 && finder('Find a recording', '.recording'),
-  items.length === 0 ? h('p', { class: 'empty' }, 'There are no recordings. Moderators start one by pressing ** in a conference, or with the button Record on its page.')
-    : panel(next ? `The newest ${items.length}` : 'All recordings', recordings(items, true)),
+  customerNote(customer, 'recordings'),
+  listing.around(page, h('div', { class: 'panel' }, recordings(page.items, true)),
+    'There are no recordings. Moderators start one by pressing ** in a conference, or with the Record button on its page.'),
 ];

@@ -29,7 +29,7 @@ function standing(m, all) {
   return words.join(', ');
 }
 
-const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listens' };
+const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listen-only' };
 
 export function draw(c) {
   const may = me.role !== 'readonly', silent = c.participants.some(m => m.mutedByModerator || m.muted);
@@ -41,15 +41,15 @@ export function draw(c) {
       button(c.recordingId ? 'Stop recording' : 'Record', () => (c.recordingId ? remove : post)(path('conferences', c.id, 'recording')), { class: c.recordingId && 'danger' }),
       button('End', () => end(c), { class: 'danger' })]),
     source(c.fromNodes),
-    h('p', { class: 'soft' }, word(count(c.participants.length, 'person', 'people'), 'on'), ` for ${since(c.startedAt)}, `, state, c.roomId && [' · ', link(path('rooms', c.roomId), 'The room')],
+    h('p', { class: 'soft' }, word(count(c.participants.length, 'person', 'people'), 'on'), ` for ${since(c.startedAt)}, `, state, c.roomId && [' · ', link(path('rooms', c.roomId), 'View room')],
       me.role === 'operator' && ` · ${c.focus.site} ${c.focus.node}`),
     panel('Participants', table('', [
-      ['Who', m => h('span', { class: 'person' }, face(m), h('span', null, name(m), h('small', null, roles[m.role], m.owner && ', owner')))],
+      ['Name', m => h('span', { class: 'person' }, face(m), h('span', null, name(m), h('small', null, roles[m.role], m.owner && ', owner')))],
       ['Voice', m => m.talking ? word('speaks', 'good') : m.handRaised ? icon('hand') : ''],
       ['Status', m => standing(m, c.participants)],
       ['Quality', m => quality(m.media?.inbound?.mos || undefined, m.media?.outbound?.mos || undefined)],
       me.role === 'operator' && ['Codec', m => m.media?.codec],
-      ['Since', m => since(m.joinedAt)],
+      ['Duration', m => since(m.joinedAt)],
       may && ['', m => h('div', { class: 'actions' },
         button(m.mutedByModerator || m.muted && !c.roomId ? 'Unmute' : m.muted ? 'Ask to unmute' : 'Mute', () => edit(path('participants', m.id), { muted: !(m.mutedByModerator || m.muted) })),
         m.talksTo ? button('End whisper', () => edit(path('participants', m.id), { talksTo: '' }), { title: 'Everybody hears this participant again' })

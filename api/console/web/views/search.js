@@ -10,7 +10,7 @@ const search = 'search';
 export const asked = (what, query) => what === search ? new URLSearchParams(query) : what ? undefined : new URLSearchParams();
 
 /** searchTo is the address of a search. */
-export const searchTo = (page, query) => '#' + path(page, search, query.toString());
+const searchTo = (page, query) => '#' + path(page, search, query.toString());
 
 /** field is one of the form: text, a day, or one of some choices: [value, words]. */
 export const field = (query, name, label, attributes, choices) => h('label', null, label, choices
