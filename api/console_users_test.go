@@ -77,7 +77,8 @@ func TestConsoleSetsUpAnOffice(t *testing.T) {
 	fill("main", "Change", "code", "*60")
 	b.Shows("*60 and a digit")
 	open("operator", "customers")
-	b.Click("tbody", "Office settings")
+	b.Click("tbody", "one")
+	b.Click("main", "Office settings")
 	b.Shows("*60 and a digit")
 	f.exchanges([]exchange{
 		{"reader", "GET /sip-users/bob/forwarding", "", 200, `"busy":"+4989123456"`},

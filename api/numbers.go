@@ -20,7 +20,8 @@ import (
 
 func (s *server) numbers() {
 	register(s, endpoint{method: http.MethodGet, path: "/numbers", id: "list-numbers", tag: "Access numbers",
-		summary: "List access numbers", doc: "A customer sees its own numbers and the shared ones.", access: auth.Reader}, s.listNumbers)
+		summary: "List access numbers", doc: "The list of one customer has its own numbers and the shared ones.",
+		access: auth.Reader}, s.listNumbers)
 	register(s, endpoint{method: http.MethodPost, path: "/numbers", id: "add-number", tag: "Access numbers",
 		summary: "Add an access number", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
 		drafted(s, (*server).addNumber))
@@ -43,7 +44,11 @@ func numberView(n store.AccessNumber) v1.AccessNumber {
 }
 
 func numberLabels(n *v1.AccessNumber) []label {
-	return []label{{n.CustomerID, &n.CustomerName}, {n.RoomID, &n.RoomName}}
+	labels := []label{{n.CustomerID, &n.CustomerName}, {n.RoomID, &n.RoomName}, {n.ApplicationID, &n.ApplicationName}}
+	if n.Forwarding != nil {
+		labels = append(labels, label{n.Forwarding.Account, &n.AccountName})
+	}
+	return labels
 }
 
 // InNumber is an access number in a path.
@@ -175,6 +180,9 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 		}
 		n.Number = number
 	}
+	if err := changeApplication(s, &n, b); err != nil {
+		return nil, err
+	}
 	set(&n.CodeSpace, b.CodeSpace)
 	set(&n.Language, b.Language)
 	set(&n.Languages, b.Languages)
@@ -197,7 +205,7 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 	if b.Forwarding != nil {
 		if n.Application != store.ApplicationForward {
 			return nil, problem.New(http.StatusUnprocessableEntity,
-				"forwarding: %s is not a forwarded number; remove it, and add it again with forwarding", n.Number)
+				"forwarding: %s is not a forwarded number; also set application to forward", n.Number)
 		}
 		if err := s.forward(ctx, &n, *b.Forwarding); err != nil {
 			return nil, err
@@ -212,6 +220,30 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 		return nil, err
 	}
 	return answerNamed(ctx, s, numberView(n), numberLabels)
+}
+
+// changeApplication gives a number the kind of destination that an edit asks for, and clears the old destination.
+func changeApplication(s *server, n *store.AccessNumber, b v1.AccessNumberEdit) error {
+	if b.Application == nil {
+		return nil
+	}
+	kind := store.Application(*b.Application)
+	switch {
+	case kind != store.ApplicationProgram && b.ApplicationID != nil:
+		return problem.New(http.StatusUnprocessableEntity, "applicationId: omit it, or set application to program")
+	case kind == n.Application:
+		return nil
+	case kind == store.ApplicationProgram && b.ApplicationID == nil:
+		return problem.New(http.StatusUnprocessableEntity, "application: program needs applicationId")
+	case kind == store.ApplicationForward && b.Forwarding == nil:
+		return problem.New(http.StatusUnprocessableEntity, "application: forward needs forwarding")
+	case kind == store.ApplicationForward || kind == store.ApplicationCallback:
+		if err := s.Inviter.Connects(); err != nil {
+			return problem.New(http.StatusConflict, "two-party calls are not available yet: %s", err)
+		}
+	}
+	n.Application, n.RoomID, n.EarlyMedia, n.Forwarding, n.ApplicationID = kind, "", false, store.Forwarding{}, ""
+	return nil
 }
 
 func (s *server) removeNumber(ctx context.Context, in *InNumber) (*empty, error) {

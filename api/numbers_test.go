@@ -82,3 +82,47 @@ func TestCustomersSeeWhatTheConferenceKnows(t *testing.T) {
 	}
 	shown("customer", "/api/v1/xdrs", "alice")
 }
+
+// A number changes its kind of destination in one request, and keeps nothing of the old one.
+func TestNumberChangesDestination(t *testing.T) {
+	f := newFixture(t, false)
+	const patch, forwarding = "PATCH /numbers/18003", `"forwarding":{"account":"account one","contact":"sip:bob@conclave"}`
+	f.exchanges([]exchange{
+		{"operator", "POST /numbers", `{"number":"18003","roomId":"room one","earlyMedia":true}`, 201, ""},
+		{"operator", patch, `{"application":"forward"}`, 422, "needs forwarding"},
+		{"operator", patch, `{"application":"program"}`, 422, "needs applicationId"},
+		{"operator", patch, `{"application":"conference","applicationId":"menu one"}`, 422, "omit it"},
+		{"operator", patch, `{"application":"forward",` + forwarding + `}`, 200, `"accountName":"account one"`},
+		{"operator", patch, `{"application":"callback",` + forwarding + `}`, 422, "not a forwarded number"},
+		{"operator", patch, `{"application":"program","applicationId":"menu one"}`, 200, `"applicationName":"menu one"`},
+		{"operator", patch, `{"application":"callback"}`, 200, `"callback":true`},
+		{"operator", patch, `{"application":"conference"}`, 200, ""},
+		{"operator", "PATCH /numbers/18001", `{"application":"callback"}`, 409, "room one"},
+	})
+	n, err := f.store.AccessNumberByNumber(t.Context(), "18003")
+	if err != nil || n.Application != store.ApplicationConference || n.RoomID != "" || n.EarlyMedia || n.ApplicationID != "" ||
+		n.Forwarding.Contact != "" {
+		t.Errorf("%+v, %v", n, err)
+	}
+}
+
+// Only numbers that ask for access codes make a customer choose a code space. A customer's list has these and the shared ones.
+func TestNumbersOfOneCustomer(t *testing.T) {
+	f := newFixture(t, false)
+	f.exchanges([]exchange{
+		{"operator", "POST /numbers", `{"number":"18003","applicationId":"menu one"}`, 201, ""},
+		{"operator", "POST /numbers", `{"number":"18004","roomId":"room one","customerId":"one"}`, 201, ""},
+		{"customer", "POST /rooms", `{"account":"account one","name":"second"}`, 201, `"codeSpace":"space one"`},
+		{"operator", "POST /numbers", `{"number":"18005"}`, 201, ""},
+		{"customer", "POST /rooms", `{"account":"account one","name":"third"}`, 422, "there are several"},
+		{"other", "GET /numbers?customer=" + string(f.one.customer.ID), "", 404, ""},
+	})
+	var numbers []string
+	path := prefix + "/numbers?customer=" + string(f.two.customer.ID)
+	for _, n := range put[v1.Page[v1.AccessNumber]](f, http.StatusOK, http.MethodGet, path, "").Items {
+		numbers = append(numbers, n.Number)
+	}
+	if got := strings.Join(numbers, " "); got != "18002 18005" {
+		t.Errorf("the numbers of customer two: %s", got)
+	}
+}

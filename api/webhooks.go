@@ -91,7 +91,8 @@ func (s *server) listWebhooks(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, func(w store.Webhook) string { return string(w.ID) }, webhookView(auth.CallerOf(ctx))), nil
+	out := pageOf(in.page(), rows, func(w store.Webhook) string { return string(w.ID) }, webhookView(auth.CallerOf(ctx)))
+	return out, named(ctx, s, out.Body.Items, func(w *v1.Webhook) []label { return []label{{w.CustomerID, &w.CustomerName}} })
 }
 
 func (s *server) addWebhook(ctx context.Context, in *struct{ Body v1.NewWebhook }) (*reply[v1.WebhookSecret], error) {
@@ -151,9 +152,12 @@ func (s *server) testWebhook(ctx context.Context, in *OfWebhook) (*reply[v1.Deli
 
 func (s *server) listDeliveries(ctx context.Context, in *struct {
 	OfWebhook
+	Recent
 	Paging
 }) (*reply[v1.Page[v1.Delivery]], error) {
-	rows, err := s.Store.ListEvents(ctx, auth.CallerOf(ctx).Scope, in.id(), in.page())
+	page := in.page()
+	page.Newest = in.Newest
+	rows, err := s.Store.ListEvents(ctx, auth.CallerOf(ctx).Scope, in.id(), page)
 	if err != nil {
 		return nil, err
 	}

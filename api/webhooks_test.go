@@ -50,6 +50,10 @@ func TestWebhooks(t *testing.T) {
 	if len(list) != 2 || list[0].Type != "account.low-balance" || list[0].State != "waiting" || list[1].State != "given-up" || list[1].Error != "it is broken" {
 		t.Errorf("%+v", list)
 	}
+	f.exchanges([]exchange{
+		{"customer", "GET /webhooks/" + made.ID + "/deliveries?newest=true&limit=1", "", 200, `"type":"webhook.test"`},
+		{"operator", "GET /webhooks?customer=" + made.CustomerID, "", 200, `"customerName":"one"`},
+	})
 	if log := f.logged(); strings.Contains(log, made.Secret) || strings.Contains(log, rotated.Secret) {
 		t.Error("the log tells the secret")
 	}

@@ -94,7 +94,7 @@ type Catalogue interface {
 	// ListAccessNumbers lists what the scope may use: its own and those of nobody, but none
 	// that enters the room of another.
 	ListAccessNumbers(ctx context.Context, s Scope, p Page) ([]AccessNumber, error)
-	// CodeSpaces returns a few of the code spaces of the conference numbers that may lead to a customer's
+	// CodeSpaces returns a few of the code spaces of the conference numbers that ask for the codes of a customer's
 	// rooms. If space is not empty, it returns that one if the customer may use it, or none.
 	CodeSpaces(ctx context.Context, c CustomerID, space string) ([]string, error)
 	// AccessNumberByNumber finds what was dialled.

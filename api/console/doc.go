@@ -12,6 +12,7 @@
 //	parts.js    parts of pages: head, panel, facts, link, copy
 //	listing.js  lists with search and paging
 //	editor.js   typed fields, and the dialogs to add, edit and remove an object
+//	choices.js  fields that choose between sets of fields, or several items
 //	dialogs.js  toast, ask, dialog
 //	words.js    dates, durations, numbers, money
 //	icons.js    icons

@@ -18,6 +18,9 @@ type AccessNumber struct {
 	Callback      bool        `json:"callback,omitempty" doc:"With application callback: callers are called back"`
 	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"With application forward: the destination"`
 	ApplicationID string      `json:"applicationId,omitempty" doc:"With application program: the customer application"`
+
+	AccountName     string `json:"accountName,omitempty" doc:"Name of forwarding.account"`
+	ApplicationName string `json:"applicationName,omitempty"`
 }
 
 // Forwarding is where the calls to an account's number go.
@@ -53,6 +56,8 @@ type AccessNumberEdit struct {
 	EarlyMedia    *bool       `json:"earlyMedia,omitempty"`
 	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"For a forwarded number; replaces all forwarding settings"`
 	ApplicationID *string     `json:"applicationId,omitempty" minLength:"1" maxLength:"255" doc:"Routes its calls to this customer application: id or name"`
+
+	Application *string `json:"application,omitempty" enum:"conference,forward,callback,program" doc:"A change clears the old destination"`
 }
 
 // CallRule decides how an incoming call is authorized.

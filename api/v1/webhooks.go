@@ -10,6 +10,8 @@ type Webhook struct {
 	Events     []string  `json:"events" nullable:"false" doc:"Subscribed event types. Empty: all account.* events"`
 	CreatedAt  time.Time `json:"createdAt"`
 	OldUntil   time.Time `json:"oldSecretUntil,omitzero" doc:"When the last previous secret expires or expired. Absent if there is none"`
+
+	CustomerName string `json:"customerName,omitempty" doc:"Only in lists"`
 }
 
 // NewWebhook asks for a webhook.

@@ -136,7 +136,7 @@ func (s *Store) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.P
 }
 
 func (s *Store) CodeSpaces(ctx context.Context, c store.CustomerID, space string) ([]string, error) {
-	args, only, whose := []any{c}, " AND application = 'conference'", []string{ownNumber, commonNumber}
+	args, only, whose := []any{c}, " AND application = 'conference' AND room_id IS NULL", []string{ownNumber, commonNumber}
 	if space != "" {
 		args, only = append(args, space), " AND code_space = $2"
 		whose = append(whose, "customer_id IS NULL AND "+entersOwn)

@@ -126,8 +126,12 @@ func testCodeSpaces(f *fixture) {
 			f.Errorf("a number that enters a room: %q, and the room is the customer's: %v", spaces, own)
 		}
 	}
+	direct.CustomerID = f.customer.ID // it still asks for no access code
+	f.must(f.s.UpdateAccessNumber(ctx, direct))
+	got, err := f.s.CodeSpaces(ctx, f.customer.ID, "")
+	f.equal(got, err, []string{"mine"})
 	f.must(f.s.CreateAccessNumber(ctx, number("4"))) // everybody's
-	got, err := f.s.CodeSpaces(ctx, f.customer.ID, "space")
+	got, err = f.s.CodeSpaces(ctx, f.customer.ID, "space")
 	f.equal(got, err, []string{"space"})
 	if got, err = f.s.CodeSpaces(ctx, f.customer.ID, ""); err != nil || len(got) != 2 {
 		f.Errorf("%q, %v", got, err)

@@ -22,7 +22,11 @@ export const pages = Object.entries({
     { name: 'office', title: 'Office settings', roles: all, module: () => import('./views/office.js') },
   ],
   Business: [
-    { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers.js') },
+    { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers/index.js') },
+    { name: 'accounts', title: 'Accounts', parent: 'customers', roles: operator, module: () => import('./views/accounts/index.js') },
+    { name: 'numbers', title: 'Access numbers', parent: 'customers', roles: operator, module: () => import('./views/numbers/index.js') },
+    { name: 'accounts', title: 'Accounts', icon: 'customer', roles: customer, module: () => import('./views/accounts/index.js') },
+    { name: 'numbers', title: 'Access numbers', parent: 'accounts', roles: customer, module: () => import('./views/numbers/index.js') },
     { name: 'usage', title: 'Usage', icon: 'usage', roles: customer, module: () => import('./views/usage.js') },
     { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
   ],
@@ -32,7 +36,8 @@ export const pages = Object.entries({
     { name: 'codecs', title: 'Codecs', icon: 'codec', roles: operator, module: () => import('./views/codecs.js') },
   ],
   Administration: [
-    { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: customer, module: () => import('./views/webhooks.js') },
+    { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: all, module: () => import('./views/webhooks.js') },
+    { name: 'tokens', title: 'API tokens', icon: 'token', roles: operator, module: () => import('./views/tokens.js') },
     { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
     { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
     { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },

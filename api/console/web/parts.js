@@ -21,7 +21,7 @@ export async function toClipboard(text, what) {
   if (navigator.clipboard) await navigator.clipboard.writeText(text);
   else {
     const field = h('textarea', null, text);
-    document.body.append(field);
+    (document.querySelector('dialog[open]') ?? document.body).append(field); // the page behind a dialog cannot be selected
     field.select();
     document.execCommand('copy');
     field.remove();

@@ -110,25 +110,25 @@ func TestConsole(t *testing.T) {
 // callNewCustomer has the operator make a customer, its account, number and room, which somebody calls.
 func callNewCustomer(t *testing.T, ctx context.Context, n *node.Node, b *browser.Browser) {
 	t.Helper()
-	add := func(list, one string, fields ...string) {
-		b.Click("main", list)
+	add := func(one string, fields ...string) {
 		b.Click("main", "New "+one)
 		for i := 0; i < len(fields); i += 2 {
 			b.Type("dialog [name="+fields[i]+"]", fields[i+1])
 		}
 		b.Click("dialog", "Add")
-		b.Shows("Added the " + one + ".")
+		b.Shows("Added " + fields[1] + ".")
 	}
 	b.Click("nav", "Customers")
-	add("Customers", "customer", "name", "Acme")
-	add("Accounts", "account", "name", "acme-1", "customerId", "Acme", "openingBalance", "20")
-	add("Access numbers", "number", "number", "+49 89 7654321", "customerId", "Acme")
+	add("customer", "name", "Acme")
+	add("account", "name", "acme-1", "openingBalance", "20")
+	add("number", "number", "+49897654321")
 	b.Click("nav", "Rooms")
 	b.Click("main", "New room")
 	b.Type("[name=name]", "Acme's own")
 	b.Type("[name=account]", "acme-1")
-	b.Type("[name=codeSpace]", "49897654321")
 	b.Type("[name=guestCode]", "24680")
+	b.Shows("+49897654321")
+	b.Type("[name=codeSpace]", "+49897654321")
 	b.Click("main", "Create room")
 	b.Shows("Acme's own is ready.", "49897654321")
 	p := phone(t, 4, baresip.Options{})

@@ -6,29 +6,31 @@ import { head, link } from '../parts.js';
 import { field, lines, choice, group, fold, changed } from '../forms.js';
 import { toast } from '../dialogs.js';
 import { describe, defaults, inputs, read } from './roomfields.js';
+import { codeSpaceField, codeSpaces, followAccount } from './numbers/codespaces.js';
 
 const repeats = [['', 'Once'], ['FREQ=DAILY', 'Every day'], ['FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR', 'Monday to Friday'], ['FREQ=WEEKLY', 'Every week'],
   ['FREQ=WEEKLY;INTERVAL=2', 'Every two weeks'], ['FREQ=MONTHLY', 'Every month'], ['FREQ=YEARLY', 'Every year']];
 
 /** load reads the room that is edited or copied, if there is one. */
 export async function load(id) {
-  const [room, described, accounts, numbers] = await Promise.all([id && get(path('rooms', id)), describe(), all('/accounts'), all('/numbers')]);
-  return { room: room || { name: '', ...defaults(described.fields) }, described, accounts, spaces: [...new Set(numbers.filter(n => n.application === 'conference').map(n => n.codeSpace))] };
+  const [room, described, accounts, numbers] = await Promise.all([id && get(path('rooms', id)), describe(), all('/accounts'), get('/numbers?limit=1')]);
+  const spaces = accounts.length > 0 ? await codeSpaces((room || accounts[0]).customerId) : [];
+  return { room: room || { name: '', ...defaults(described.fields) }, described, accounts, spaces, hasNumbers: numbers.items.length > 0 };
 }
 
-export function draw({ room, described, accounts, spaces }, old) {
-  if (!old && (accounts.length === 0 || spaces.length === 0)) return [head('New room'), h('p', { class: 'empty' }, accounts.length ? 'There is no number yet that people could call.' : 'There is no account yet that could pay for a room.')];
+export function draw({ room, described, accounts, spaces, hasNumbers }, old) {
+  if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' }, accounts.length ? 'There is no number yet that people could call.' : 'There is no account yet that could pay for a room.')];
   const copied = !old && room.id, s = room.schedule, keys = room.keys;
   const pressed = action => Object.entries(keys ?? {}).filter(([, a]) => a === action).map(([key]) => key).join(' ');
   const section = (name, ...layout) => inputs(described.fields, room, name, ...layout);
   return [
     head(old ? `Edit ${room.name}` : copied ? `Copy of ${room.name}` : 'New room'),
-    h('form', { class: 'sheet', key: 'room', onsubmit: ({ target }) => keep(target, room, old, described) },
+    h('form', { class: 'sheet', key: 'room', onchange: followAccount, onsubmit: ({ target }) => keep(target, room, old, described) },
       group('The room',
         field('Name', 'name', copied ? `${room.name} (copy)` : room.name, { required: true, maxlength: 255, autofocus: !old }),
         accounts.length > 1 && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id, accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
         accounts.length === 1 && !old && h('input', { type: 'hidden', name: 'account', value: accounts[0].id }),
-        spaces.length > 1 && !old && choice('Callers dial', 'codeSpace', room.codeSpace ?? spaces[0], spaces.map(c => [c, c])),
+        !old && codeSpaceField(spaces, room.codeSpace),
         h('div', { class: 'pair' },
           field('Code for guests', 'guestCode', old && room.guestCode, { pattern: '[0-9]{4,12}', inputmode: 'numeric', autocomplete: 'off', says: '4 to 12 digits. Empty: a new one is chosen.' }),
           field('Code for moderators', 'hostCode', old && room.hostCode, { pattern: '[0-9]{4,12}', inputmode: 'numeric', autocomplete: 'off', says: 'Moderators can mute, remove and record.' }))),

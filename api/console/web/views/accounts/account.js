@@ -1,0 +1,79 @@
+// An account's page: its balance, settings and ledger.
+
+import { get, path } from '../../api.js';
+import { button, h, table, time } from '../../dom.js';
+import { Listing } from '../../listing.js';
+import { facts, head, link, panel } from '../../parts.js';
+import { day, exact, money, number, telephone } from '../../words.js';
+import { actionPanel, breadcrumbs, isOperator, removeRestorable, restore } from '../customers/common.js';
+import { status } from './columns.js';
+import { editCallLimits, editSettings } from './forms.js';
+import { adjust, ledgerColumns, refund, topUp } from './ledger.js';
+
+/** @typedef {import('../../editor.js').Values} Values */
+
+const ledger = new Listing('entries');
+
+/** @param {string} idOrName */
+export async function load(idOrName) {
+  const address = path('accounts', idOrName);
+  const [account, entries] = await Promise.all([get(address), ledger.load(address + '/entries', { newest: 'true' })]);
+  return { account, entries };
+}
+
+/** @param {Awaited<ReturnType<typeof load>>} data */
+export function draw({ account: a, entries }) {
+  const editable = isOperator() && !a.removedAt;
+  return [
+    isOperator() ? breadcrumbs(['/customers', 'Customers'], [path('customers', a.customerId), a.customerName])
+      : breadcrumbs(['/accounts', 'Accounts']),
+    head(a.name, isOperator() && actions(a)),
+    h('section', { class: 'panel', 'aria-label': 'Balance' }, balance(a)),
+    actionPanel('Settings', editable && button('Edit settings', () => editSettings(a)), settings(a)),
+    actionPanel('Outbound calls', editable && button('Edit limits', () => editCallLimits(a)), callLimits(a)),
+    panel('Ledger', table('', ledgerColumns, entries.items, 'Top-ups, refunds, adjustments and the charges for calls appear here.'),
+      ledger.pager(entries)),
+  ];
+}
+
+/** @param {Values} a */
+function actions(a) {
+  if (a.removedAt) return button('Restore', () => restore('accounts', a), { class: 'main' });
+  const condition = 'It must have a balance of zero, no live calls, and no rooms, SIP users, numbers, callbacks or tokens.';
+  return [
+    button('Top up', () => topUp(a), { class: 'main' }), button('Adjust', () => adjust(a)), button('Refund', () => refund(a)),
+    button('Remove', () => removeRestorable('accounts', a, condition), { class: 'danger' }),
+  ];
+}
+
+/** @param {Values} a */
+function balance(a) {
+  const figure = (/** @type {string} */ amount) => h('span', { class: 'figure' }, money(amount, a.currency));
+  return facts([
+    ['Balance', figure(a.balance)],
+    ['Available funds', figure(a.funds)],
+    ['Reserved for calls', figure(a.reserved)],
+    ['Status', [status(a), a.removedAt && [' ', time(a.removedAt)]]],
+  ]);
+}
+
+/** @param {Values} a */
+const settings = a => facts([
+  ['Tariff', a.tariffName && link(path('tariffs', a.tariffId), a.tariffName)],
+  ['Product', a.productName && link('/products', a.productName)],
+  ['Credit limit', money(a.creditLimit, a.currency)],
+  ['Low balance alert', a.lowBalance ? `Below ${money(a.lowBalance, a.currency)}` : 'Off'],
+  ['Offline credit', a.offlineCredit ? money(a.offlineCredit, a.currency) : 'Default'],
+  ['Participant limit', a.maxParticipants ? number(a.maxParticipants) : 'No limit'],
+  ['Ad-hoc conferences', a.adHocConferences ? 'Allowed' : 'Not allowed'],
+  ['Created', day(a.createdAt)],
+]);
+
+/** @param {Values} a */
+const callLimits = ({ calls, currency }) => facts([
+  ['Destinations', calls.to.includes('*') ? 'All' : calls.to.map((/** @type {string} */ p) => '+' + p).join(', ') || 'Domestic only'],
+  ['Max. per minute', exact(calls.perMinute, currency)],
+  ['Concurrent calls', number(calls.atOnce)],
+  ['Daily spending limit', money(calls.aDay, currency)],
+  ['Caller ID', calls.from ? telephone(calls.from) : 'An access number'],
+]);

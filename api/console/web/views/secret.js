@@ -1,0 +1,14 @@
+import { dialog } from '../dialogs.js';
+import { h } from '../dom.js';
+import { copy } from '../parts.js';
+
+/**
+ * showSecret shows a secret that the API returns only once.
+ * @param {string} title
+ * @param {string} use a sentence that says what to do with it
+ * @param {string} secret
+ */
+export const showSecret = (title, use, secret) => dialog(title, [
+  h('p', null, use, ' Copy it now: it cannot be shown again.'),
+  h('p', { class: 'secret' }, h('code', null, secret), copy(secret, 'the secret')),
+], 'Done');

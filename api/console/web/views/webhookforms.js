@@ -1,0 +1,53 @@
+// The dialogs that add a webhook and rotate its secret.
+
+import { path, post } from '../api.js';
+import { h } from '../dom.js';
+import { editObject, select, text } from '../editor.js';
+import { tick } from '../forms.js';
+import { customerID, customerPicker, isOperator } from './customers/common.js';
+import { showSecret } from './secret.js';
+
+/** The types of store.EventTypes, by subject. */
+const eventTypes = {
+  Accounts: ['account.low-balance', 'account.call-limit', 'balance.changed'],
+  Calls: ['call.started', 'call.answered', 'call.joined', 'call.ended'],
+  Conferences: ['conference.started', 'conference.changed', 'conference.ended', 'participant.joined', 'participant.changed',
+    'participant.left', 'recording.started', 'recording.stopped'],
+  'Phone system': ['queue.entered', 'queue.left', 'presence.changed', 'application.error'],
+};
+
+/** @type {import('../editor.js').Field} */
+const eventsField = {
+  draw: o => Object.entries(eventTypes).map(([subject, types]) => h('fieldset', { class: 'options' }, h('legend', null, subject),
+    types.map(type => tick(type, 'events', o.events.includes(type), { value: type })))),
+  read: form => ({ events: form.getAll('events') }),
+};
+
+const showSigningSecret = (/** @type {string} */ secret) =>
+  showSecret('Signing secret', 'The receiver verifies the signature of each request with this secret.', secret);
+
+/** @param {string} [customerName] the default for an operator */
+export async function addWebhook(customerName) {
+  const fields = [
+    isOperator() && customerPicker({ required: true }),
+    text('URL', 'url', { type: 'url', required: true, maxlength: 2000, placeholder: 'https://example.com/conclave',
+      says: 'The events that you choose below are posted to it.' }),
+    eventsField,
+  ];
+  const defaults = { customer: customerName, events: ['account.low-balance', 'account.call-limit'] };
+  const added = await editObject('New webhook', fields, defaults, async ({ customer, url, events }) => {
+    if (events.length === 0) throw new Error('Choose at least one event.');
+    return post('/webhooks', { customerId: await customerID(customer), url, events });
+  }, 'Add');
+  if (added) await showSigningSecret(added.secret);
+}
+
+/** @param {string} id of the webhook */
+export async function rotateSecret(id) {
+  const overlap = select('Old secret expires', 'overlap',
+    [['0', 'Now'], ['3600', 'In an hour'], ['86400', 'In a day'], ['604800', 'In a week'], ['2592000', 'In 30 days']],
+    { says: 'Until then, requests are signed with both secrets.' });
+  const rotated = await editObject('Rotate the secret', [overlap], { overlap: '86400' },
+    values => post(path('webhooks', id, 'secrets'), { overlapSeconds: Number(values.overlap) }), 'Rotate');
+  if (rotated) await showSigningSecret(rotated.secret);
+}
