@@ -88,6 +88,7 @@ func bodies(d tenantData) map[string]string {
 		"set-tariff-waiting":    `{"waiting":"free"}`,
 		"put-rate":              `{"perMinute":"0.01","firstSeconds":1,"nextSeconds":1}`,
 		"put-rate-batch":        `{"prefix":"+49 30","perMinute":"0.01","firstSeconds":1,"nextSeconds":1}`,
+		"import-rates":          "Prefix,Rate,Billing\n4940,0.01,60/1\n",
 		"put-rates":             `{"rates":[{"prefix":"+49 89","perMinute":"0.01","firstSeconds":1,"nextSeconds":1}]}`,
 		"put-carrier":           `{"address":"192.0.2.1"}`,
 		"add-route":             `{"carrier":"gateway"}`,

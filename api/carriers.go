@@ -35,8 +35,8 @@ func (s *server) carriers() {
 	register(s, endpoint{method: http.MethodGet, path: "/carriers/{carrier}", id: "get-carrier", tag: "Calls to the outside",
 		summary: "Show a carrier", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.getCarrier)
 	register(s, endpoint{method: http.MethodPatch, path: "/carriers/{carrier}", id: "edit-carrier", tag: "Calls to the outside",
-		summary: "Rename a carrier", doc: "Past calls keep the old name.", access: auth.Operator,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editCarrier)
+		summary: "Rename a carrier, or switch it off or on", doc: "Its other settings are unchanged. Past calls keep the old name.",
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editCarrier)
 	register(s, endpoint{method: http.MethodDelete, path: "/carriers/{carrier}", id: "remove-carrier", tag: "Calls to the outside",
 		summary: "Remove a carrier and its routes", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeCarrier)
 	register(s, endpoint{method: http.MethodGet, path: "/routes", id: "list-routes", tag: "Calls to the outside",
@@ -106,13 +106,14 @@ func (s *server) getCarrier(ctx context.Context, in *InCarrier) (*reply[v1.Carri
 
 func (s *server) editCarrier(ctx context.Context, in *struct {
 	InCarrier
-	Body v1.Rename
+	Body v1.CarrierEdit
 }) (*reply[v1.Carrier], error) {
 	c, err := s.carrier(ctx, in.Carrier)
-	if err == nil {
-		c.Name, err = store.CleanName(in.Body.Name)
+	if err == nil && in.Body.Name != nil {
+		c.Name, err = store.CleanName(*in.Body.Name)
 	}
 	if err == nil {
+		set(&c.Off, in.Body.Off)
 		err = s.Store.PutCarrier(ctx, c)
 	}
 	if err != nil {

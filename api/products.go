@@ -39,6 +39,13 @@ func productView(p store.Product) v1.Product {
 	return v
 }
 
+func productLabels(p *v1.Product) (labels []label) {
+	for i, service := range p.Services {
+		labels = append(labels, label{service.Tariff, &p.Services[i].TariffName})
+	}
+	return labels
+}
+
 // productID is the id of a product that a body names; empty: none.
 func (s *server) productID(ctx context.Context, idOrName string) (store.ProductID, error) {
 	if idOrName == "" {
@@ -56,7 +63,8 @@ func (s *server) listProducts(ctx context.Context, in *struct{ SearchPaging }) (
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, func(p store.Product) string { return string(p.ID) }, productView), nil
+	out := pageOf(in.page(), rows, func(p store.Product) string { return string(p.ID) }, productView)
+	return out, named(ctx, s, out.Body.Items, productLabels)
 }
 
 // InProduct is a product in a path.
@@ -78,7 +86,7 @@ func (s *server) getProduct(ctx context.Context, in *InProduct) (*reply[v1.Produ
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Product]{productView(p)}, nil
+	return answerNamed(ctx, s, productView(p), productLabels)
 }
 
 func (s *server) editProduct(ctx context.Context, in *struct {
@@ -95,7 +103,7 @@ func (s *server) editProduct(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Product]{productView(p)}, nil
+	return answerNamed(ctx, s, productView(p), productLabels)
 }
 
 func (s *server) removeProduct(ctx context.Context, in *InProduct) (*empty, error) {
@@ -142,5 +150,5 @@ func (s *server) putProduct(ctx context.Context, in *struct {
 	if err := s.Store.PutProduct(ctx, p); err != nil {
 		return nil, err
 	}
-	return &reply[v1.Product]{productView(p)}, nil
+	return answerNamed(ctx, s, productView(p), productLabels)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/week"
@@ -50,6 +51,12 @@ func (s *server) tariffs() {
 		doc:     "The body has one rate in JSON per line, up to 250,000. All are set, or none. A rate without a start time begins now.",
 		access:  auth.Operator, file: maxRateBatch, streaming: true, asks: true, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		s.putRateBatch)
+	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates/import", id: "import-rates", tag: "Tariffs",
+		summary: "Import a carrier's price list, or preview the import",
+		doc: "Takes XLSX or CSV with up to 250,000 prefixes. All changes are applied, or none. " +
+			"Messages name the parameters as the flags of conclave tariffs import, such as --ignore-column for ignoreColumn.",
+		access: auth.Operator, file: rateimport.MaxFileSize, streaming: true, asks: true,
+		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, priceLists{s}.importRates)
 	register(s, endpoint{method: http.MethodDelete, path: "/tariffs/{tariff}/rates", id: "delete-rate", tag: "Tariffs",
 		summary: "Withdraw a future rate", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.deleteRate)
 }
@@ -73,7 +80,7 @@ const free, charged = "free", "charged"
 func rateView(currency string) func(store.Rate) v1.Rate {
 	return func(r store.Rate) v1.Rate {
 		v := v1.Rate{RateKey: v1.RateKey{Service: string(r.Service), Prefix: r.Prefix, From: r.From},
-			State: string(r.State), PerMinute: r.PerMinute,
+			Name: r.Name, State: string(r.State), PerMinute: r.PerMinute,
 			FirstSeconds: int(r.First / time.Second), NextSeconds: int(r.Next / time.Second), Connect: r.Connect,
 			FreeSeconds: int(r.Free / time.Second), GraceSeconds: int(r.Grace / time.Second), Least: r.Least, Most: r.Most, Zone: r.Zone,
 			Currency: currency}
@@ -200,24 +207,38 @@ func (s *server) restoreTariff(ctx context.Context, in *InTariff) (*reply[v1.Tar
 
 func (s *server) listRates(ctx context.Context, in *struct {
 	InTariff
-	After string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
-	Limit int    `query:"limit" minimum:"1" maximum:"1000" doc:"Maximum number of rates. Default: all"`
+	Search  string `query:"search" maxLength:"100" doc:"Part of a name, or digits: the prefixes that begin with them or apply to them"`
+	Current bool   `query:"current" doc:"Only the rates that are in effect or scheduled"`
+	After   string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
+	Limit   int    `query:"limit" minimum:"1" maximum:"1000" doc:"Maximum number of rates. Default: all, or 1000 with another parameter"`
 }) (*reply[v1.Page[v1.Rate]], error) {
 	t, err := s.tariff(ctx, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
-	if in.After == "" && in.Limit == 0 {
+	now, filter := s.now(), store.RateFilter{Name: strings.TrimSpace(in.Search)}
+	if digits, err := s.Country.Prefix(filter.Name); err == nil {
+		filter = store.RateFilter{Digits: digits}
+	}
+	if in.Current {
+		filter.CurrentAt = now
+	}
+	view := func(r store.Rate) v1.Rate {
+		v := rateView(t.Currency)(r)
+		v.Scheduled = r.From.After(now)
+		return v
+	}
+	if in.After == "" && in.Limit == 0 && filter == (store.RateFilter{}) {
 		rows, err := s.Store.ListRates(ctx, t.ID)
-		return whole(rows, rateView(t.Currency)), err
+		return whole(rows, view), err
 	}
 	last, err := rateAt(t.ID, in.After)
 	if err != nil {
 		return nil, err
 	}
 	p := store.Page{Limit: cmp.Or(in.Limit, maxPage)}
-	rows, err := s.Store.RatesAfter(ctx, last, p.Limit)
-	return pageOf(p, rows, cursorOf, rateView(t.Currency)), err
+	rows, err := s.Store.FindRates(ctx, filter, last, p.Limit)
+	return pageOf(p, rows, cursorOf, view), err
 }
 
 // cursorOf says where a rate is in the list of its tariff: service, prefix, and µs since 1970.
@@ -334,6 +355,7 @@ func (s *server) wholeRate(t store.Tariff, v v1.Rate) (store.Rate, error) {
 			return r, problem.New(http.StatusConflict, "prefixes cannot be blocked or removed yet: %s", err)
 		}
 	}
+	r.Name = strings.TrimSpace(v.Name)
 	if r.Price, err = priceOf(v); err != nil {
 		return r, err
 	}

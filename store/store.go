@@ -142,6 +142,8 @@ type Catalogue interface {
 	// RatesAfter returns the next of them, limit at most: those that come after last, which names
 	// its tariff, and nothing else for the first page.
 	RatesAfter(ctx context.Context, last Rate, limit int) ([]Rate, error)
+	// FindRates is RatesAfter for the rates that match a filter.
+	FindRates(ctx context.Context, f RateFilter, last Rate, limit int) ([]Rate, error)
 	// RateFor finds what an account pays by for a use of a service that begins at a time:
 	// the rate, within the tariff that its product has for the service and number, or else
 	// its own. ErrNotFound: it may not use the service by that number. It may be ErrBlockedPrefix.

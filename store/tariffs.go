@@ -42,6 +42,8 @@ type Rate struct {
 	// price that it had then.
 	From  time.Time
 	State RateState `json:",omitempty"`
+	// Name is that of the destination, such as "Germany Mobile". It is only for display, so RateFor leaves it out.
+	Name string `json:",omitempty"`
 	Price
 	// FreeWaiting is what the tariff says. Only RateFor fills it in.
 	FreeWaiting bool `json:"-"`
@@ -59,6 +61,16 @@ const (
 
 // ErrBlockedPrefix is the ErrNotFound of a number whose longest prefix in a tariff is blocked.
 var ErrBlockedPrefix = fmt.Errorf("%w: the prefix is blocked", ErrNotFound)
+
+// RateFilter narrows a list of rates. Its zero value matches all.
+type RateFilter struct {
+	// Digits matches the prefixes that begin with them, and the shorter ones that apply to such a number.
+	Digits string
+	// Name matches the names that contain it, regardless of case, accents and punctuation.
+	Name string
+	// CurrentAt, unless zero, leaves out the rates that are superseded or removed at that time.
+	CurrentAt time.Time
+}
 
 // RateList are rates that were put at once, for the audit trail.
 type RateList []Rate

@@ -171,8 +171,16 @@ func (r Rate) Validate() error {
 		identified("tariff of the rate", r.TariffID),
 		r.Service.validate(),
 		digits("prefix", r.Prefix),
+		r.validateName(),
 		r.validateState(),
 		r.Price.Validate())
+}
+
+func (r Rate) validateName() error {
+	if r.Name == "" {
+		return nil
+	}
+	return needed("name", r.Name)
 }
 
 func (r Rate) validateState() error {

@@ -81,6 +81,12 @@ type PutCarrier struct {
 	SIP *CarrierSIP `json:"sip,omitempty" doc:"Replaces all these settings. If omitted, they are unchanged"`
 }
 
+// CarrierEdit changes what is given and leaves the rest.
+type CarrierEdit struct {
+	Name *string `json:"name,omitempty" minLength:"1" maxLength:"255"`
+	Off  *bool   `json:"off,omitempty" doc:"Disabled: it gets no calls"`
+}
+
 // Route says that calls to some numbers may go by a carrier.
 type Route struct {
 	ID       string `json:"id"`

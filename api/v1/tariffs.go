@@ -37,6 +37,7 @@ type RateKey struct {
 // Rate is the price of a service within a tariff.
 type Rate struct {
 	RateKey
+	Name         string       `json:"name,omitempty" maxLength:"255" doc:"Name of the destination" example:"Germany Mobile"`
 	State        string       `json:"state,omitempty" enum:"blocked,removed" doc:"A rate without a price, so perMinute is 0. blocked: calls to the prefix are rejected. removed: a shorter prefix applies"`
 	PerMinute    money.Amount `json:"perMinute" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.03" example:"0.03"`
 	FirstSeconds int          `json:"firstSeconds" minimum:"1" maximum:"86400" doc:"First billing interval, charged at the start" example:"60"`
@@ -49,6 +50,7 @@ type Rate struct {
 	Periods      []Period     `json:"periods,omitempty" maxItems:"50" doc:"Times of the week with another price per minute; the first match applies"`
 	Zone         string       `json:"zone,omitempty" maxLength:"64" doc:"Time zone of the periods; empty: UTC" example:"Europe/Berlin"`
 	Currency     string       `json:"currency,omitempty" readOnly:"true"`
+	Scheduled    bool         `json:"scheduled,omitempty" readOnly:"true" doc:"In lists: it has not started yet, and can be withdrawn"`
 }
 
 // MaxRates is how many rates can be set at once.
@@ -93,6 +95,8 @@ type ProductService struct {
 	Service string `json:"service" enum:"conferencing,incoming,outgoing"`
 	Prefix  string `json:"prefix,omitempty" maxLength:"64" doc:"Number prefix; the longest match wins" example:"+1 866"`
 	Tariff  string `json:"tariff" minLength:"1" maxLength:"255" doc:"Id or name"`
+
+	TariffName string `json:"tariffName,omitempty" readOnly:"true"`
 }
 
 // PutProduct sets what a product is.

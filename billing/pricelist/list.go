@@ -29,6 +29,7 @@ type Options struct {
 	Unit                 string         // of the prices, such as cents/min; empty: taken from their heading
 	HasFrom              bool           // the caller supplies the effective date, so the list's notes need not
 	MaxPrices            int            // lowers the limit; 0: MaxPrices
+	Limits               spreadsheet.Limits
 }
 
 // List is a parsed price list.
@@ -69,7 +70,7 @@ const oldEncoding = "windows-1252"
 
 // Read parses a price list. An error means that none of it can be used.
 func Read(file []byte, o Options) (*List, error) {
-	tables, err := spreadsheet.Read(file, spreadsheet.Options{Sheet: o.Sheet, Encoding: oldEncoding})
+	tables, err := spreadsheet.Read(file, spreadsheet.Options{Sheet: o.Sheet, Encoding: oldEncoding, Limits: o.Limits})
 	if err != nil {
 		return nil, err
 	}

@@ -21,6 +21,9 @@ type terms struct {
 	Periods []store.Period  `json:"periods,omitzero"`
 	Zone    string          `json:"zone,omitzero"`
 	State   store.RateState `json:"state,omitzero"` // in the rates of tariffs
+	Name    string          `json:"name,omitzero"`  // likewise
+	// Search is Name as FindRates compares it. It must stay the last field, because the query matches all text after its key.
+	Search string `json:"search,omitzero"`
 }
 
 func termsOf(p store.Price, begins time.Time) terms {
@@ -60,8 +63,8 @@ func priceTo(p *store.Price, begins *time.Time) []any {
 // termsTo reads kept terms.
 type termsTo struct {
 	price  *store.Price
-	begins *time.Time       // nil: a column of its own says it
-	state  *store.RateState // nil: there is none
+	begins *time.Time  // nil: a column of its own says it
+	rate   *store.Rate // takes the state and the name; nil: there are none
 }
 
 func (r termsTo) Scan(v any) error {
@@ -76,8 +79,8 @@ func (r termsTo) Scan(v any) error {
 		}
 	}
 	t.to(r.price)
-	if r.state != nil {
-		*r.state = t.State
+	if r.rate != nil {
+		r.rate.State, r.rate.Name = t.State, t.Name
 	}
 	if r.begins != nil {
 		return instant{r.begins}.Scan(t.Begins)

@@ -51,7 +51,7 @@ const rateColumns = "tariff_id, service, prefix, begins_at, per_minute, first_s,
 
 func scanRate(r scanner) (t store.Rate, err error) {
 	err = r.Scan(&t.TariffID, &t.Service, &t.Prefix, instant{&t.From},
-		&t.PerMinute, span{&t.First, time.Second}, span{&t.Next, time.Second}, termsTo{price: &t.Price, state: &t.State})
+		&t.PerMinute, span{&t.First, time.Second}, span{&t.Next, time.Second}, termsTo{price: &t.Price, rate: &t})
 	if t.State != store.RatePriced {
 		t.PerMinute = 0
 	}
@@ -64,6 +64,7 @@ const prohibitive = 999_999_999 * money.Unit
 
 func rateRow(r store.Rate) []any {
 	terms := termsOf(r.Price, time.Time{})
+	terms.Name, terms.Search = r.Name, searchableRateName(r.Name)
 	if terms.State = r.State; r.State != store.RatePriced {
 		r.PerMinute = prohibitive
 	}
@@ -177,7 +178,7 @@ func (s *Store) RateFor(ctx context.Context, a store.Account, service store.Serv
 		latest, err := rows(ctx, q, func(row scanner) (store.Rate, error) {
 			free := false
 			r, err := scanRate(beside{row, &free})
-			r.FreeWaiting = free
+			r.FreeWaiting, r.Name = free, ""
 			return r, err
 		}, "SELECT "+rateColumns+`, (SELECT free_waiting FROM tariff WHERE tariff.id = r.tariff_id) FROM tariff_rate r
 			WHERE tariff_id = $1 AND service = $2 AND `+condition+` AND begins_at = (SELECT MAX(begins_at) FROM tariff_rate begun

@@ -14,6 +14,7 @@ var tariffTests = []test{
 	{"Tariffs", testTariffs},
 	{"LongestPrefixAndLatestRate", testRates},
 	{"BlockedAndRemovedPrefixes", testRateStates},
+	{"FindRates", testFindRates},
 	{"ManyRatesAtOnce", testManyRates},
 	{"PriceIsKept", testPriceIsKept},
 	{"Products", testProducts},
@@ -198,6 +199,41 @@ func testProducts(f *fixture) {
 	f.is(f.s.SetAccountTariff(ctx, "nobody", f.tariff.ID, ""), store.ErrNotFound)
 	p.Services = []store.ProductService{{Service: store.ServiceIncoming, TariffID: calls}}
 	f.is(f.s.PutProduct(ctx, p), store.ErrInvalid)
+}
+
+func testFindRates(f *fixture) {
+	ctx := f.Context()
+	rate := func(prefix, name string, hour time.Duration, state store.RateState) store.Rate {
+		return store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing, Prefix: prefix, Name: name, From: t0.Add(hour * time.Hour),
+			State: state, Price: store.Price{First: time.Second, Next: time.Second}}
+	}
+	rates := []store.Rate{rate("43", "Österreich", 0, ""), rate("43", "Österreich", 1, store.RateRemoved), rate("49", "Germany", 0, ""),
+		rate("49", "Germany", 1, ""), rate("49", "Germany", 3, store.RateRemoved), rate("49151", `Germany - Mobile ("T&M")`, 0, ""),
+		rate("49900", `"state":"removed"`, 0, store.RateBlocked)}
+	f.must(f.s.PutRates(ctx, rates))
+	for filter, places := range map[store.RateFilter][]int{
+		{Digits: "491"}:                    {2, 3, 4, 5},
+		{Digits: "4312345"}:                {0, 1},
+		{Name: "OSTERR"}:                   {0, 1},
+		{Name: "germany mobile"}:           {5},
+		{Name: "t&m"}:                      {5},
+		{Name: "search"}:                   nil,
+		{Name: "%"}:                        nil,
+		{CurrentAt: t0.Add(2 * time.Hour)}: {3, 4, 5, 6},
+	} {
+		var want, got []store.Rate
+		for _, i := range places {
+			want = append(want, rates[i])
+		}
+		for last := (store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing}); ; last = got[len(got)-1] {
+			page, err := f.s.FindRates(ctx, filter, last, 3)
+			f.must(err)
+			if got = append(got, page...); len(page) < 3 {
+				break
+			}
+		}
+		f.equal(got, nil, want)
+	}
 }
 
 func testRateStates(f *fixture) {

@@ -27,12 +27,15 @@ export const pages = Object.entries({
     { name: 'numbers', title: 'Access numbers', parent: 'customers', roles: operator, module: () => import('./views/numbers/index.js') },
     { name: 'accounts', title: 'Accounts', icon: 'customer', roles: customer, module: () => import('./views/accounts/index.js') },
     { name: 'numbers', title: 'Access numbers', parent: 'accounts', roles: customer, module: () => import('./views/numbers/index.js') },
+    { name: 'tariffs', title: 'Tariffs', icon: 'tariff', roles: operator, module: () => import('./views/tariffs.js') },
+    { name: 'products', title: 'Products', parent: 'tariffs', roles: operator, module: () => import('./views/products.js') },
     { name: 'usage', title: 'Usage', icon: 'usage', roles: customer, module: () => import('./views/usage.js') },
     { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
   ],
   Network: [
     { name: 'calls', title: 'Calls', icon: 'call', roles: operator, module: () => import('./views/calls.js') },
     { name: 'carriers', title: 'Carriers', icon: 'carrier', roles: operator, module: () => import('./views/carriers.js') },
+    { name: 'call-rules', title: 'Call rules', parent: 'carriers', roles: operator, module: () => import('./views/callrules.js') },
     { name: 'codecs', title: 'Codecs', icon: 'codec', roles: operator, module: () => import('./views/codecs.js') },
   ],
   Administration: [

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing/pricelist"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
@@ -22,11 +23,9 @@ import (
 
 // importFlags say what a price list does not say.
 type importFlags struct {
-	service, from, zone, days, sheet, unit string
-	ignore                                 []string
-	columns                                map[string]string
-	first, next                            int
-	dryRun, skip, replace                  bool
+	rateimport.Options
+	from         string
+	dryRun, skip bool
 }
 
 func importRates(c *connection) *cobra.Command {
@@ -46,52 +45,21 @@ reported. --dry-run shows sample rates as they will be stored, the largest chang
   conclave tariffs import Outgoing rates.csv --days day-first --zone Europe/Berlin`,
 		RunE: c.run(func(t task) error { return importList(t, o) })}
 	f := cmd.Flags()
-	f.StringVar(&o.service, "service", "outgoing", "conferencing, incoming or outgoing")
+	f.StringVar(&o.Service, "service", "outgoing", "conferencing, incoming or outgoing")
 	f.BoolVar(&o.dryRun, "dry-run", false, "only show the changes and the unreadable rows")
-	f.BoolVar(&o.replace, "replace", false, "remove the service's prefixes that the list leaves out, except blocked ones; all or nothing")
+	f.BoolVar(&o.Replace, "replace", false, "remove the service's prefixes that the list leaves out, except blocked ones; all or nothing")
 	f.BoolVar(&o.skip, "skip-unread", false, "skip the rows that cannot be read")
 	f.StringVar(&o.from, "from", "", "`TIME` from which all prices apply, such as 2027-01-01; default: the list's dates")
-	f.StringVar(&o.zone, "zone", "", "time `ZONE` of dates, such as Europe/Berlin; default: UTC")
-	f.StringVar(&o.days, "days", "", "order of dates such as 03/04/2027: day-first or month-first")
-	f.StringToStringVar(&o.columns, "column", nil, "map a field to a column, as `FIELD=NAME` or FIELD=NUMBER; fields: "+fieldNames())
-	f.StringArrayVar(&o.ignore, "ignore-column", nil, "`NAME` or number of a column to ignore; may be repeated")
-	f.StringVar(&o.unit, "unit", "", "`UNIT` of the prices, such as cents/min or USD/sec; default: taken from their heading")
-	f.IntVar(&o.first, "first", 0, "`SECONDS` of the first billing interval; overrides the list")
-	f.IntVar(&o.next, "next", 0, "`SECONDS` of each further billing interval; overrides the list")
-	f.StringVar(&o.sheet, "sheet", "", "`NAME` of the sheet; default: the first that has prices")
+	f.StringVar(&o.Zone, "zone", "", "time `ZONE` of dates, such as Europe/Berlin; default: UTC")
+	f.StringVar(&o.Days, "days", "", "order of dates such as 03/04/2027: day-first or month-first")
+	f.StringToStringVar(&o.Columns, "column", nil,
+		"map a field to a column, as `FIELD=NAME` or FIELD=NUMBER; fields: "+rateimport.FieldNames())
+	f.StringArrayVar(&o.Ignore, "ignore-column", nil, "`NAME` or number of a column to ignore; may be repeated")
+	f.StringVar(&o.Unit, "unit", "", "`UNIT` of the prices, such as cents/min or USD/sec; default: taken from their heading")
+	f.IntVar(&o.First, "first", 0, "`SECONDS` of the first billing interval; overrides the list")
+	f.IntVar(&o.Next, "next", 0, "`SECONDS` of each further billing interval; overrides the list")
+	f.StringVar(&o.Sheet, "sheet", "", "`NAME` of the sheet; default: the first that has prices")
 	return cmd
-}
-
-func fieldNames() string {
-	var names []string
-	for _, f := range pricelist.Fields {
-		names = append(names, string(f))
-	}
-	return strings.Join(names, ", ")
-}
-
-// options are the flags as the reader of lists takes them.
-func (o importFlags) options(currency string) (pricelist.Options, error) {
-	zone, err := location(o.zone)
-	if err != nil {
-		return pricelist.Options{}, err
-	}
-	if o.days != "" && o.days != "day-first" && o.days != "month-first" {
-		return pricelist.Options{}, fmt.Errorf("--days %q: write day-first or month-first", o.days)
-	}
-	if o.first < 0 || o.next < 0 {
-		return pricelist.Options{}, errors.New("--first and --next: write 1 second or more")
-	}
-	columns := map[pricelist.Field]string{}
-	for name, column := range o.columns {
-		field := pricelist.Field(name)
-		if !slices.Contains(pricelist.Fields, field) {
-			return pricelist.Options{}, fmt.Errorf("--column %s=%s: there is no field %q; there are %s", name, column, name, fieldNames())
-		}
-		columns[field] = column
-	}
-	return pricelist.Options{Columns: columns, Ignore: o.ignore, DayFirst: o.days == "day-first", MonthFirst: o.days == "month-first",
-		Zone: zone, Sheet: o.sheet, Currency: currency, Unit: o.unit, HasFrom: o.from != ""}, nil
 }
 
 func importList(t task, o importFlags) error {
@@ -99,11 +67,10 @@ func importList(t task, o importFlags) error {
 	if err != nil {
 		return err
 	}
-	options, err := o.options(tariff.Currency)
-	if err != nil {
+	if o.From, err = instant("from", o.from, o.Zone); err != nil {
 		return err
 	}
-	from, err := instant("from", o.from, o.zone)
+	options, err := o.ReadOptions(tariff.Currency)
 	if err != nil {
 		return err
 	}
@@ -112,34 +79,32 @@ func importList(t task, o importFlags) error {
 		return err
 	}
 	list, err := pricelist.Read(file, options)
-	if err == nil && len(list.Prices)+len(list.Problems) == 0 {
-		list.Warnings = append(list.Warnings, "the list has no prices")
-	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", t.args[1], err)
 	}
-	plan, err := o.compare(list, rates, from, time.Now())
+	compared, err := o.Compare(list, rates, time.Now())
 	if err != nil {
 		return err
 	}
-	plan.currency = tariff.Currency
-	if o.replace && len(plan.Changes) > v1.MaxBatchRates {
+	plan := &importPlan{compared, tariff.Currency}
+	plan.DryRun = o.dryRun
+	if o.Replace && len(plan.Changes) > v1.MaxBatchRates {
 		return fmt.Errorf("the list changes %d rates, and --replace at most %d; import it without --replace first, and then with it",
 			len(plan.Changes), v1.MaxBatchRates)
 	}
 	if o.dryRun {
 		return plan.show(t.printer)
 	}
-	if n := len(plan.Unread); n > 0 && (!o.skip || o.replace) {
+	if n := len(plan.Unread); n > 0 && (!o.skip || o.Replace) {
 		plan.DryRun = !t.printer.json // people must not read that rates were set
 		fix := "correct them, or skip them with --skip-unread"
-		if o.replace {
+		if o.Replace {
 			fix = "correct them, or --replace would remove their prefixes"
 		}
 		return errors.Join(plan.show(t.printer), fmt.Errorf("%d rows cannot be read: %s; the tariff is unchanged", n, fix))
 	}
 	set := plan.setInParts
-	if o.replace {
+	if o.Replace {
 		set = plan.setAtOnce
 	}
 	if err := set(t, t.args[0]); err != nil {
@@ -189,7 +154,7 @@ func (p *importPlan) setAtOnce(t task, tariff string) error {
 	var batch bytes.Buffer
 	lines := json.NewEncoder(&batch)
 	for _, c := range p.Changes {
-		if err := lines.Encode(p.rate(c)); err != nil {
+		if err := lines.Encode(p.Rate(c)); err != nil {
 			return err
 		}
 	}
@@ -203,13 +168,13 @@ func (p *importPlan) setAtOnce(t task, tariff string) error {
 // setInParts sets the rates, many with each request. Blocks go first, so that no price is in force without them if it breaks off.
 func (p *importPlan) setInParts(t task, tariff string) error {
 	done := 0
-	for part := range slices.Chunk(slices.Concat(p.those(func(c change) bool { return c.State == v1.RateBlocked }),
-		p.those(func(c change) bool { return c.State != v1.RateBlocked })), v1.MaxRates) {
+	for part := range slices.Chunk(slices.Concat(p.Matching(rateimport.Change.Blocks),
+		p.Matching(func(c rateimport.Change) bool { return !c.Blocks() })), v1.MaxRates) {
 		var body v1.NewRates
 		for _, c := range part {
-			body.Rates = append(body.Rates, p.rate(*c))
+			body.Rates = append(body.Rates, p.Rate(*c))
 		}
-		if err := client.Send(t, t.node, http.MethodPost, client.Path("tariffs", tariff, "rates"), body, nil); err != nil {
+		if err := postRates(t, tariff, body); err != nil {
 			if done > 0 {
 				err = fmt.Errorf("%w\n%d of %d rates are set; import the list again to set the others", err, done, len(p.Changes))
 			}
@@ -218,4 +183,17 @@ func (p *importPlan) setInParts(t task, tariff string) error {
 		done += len(part)
 	}
 	return nil
+}
+
+// postRates sets rates. A node of release 0.1.0 refuses their names, and gets the rates again without them.
+func postRates(t task, tariff string, body v1.NewRates) error {
+	path := client.Path("tariffs", tariff, "rates")
+	err := client.Send(t, t.node, http.MethodPost, path, body, nil)
+	if err == nil || !strings.Contains(err.Error(), "unexpected property") {
+		return err
+	}
+	for i := range body.Rates {
+		body.Rates[i].Name = ""
+	}
+	return client.Send(t, t.node, http.MethodPost, path, body, nil)
 }

@@ -8,17 +8,22 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/billing/pricelist"
-	"github.com/conclave-voice/conclave/store/money"
 )
 
 // How many rows of each table, and how many sample rates, people are shown.
 const shownRows, shownSamples = 20, 10
 
+// importPlan shows and applies a plan.
+type importPlan struct {
+	*rateimport.Plan
+	currency string
+}
+
 func (p *importPlan) show(out printer) error {
 	if out.json {
-		return out.encode(p)
+		return out.encode(p.Plan)
 	}
 	verb := "set"
 	if p.DryRun {
@@ -33,17 +38,17 @@ func (p *importPlan) show(out printer) error {
 	if p.DryRun {
 		p.showSamples(t)
 	}
-	showChanges(t, "The largest changes", p.largest())
+	showChanges(t, "The largest changes", p.Largest())
 	for _, group := range []struct {
 		title string
-		has   func(change) bool
+		has   func(rateimport.Change) bool
 	}{
-		{"blocked", func(c change) bool { return c.State == v1.RateBlocked }},
-		{"removed", func(c change) bool { return c.State == v1.RateRemoved }},
-		{"no longer blocked", func(c change) bool { return c.State == "" && c.WasState == v1.RateBlocked }},
-		{"free of charge", func(c change) bool { return c.State == "" && c.PerMinute == 0 && c.Connect == 0 }},
+		{"blocked", rateimport.Change.Blocks},
+		{"removed", rateimport.Change.Removes},
+		{"no longer blocked", rateimport.Change.Unblocks},
+		{"free of charge", rateimport.Change.IsFree},
 	} {
-		changes := p.those(group.has)
+		changes := p.Matching(group.has)
 		showChanges(t, fmt.Sprintf("%d prefixes are %s", len(changes), group.title), changes)
 	}
 	if len(p.Unread) > 0 {
@@ -69,11 +74,11 @@ func (p *importPlan) showSamples(w io.Writer) {
 		}
 	}
 	fmt.Fprintf(w, "Columns: %s\n", strings.Join(columns, " "))
-	priced := p.those(func(c change) bool { return c.State == "" })
+	priced := p.Matching(func(c rateimport.Change) bool { return c.State == "" })
 	if len(priced) == 0 {
 		return
 	}
-	dearest := slices.MaxFunc(priced, func(a, b *change) int { return cmp.Compare(a.PerMinute, b.PerMinute) })
+	dearest := slices.MaxFunc(priced, func(a, b *rateimport.Change) int { return cmp.Compare(a.PerMinute, b.PerMinute) })
 	fmt.Fprintf(w, "\nSample rates as they will be stored, in %s:\n", p.currency)
 	fmt.Fprintln(w, "ROW\tPREFIX\tDESTINATION\tFROM\tPER-MINUTE\tCONNECT\tINTERVALS")
 	step := (len(priced) + shownSamples - 1) / shownSamples
@@ -85,14 +90,14 @@ func (p *importPlan) showSamples(w io.Writer) {
 	}
 }
 
-func showChanges(w io.Writer, title string, changes []*change) {
+func showChanges(w io.Writer, title string, changes []*rateimport.Change) {
 	if len(changes) == 0 {
 		return
 	}
 	fmt.Fprintf(w, "\n%s:\nPREFIX\tDESTINATION\tFROM\tWAS\tPER-MINUTE\n", title)
 	for _, c := range changes[:min(len(changes), shownRows)] {
 		was := cmp.Or(c.WasState, "-")
-		if c.hadPrice {
+		if c.HadPrice() {
 			was = c.Was.String()
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
@@ -112,23 +117,3 @@ func showWarnings(w io.Writer, warnings []string) {
 		fmt.Fprintf(w, "Warning: %s.\n", plain(warning))
 	}
 }
-
-func (p *importPlan) those(has func(change) bool) (changes []*change) {
-	for i, c := range p.Changes {
-		if has(c) {
-			changes = append(changes, &p.Changes[i])
-		}
-	}
-	return changes
-}
-
-// largest returns the changed prices, the largest change first.
-func (p *importPlan) largest() []*change {
-	changed := p.those(func(c change) bool { return c.hadPrice && c.State == "" && c.Was != c.PerMinute })
-	slices.SortFunc(changed, func(a, b *change) int {
-		return cmp.Or(cmp.Compare(abs(b.PerMinute-b.Was), abs(a.PerMinute-a.Was)), cmp.Compare(a.Row, b.Row), cmp.Compare(a.Prefix, b.Prefix))
-	})
-	return changed
-}
-
-func abs(a money.Amount) money.Amount { return max(a, -a) }

@@ -26,14 +26,19 @@ an effective date. A call that began earlier keeps its price.`,
 						func(v v1.Tariff) []any { return []any{v.ID, v.Name, v.Currency, v.Waiting, v.RemovedAt} })
 				})}
 			addRemoved(list, &removed)
+			var search string
 			rates := &cobra.Command{Use: "rates TARIFF", Short: "List the rates of a tariff, given by id or name", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Rate](t, t.node, client.Path("tariffs", t.args[0], "rates"), nil),
-						"SERVICE PREFIX FROM PER-MINUTE FIRST-SECONDS NEXT-SECONDS CURRENCY BESIDES",
+					q := newQuery()
+					q.add("search", search)
+					return table(t.printer, client.List[v1.Rate](t, t.node, client.Path("tariffs", t.args[0], "rates"), q.Values),
+						"SERVICE PREFIX FROM PER-MINUTE FIRST-SECONDS NEXT-SECONDS CURRENCY BESIDES NAME",
 						func(v v1.Rate) []any {
-							return []any{v.Service, v.Prefix, v.From, cmp.Or(v.State, v.PerMinute.String()), v.FirstSeconds, v.NextSeconds, v.Currency, besides(v)}
+							return []any{v.Service, v.Prefix, v.From, cmp.Or(v.State, v.PerMinute.String()), v.FirstSeconds, v.NextSeconds,
+								v.Currency, besides(v), v.Name}
 						})
 				})}
+			rates.Flags().StringVar(&search, "search", "", "only rates with this `TEXT` in their name, or for this prefix or number")
 			one := thing[v1.Tariff]{group: "tariffs", one: "tariff"}
 			return []*cobra.Command{list, one.show(c), addTariff(c), one.edit(c), one.remove(c, `A tariff cannot be removed while an account, product or carrier has it: give these another one first.
 Past charges are not affected.`), one.restore(c), waiting(c), rates, setRate(c), removeRate(c), importRates(c),
@@ -134,6 +139,7 @@ func setRate(c *connection) *cobra.Command {
 		})}
 	addRateKey(cmd, &in.RateKey, &from)
 	f := cmd.Flags()
+	f.StringVar(&in.Name, "name", "", "`NAME` of the destination, such as Germany Mobile")
 	f.IntVar(&in.FirstSeconds, "first", 60, "`SECONDS` of the first billing interval, charged as soon as a call begins")
 	f.IntVar(&in.NextSeconds, "next", 60, "`SECONDS` of each further billing interval, charged once it has begun")
 	addAmount(cmd, &in.Connect, "connect", "connect fee, charged once in addition to the time")

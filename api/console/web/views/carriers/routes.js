@@ -1,0 +1,48 @@
+// The routes, which choose the carriers for a number.
+
+import { path, post } from '../../api.js';
+import { toast } from '../../dialogs.js';
+import { button, h, table } from '../../dom.js';
+import { editObject, filled, integer, picker, removeObject, section, text } from '../../editor.js';
+import { finder, panel } from '../../parts.js';
+import { actions, pair, zoneField } from '../pricing/common.js';
+import { explainDestination, testCall } from './checks.js';
+
+/** @typedef {{id: string, carrier: string, prefix: string, priority: number, weight: number, when?: string, zone?: string}} Route */
+
+const numbers = (/** @type {Route} */ r) => r.prefix ? `+${r.prefix} …` : 'All numbers';
+
+/** @type {import('../../listing.js').Column<Route>[]} */
+const columns = [
+  ['Numbers', numbers],
+  ['Carrier', r => r.carrier],
+  ['Priority', r => r.priority, 'number'],
+  ['Weight', r => r.weight, 'number'],
+  ['When', r => r.when ? `${r.when} ${r.zone ?? 'UTC'}` : 'Always'],
+  ['', r => actions(button('Remove', () => removeRoute(r)))],
+];
+
+/** @param {Route[]} routes */
+export const routesPanel = routes => panel('Routes',
+  actions(button('New route', addRoute), button('Explain a number', explainDestination), button('Test call', () => testCall())),
+  routes.length > 10 && finder('Search routes', '#routes tbody tr'),
+  h('div', { id: 'routes', key: 'routes' },
+    table('The longest prefix wins, then the lowest priority value, then the lowest cost.', columns, routes,
+      'A route sends the calls to a prefix through a carrier. Without one, no outbound call can be made.')));
+
+async function addRoute() {
+  const fields = [
+    picker('Carrier', 'carrier', { path: '/carriers' }, { required: true }),
+    text('Prefix', 'prefix', { type: 'tel', maxlength: 64, placeholder: 'All numbers', says: 'With the country code, such as +49.' }),
+    pair(
+      integer('Priority', 'priority', { max: 1000, placeholder: '0', says: 'Lower values are tried first.' }),
+      integer('Weight', 'weight', { min: 1, max: 1000, placeholder: '1', says: 'Its share among equal routes.' })),
+    section('Only at certain times',
+      text('Days and times', 'when', { maxlength: 64, says: 'Such as mon-fri 08:00-18:00.' }), zoneField('Time zone')),
+  ];
+  if (await editObject('New route', fields, {}, values => post('/routes', filled(values)), 'Add')) toast('Added the route.');
+}
+
+/** @param {Route} r */
+const removeRoute = r => removeObject('the route', path('routes', r.id),
+  `It sends calls to ${numbers(r).toLowerCase()} through ${r.carrier}. Active calls continue.`);

@@ -1,0 +1,88 @@
+// What the pages for prices, carriers and call rules share.
+
+import { get, Refused } from '../../api.js';
+import { h } from '../../dom.js';
+import { select, text } from '../../editor.js';
+import { link } from '../../parts.js';
+
+/** @typedef {import('../../editor.js').Values} Values */
+/** @typedef {import('../../editor.js').Field} Field */
+
+/** @type {Record<string, string>} */
+export const services = { conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls' };
+
+export const serviceField = select('Service', 'service', Object.entries(services));
+
+export const currencyField = text('Currency', 'currency',
+  { required: true, pattern: '[A-Za-z]{3}', title: 'Three letters, such as EUR', says: 'Such as EUR. It cannot be changed later.' });
+
+export const nameField = text('Name', 'name', { required: true, maxlength: 255, autocomplete: 'off' });
+
+/**
+ * international returns a stored prefix as the API must get it back. Without the plus, it could be read as a national number.
+ * @param {string} [prefix]
+ */
+export const international = prefix => prefix ? '+' + prefix : '';
+
+/** @param {string} [prefix] */
+export const prefixText = prefix => international(prefix) || 'All numbers';
+
+/**
+ * tabs links related pages.
+ * @param {string} current the address of the page that is shown
+ * @param {Record<string, string>} titles by address
+ */
+export const tabs = (current, titles) => h('nav', { class: 'views', 'aria-label': 'Lists' },
+  Object.entries(titles).map(([to, title]) => link(to, title, { 'aria-current': to === current && 'page' })));
+
+export const priceTabs = { '/tariffs': 'Tariffs', '/products': 'Products', '/tariffs/removed': 'Removed tariffs' };
+
+export const networkTabs = { '/carriers': 'Carriers and routes', '/call-rules': 'Call rules' };
+
+/** @param {...unknown} buttons */
+export const actions = (...buttons) => h('div', { class: 'actions trailing' }, buttons);
+
+/**
+ * pair puts fields side by side.
+ * @param {...Field} fields
+ * @returns {Field}
+ */
+export const pair = (...fields) => ({
+  draw: o => h('div', { class: 'pair' }, fields.map(f => f.draw(o))),
+  read: form => Object.assign({}, ...fields.map(f => f.read(form))),
+});
+
+/**
+ * zoneField suggests the browser's time zones.
+ * @param {string} label
+ * @returns {Field}
+ */
+export function zoneField(label) {
+  const input = text(label, 'zone', { list: 'zones', maxlength: 64, placeholder: 'UTC', autocomplete: 'off' });
+  const zones = () => h('datalist', { id: 'zones' }, Intl.supportedValuesOf('timeZone').map(value => h('option', { value })));
+  return { draw: o => [input.draw(o), zones()], read: input.read };
+}
+
+/**
+ * formAtNew returns a page's open function, which shows a form if the address is #/PAGE/new.
+ * @param {() => Promise<unknown>} add
+ */
+export const formAtNew = add => (/** @type {() => void} */ redraw) => {
+  if (location.hash.endsWith('/new')) {
+    history.replaceState(null, '', location.hash.slice(0, -'/new'.length));
+    add().then(redraw);
+  }
+  return () => document.querySelector('dialog')?.close();
+};
+
+/**
+ * refuseTaken throws if an object exists, because PUT would replace it.
+ * @param {string} address
+ * @param {string} kind
+ */
+export async function refuseTaken(address, kind) {
+  const existing = await get(address).catch(e => {
+    if (!(e instanceof Refused && e.status === 404)) throw e;
+  });
+  if (existing) throw new Error(`There is already a ${kind} named ${existing.name}. Choose another name.`);
+}
