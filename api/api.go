@@ -164,6 +164,7 @@ func New(c Config) http.Handler {
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.callLinks, s.conferences, s.participants, s.recordings,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
+		statements{s}.register, revenue{s}.register,
 		s.offices, s.userSettings, s.controlSocket,
 		s.mailboxes, s.callGroups, s.agents,
 		s.applications, s.applicationClients, s.liveCalls, s.events, s.presence,

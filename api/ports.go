@@ -24,6 +24,7 @@ type Store interface {
 	store.Offices
 	store.People
 	store.Prompts
+	store.Reports
 	store.Rooms
 	Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error
 	Conferences

@@ -51,7 +51,7 @@ func (s *server) exportSheet(kind sheets.Kind, source sheets.Source) func(contex
 			hc.SetHeader("Content-Disposition", fmt.Sprintf("attachment; filename=%s.%s", kind.Name, in.Format))
 			var err error
 			if in.Format == "xlsx" {
-				hc.SetHeader("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+				hc.SetHeader("Content-Type", workbookType)
 				err = export.WriteXLSX(ctx, hc.BodyWriter())
 			} else {
 				hc.SetHeader("Content-Type", "text/csv; charset=utf-8; header=present")

@@ -1,8 +1,10 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
@@ -29,10 +31,11 @@ func (s *server) getUsage(ctx context.Context, in *struct {
 	Usage
 	By   string `query:"by" enum:"day,room" default:"day"`
 	Zone string `query:"zone" maxLength:"64" default:"UTC" doc:"Time zone of the days" example:"Europe/Berlin"`
-}) (*reply[v1.Page[v1.Usage]], error) {
-	zone, err := time.LoadLocation(in.Zone)
-	if err != nil || in.Zone == "Local" {
-		return nil, problem.New(http.StatusUnprocessableEntity, "unknown time zone %q; write one such as Europe/Berlin", in.Zone)
+	Top  int    `query:"top" minimum:"0" doc:"Only this many days or rooms, by descending amount. The totals count all. Default: all"`
+}) (*reply[v1.UsageSums], error) {
+	zone, err := zoneIn(in.Zone)
+	if err != nil {
+		return nil, err
 	}
 	if in.To.IsZero() {
 		in.To = s.now()
@@ -50,10 +53,29 @@ func (s *server) getUsage(ctx context.Context, in *struct {
 	}
 	if in.By == "room" {
 		rows, err := s.Store.UsageByRoom(ctx, scope, f)
-		return whole(rows, usageView), err
+		return usageSums(whole(rows, usageView).Body.Items, in.Top), err
 	}
 	rows, err := s.Store.UsageByTime(ctx, scope, f)
-	return whole(byDay(rows, zone), func(v v1.Usage) v1.Usage { return v }), err
+	return usageSums(byDay(rows, zone), in.Top), err
+}
+
+func usageSums(items []v1.Usage, top int) *reply[v1.UsageSums] {
+	v := v1.UsageSums{Totals: []v1.Usage{}}
+	for _, u := range items {
+		i, known := slices.BinarySearchFunc(v.Totals, u.Currency, func(t v1.Usage, c string) int { return cmp.Compare(t.Currency, c) })
+		if !known {
+			v.Totals = slices.Insert(v.Totals, i, v1.Usage{Currency: u.Currency})
+		}
+		v.Totals[i].Stays += u.Stays
+		v.Totals[i].DurationSeconds += u.DurationSeconds
+		v.Totals[i].Amount += u.Amount
+	}
+	if top > 0 {
+		slices.SortStableFunc(items, func(a, b v1.Usage) int { return cmp.Compare(b.Amount, a.Amount) })
+		items = items[:min(top, len(items))]
+	}
+	v.Items = append([]v1.Usage{}, items...)
+	return &reply[v1.UsageSums]{v}
 }
 
 func usageView(u store.UsageSum) v1.Usage {

@@ -16,6 +16,8 @@ import (
 // mostRows are in a workbook. It is made before its first octet can be sent.
 const mostRows = 100_000
 
+const workbookType = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+
 // workbook is an export for spreadsheets. It begins with the rows, and next reads those that follow, until there are none.
 func (s *server) workbook(ctx context.Context, what form, rows []store.XDR, next func() ([]store.XDR, error)) (*huma.StreamResponse, error) {
 	done, busy := s.turns.workbooks.wait(ctx)
@@ -48,7 +50,7 @@ func (s *server) workbook(ctx context.Context, what form, rows []store.XDR, next
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		defer book.Close()
 		hc.SetHeader("Cache-Control", "no-store")
-		hc.SetHeader("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
+		hc.SetHeader("Content-Type", workbookType)
 		if _, err := book.WriteTo(hc.BodyWriter()); err != nil && ctx.Err() == nil {
 			s.logger.Error("export failed", "who", auth.CallerOf(ctx).Name, "error", err)
 			panic(http.ErrAbortHandler) // as in export

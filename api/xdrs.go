@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -36,6 +37,8 @@ type Usage struct {
 	Tenant
 	Account string `query:"account" maxLength:"255" doc:"Only events of this account: id or name"`
 	Room    string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
+
+	Conference string `query:"conference" maxLength:"64" doc:"Only those of this conference: its id. Needs from and to"`
 }
 
 // Ordered selects usage records in an order.
@@ -57,7 +60,10 @@ type listing func(context.Context, store.Scope, store.XDRFilter, store.Page) ([]
 
 // filter is what the query asks for, within what the caller may see.
 func (s *server) filter(ctx context.Context, in Usage) (store.Scope, store.XDRFilter, error) {
-	f := store.XDRFilter{RoomID: store.RoomID(in.Room), From: in.From, To: in.To}
+	f := store.XDRFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference), From: in.From, To: in.To}
+	if in.Conference != "" && (in.From.IsZero() || in.To.IsZero()) {
+		return store.Scope{}, f, problem.New(http.StatusUnprocessableEntity, "conference needs from and to: give the times of its start and end")
+	}
 	if err := in.check(); err != nil {
 		return store.Scope{}, f, err
 	}

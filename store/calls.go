@@ -326,6 +326,8 @@ type XDRFilter struct {
 	AccountID AccountID
 	RoomID    RoomID
 	From, To  time.Time // EndedAt in [From, To)
+	// ConferenceID has no index: narrow the search by the other fields too.
+	ConferenceID ConferenceID
 }
 
 // UsageSum is what several stays come to.

@@ -25,6 +25,7 @@ type Store interface {
 	Calls
 	Accounts
 	Usage
+	Reports
 	Leases
 	Webhooks
 	Trail

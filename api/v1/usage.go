@@ -12,3 +12,9 @@ type Usage struct {
 	Amount          money.Amount `json:"amount" doc:"After corrections" example:"12.60"`
 	Currency        string       `json:"currency" example:"USD"`
 }
+
+// UsageSums is usage by day or by room, with its totals.
+type UsageSums struct {
+	Page[Usage]
+	Totals []Usage `json:"totals" nullable:"false" doc:"For each currency"`
+}

@@ -85,6 +85,29 @@ func (a Amount) Add(b Amount) (Amount, error) {
 	return sum, nil
 }
 
+// Round rounds to so many digits after the point, half away from zero.
+func (a Amount) Round(digits int) Amount {
+	step := Amount(1)
+	for range decimals - digits {
+		step *= 10
+	}
+	rest := a % step
+	switch {
+	case 2*rest >= step:
+		return a - rest + step
+	case 2*rest <= -step:
+		return a - rest - step
+	}
+	return a - rest
+}
+
+// Fixed writes the amount with at least so many digits after the point, and more where it has them.
+func (a Amount) Fixed(digits int) string {
+	whole, frac, _ := strings.Cut(a.String(), ".")
+	frac = strings.TrimRight(frac, "0")
+	return strings.TrimSuffix(whole+"."+frac+strings.Repeat("0", max(digits-len(frac), 0)), ".")
+}
+
 // MarshalText writes the amount as [Amount.String]: in JSON an amount is a
 // string, because JSON numbers are floats to most readers.
 func (a Amount) MarshalText() ([]byte, error) { return []byte(a.String()), nil }

@@ -56,3 +56,18 @@ func TestAddRefusesOverflow(t *testing.T) {
 		t.Error(s, err)
 	}
 }
+
+func TestRound(t *testing.T) {
+	for _, c := range []struct {
+		amount string
+		digits int
+		want   string
+	}{
+		{"0.005", 2, "0.01"}, {"0.004999", 2, "0.00"}, {"-0.005", 2, "-0.01"}, {"-0.004999", 2, "0.00"}, {"99.995", 2, "100.00"},
+		{"120.5", 0, "121"}, {"-100.49", 0, "-100"}, {"1.2", 3, "1.200"}, {"0.000001", 6, "0.000001"},
+	} {
+		if got := MustParse(c.amount).Round(c.digits).Fixed(c.digits); got != c.want {
+			t.Errorf("%s to %d digits: %s, want %s", c.amount, c.digits, got, c.want)
+		}
+	}
+}

@@ -14,15 +14,19 @@ const entryColumns = "id, account_id, at, kind, amount, balance, xdr_id, reason,
 func scanEntry(r scanner) (e store.LedgerEntry, err error) {
 	var book store.Book
 	err = r.Scan(&e.ID, &e.AccountID, instant{&e.At}, &e.Kind, &e.Amount, &e.Balance, &e.XDR, &e.Reason, &e.Author, &book)
-	if e.Kind == store.EntryAdjustment {
-		switch book {
-		case store.BookRevenue:
-			e.Kind = store.EntryCorrection
-		case store.BookPayments:
-			e.Kind = store.EntryRefund
-		}
-	}
+	e.Kind = kindOf(e.Kind, book)
 	return e, err
+}
+
+// kindOf is the inverse of keptKind.
+func kindOf(kept store.EntryKind, book store.Book) store.EntryKind {
+	switch {
+	case kept == store.EntryAdjustment && book == store.BookRevenue:
+		return store.EntryCorrection
+	case kept == store.EntryAdjustment && book == store.BookPayments:
+		return store.EntryRefund
+	}
+	return kept
 }
 
 // keptKind is the kind in the table, which knows three; the book tells the others.

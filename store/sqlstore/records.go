@@ -28,18 +28,22 @@ func (s *Store) UsageByRoom(ctx context.Context, sc store.Scope, f store.XDRFilt
 	return s.usage(ctx, sc, f, "0, room_id, MAX(room_name)", "room_id")
 }
 
+// correctedSums are the duration and the amount of xDRs after their corrections.
+const correctedSums = `CAST(SUM(CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END) AS BIGINT),
+	CAST(SUM(CASE WHEN corrected_at = 0 THEN amount ELSE corrected_amount END) AS BIGINT)`
+
 // usage adds up xDRs. The columns are the time, the room's id and its name.
 func (s *Store) usage(ctx context.Context, sc store.Scope, f store.XDRFilter, columns, by string) ([]store.UsageSum, error) {
 	var w where
 	w.accountScope(sc, ofAccount).between("ended_at", f.From, f.To)
 	named(&w, "account_id", f.AccountID)
 	named(&w, "room_id", f.RoomID)
+	named(&w, "conference_id", f.ConferenceID)
 	return all(ctx, s, "add up usage", func(r scanner) (u store.UsageSum, err error) {
 		err = r.Scan(instant{&u.At}, &u.RoomID, &u.RoomName, &u.Currency, &u.Stays, span{&u.Duration, time.Second}, &u.Amount)
 		return u, err
-	}, "SELECT "+columns+`, currency, COUNT(*), CAST(SUM(CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END) AS BIGINT),
-		CAST(SUM(CASE WHEN corrected_at = 0 THEN amount ELSE corrected_amount END) AS BIGINT)
-		FROM xdr`+w.text()+" GROUP BY "+by+", currency ORDER BY "+by+", currency", w.args...)
+	}, "SELECT "+columns+", currency, COUNT(*), "+correctedSums+" FROM xdr"+w.text()+
+		" GROUP BY "+by+", currency ORDER BY "+by+", currency", w.args...)
 }
 
 // narrowest limits to xDRs of a room, or else an account, or else a customer. A room is of one
@@ -47,6 +51,7 @@ func (s *Store) usage(ctx context.Context, sc store.Scope, f store.XDRFilter, co
 // asked for, and then sort all of them: so within compares the others.
 func (w *where) narrowest(sc store.Scope, f store.XDRFilter) *where {
 	named(w, "account_id", sc.AccountID)
+	named(w, "conference_id", f.ConferenceID)
 	switch {
 	case f.RoomID != "":
 		return w.and("room_id = ?", f.RoomID)

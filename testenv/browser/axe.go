@@ -87,3 +87,12 @@ func (b *Browser) As(width int64, scheme string) {
 	}))
 	b.Holds("!document.getAnimations().some(a => a instanceof CSSTransition)") // colours are on their way for a moment
 }
+
+// AsPrinted applies the page's print styles, until As is called.
+func (b *Browser) AsPrinted() {
+	b.t.Helper()
+	b.do(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
+		return err
+	}))
+}

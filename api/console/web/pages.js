@@ -29,7 +29,9 @@ export const pages = Object.entries({
     { name: 'numbers', title: 'Access numbers', parent: 'accounts', roles: customer, module: () => import('./views/numbers/index.js') },
     { name: 'tariffs', title: 'Tariffs', icon: 'tariff', roles: operator, module: () => import('./views/tariffs.js') },
     { name: 'products', title: 'Products', parent: 'tariffs', roles: operator, module: () => import('./views/products.js') },
-    { name: 'usage', title: 'Usage', icon: 'usage', roles: customer, module: () => import('./views/usage.js') },
+    { name: 'usage', title: 'Billing', icon: 'usage', roles: all, module: () => import('./views/usage.js') },
+    { name: 'statements', title: 'Statements', parent: 'usage', roles: all, module: () => import('./views/billing/statements.js') },
+    { name: 'revenue', title: 'Revenue', parent: 'usage', roles: operator, module: () => import('./views/billing/revenue.js') },
     { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
   ],
   Network: [

@@ -68,7 +68,7 @@ func TestPortal(t *testing.T) {
 	b.Holds("document.querySelector('audio')?.duration > 0")
 	picture("past")
 
-	b.Click("nav", "Usage")
+	b.Click("nav", "Billing")
 	b.Shows("By room", "Sales <b>", "Charged")
 	picture("usage")
 	b.Click("main", "Sales <b>")

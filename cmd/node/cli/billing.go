@@ -17,8 +17,10 @@ import (
 var ErrLedger = errors.New("something does not add up")
 
 func billingCommand() *cobra.Command {
-	return group("billing", "Verify the ledgers, and settle the stays of lost nodes", "",
-		func(c *connection) []*cobra.Command { return []*cobra.Command{verifyLedgers(c), settleLost(c)} })
+	return group("billing", "Show statements and revenue, verify the ledgers, and settle lost nodes", "",
+		func(c *connection) []*cobra.Command {
+			return []*cobra.Command{showStatement(c), listRevenue(c), verifyLedgers(c), settleLost(c)}
+		})
 }
 
 func settleLost(c *connection) *cobra.Command {

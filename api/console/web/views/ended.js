@@ -2,43 +2,46 @@
 
 import { get, all, me, path } from '../api.js';
 import { h, table, time } from '../dom.js';
+import { query } from '../listing.js';
 import { head, panel, facts, link } from '../parts.js';
-import { since, span, telephone, money } from '../words.js';
+import { since, span, telephone, exact } from '../words.js';
 import { quality } from './quality.js';
 import { recordings } from './player.js';
 
 export async function load(c) {
   const to = new Date(new Date(c.endedAt).getTime() + 60000).toISOString(); // stays end a moment after their conference
-  const [people, records, kept] = await Promise.all([
-    all(path('conferences', c.id, 'participants') + '?left=true'),
-    c.roomId ? all(`/xdrs?room=${encodeURIComponent(c.roomId)}&from=${encodeURIComponent(c.startedAt)}&to=${encodeURIComponent(to)}`, 5000) : [],
+  const filter = query({ conference: c.id, from: c.startedAt, to, ...c.roomId ? { room: c.roomId } : { customer: c.customerId } });
+  const [people, records, usage, kept] = await Promise.all([
+    all(path('conferences', c.id, 'participants') + '?left=true'), all('/xdrs' + filter, 5000), get('/usage' + filter),
     get('/recordings?conference=' + encodeURIComponent(c.id))]);
-  return { ...c, people, records: records.filter(x => x.conferenceId === c.id), recordings: kept.items };
+  return { ...c, people, records, totals: usage.totals, recordings: kept.items };
 }
 
-/** charge is what records cost together: amounts are added as whole millionths, so that none is lost. */
-function charge(records) {
-  if (records.length === 0) return '';
-  const sum = records.reduce((all, x) => all + Math.round((x.correction?.amount ?? x.amount) * 1e6), 0);
-  return money(sum / 1e6, records[0].currency);
+/** charges lists a participant's stay, and the call that ended with it if that has a record of its own. */
+function charges(records, p) {
+  const stay = records.find(x => x.id === p.id);
+  if (!stay) return '';
+  const amount = x => exact(x.correction?.amount ?? x.amount, x.currency);
+  const calls = records.filter(x => x !== stay && x.callId === stay.callId && x.endedAt === stay.endedAt && x.service !== stay.service);
+  return h('span', null, amount(stay), calls.map(x => h('small', null, `+ ${amount(x)} ${x.service}`)));
 }
 
 const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listened' };
 
 export function draw(c) {
-  const of = p => c.records.filter(x => x.id === p.id || x.callId === p.callId);
+  const total = c.totals.map(t => exact(t.amount, t.currency)).join(' + ');
   return [
     head(c.roomName || 'Two-party call', c.roomId && link(path('rooms', c.roomId), 'The room', { class: 'button' })),
     panel('This conference has ended', facts([
-      ['Started', time(c.startedAt)], ['Duration', since(c.startedAt, c.endedAt)], ['Charged', charge(c.records)], ['People', c.people.length],
+      ['Started', time(c.startedAt)], ['Duration', since(c.startedAt, c.endedAt)], ['Charged', total], ['People', c.people.length],
       me.role === 'operator' && ['Where', `${c.focus.site} ${c.focus.node}`]].filter(Boolean))),
     c.recordings.length > 0 && panel('Recordings', recordings(c.recordings)),
     panel('Participants', table('', [
       ['Who', p => [telephone(p.caller) || 'Number withheld', h('small', null, roles[p.role])]],
       ['Joined', p => time(p.joinedAt)],
       ['Duration', p => span((new Date(p.leftAt ?? c.endedAt) - new Date(p.joinedAt)) / 1000)],
-      ['Quality', p => { const x = of(p).find(x => x.id === p.id); return x && quality(x.inbound?.mos, x.outbound?.mos); }],
-      ['Charged', p => charge(of(p)), 'number'],
+      ['Quality', p => { const x = c.records.find(x => x.id === p.id); return x && quality(x.inbound?.mos, x.outbound?.mos); }],
+      ['Charged', p => charges(c.records, p), 'number'],
     ], c.people, 'This conference had no participants.')),
   ];
 }

@@ -13,7 +13,8 @@ let kept, of, at = 0; // what changes slowly, whose it is, and since when it is 
 async function standing() {
   if (of !== me || Date.now() - at > slow) {
     const now = new Date(), [from, to] = [0, 1].map(later => new Date(now.getFullYear(), now.getMonth() + later, 1).toISOString());
-    [kept, of, at] = [await Promise.all([all('/rooms', 500), all('/accounts', 50), get(`/usage?from=${from}&to=${to}`).then(u => u.items)]), me, Date.now()];
+    [kept, of, at] = [await Promise.all([all('/rooms', 500), all('/accounts', 50),
+      get(`/usage?from=${from}&to=${to}`).then(u => u.totals)]), me, Date.now()];
   }
   return kept;
 }
@@ -47,12 +48,12 @@ export function draw({ states, more, from, rooms, accounts, usage }) {
       h('div', null,
         next.length > 0 && panel('Next', h('ul', { class: 'rows' }, next.map(o => h('li', { key: o.start + o.room.id }, link(path('rooms', o.room.id), o.room.name), h('small', null, between(o)))))),
         accounts.map(a => panel(accounts.length > 1 ? `Balance of ${a.name}` : 'Balance', h('p', { class: 'figure' }, money(a.balance, a.currency)),
-          accounts.length === 1 && h('p', { class: 'soft' }, spent(usage, a.currency), ' ', link('/usage', 'Usage')))))),
+          accounts.length === 1 && h('p', { class: 'soft' }, spent(usage, a.currency), ' ',
+            link('/usage', 'Usage'), ' · ', link('/statements', 'Statement')))))),
   ];
 }
 
 function spent(usage, currency) {
-  const own = usage.filter(u => u.currency === currency);
-  if (own.length === 0) return 'No calls this month.';
-  return `${money(own.reduce((sum, u) => sum + Math.round(u.amount * 1e6), 0) / 1e6, currency)} this month, for ${span(own.reduce((sum, u) => sum + u.durationSeconds, 0))} of calls.`;
+  const total = usage.find(u => u.currency === currency);
+  return total ? `${money(total.amount, currency)} this month, for ${span(total.durationSeconds)} of calls.` : 'No calls this month.';
 }

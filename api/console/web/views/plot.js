@@ -44,6 +44,7 @@ export function plot(title, series, from, { apart, unit = '' } = {}) {
   return h('figure', { class: 'graph', key: title },
     h('figcaption', null, title, h('strong', null, number(now) + unit)),
     h('div', null, h('span', { class: 'most' }, number(top) + unit),
+      top % 2 === 0 && h('span', { class: 'most half' }, number(top / 2) + unit),
       s('svg', { viewBox: `0 0 ${width} ${height}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': `${title}: ${number(now)}${unit} now, ${number(Math.max(...sums, 0))}${unit} at most` }, areas)),
     h('div', { class: 'times', 'aria-hidden': 'true' }, [0, .5].map(part => h('span', null, clock(start + part * (end - start)))), h('span', null, 'now')));
 }

@@ -1,54 +1,51 @@
-import { get, all, request, path } from '../api.js';
-import { h, table, button, word } from '../dom.js';
-import { head, panel, facts, link, save } from '../parts.js';
-import { bars } from '../plot.js';
+import { get, me, path } from '../api.js';
+import { h, table, word } from '../dom.js';
+import { query } from '../listing.js';
+import { head, panel, facts, link } from '../parts.js';
+import { bars, moneyScale } from '../plot.js';
 import { count, money, number, span } from '../words.js';
+import { address, exportButtons, localZone, monthChooser, monthName, tabs } from './billing/period.js';
 
-// The address is #/usage/2026-03 for a month, and #/usage for the one that goes on.
+// The address is #/usage/2026-03 for a month, and #/usage for the one that goes on. #/usage/of/ID shows one customer to an operator.
 
 export const every = 30000;
 
-const iso = d => `${d.getFullYear()}-${String(d.getMonth() + 1).padStart(2, '0')}`;
+const topRooms = 50, mostAccounts = 24;
 
 /** span of a month by the reader's clock; its days are made of numbers, so that no summer time moves them. */
 function month(text) {
-  const [year, m] = (/^\d{4}-\d\d$/.test(text) ? text : iso(new Date())).split('-').map(Number);
-  return { from: new Date(year, m - 1, 1), to: new Date(year, m, 1), before: iso(new Date(year, m - 2, 1)), after: iso(new Date(year, m, 1)), text: `${year}-${String(m).padStart(2, '0')}` };
+  const [year, m] = text.split('-').map(Number);
+  return { from: new Date(year, m - 1, 1), to: new Date(year, m, 1), text };
 }
 
-const query = ({ from, to }) => `from=${from.toISOString()}&to=${to.toISOString()}`;
-
-export async function load(text) {
-  const m = month(text);
-  const [accounts, days, rooms] = await Promise.all([all('/accounts', 100),
-    get(`/usage?${query(m)}&zone=${encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone)}`), get(`/usage?${query(m)}&by=room`)]);
-  return { m, accounts, days: days.items, rooms: rooms.items };
+export async function load(...rest) {
+  const at = address(rest, localZone), m = month(at.month), { customer } = at;
+  const filter = { from: m.from.toISOString(), to: m.to.toISOString(), customer };
+  const [accounts, days, rooms, owner] = await Promise.all([
+    customer || me.role !== 'operator' ? get('/accounts' + query({ customer, limit: mostAccounts })) : { items: [] },
+    get('/usage' + query({ ...filter, zone: localZone })), get('/usage' + query({ ...filter, by: 'room', top: topRooms })),
+    customer && get(path('customers', customer))]);
+  return { at, m, filter, accounts: accounts.items, days: days.items, totals: days.totals, rooms: rooms.items, name: owner?.name };
 }
 
-/** total adds up by currency, in whole millionths, so that nothing is lost. */
-function total(list) {
-  const sums = new Map();
-  for (const u of list) sums.set(u.currency, (sums.get(u.currency) ?? 0) + Math.round(u.amount * 1e6));
-  return [...sums].map(([currency, sum]) => money(sum / 1e6, currency)).join(' and ');
-}
-
-const sum = (list, field) => list.reduce((all, u) => all + u[field], 0);
-
-export function draw({ m, accounts, days, rooms }) {
-  const title = m.from.toLocaleDateString(undefined, { month: 'long', year: 'numeric' });
+export function draw({ at, m, filter, accounts, days, totals, rooms, name }) {
+  const figure = text => h('b', { class: 'figure' }, text);
   return [
-    head('Usage', link(path('usage', m.before), 'Previous month', { class: 'button' }), m.to < new Date() && link(path('usage', m.after), 'Next month', { class: 'button' })),
-    h('div', { class: 'cards', key: 'accounts' }, accounts.map(balance)),
-    panel(title, days.length === 0 ? h('p', { class: 'empty' }, 'No usage this month.') : [
-      facts([['Charged', h('b', { class: 'figure' }, total(days))], ['Time', span(sum(days, 'durationSeconds'))], ['Calls', number(sum(days, 'stays'))]]),
-      plot(m, days)],
-    h('div', { class: 'actions' }, 'Export as ', button('CSV', () => keep(m, 'csv')), button('Excel', () => keep(m, 'xlsx')))),
-    rooms.length > 0 && panel('By room', table('', [
+    head(name ? `Usage of ${name}` : 'Usage', monthChooser('usage', at)),
+    tabs('usage', at),
+    accounts.length > 0 && h('div', { class: 'cards', key: 'accounts' }, accounts.map(balance)),
+    panel(monthName(at.month), totals.length === 0 ? h('p', { class: 'empty' }, 'No usage this month.') : [
+      totals.map(t => [
+        facts([['Charged', figure(money(t.amount, t.currency))], ['Time', figure(span(t.durationSeconds))],
+          ['Calls', figure(number(t.stays))]]),
+        plot(m, t.currency, days.filter(d => d.currency === t.currency))]),
+      h('div', { class: 'actions' }, exportButtons('/xdrs/export', filter, `Usage ${m.text}`))]),
+    rooms.length > 0 && panel('By room', table(rooms.length === topRooms ? `The ${topRooms} rooms with the highest charges` : '', [
       ['Room', u => u.roomId ? link(path('rooms', u.roomId), u.roomName) : 'Calls without a room'],
       ['Calls', u => number(u.stays), 'number'],
       ['Time', u => span(u.durationSeconds), 'number'],
       ['Charged', u => money(u.amount, u.currency), 'number'],
-    ], rooms.sort((a, b) => b.amount - a.amount).map(u => ({ id: u.roomId + u.currency, ...u })), '')),
+    ], rooms.map(u => ({ id: u.roomId + u.currency, ...u })), '')),
   ];
 }
 
@@ -58,19 +55,14 @@ const balance = a => h('section', { class: 'card', key: a.id },
   h('span', { class: 'soft' }, Number(a.funds) === Number(a.balance) ? 'Balance' : `Balance; ${money(a.funds, a.currency)} can be used`));
 
 /** plot has a bar for each day: what it cost or, where all is free, how long people talked. */
-function plot(m, days) {
-  const currency = days[0].currency, of = new Map(days.filter(d => d.currency === currency).map(d => [d.day, d]));
+function plot(m, currency, days) {
+  const of = new Map(days.map(d => [d.day, d]));
   const paid = days.some(d => Number(d.amount) > 0), list = [];
   for (let d = 1; new Date(m.from.getFullYear(), m.from.getMonth(), d) < m.to; d++) {
     const at = new Date(m.from.getFullYear(), m.from.getMonth(), d), u = of.get(`${m.text}-${String(d).padStart(2, '0')}`);
     const name = at.toLocaleDateString(undefined, { month: 'long', day: 'numeric' });
-    list.push({ label: d, value: u ? paid ? Number(u.amount) : u.durationSeconds : 0,
+    list.push({ label: d, values: [u ? paid ? Number(u.amount) : u.durationSeconds / 60 : 0],
       title: u ? `${name}: ${money(u.amount, currency)}, ${count(u.stays, 'call')}, ${span(u.durationSeconds)}` : `${name}: nothing` });
   }
-  return bars(paid ? 'Charges by day' : 'Time by day', list, top => `At most ${paid ? money(top, currency) : span(top)} a day`);
-}
-
-async function keep(m, format) {
-  save(await (await request('GET', `/xdrs/export?format=${format}&${query(m)}`)).blob(), `Usage ${m.text}.${format}`);
-  return false;
+  return bars([`${paid ? 'Charges' : 'Minutes'} by day (${localZone})`], list, paid ? moneyScale(currency) : number);
 }

@@ -1,0 +1,55 @@
+// A customer's or an account's statement. Operators first choose the customer.
+
+import { get, me, path } from '../../api.js';
+import { button, h } from '../../dom.js';
+import { Listing, query } from '../../listing.js';
+import { head, link } from '../../parts.js';
+import { address, exportButtons, monthChooser, monthName, reportZone, tabs, zoneChooser } from './period.js';
+import { statement } from './statement.js';
+
+/** @typedef {{id: string, name: string}} Customer */
+/** @typedef {import('./period.js').Address} Address */
+
+export const every = 0;
+
+const customers = new Listing('customers');
+let showExact = false, showRemoved = false;
+
+/** @param {string[]} rest */
+export async function load(...rest) {
+  const at = address(rest, reportZone());
+  const customer = at.customer ?? me.customerId ?? await ownCustomer();
+  if (!customer && !at.account) return { at, page: await customers.load('/customers', { removed: showRemoved ? 'true' : undefined }) };
+  const source = at.account ? path('accounts', at.account, 'statement') : path('customers', customer, 'statement');
+  return { at, source, content: await get(source + query({ month: at.month, zone: at.zone })) };
+}
+
+/** The first page loads before the session is known. */
+const ownCustomer = async () => me.role === 'operator' ? undefined : (await get('/session')).customerId;
+
+/** @param {{at: Address, page: import('../../listing.js').Page<Customer>} | {at: Address, source: string, content: any}} data */
+export function draw(data) {
+  if ('page' in data) return chooser(data.at, data.page);
+  const { at, source, content } = data;
+  const name = `Statement ${at.month} ${at.account && content.accounts[0]?.accountName || content.customerName}`;
+  return [
+    head(`Statement for ${monthName(at.month)}`, monthChooser('statements', at), zoneChooser()),
+    tabs('statements', { ...at, customer: me.role === 'operator' ? content.customerId : undefined }),
+    h('div', { class: 'actions' },
+      button('Print', () => { window.print(); return false; }, { class: 'main' }),
+      exportButtons(source + '/export', { month: at.month, zone: at.zone }, name),
+      button(showExact ? 'Hide exact amounts' : 'Show exact amounts', () => { showExact = !showExact; }, { class: 'plain' })),
+    statement(content, showExact),
+  ];
+}
+
+/** @type {(at: Address, page: import('../../listing.js').Page<Customer>) => unknown[]} */
+const chooser = (at, page) => [
+  head('Statements', monthChooser('statements', at)),
+  tabs('statements', at),
+  customers.draw(page, [['Customer', c => link(path('statements', 'of', c.id, at.month), c.name)]],
+    showRemoved ? 'No customer has been removed.'
+      : ['Each customer has a statement for every month. ', link('/customers/new', 'Add a customer')]),
+  h('div', { class: 'actions' },
+    button(showRemoved ? 'Show current customers' : 'Show removed customers', () => { showRemoved = !showRemoved; }, { class: 'plain' })),
+];

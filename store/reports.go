@@ -1,0 +1,53 @@
+package store
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// Reports sums ledgers and usage records over a period, [from, to).
+type Reports interface {
+	// LedgerTotals sums the entries of each account in the scope, including removed accounts, by LedgerEntry.At. All sums and
+	// balances are of one instant. ErrInvalid: the scope has more than MaxReportAccounts.
+	LedgerTotals(ctx context.Context, s Scope, from, to time.Time) ([]LedgerTotals, error)
+	// ManualEntries lists the first top-ups, refunds and adjustments of the scope's accounts, by time.
+	ManualEntries(ctx context.Context, s Scope, from, to time.Time, limit int) ([]LedgerEntry, error)
+	// Revenue sums the xDRs that ended in the period, after their corrections, sorted by currency and cost currency.
+	// With byCustomer, each customer has sums of its own, which are adjacent.
+	Revenue(ctx context.Context, s Scope, from, to time.Time, byCustomer bool) ([]RevenueSum, error)
+}
+
+// MaxReportAccounts bounds the accounts of one statement.
+const MaxReportAccounts = 1000
+
+// LedgerTotals is an account's ledger in a period.
+type LedgerTotals struct {
+	Account Account
+	Closing money.Amount // the balance at the period's end
+	Sums    []EntrySum   // in no order; a kind and service may occur more than once
+}
+
+// EntrySum is the sum of ledger entries of one kind. Service, Billed and Late are set for EntryUsage only.
+type EntrySum struct {
+	Kind    EntryKind
+	Service Service
+	Count   int64
+	Billed  time.Duration
+	Late    int64 // entries whose xDR reached the database after the period's end
+	Amount  money.Amount
+}
+
+// RevenueSum is what usage records were charged, and what carriers charged for them.
+type RevenueSum struct {
+	CustomerID   CustomerID
+	CustomerName string
+	Currency     string
+	CostCurrency string // empty: the records have no cost
+	Records      int64
+	Carried      int64 // records of calls through a carrier
+	Duration     time.Duration
+	Amount       money.Amount
+	Cost         money.Amount
+}
