@@ -17,6 +17,10 @@ import (
 func newAuth(c Config) *auth.Service {
 	return auth.New(auth.Config{Store: c.Store, Query: c.Database.query, Open: c.Open, Guard: c.Guard, Mail: c.Mail,
 		PortalURL: c.PortalURL, Provider: c.Provider, Clock: c.Clock, Logger: c.Logger,
+		SIPUsers: auth.SIPUsers{Directory: c.Copy, Realm: c.Realm, Mailboxes: c.Mailboxes, Keys: c.LinkKeys,
+			OnSignIn: func(ctx context.Context, u store.SIPUser, customer store.CustomerID) {
+				about(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
+			}},
 		OnSignIn: func(ctx context.Context, p store.Person) {
 			about(ctx, store.Object{Kind: "person", ID: string(p.ID), Name: p.Name}, p.CustomerID)
 		}})
@@ -48,6 +52,10 @@ func (s *server) admit(ctx huma.Context, next func(huma.Context)) {
 	}
 	if !ok || !e.allows(who.Role) {
 		s.refuse(ctx, problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, e.requirement()))
+		return
+	}
+	if refusal := checkOwnUser(ctx, who); refusal != nil {
+		s.refuse(ctx, refusal)
 		return
 	}
 	next(huma.WithContext(ctx, rpc.WithToken(ctx.Context(), who.Secret)))

@@ -107,6 +107,7 @@ func bodies(d tenantData) map[string]string {
 		"send-invitation":       `{"to":["ann@example.com"]}`,
 		"invite-person":         `{}`,
 		"forget-password":       `{"email":"ann@example.com"}`,
+		"sign-in-sip-user":      `{"username":"bob","password":"long enough"}`,
 		"show-link":             `{"secret":"x"}`,
 		"choose-password":       `{"secret":"x","password":"long enough"}`,
 		"change-password":       `{"old":"x","new":"long enough"}`,

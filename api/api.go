@@ -94,7 +94,7 @@ type Config struct {
 	Mailboxes *mailbox.Mailboxes
 	// Groups has the logins of agents, and the callers of queues.
 	Groups *groups.State
-	// LinkKeys sign call links and links to rooms.
+	// LinkKeys sign call links, links to rooms and the sessions of SIP users.
 	LinkKeys joinlink.Keys
 	// TestCalls places test calls through carriers.
 	TestCalls TestCalls
@@ -171,6 +171,7 @@ func New(c Config) http.Handler {
 	} {
 		resource()
 	}
+	registerUserCalls(s)
 	return router
 }
 

@@ -2,12 +2,14 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/speeddial"
@@ -113,9 +115,20 @@ func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, to 
 	}
 	target, err := h.inviter.Explain(ctx, outbound.Question{Dialled: to, User: u.Username, Forwarding: true})
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
-		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, err)
+		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, refusalReason(ctx, err))
 	}
 	return target.Dialable(to), err
+}
+
+// refusalReason tells a SIP user nothing of its customer's account or of the operator's routes.
+func refusalReason(ctx context.Context, err error) string {
+	switch {
+	case auth.CallerOf(ctx).Role != auth.RoleUser:
+		return err.Error()
+	case errors.Is(err, dialplan.ErrNotGranted):
+		return "you may not call outside numbers; ask your administrator"
+	}
+	return "check the number, or ask your administrator"
 }
 
 func (h userSettings) getSpeedDials(ctx context.Context, in *InUser) (*reply[v1.SpeedDials], error) {

@@ -30,6 +30,8 @@ var resellerOperations = []string{
 // allows reports whether a role may use the operation.
 func (e endpoint) allows(role store.TokenRole) bool {
 	switch {
+	case role == auth.RoleUser:
+		return e.allowsUsers()
 	case !e.access.Allows(role):
 		return role == store.TokenReseller && slices.Contains(resellerOperations, e.id)
 	case role == store.TokenAccount:
@@ -47,6 +49,13 @@ const (
 
 // requirement says who may use the operation, for the OpenAPI document and for errors.
 func (e endpoint) requirement() string {
+	if e.allowsUsers() {
+		return e.tokenRequirement() + " " + alsoUsers
+	}
+	return e.tokenRequirement()
+}
+
+func (e endpoint) tokenRequirement() string {
 	switch {
 	case e.allows(store.TokenAccount):
 		return e.access.Requirement() + " " + alsoAccounts

@@ -37,6 +37,9 @@ func (h sessionHandlers) registerSessions(s *server) {
 	register(s, endpoint{method: http.MethodPost, path: "/session", id: "sign-in", tag: "Session",
 		summary: "Sign in", doc: "The response sets a session cookie, which takes the place of a token.",
 		access: auth.Public, errors: []int{http.StatusTooManyRequests}}, h.signIn)
+	register(s, endpoint{method: http.MethodPost, path: "/session/sip-user", id: "sign-in-sip-user", tag: "Session",
+		summary: "Sign in as a SIP user", doc: "The response sets a session cookie for the user's own mailbox, forwarding and calls.",
+		access: auth.Public, errors: []int{http.StatusTooManyRequests}}, h.signInUser)
 	register(s, endpoint{method: http.MethodDelete, path: "/session", id: "sign-out", tag: "Session",
 		summary: "Sign out", doc: "An API token is not affected.", access: auth.Reader}, h.signOut)
 	register(s, endpoint{method: http.MethodGet, path: "/sessions", id: "list-sessions", tag: "Session",
@@ -101,6 +104,8 @@ func (h sessionHandlers) sessionView(ctx context.Context) v1.Session {
 	switch {
 	case who.Person != "":
 		v.Kind = "person"
+	case who.Role == auth.RoleUser:
+		v.Kind, v.AccountID = "sip-user", ""
 	case who.Token == "":
 		v.Kind = "local"
 	}
@@ -131,6 +136,16 @@ type sessionReply struct {
 
 func (h sessionHandlers) signIn(ctx context.Context, in *struct{ Body v1.SignIn }) (*sessionReply, error) {
 	cookie, err := h.auth.SignIn(ctx, in.Body)
+	return h.signedIn(ctx, cookie, err)
+}
+
+func (h sessionHandlers) signInUser(ctx context.Context, in *struct{ Body v1.SIPUserSignIn }) (*sessionReply, error) {
+	cookie, err := h.auth.SignInUser(ctx, in.Body)
+	return h.signedIn(ctx, cookie, err)
+}
+
+// signedIn returns the response to an attempt to sign in.
+func (h sessionHandlers) signedIn(ctx context.Context, cookie string, err error) (*sessionReply, error) {
 	if errors.Is(err, auth.ErrCodeNeeded) {
 		unentered(ctx)
 		return &sessionReply{Body: v1.Session{Kind: "nobody", CodeNeeded: true}}, nil

@@ -13,7 +13,7 @@ import (
 
 // Caller is the authenticated sender of a request.
 type Caller struct {
-	// Name is that of the token or the person. It appears in histories, ledgers and logs.
+	// Name is that of the token, the person or the SIP user. It appears in histories, ledgers and logs.
 	Name string
 	// Token is empty for a local caller. For a person it is the person's id, which is the same in every session.
 	Token store.TokenID

@@ -8,5 +8,8 @@
 // A session is an API token that belongs to a person. Invitations and password resets use one-time links. Tokens, sessions
 // and links have the same kind of secret, of which the store holds only the hash.
 //
+// A SIP user signs in with its SIP password, and gets [RoleUser]. Its session is signed instead of stored, so there is no row that an
+// earlier release could take for a customer's token.
+//
 // The package registers no routes: package api does, in sessions.go and people.go. Errors for the client carry their HTTP status.
 package auth

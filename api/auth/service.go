@@ -39,6 +39,7 @@ type Config struct {
 	PortalURL string
 	// Provider is the OpenID Connect provider; nil if there is none.
 	Provider *openid.Provider
+	SIPUsers SIPUsers
 	Clock    clockwork.Clock
 	Logger   hclog.Logger
 }

@@ -45,9 +45,12 @@ func (s *Service) resumeSession(ctx context.Context, r *http.Request, secret str
 	if err := CheckOrigin(r); err != nil {
 		return Caller{}, err
 	}
+	if strings.HasPrefix(secret, userPrefix) {
+		return s.cfg.SIPUsers.resume(ctx, secret, s.now())
+	}
 	caller, err := VerifyToken(ctx, s.cfg.Store, s.now(), secret)
 	if problem.Status(err) != 0 || err == nil && caller.Session == "" {
-		return Caller{}, problem.New(http.StatusUnauthorized, "the session has ended; sign in again")
+		return Caller{}, sessionEnded()
 	}
 	if err != nil {
 		return Caller{}, err
@@ -59,6 +62,10 @@ func (s *Service) resumeSession(ctx context.Context, r *http.Request, secret str
 		}
 	}
 	return caller, nil
+}
+
+func sessionEnded() error {
+	return problem.New(http.StatusUnauthorized, "the session has ended; sign in again")
 }
 
 // SignOut ends the caller's session, if it has one. It returns the Set-Cookie header that deletes the cookie.

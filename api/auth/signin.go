@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// ErrCodeNeeded is returned by SignIn if the password is right and the person's second factor is missing.
+// ErrCodeNeeded is returned by SignIn and SignInUser if the password is right, and the second factor or the PIN is missing.
 var ErrCodeNeeded = errors.New("second factor required")
 
 // SignIn checks a password and, if the person has one, the second factor. It starts a session and returns its Set-Cookie header.
@@ -30,6 +30,10 @@ func (s *Service) SignIn(ctx context.Context, in v1.SignIn) (setCookie string, e
 // wrongPassword is also the error for an unknown address, so that nobody can find out which addresses exist.
 func wrongPassword() error {
 	return problem.New(http.StatusUnauthorized, "the e-mail address or the password is wrong")
+}
+
+func lockedOut() error {
+	return problem.New(http.StatusTooManyRequests, "too many failed sign-in attempts from this address; try again in a few minutes")
 }
 
 // findByPassword returns the person who has the address and the password. People of different customers may share an address.
@@ -70,7 +74,7 @@ func lockoutKey(ctx context.Context, p store.Person) screening.Guesser {
 // comparePassword reports whether a password is right, unless the client is locked out. The caller reports the attempt to the Guard.
 func (s *Service) comparePassword(ctx context.Context, p store.Person, password string) (bool, error) {
 	if s.cfg.Guard.Locked(lockoutKey(ctx, p)) {
-		return false, problem.New(http.StatusTooManyRequests, "too many failed sign-in attempts from this address; try again in a few minutes")
+		return false, lockedOut()
 	}
 	return s.passwords.Right(ctx, p.Password, password)
 }

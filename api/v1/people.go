@@ -141,15 +141,15 @@ type SignIn struct {
 
 // Session tells who asks, and what the portal may show.
 type Session struct {
-	Kind          string    `json:"kind" enum:"person,token,local,nobody" doc:"person: a signed-in user; token: an API token; local: a local client of an open API; nobody: not signed in yet"`
-	CodeNeeded    bool      `json:"codeNeeded,omitempty" doc:"The password is right; repeat the request with an authenticator code"`
+	Kind          string    `json:"kind" enum:"person,sip-user,token,local,nobody" doc:"person: a signed-in user; sip-user: a signed-in SIP user; token: an API token; local: a local client of an open API; nobody: not signed in yet"`
+	CodeNeeded    bool      `json:"codeNeeded,omitempty" doc:"The password is right; repeat the request with an authenticator code or the PIN"`
 	Name          string    `json:"name"`
 	Email         string    `json:"email,omitempty"`
 	PersonID      string    `json:"personId,omitempty"`
 	Password      bool      `json:"hasPassword,omitempty" doc:"The user has a password"`
 	Authenticator bool      `json:"hasAuthenticator,omitempty" doc:"Two-factor authentication is on"`
 	Provider      bool      `json:"hasProvider,omitempty" doc:"The user is connected to an OpenID Connect provider"`
-	Role          string    `json:"role" enum:"operator,reseller,customer,readonly,account"`
+	Role          string    `json:"role" enum:"operator,reseller,customer,readonly,account,user"`
 	AccountID     string    `json:"accountId,omitempty" doc:"Of an account token"`
 	CustomerIDs   *[]string `json:"customerIds,omitempty" doc:"Of a reseller token"`
 	CustomerID    string    `json:"customerId,omitempty"`

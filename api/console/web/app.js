@@ -95,7 +95,7 @@ function frame() {
   const entry = (p, i) => [p.group && p.group !== shown[i - 1]?.group && h('p', { class: 'group' }, p.group), item(p)];
   patch(menu, h('div', null, shown.map(entry), h('div', { class: 'who' },
     who.name && h('p', null, h('strong', null, who.name), who.customerName),
-    who.kind === 'person' || token.get() ? button('Sign out', leave, { class: 'plain' }) : '')));
+    who.kind === 'person' || who.kind === 'sip-user' || token.get() ? button('Sign out', leave, { class: 'plain' }) : '')));
   patch(document.getElementById('tabs'), h('div', null, shown.slice(0, tabs).map(item), h('button', { type: 'button', popovertarget: 'menu' }, icon('more'), 'More')));
   mark(where().page);
 }

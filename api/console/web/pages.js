@@ -8,6 +8,9 @@ export const pages = Object.entries({
   '': [
     { name: 'home', title: 'Home', icon: 'home', roles: customer, module: () => import('./views/home.js') },
     { name: 'cluster', title: 'Cluster', icon: 'cluster', roles: operator, module: () => import('./views/cluster.js') },
+    { name: 'my-voicemail', title: 'Voice mail', icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
+    { name: 'my-calls', title: 'Call history', icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
+    { name: 'my-forwarding', title: 'Forwarding', icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
   ],
   Conferencing: [
     { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },

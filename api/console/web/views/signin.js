@@ -5,6 +5,7 @@ import { h, button } from '../dom.js';
 import { toast } from '../dialogs.js';
 
 let byToken = false; // somebody would rather give an API token
+const asSIPUser = 'conclave-sip-user'; // in localStorage: this browser gets the form of SIP users
 
 /** draw makes the page that asks who somebody is; problem says why an API token did not do. */
 export async function draw(problem) {
@@ -13,6 +14,8 @@ export async function draw(problem) {
   const [page, secret] = location.hash.replace(/^#\//, '').split('/');
   if (page === 'welcome') return welcome(secret);
   if (page === 'forgotten') return forgotten();
+  if (page === 'signin' && secret === 'phone') return withSIPPassword();
+  if (!problem && page !== 'signin' && localStorage.getItem(asSIPUser)) return withSIPPassword();
   byToken ||= Boolean(problem);
   return byToken ? withToken(problem) : withPassword(await provider());
 }
@@ -34,6 +37,7 @@ const form = (key, work, ...content) => h('form', { class: 'signin', key, onsubm
 
 const withPassword = (provider, problem) => form('password', async fields => {
   const answer = await post('/session', { email: fields.email.value, password: fields.password.value, code: fields.code.value });
+  localStorage.removeItem(asSIPUser);
   if (!answer.codeNeeded) return location.hash === '#/signin' ? leave() : true; // the frame shows where the address leads
   fields.code.closest('label').hidden = false;
   fields.code.focus();
@@ -47,11 +51,32 @@ alert(problem),
 h('button', { class: 'main' }, 'Sign in'),
 byProvider(provider),
 h('p', null, h('a', { href: '#/forgotten' }, 'Forgotten your password?')),
+h('p', null, h('a', { href: '#/signin/phone' }, 'Sign in to your phone’s voice mail and settings')),
 button('Use an API token', () => { byToken = true; }, { class: 'plain' }));
+
+const withSIPPassword = () => form('sip-user', async (/** @type {Record<string, HTMLInputElement>} */ { username, password, pin }) => {
+  const answer = await post('/session/sip-user', { username: username.value.trim(), password: password.value, pin: pin.value });
+  localStorage.setItem(asSIPUser, 'yes');
+  if (!answer.codeNeeded) return location.hash.startsWith('#/signin') ? leave() : true;
+  pin.closest('label')?.removeAttribute('hidden');
+  pin.focus();
+  return false;
+},
+h('h1', null, 'Sign in'),
+h('p', null, 'Use your phone’s user name and password. If you do not have them, ask your administrator.'),
+field('username', 'User name', { autocomplete: 'username', autocapitalize: 'none', spellcheck: 'false', maxlength: 128 }),
+field('password', 'SIP password', { type: 'password', autocomplete: 'current-password', maxlength: 128 }),
+h('label', { hidden: true }, 'Voice mail PIN',
+  h('input', { name: 'pin', type: 'password', inputmode: 'numeric', autocomplete: 'off', maxlength: 10 })),
+alert(),
+h('button', { class: 'main' }, 'Sign in'),
+h('p', null, h('a', { href: '#/signin' }, 'Sign in with an e-mail address')));
 
 const withToken = problem => form('token', fields => {
   token.set(fields.token.value.trim());
   fields.token.value = '';
+  localStorage.removeItem(asSIPUser);
+  return location.hash === '#/signin' ? leave() : true;
 },
 h('h1', null, 'Sign in'),
 h('p', null, 'An operator creates tokens with ', h('code', null, 'conclave tokens add'), '. This tab keeps yours until it is closed.'),

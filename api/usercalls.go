@@ -1,0 +1,99 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	historyPeriod = 30 * 24 * time.Hour
+	historyCalls  = 100
+	// historyLegs is how many call records are read for them: each ringing phone has one, and the search also finds similar names.
+	historyLegs = 1000
+	// forkSpread is the time within which the legs to the phones of one user start.
+	forkSpread = 2 * time.Second
+)
+
+// userCalls has the handler of a SIP user's call history.
+type userCalls struct {
+	store Store
+	realm string
+	now   func() time.Time
+}
+
+func registerUserCalls(s *server) {
+	h := userCalls{store: s.Store, realm: s.Realm, now: s.now}
+	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/calls", id: "list-user-calls", tag: "Calls",
+		summary: "List a SIP user's recent calls",
+		doc:     "These are the last 100 calls within 30 days that its phones have made or rung for. The newest is first.",
+		access:  auth.Reader, errors: []int{http.StatusNotFound}}, h.list)
+}
+
+func (h userCalls) list(ctx context.Context, in *InUser) (*reply[v1.Page[v1.UserCall]], error) {
+	u, customer, err := replicatedUser(ctx, h.store, h.realm, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	filter := store.CallFilter{Number: []string{u.Username}, Unasked: true, From: historyStart(u, h.now())}
+	legs, _, err := h.store.SearchCalls(ctx, store.Scope{CustomerID: customer}, filter, store.Page{Limit: historyLegs, Newest: true})
+	if err != nil {
+		return nil, err
+	}
+	return whole(callsOf(u.Username, legs), userCallView), nil
+}
+
+// historyStart leaves out the calls of an earlier user with the same name. A user's id, if it has one, tells when it was created.
+func historyStart(u store.SIPUser, now time.Time) time.Time {
+	start := now.Add(-historyPeriod)
+	if id, err := uuid.Parse(string(u.ID)); err == nil && id.Version() == 7 {
+		if created := time.Unix(id.Time().UnixTime()); created.After(start) {
+			return created
+		}
+	}
+	return start
+}
+
+// callsOf returns one leg for each call of a user: of those that rang several phones, the answered one. The newest leg is first.
+func callsOf(username string, legs []store.Call) (calls []store.Call) {
+	for _, leg := range legs {
+		switch {
+		case leg.Direction == call.Inbound && leg.From == username:
+			calls = append(calls, leg)
+		case leg.Direction == call.Outbound && leg.To == username:
+			sibling := slices.IndexFunc(calls, func(c store.Call) bool {
+				return c.Direction == call.Outbound && c.From == leg.From && c.StartedAt.Sub(leg.StartedAt) < forkSpread
+			})
+			if sibling < 0 {
+				calls = append(calls, leg)
+			} else if !leg.AnsweredAt.IsZero() {
+				calls[sibling] = leg
+			}
+		}
+	}
+	return calls[:min(len(calls), historyCalls)]
+}
+
+func userCallView(leg store.Call) v1.UserCall {
+	v := v1.UserCall{Direction: "outgoing", Party: leg.To, StartedAt: leg.StartedAt, Outcome: "answered"}
+	if leg.Direction == call.Outbound { // its From is what the phone was shown
+		v.Direction, v.Party = "incoming", leg.From
+	}
+	switch {
+	case leg.EndedAt.IsZero():
+		v.Outcome = "in-progress"
+	case leg.AnsweredAt.IsZero():
+		v.Outcome = "unanswered"
+	default:
+		v.DurationSeconds = int64(leg.EndedAt.Sub(leg.AnsweredAt).Round(time.Second) / time.Second)
+	}
+	return v
+}

@@ -1,0 +1,19 @@
+package v1
+
+import "time"
+
+// SIPUserSignIn has the credentials of a SIP user.
+type SIPUserSignIn struct {
+	Username string `json:"username" minLength:"1" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+$" patternDescription:"a SIP user name"`
+	Password string `json:"password" minLength:"1" maxLength:"128" writeOnly:"true"`
+	PIN      string `json:"pin,omitempty" maxLength:"10" writeOnly:"true" doc:"The PIN of the user's mailbox, if it has one"`
+}
+
+// UserCall is an entry of a SIP user's call history.
+type UserCall struct {
+	Direction       string    `json:"direction" enum:"incoming,outgoing" doc:"As the user sees it"`
+	Party           string    `json:"party,omitempty" doc:"The other party: a number, a user name or a feature code. Absent if it is withheld"`
+	StartedAt       time.Time `json:"startedAt"`
+	Outcome         string    `json:"outcome" enum:"answered,unanswered,in-progress"`
+	DurationSeconds int64     `json:"durationSeconds" doc:"From the answer to the end"`
+}
