@@ -157,7 +157,7 @@ export class UserPage {
   #draw() {
     const phone = this.#phone, signedIn = this.#signedIn;
     element('sign-in').hidden = signedIn;
-    element('sign-out').hidden = element('colleagues').hidden = element('own-page').hidden = !signedIn;
+    element('sign-out').hidden = element('colleagues').hidden = !signedIn;
     element('dialler').hidden = !signedIn || Boolean(phone?.inCall);
     setText(element('status'), this.#status());
   }
