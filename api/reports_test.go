@@ -102,7 +102,8 @@ func TestBillingPages(t *testing.T) {
 	f.trade()
 	second := tenantData{customer: f.one.customer}
 	f.fill(&second, "branch", "18003", f.one.account.TariffID)
-	f.must(f.store.CloseConference(t.Context(), second.conference.ID, f.clock.Now().Add(2*time.Minute), "empty"))
+	f.clock.Advance(2 * time.Minute)
+	f.must(f.store.CloseConference(t.Context(), second.conference.ID, f.clock.Now(), "empty"))
 	b := f.portal(t, "operator")
 	visit := func(page string) { b.Evaluate(fmt.Sprintf("location.hash = %q", page)) }
 	inspect := func(name string, texts ...string) {
