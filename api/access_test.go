@@ -72,6 +72,8 @@ func bodies(d tenantData) map[string]string {
 		"edit-number":           `{"language":"de"}`,
 		"edit-call-rule":        `{"position":7}`,
 		"edit-sip-user":         `{"password":"longer than that"}`,
+		"add-sip-user":          fmt.Sprintf(`{"username":"new","account":%q}`, d.account.ID),
+		"check-script":          `{"script":"hooks: {/: [{verb: hangup}]}"}`,
 		"edit-forwarding":       `{"doNotDisturb":true}`,
 		"edit-speed-dials":      `{"speedDials":{"1":"102"}}`,
 		"add-group":             fmt.Sprintf(`{"name":"sales","account":%q}`, d.account.ID),

@@ -39,7 +39,9 @@ func (h agents) member(ctx context.Context, g store.Group, name string) (store.S
 }
 
 func (h agents) view(g store.Group, u store.SIPUser) v1.GroupMember {
-	return v1.GroupMember{Username: u.Username, LoggedIn: h.state.LoggedIn(g, u), Status: string(h.state.Status(g, u))}
+	return v1.GroupMember{
+		Username: u.Username, Name: u.Name, Extension: u.Extension, LoggedIn: h.state.LoggedIn(g, u), Status: string(h.state.Status(g, u)),
+	}
 }
 
 func (h agents) status(ctx context.Context, in *InGroup) (*reply[v1.GroupStatus], error) {

@@ -81,6 +81,12 @@ type Config struct {
 	Clients *tunnel.Hub
 	// Phones lists SIP registrations. It may be nil.
 	Phones Phones
+	// PhoneServer is the address that phones register with.
+	PhoneServer string
+	// CustomerSIPUsers is the number of SIP users up to which a customer may add its own. With 0, customers cannot remove any either.
+	CustomerSIPUsers int
+	// Speech is set if the node has text-to-speech.
+	Speech bool
 	// UngrantedCallbacks returns an error until all nodes support callback telephones without a grant. It may be nil.
 	UngrantedCallbacks func() error
 	// OfficeFeatures returns an error until all nodes support the office phone system. It may be nil.
@@ -166,7 +172,7 @@ func New(c Config) http.Handler {
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		statements{s}.register, revenue{s}.register,
 		s.offices, s.userSettings, s.controlSocket,
-		s.mailboxes, s.callGroups, s.agents,
+		s.mailboxes, s.callGroups, s.agents, phoneAccounts{s}.register, scripts{s}.register,
 		s.applications, s.applicationClients, s.liveCalls, s.events, s.presence,
 	} {
 		resource()

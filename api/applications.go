@@ -57,6 +57,10 @@ func applicationView(c auth.Caller) func(store.Program) v1.Application {
 	}
 }
 
+func applicationLabels(a *v1.Application) []label {
+	return []label{{a.CustomerID, &a.CustomerName}, {a.AccountID, &a.AccountName}}
+}
+
 func (s *server) listApplications(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
@@ -69,7 +73,8 @@ func (s *server) listApplications(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(in.page(), rows, func(p store.Program) string { return string(p.ID) }, applicationView(auth.CallerOf(ctx))), nil
+	out := pageOf(in.page(), rows, func(p store.Program) string { return string(p.ID) }, applicationView(auth.CallerOf(ctx)))
+	return out, named(ctx, s, out.Body.Items, applicationLabels)
 }
 
 func (s *server) getApplication(ctx context.Context, in *InApplication) (*reply[v1.Application], error) {
@@ -77,7 +82,7 @@ func (s *server) getApplication(ctx context.Context, in *InApplication) (*reply[
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Application]{applicationView(auth.CallerOf(ctx))(p)}, nil
+	return answerNamed(ctx, s, applicationView(auth.CallerOf(ctx))(p), applicationLabels)
 }
 
 func (s *server) addApplication(ctx context.Context, in *struct{ Body v1.NewApplication }) (*reply[v1.Application], error) {
@@ -134,19 +139,24 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	if err := s.setDialect(&p, edit.Dialect); err != nil {
 		return nil, err
 	}
-	if p.Variables == nil {
+	if p.Variables == nil || edit.ReplaceVariables {
 		p.Variables = map[string]string{}
 	}
 	if maps.Copy(p.Variables, edit.Variables); edit.NewSecret {
 		p.Secret = webhook.NewSecret()
 	}
-	if err := s.checkApplication(ctx, &p, edit); err != nil {
+	if err := s.checkApplication(p); err != nil {
+		return nil, err
+	}
+	warnings, err := checkScriptOf(ctx, s, &p, edit.Variables)
+	if err != nil {
 		return nil, err
 	}
 	if err := s.Store.PutApplication(ctx, p); err != nil {
 		return nil, err
 	}
 	view := wholeApplication(p)
+	view.Warnings = warnings
 	if edit.NewSecret {
 		view.Secret = p.Secret
 	}
@@ -169,8 +179,8 @@ func (s *server) setDialect(p *store.Program, name *string) error {
 	return nil
 }
 
-// checkApplication says what is wrong with one. Variables of before go that a new script does not have.
-func (s *server) checkApplication(ctx context.Context, p *store.Program, edit v1.ApplicationEdit) error {
+// checkApplication validates all but the script.
+func (s *server) checkApplication(p store.Program) error {
 	if err := p.Validate(); err != nil {
 		return err
 	}
@@ -193,14 +203,28 @@ func (s *server) checkApplication(ctx context.Context, p *store.Program, edit v1
 				problem.Excerpt(trusted))
 		}
 	}
+	return nil
+}
+
+// checkScriptOf validates an application's script, and removes the variables of an earlier one that this request has not given.
+func checkScriptOf(ctx context.Context, s *server, p *store.Program, given map[string]string) (warnings []string, _ error) {
 	if p.Script == "" {
-		return nil
+		return nil, nil
 	}
-	unused, err := parse(ctx, s, tryScript, scriptTrial{Variables: p.Variables, Given: edit.Variables, Alone: p.URL == ""}, []byte(p.Script))
-	for _, name := range unused {
+	result, err := parse(ctx, s, tryScript, scriptTrial{Variables: p.Variables, Given: given, Alone: p.URL == ""}, []byte(p.Script))
+	if err != nil {
+		return nil, err
+	}
+	if len(result.Problems) > 0 {
+		return nil, problem.New(http.StatusUnprocessableEntity, "%s", result.Problems[0])
+	}
+	for _, name := range result.Unused {
 		delete(p.Variables, name)
 	}
-	return err
+	for _, warning := range result.warnings(s.Speech) {
+		warnings = append(warnings, warning.Error())
+	}
+	return warnings, nil
 }
 
 func (s *server) removeApplication(ctx context.Context, in *InApplication) (*empty, error) {

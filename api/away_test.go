@@ -219,6 +219,7 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 		switch {
 		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events", "jambonz"}, op.Tags[0]) &&
 			op.OperationID != "remove-node" && op.OperationID != "acknowledge-alarms", strings.HasSuffix(path, "/streams"),
+			strings.Contains(path, "/scripts/"),
 			op.Tags[0] == "Voice mail" && op.OperationID != "list-mailboxes",
 			op.Tags[0] == "Office" && !strings.Contains(path, "/customers/") && !strings.HasSuffix(op.OperationID, "-group") &&
 				op.OperationID != "list-groups",

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 
@@ -50,7 +51,10 @@ func (s *server) listCallbacks(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return pageOf(page, rows, store.CallbackPhone.Cursor, callbackView), nil
+	out := pageOf(page, rows, store.CallbackPhone.Cursor, callbackView)
+	return out, named(ctx, s, out.Body.Items, func(c *v1.Callback) []label {
+		return []label{{c.CustomerID, &c.CustomerName}, {c.AccountID, &c.AccountName}}
+	})
 }
 
 func (s *server) putCallback(ctx context.Context, in *struct {
@@ -78,6 +82,12 @@ func (s *server) putCallback(ctx context.Context, in *struct {
 			return nil, fmt.Errorf("hash the PIN: %w", err)
 		}
 		p.PIN = string(hash)
+	} else if in.Body.KeepPIN {
+		old, err := s.Store.CallbackPhone(ctx, store.Scope{CustomerID: p.CustomerID}, p.Number)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return nil, err
+		}
+		p.PIN = old.PIN
 	}
 	if err := s.Store.PutCallbackPhone(ctx, p); err != nil {
 		return nil, err

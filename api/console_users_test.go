@@ -24,7 +24,7 @@ func TestConsoleEditsSIPUsers(t *testing.T) {
 	for _, c := range []struct {
 		token, page string
 		callsOut    bool
-	}{{"customer", "users", true}, {"operator", "customers/sip-users", false}} {
+	}{{"customer", "users", true}, {"operator", "users", false}} {
 		b.Open(f.server.URL + console.Prefix)
 		b.Holds("document.querySelector('main h1')")
 		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[c.token]))
@@ -68,17 +68,20 @@ func TestConsoleSetsUpAnOffice(t *testing.T) {
 	open("customer", "users")
 	fill("tbody", "Edit", "extension", "102")
 	b.Shows("102")
-	fill("tbody", "Forwarding", "busy", "4989123456")
-	fill("tbody", "Speed dials", "speedDials", "7 = 103")
+	b.Click("tbody", "bob")
+	fill("main", "Edit forwarding", "busy", "4989123456")
+	fill("main", "Edit speed dials", "speedDials", "7 = 103")
+	b.Click("main", "← SIP users")
 	b.Click("main", "Office settings")
 	b.Shows("Office settings of one")
-	fill("main", "Speed dials", "speedDials", "1 = carol")
+	fill("main", "Edit speed dials", "speedDials", "1 = carol")
 	b.Shows("carol")
 	fill("main", "Change", "code", "*60")
 	b.Shows("*60 and a digit")
-	open("operator", "customers")
-	b.Click("tbody", "one")
-	b.Click("main", "Office settings")
+	open("operator", "office")
+	b.Click("main", "Choose a customer")
+	b.Type("dialog [name=customer]", "one")
+	b.Click("dialog", "Show")
 	b.Shows("*60 and a digit")
 	f.exchanges([]exchange{
 		{"reader", "GET /sip-users/bob/forwarding", "", 200, `"busy":"+4989123456"`},

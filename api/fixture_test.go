@@ -149,8 +149,9 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewBook(f.store, f.clock), Carriers: trunk.NewDesk(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
 		Files:   peers.NewRecordings(store.Place{Site: "here", Node: "n1"}, archive, nil),
 		Cluster: NewAlone(func() v1.Node { return v1.Node{Site: "here", Node: "n1"} }, func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }), Realm: "conclave",
-		LinkKeys: func() [][]byte { return [][]byte{[]byte("what the nodes share")} },
-		Open:     open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
+		CustomerSIPUsers: 100,
+		LinkKeys:         func() [][]byte { return [][]byte{[]byte("what the nodes share")} },
+		Open:             open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
 	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})
 	f.must(err)
 	f.config.Groups = groups.New(f.config.OfficeState, activity.NewBoard(f.config.Place, f.clock), f.clock)

@@ -24,7 +24,7 @@ var (
 // resellerOperations are the operator's operations that a reseller may use too. Their handlers keep to the caller's scope.
 var resellerOperations = []string{
 	"add-account", "limit-account", "remove-account", "restore-account", "top-up", "refund", "adjust",
-	"put-sip-user", "remove-sip-user", "list-tokens", "add-token", "edit-token", "remove-token",
+	"put-sip-user", "list-tokens", "add-token", "edit-token", "remove-token",
 }
 
 // allows reports whether a role may use the operation.

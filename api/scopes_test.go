@@ -136,12 +136,14 @@ func TestLimitedTokensReachNothingOutsideTheirScope(t *testing.T) {
 				for _, filter := range filters {
 					status, text := f.ask(c.token, r.method, r.path+filter, r.body)
 					changes := r.method != http.MethodGet && r.Tags[0] != "Session" && r.OperationID != "try-prompt" &&
+						r.OperationID != "check-script" &&
 						!strings.HasPrefix(r.OperationID, "import-") // a dry run
 					if !r.accepts(c.token) && status != http.StatusForbidden || changes && status < 400 || status >= 500 {
 						t.Errorf("%s %s: %d %s", r.method, r.path+filter, status, text)
 					}
 					for _, secret := range secrets {
-						if strings.Contains(text, secret) && !strings.Contains(r.path+filter+r.body, secret) && r.OperationID != "list-sentences" {
+						if strings.Contains(text, secret) && !strings.Contains(r.path+filter+r.body, secret) &&
+							r.OperationID != "list-sentences" && r.OperationID != "list-example-scripts" {
 							t.Errorf("%s %s reveals %s: %s", r.method, r.path+filter, secret, text)
 						}
 					}

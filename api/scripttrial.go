@@ -14,28 +14,43 @@ type scriptTrial struct {
 	Alone     bool              // no server could use a variable that the script lacks
 }
 
+// scriptResult is what a trial has found.
+type scriptResult struct {
+	Problems    []script.Problem
+	Unused      []string // variables of an earlier script that nothing uses any more
+	FirstSpeech int      // the first line that needs text-to-speech, or 0
+}
+
 // tryScript runs in a child process, so a script has proved to be little work before any call reads it in the node.
-var tryScript = isolate.Task[scriptTrial, []string]{Name: "script", Time: 2 * time.Second, Do: scriptTrial.run}
+var tryScript = isolate.Task[scriptTrial, scriptResult]{Name: "script", Time: 2 * time.Second, Do: scriptTrial.run}
 
 func init() { tryScript.ServeIfChild() }
 
-// run checks a script. It returns the variables of an earlier script that nothing uses any more.
-func (t scriptTrial) run(text []byte) (unused []string, err error) {
+func (t scriptTrial) run(text []byte) (result scriptResult, _ error) {
 	read, err := script.Read(string(text), t.Variables)
 	if err != nil {
-		return nil, err
+		return scriptResult{Problems: []script.Problem{script.ProblemOf(err)}}, nil
 	}
-	if !t.Alone {
-		return nil, read.Check()
-	}
-	for name := range t.Variables {
-		if _, given := t.Given[name]; !given && !read.Has(name) {
-			unused = append(unused, name)
-			delete(t.Variables, name)
+	if t.Alone {
+		for name := range t.Variables {
+			if _, given := t.Given[name]; !given && !read.Has(name) {
+				result.Unused = append(result.Unused, name)
+				delete(t.Variables, name)
+			}
+		}
+		if err := read.Knows(t.Variables); err != nil {
+			result.Problems = append(result.Problems, script.ProblemOf(err))
 		}
 	}
-	if err := read.Knows(t.Variables); err != nil {
-		return nil, err
+	result.Problems, result.FirstSpeech = append(result.Problems, read.Problems()...), read.FirstSpeech()
+	return result, nil
+}
+
+// warnings returns what would fail in a call on a node that has, or lacks, text-to-speech.
+func (r scriptResult) warnings(speech bool) []script.Problem {
+	if speech || r.FirstSpeech == 0 {
+		return nil
 	}
-	return unused, read.Check()
+	return []script.Problem{{Line: r.FirstSpeech, Message: "callers will not hear this or any other text, because text-to-speech is " +
+		"not set up; play sound files instead, or ask the operator to configure the setting speech"}}
 }

@@ -55,7 +55,7 @@ func TestEachChangeIsEntered(t *testing.T) {
 		status, text := f.ask("operator", method, fillIn(path, f.two)+queries(f.two)[op.OperationID], bodies(f.two)[op.OperationID])
 		list := f.trail("operator", "limit=1000&operation="+op.OperationID)
 		want := before + 1
-		if reads {
+		if reads = reads || op.OperationID == "check-script"; reads {
 			want = before
 		}
 		if len(list) != want {

@@ -31,7 +31,7 @@ func (s *server) users() {
 		drafted(s, (*server).editUser))
 	register(s, endpoint{method: http.MethodDelete, path: "/sip-users/{username}", id: "remove-sip-user", tag: "Callers",
 		summary: "Remove a SIP user", doc: "Its phones no longer ring, and its settings and messages are deleted. Active calls are not affected.",
-		access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeUser)
+		access: auth.Manager, errors: []int{http.StatusNotFound}}, s.removeUser)
 }
 
 // InUser is a SIP user in a path.
@@ -226,6 +226,9 @@ func (s *server) removeUser(ctx context.Context, in *struct {
 	InUser
 	InRealm
 }) (*empty, error) {
+	if err := checkSelfService(ctx, s.Config); err != nil {
+		return nil, err
+	}
 	realm := cmp.Or(in.Realm, s.Realm)
 	if auth.CallerOf(ctx).Scope.CustomerID != "" {
 		if _, err := visibleUser(ctx, s, realm, in.Username); err != nil {

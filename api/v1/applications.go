@@ -21,6 +21,10 @@ type Application struct {
 	HomeSite     string            `json:"homeSite"`
 	CreatedAt    time.Time         `json:"createdAt"`
 	Secret       string            `json:"secret,omitempty" doc:"Key for the Jambonz-Signature header. Returned only when it is generated"`
+
+	CustomerName string   `json:"customerName,omitempty"`
+	AccountName  string   `json:"accountName,omitempty"`
+	Warnings     []string `json:"warnings,omitempty" doc:"What would fail in a call. Returned only when the application is saved"`
 }
 
 // ApplicationEdit changes what it has fields for.
@@ -37,6 +41,8 @@ type ApplicationEdit struct {
 	Dialect      *string           `json:"dialect,omitempty" enum:"conclave,jambonz" doc:"Decides where they differ"`
 	HomeSite     *string           `json:"homeSite,omitempty" minLength:"1" maxLength:"64" doc:"Home site of its conferences, which an account's applications with the same home site share. Default: the site of the node that serves the request"`
 	NewSecret    bool              `json:"newSecret,omitempty" doc:"Generates a new secret, which the response contains"`
+
+	ReplaceVariables bool `json:"replaceVariables,omitempty" doc:"Removes the variables that are omitted"`
 }
 
 // NewApplication asks for an application.

@@ -63,7 +63,8 @@ func checkKeys(mapping *yaml.Node) error {
 	for i := 0; i < len(mapping.Content); i += 2 {
 		key := mapping.Content[i]
 		if first, repeated := lines[key.Value]; repeated {
-			return fmt.Errorf("the key %.64q of line %d is already in line %d; leave one of them out", key.Value, key.Line, first)
+			message := fmt.Sprintf("the key %.64q is already in line %d; leave one of them out", key.Value, first)
+			return Problem{Line: key.Line, Message: message}
 		}
 		lines[key.Value] = key.Line
 	}

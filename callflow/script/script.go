@@ -39,7 +39,7 @@ func (s *step) UnmarshalYAML(node *yaml.Node) error {
 		Unless condition `yaml:"unless"`
 	}
 	if err := errors.Join(node.Decode(&s.properties), node.Decode(&conditions)); err != nil {
-		return fmt.Errorf("line %d: write a verb such as {verb: say, text: Hello, if: {digits: 1}}", node.Line)
+		return Problem{Line: node.Line, Message: "write a verb such as {verb: say, text: Hello, if: {digits: 1}}"}
 	}
 	delete(s.properties, "if")
 	delete(s.properties, "unless")
@@ -55,7 +55,9 @@ func Read(text string, variables map[string]string) (*Script, error) {
 	}
 	var expanded size
 	if err := expanded.add(&document, 0); err != nil {
-		return nil, fmt.Errorf("the script, line %d: %w", expanded.line, err)
+		p := ProblemOf(err)
+		p.Line = cmp.Or(p.Line, expanded.line)
+		return nil, p
 	}
 	s := &Script{}
 	file := yaml.NewDecoder(strings.NewReader(text)) // a node cannot be decoded with known fields
@@ -74,10 +76,6 @@ func Read(text string, variables map[string]string) (*Script, error) {
 	return s, nil
 }
 
-func unreadable(err error) error {
-	return fmt.Errorf("the script cannot be read: %.1000s", strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml:")), " "))
-}
-
 // Has says whether the script has a variable.
 func (s *Script) Has(name string) bool {
 	_, has := s.Variables[name]
@@ -89,34 +87,6 @@ func (s *Script) Knows(variables map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		if !s.Has(name) {
 			return fmt.Errorf("the script has no variable %q; it has %q", name, slices.Sorted(maps.Keys(s.Variables)))
-		}
-	}
-	return nil
-}
-
-// Check tries each verb that some call may come to.
-func (s *Script) Check() error {
-	facts := map[string]string{}
-	for _, name := range Facts {
-		facts[name] = "1"
-	}
-	f := s.filler(facts)
-	for _, hook := range slices.Sorted(maps.Keys(s.Hooks)) {
-		verbs, bytes := 0, 0 // that every call gets
-		for _, step := range s.Hooks[hook] {
-			size, err := s.check(step, f)
-			if err != nil {
-				return fmt.Errorf("the script, line %d: %w", step.line, err)
-			}
-			if size > 0 && (len(step.when) == 0 || s.decides(step.when)) && (len(step.not) == 0 || s.decides(step.not)) {
-				verbs, bytes = verbs+1, bytes+size
-			}
-		}
-		switch {
-		case verbs > verb.MaxVerbs:
-			return fmt.Errorf("the hook %.64q has %d verbs, and the limit is %d; split it with a redirect", hook, verbs, verb.MaxVerbs)
-		case bytes > verb.MaxBytes:
-			return errHookSize(hook)
 		}
 	}
 	return nil

@@ -44,6 +44,9 @@ func NewSpeech(setting, key string) (Speech, error) {
 	return Speech{command: words}, err
 }
 
+// Configured reports whether texts can be spoken.
+func (s Speech) Configured() bool { return s.server != nil || s.command != nil }
+
 var (
 	// word is what a customer may name a language or a voice by: it becomes an argument of a command.
 	word   = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9_+-]{0,63})?$`)

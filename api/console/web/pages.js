@@ -20,9 +20,13 @@ export const pages = Object.entries({
   ],
   'Phone system': [
     { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
-    { name: 'users', title: 'SIP users', icon: 'call', roles: customer, module: () => import('./views/users.js') },
-    { name: 'voicemail', title: 'Voice mail', icon: 'voicemail', roles: all, module: () => import('./views/voicemail.js') },
-    { name: 'office', title: 'Office settings', roles: all, module: () => import('./views/office.js') },
+    { name: 'users', title: 'SIP users', icon: 'call', roles: all, module: () => import('./views/users.js') },
+    { name: 'voicemail', title: 'Voice mail', parent: 'users', roles: all, module: () => import('./views/voicemail.js') },
+    { name: 'callbacks', title: 'Callbacks', parent: 'users', roles: all, module: () => import('./views/callbacks.js') },
+    { name: 'office', title: 'Office settings', parent: 'users', roles: all, module: () => import('./views/office.js') },
+    { name: 'groups', title: 'Call groups', icon: 'group', roles: all, module: () => import('./views/groups.js') },
+    { name: 'queues', title: 'Wallboard', parent: 'groups', roles: all, module: () => import('./views/queues.js') },
+    { name: 'applications', title: 'Applications', icon: 'application', roles: all, module: () => import('./views/applications.js') },
   ],
   Business: [
     { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers/index.js') },

@@ -35,7 +35,7 @@ See docs/applications.md.`,
 						})
 				})}
 			one := thing[v1.Application]{group: "applications", one: "application"}
-			return []*cobra.Command{list, showApplication(c), addApplication(c), editApplication(c), exampleScript(),
+			return []*cobra.Command{list, showApplication(c), addApplication(c), editApplication(c), exampleScript(), checkScript(c),
 				one.removeForGood(c, "It cannot be removed while an access number leads to it. Active calls are not affected.")}
 		})
 }
@@ -45,7 +45,7 @@ func printApplication(t task, v v1.Application) error {
 	if t.json {
 		return t.one(v)
 	}
-	if v.Script != "" {
+	if v.Warnings = nil; v.Script != "" {
 		v.Script = fmt.Sprintf("%d lines; conclave applications show --script prints them", strings.Count(v.Script, "\n"))
 	}
 	return t.one(v)
@@ -190,6 +190,7 @@ func sendApplication(t task, method, path string, body any) error {
 	if err := client.Send(t, t.node, method, path, body, &v); err != nil {
 		return err
 	}
+	showWarnings(t.cmd.ErrOrStderr(), v.Warnings)
 	return printApplication(t, v)
 }
 

@@ -57,6 +57,10 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Groups:             n.office.Groups,
 		Presence:           n.office.Presence,
 
+		PhoneServer:      n.phoneServer(),
+		CustomerSIPUsers: n.config.CustomerSIPUsers,
+		Speech:           n.speech.Configured(),
+
 		Events:   n.events,
 		Sockets:  n.sockets,
 		Clients:  n.clients,

@@ -88,6 +88,9 @@ type Config struct {
 	OIDCName             string // as people know it; empty: the host of the issuer
 	OIDCScopes           string // besides openid, with blanks in between
 
+	PhoneServer      string // HOST or HOST:PORT that phones register with; empty: the node's SIP address
+	CustomerSIPUsers int    // up to which a customer adds its own
+
 	Speech, SpeechKeyFile string // how programs have texts spoken; empty: not at all
 	EventsKept            int
 	WebhookPrivate        bool // webhooks may go to private networks and this machine, without TLS
@@ -161,6 +164,7 @@ func DevConfig() Config {
 		journalGather:    50 * time.Millisecond,
 		MailPerDay:       mail.DefaultPerDay,
 		CustomerCPU:      6,
+		CustomerSIPUsers: 100,
 		JournalRetention: 48 * time.Hour,
 		RecordingCopies:  2, RecordingCopyRate: 50,
 		RecordingMinFree: 512, FundsWarnings: "1m,10s", RadiusIdentifier: "conclave", RadiusUnanswered: 10 * time.Minute,
@@ -249,6 +253,9 @@ func (c Config) check() (settings, error) {
 		return s, err
 	}
 	if s.speech, err = c.speech(); err != nil {
+		return s, err
+	}
+	if err = c.checkPhones(); err != nil {
 		return s, err
 	}
 	if c.EventsKept < 1000 || c.EventsKept > 10_000_000 {

@@ -31,6 +31,8 @@ func TestConfigErrorsNameFlagValueAndFix(t *testing.T) {
 		{func(c *Config) { c.Public = "10.0.0.5" }, []string{"--public", "10.0.0.5 is in a private network"}},
 		{func(c *Config) { c.Public = "203.0.113.1,203.0.113.2" }, []string{"--public", "two addresses are of one family"}},
 		{func(c *Config) { c.SIP, c.Public = "127.0.0.1:5060", "2001:db8::1" }, []string{"--public", "--sip has no address of the family"}},
+		{func(c *Config) { c.CustomerSIPUsers = 1001 }, []string{"--customer-sip-users", "0 to 1000"}},
+		{func(c *Config) { c.PhoneServer = "sip:example.com" }, []string{"--phone-server", "HOST:PORT"}},
 		{func(c *Config) { c.HTTP = "localhost" }, []string{"--http", "localhost", "HOST:PORT"}},
 		{func(c *Config) { c.TLSCert = "tls.crt" }, []string{"--tls-cert", "--tls-key", "needs both"}},
 		{func(c *Config) { c.TLSCert, c.TLSKey = "/nowhere/tls.crt", "tls.key" }, []string{"--tls-cert", "/nowhere/tls.crt", "PEM"}},

@@ -36,6 +36,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/tracing"
 	"github.com/conclave-voice/conclave/callflow/trial"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -97,6 +98,7 @@ type Node struct {
 	events     *events.Hub
 	sockets    *controlsocket.Server
 	parsers    *isolate.Workers
+	speech     sounds.Speech
 	outward    *http.Transport // to the programs of customers
 	clients    *tunnel.Hub
 	host       *conference.Host
@@ -174,7 +176,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if err := n.openMail(); err != nil {
 		return err
 	}
-	n.provider = s.provider
+	n.provider, n.speech = s.provider, s.speech
 	prompts.Serve(uploads{n.reader})
 	n.prompts = prompts
 	var other []netip.Addr

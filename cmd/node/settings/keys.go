@@ -185,6 +185,11 @@ func keys() []key {
 			"damping). New callers go there after a few seconds", func(c *server.Config) *time.Duration { return &c.Timing.Hold }),
 
 		text(sectionCalls, "realm", "`REALM` of digest authentication; it must not change while SIP users have passwords", func(c *server.Config) *string { return &c.Realm }),
+		text(sectionCalls, "phone-server", "`HOST[:PORT]` that phones register with, which is shown with a SIP user's new password. "+
+			"Empty: this node's SIP address", func(c *server.Config) *string { return &c.PhoneServer }),
+		number(sectionCalls, "customer-sip-users", "`NUMBER` of SIP users up to which a customer may add its own, at most 1000. "+
+			"0: only operators and resellers add and remove SIP users, and reset their passwords",
+			func(c *server.Config) *int { return &c.CustomerSIPUsers }),
 		text(sectionCalls, "digest", "`ALGORITHM,...` for digest authentication of SIP users, in the order offered: MD5, SHA-256 or "+
 			"SHA-256,MD5. Some phones fail when they are offered SHA-256, and others support only MD5: test yours first",
 			func(c *server.Config) *string { return &c.Digest }),

@@ -1,18 +1,18 @@
 // The dialogs for a SIP user's call forwarding and speed dials.
 
 import { edit, get, path } from '../api.js';
-import { button, h } from '../dom.js';
+import { h, table } from '../dom.js';
 import { changed, field, lines, tick } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
 
 /** @typedef {Record<string, string>} SpeedDials destinations by their digits */
 
-const conditions = [
+export const conditions = [
   ['always', 'All calls'], ['busy', 'When busy or declined'], ['noAnswer', 'When not answered'], ['unregistered', 'When no phone is online'],
 ];
 
 /** @param {string} username */
-async function changeForwarding(username) {
+export async function changeForwarding(username) {
   const address = path('sip-users', username, 'forwarding'), old = await get(address);
   const fields = [
     h('p', null, 'Enter a number, an extension or a user. An empty field turns its forwarding off. The user’s account pays.'),
@@ -55,8 +55,8 @@ export async function changeSpeedDials(title, address) {
   if (await dialog(title, input, 'Save', false, save)) toast('Saved.');
 }
 
-/** @param {{username: string}} user */
-export const forwardingButtons = ({ username }) => [
-  button('Forwarding', () => changeForwarding(username)),
-  button('Speed dials', () => changeSpeedDials(`Speed dials of ${username}`, path('sip-users', username, 'speed-dials'))),
-];
+/** @param {SpeedDials} speedDials */
+export const speedDialTable = speedDials => table('', [
+  ['Digits', (/** @type {string[]} */ entry) => entry[0]],
+  ['Destination', (/** @type {string[]} */ entry) => entry[1]],
+], Object.entries(speedDials), 'There are none.');

@@ -1,12 +1,14 @@
-// A customer's office settings, feature codes and shared speed dials. An operator's address is #/office/CUSTOMER.
+// A customer's office settings, feature codes, shared speed dials and call links. An operator's address is #/office/of/CUSTOMER.
 
 import { edit, get, me, path } from '../api.js';
-import { button, table } from '../dom.js';
+import { button, h, table } from '../dom.js';
 import { facts, head, panel } from '../parts.js';
 import { choice, field, tick } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
 import { count } from '../words.js';
-import { changeSpeedDials } from './forwarding.js';
+import { changeSpeedDials, speedDialTable } from './forwarding.js';
+import { createCallLink, revokeCallLinks } from './office/calllinks.js';
+import { chooseCustomer, emptyList, isOperator, mayChange, officeTabs, tabs } from './office/frame.js';
 
 /**
  * @typedef {object} Code
@@ -35,12 +37,12 @@ export const every = 0;
 const address = customer => path('customers', customer, 'office');
 
 /**
- * @param {string} [customer]
- * @returns {Promise<Office>}
+ * @param {string[]} rest the customer is last; the released address has no "of"
+ * @returns {Promise<Office | undefined>} undefined until an operator has chosen a customer
  */
-export function load(customer = me.customerId) {
-  if (!customer) throw new Error('Choose a customer under Customers.');
-  return get(address(customer));
+export async function load(...rest) {
+  const customer = rest.at(-1) || me.customerId || (await get('/session')).customerId; // the first page loads before me is complete
+  return customer && get(address(customer));
 }
 
 /** @param {Office} office */
@@ -80,25 +82,32 @@ async function changeCode(office, c) {
 
 const hints = { none: '', slot: ' and a digit from 1 to 9', required: ' and a number', optional: ', with or without a number' };
 
-/** @param {Office} office */
+/** @param {Office | undefined} office */
 export function draw(office) {
-  const edits = me.role !== 'readonly';
-  const shared = () => changeSpeedDials('Shared speed dials', address(office.customerId));
+  if (!office) {
+    return [head('Office settings'), tabs(officeTabs, 'office'), h('p', { class: 'empty' }, emptyList(
+      'Each customer has its own voice mail setting, ring time, speed dials, feature codes and call links.',
+      button('Choose a customer', () => chooseCustomer('office'))))];
+  }
+  const edits = mayChange(), { customerId } = office;
+  const actions = (/** @type {unknown[]} */ ...buttons) => edits && h('div', { class: 'actions' }, buttons);
   return [
-    head(`Office settings of ${office.customerName}`, edits && button('Speed dials', shared), edits && button('Edit', () => changeSettings(office))),
+    head(`Office settings of ${office.customerName}`, edits && button('Edit', () => changeSettings(office), { class: 'main' })),
+    tabs(officeTabs, 'office', isOperator() ? { id: customerId, name: office.customerName } : undefined),
     panel('Calls', facts([
-      ['Voice mail', office.voiceMail ? 'on' : 'off'],
+      ['Voice mail', office.voiceMail ? 'On' : 'Off'],
       ['Ring time', count(office.ringSeconds, 'second')],
       ['Park time', count(office.parkSeconds, 'second')],
     ])),
-    panel('Shared speed dials', table('', [
-      ['Digits', (/** @type {string[]} */ entry) => entry[0]],
-      ['Destination', (/** @type {string[]} */ entry) => entry[1]],
-    ], Object.entries(office.speedDials), 'There are none.')),
+    edits && panel('Call links',
+      h('p', { class: 'soft' }, 'With a call link, the visitors of your web site call a user, a group or a number from their browser.'),
+      actions(button('New call link', () => createCallLink(office)), button('Revoke all links', () => revokeCallLinks(customerId)))),
+    panel('Shared speed dials', speedDialTable(office.speedDials),
+      actions(button('Edit speed dials', () => changeSpeedDials('Shared speed dials', address(customerId))))),
     panel('Feature codes', table('', [
       ['Feature', (/** @type {Code} */ c) => c.label],
       ['Code', (/** @type {Code} */ c) => c.code ? c.code + hints[c.argument] : 'off'],
-      ...edits ? [['', (/** @type {Code} */ c) => button('Change', () => changeCode(office, c))]] : [],
+      ...edits ? [['', (/** @type {Code} */ c) => h('div', { class: 'actions' }, button('Change', () => changeCode(office, c)))]] : [],
     ], office.codes, '')),
   ];
 }

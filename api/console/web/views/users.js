@@ -1,84 +1,112 @@
-// A customer's SIP users, and the settings for their calls. Operators have the same settings under Customers.
+// SIP users: the list, and at #/users/show/USERNAME/REALM the page of one.
 
-import { all, edit, me, path } from '../api.js';
-import { button, h, table } from '../dom.js';
-import { head, link } from '../parts.js';
-import { choice, field, tick } from '../forms.js';
-import { dialog, toast } from '../dialogs.js';
+import { get, path } from '../api.js';
+import { button, h, table, time, word } from '../dom.js';
+import { Listing } from '../listing.js';
+import { facts, head, link, panel } from '../parts.js';
 import { telephone } from '../words.js';
-import { forwardingButtons } from './forwarding.js';
+import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from './forwarding.js';
+import { createCallLink } from './office/calllinks.js';
+import { backTo, customerOf, emptyList, isOperator, mayChange, officeTabs, opensNewForm, tabs, titleFor } from './office/frame.js';
+import { addUser, editUser, removeUser, resetPassword, userPage, userPath } from './office/userform.js';
+
+/** @typedef {import('./office/userform.js').User} User */
+/** @typedef {{page: import('../listing.js').Page<User>, customer?: import('./office/frame.js').Customer}} List */
+/** @typedef {{user: User, forwarding?: Record<string, string | boolean>, dials?: {speedDials: Record<string, string>}}} Detail */
+
+export const every = 3000;
+
+export const open = opensNewForm(addUser);
+
+const listing = new Listing('SIP users');
 
 /**
- * @typedef {object} User
- * @property {string} username
- * @property {string} realm
- * @property {boolean} callsOut
- * @property {string} [name]
- * @property {string} [number]
- * @property {string} [extension]
- * @property {string} [pickupGroup]
- * @property {'on' | 'off'} [voiceMail]
- * @property {string} [email]
+ * @param {string[]} rest
+ * @returns {Promise<List | Detail>}
  */
-
-export const every = 0;
-
-/** @returns {Promise<User[]>} */
-export const load = () => all('/sip-users');
-
-/**
- * userPath is a user's address in the API.
- * @param {User} user
- */
-export const userPath = user => path('sip-users', user.username) + '?realm=' + encodeURIComponent(user.realm);
-
-/** @type {[string, (user: User) => string | undefined][]} */
-export const callingColumns = [
-  ['Extension', user => user.extension],
-  ['Display name', user => user.name],
-  ['Caller ID', user => user.number && telephone(user.number)],
-  ['Outside calls', user => user.callsOut ? 'allowed' : 'not allowed'],
-];
-
-/**
- * callingFields returns the inputs for a user's calls.
- * @param {User} [user] absent for a new one
- */
-export const callingFields = user => [
-  field('Display name', 'name', user?.name, { maxlength: 64, says: 'Called phones show it.' }),
-  field('Caller ID', 'number', user?.number, { type: 'tel', says: 'One of the customer’s access numbers. Empty: the account’s caller ID.' }),
-  tick('May dial outside numbers', 'callsOut', user?.callsOut ?? true, { says: 'The account pays, within its limits.' }),
-  field('Extension', 'extension', user?.extension, { inputmode: 'numeric', pattern: '[0-9]{1,6}', says: 'Up to six digits that colleagues dial.' }),
-  field('Pickup group', 'pickupGroup', user?.pickupGroup, { maxlength: 64, says: 'Users with the same name here pick up one another’s calls.' }),
-  choice('Unanswered calls go to voice mail', 'voiceMail', user?.voiceMail ?? 'default',
-    [['default', 'as in the office settings'], ['on', 'yes'], ['off', 'no']]),
-  field('E-mail address', 'email', user?.email, { type: 'email', says: 'Of the person who uses the phone.' }),
-];
-
-/**
- * callingSettings reads the inputs of callingFields.
- * @param {FormData} form
- */
-export const callingSettings = form => ({
-  ...Object.fromEntries(['name', 'number', 'extension', 'pickupGroup', 'voiceMail', 'email'].map(name => [name, form.get(name)])),
-  callsOut: form.has('callsOut'),
-});
-
-/** @param {User} user */
-async function change(user) {
-  const save = (/** @type {FormData} */ form) => edit(userPath(user), callingSettings(form));
-  if (await dialog(`Edit ${user.username}`, callingFields(user), 'Save', false, save)) toast('Saved.');
+export async function load(...rest) {
+  if (rest[0] === 'show') return loadUser(rest[1], rest[2]);
+  const customer = await customerOf(rest);
+  return { customer, page: await listing.load('/sip-users', { customer: customer?.id }) };
 }
 
-/** @param {User} user */
-const actions = user => h('div', { class: 'actions' }, forwardingButtons(user), button('Edit', () => change(user)));
+/** @type {(username: string, realm?: string) => Promise<Detail>} */
+async function loadUser(username, realm) {
+  // A user of another realm has no such settings.
+  const setting = (/** @type {string} */ name) => get(path('sip-users', username, name)).catch(error => {
+    if (error.status !== 404) throw error;
+  });
+  const [user, forwarding, dials] = await Promise.all([get(userPath({ username, realm })), setting('forwarding'), setting('speed-dials')]);
+  return { user, forwarding, dials };
+}
 
-/** @param {User[]} users */
-export const draw = users => [
-  head('SIP users', link('/office', 'Office settings', { class: 'button' })),
-  table('', [
-    ['Username', (/** @type {User} */ user) => user.username],
-    ...callingColumns,
-    ...me.role === 'readonly' ? [] : [['', actions]],
-  ], users, 'You have no SIP users. The operator adds them for your desk phones and softphones.'),
+/** @param {List | Detail} data */
+export const draw = data => 'user' in data ? drawUser(data) : drawList(data);
+
+/** @param {User} user */
+const registration = user => user.phones?.length ? word('Online', 'on') : word('Offline', 'soft');
+
+/** @type {import('../listing.js').Column<User>[]} */
+const columns = [
+  ['Name', user => link(userPage(user), user.name ?? user.username)],
+  ['Extension', user => user.extension],
+  ['Username', user => h('code', null, user.username)],
+  ['Phone', registration],
+  ['Outside calls', user => user.callsOut ? 'Allowed' : 'Not allowed'],
+  ['Account', user => user.accountName],
 ];
+
+/** @type {import('../listing.js').Column<User>} */
+const editColumn = ['', user => h('div', { class: 'actions' }, button('Edit', () => editUser(user)))];
+
+/** @param {List} list */
+function drawList({ page, customer }) {
+  const add = (/** @type {string} */ label) => mayChange() && button(label, () => addUser(customer), { class: 'main' });
+  return [
+    head(titleFor('SIP users', customer), isOperator() && link('/spreadsheets/sip-users', 'Spreadsheet', { class: 'button' }),
+      add('New SIP user')),
+    tabs(officeTabs, 'users', customer),
+    listing.draw(page, mayChange() ? [...columns, editColumn] : columns,
+      emptyList('A SIP user is a person’s phone line, with an extension and a mailbox. Add one for each desk phone or softphone.',
+        add('Add the first user'))),
+  ];
+}
+
+/** @type {import('../listing.js').Column<import('./office/userform.js').Phone>[]} */
+const phoneColumns = [
+  ['Phone', phone => phone.agent ?? 'Unknown'],
+  ['Address', phone => phone.source],
+  ['Transport', phone => phone.transport.toUpperCase()],
+  ['Registered until', phone => time(phone.until)],
+];
+
+/** @param {Detail} detail */
+function drawUser({ user, forwarding, dials }) {
+  const { username } = user;
+  const actions = (/** @type {unknown[]} */ ...buttons) => mayChange() && h('div', { class: 'actions' }, buttons);
+  return [
+    backTo('/users', 'SIP users'),
+    head(user.name ?? username, link(path('voicemail', username), 'Mailbox', { class: 'button' }), mayChange() && [
+      button('Call link', () => createCallLink(user, { to: username, name: user.name })),
+      button('Remove', () => removeUser(user), { class: 'danger' }),
+      button('Edit', () => editUser(user), { class: 'main' }),
+    ]),
+    panel('Settings', facts([
+      ['Username', h('code', null, username)], ['Extension', user.extension], ['Account', user.accountName],
+      ['Outside calls', user.callsOut ? 'Allowed' : 'Not allowed'], ['Caller ID', user.number ? telephone(user.number) : 'The account’s'],
+      ['Voice mail', user.voiceMail ? { on: 'On', off: 'Off' }[user.voiceMail] : 'As in the office settings'],
+      ['E-mail address', user.email], ['Pickup group', user.pickupGroup],
+    ])),
+    panel('Phones',
+      table('', phoneColumns, user.phones ?? [], ['No phone is registered. Enter the phone settings in a desk phone, or sign in to the ',
+        h('a', { href: '/phone/', target: '_blank' }, 'web phone'), '.']),
+      actions(button('Reset password', () => resetPassword(user)))),
+    forwarding && panel('Forwarding',
+      facts([...conditions.map(([name, label]) => [label, forwarding[name] || 'Off']),
+        ['Do not disturb', forwarding.doNotDisturb ? word('On', 'warn') : 'Off']]),
+      actions(button('Edit forwarding', () => changeForwarding(username)))),
+    dials && panel('Speed dials', speedDialTable(dials.speedDials),
+      actions(button('Edit speed dials',
+        () => changeSpeedDials(`Speed dials of ${username}`, path('sip-users', username, 'speed-dials'))))),
+  ];
+}

@@ -1,11 +1,13 @@
 // The mailboxes of SIP users: their messages, PINs and greetings.
 
-import { all, edit, get, me, path, put, remove, request } from '../api.js';
-import { button, h, table, time, word } from '../dom.js';
+import { edit, get, me, path, put, remove, request } from '../api.js';
+import { button, h, time, word } from '../dom.js';
 import { head, link, panel } from '../parts.js';
 import { field } from '../forms.js';
 import { ask, dialog, toast } from '../dialogs.js';
+import { Listing } from '../listing.js';
 import { span, telephone } from '../words.js';
+import { backTo, customerOf, emptyList, mayChange, officeTabs, pageOf, tabs, titleFor } from './office/frame.js';
 
 /**
  * @typedef {object} Mailbox
@@ -29,7 +31,8 @@ import { span, telephone } from '../words.js';
  * @property {boolean} heard
  */
 
-/** @typedef {{boxes: Mailbox[]} | {box: Mailbox, messages: Message[]}} Data */
+/** @typedef {{page: import('../listing.js').Page<Mailbox>, customer?: import('./office/frame.js').Customer}} List */
+/** @typedef {List | {box: Mailbox, messages: Message[]}} Data */
 
 export const every = 5000;
 
@@ -39,32 +42,39 @@ export const every = 5000;
  */
 const mailboxPath = (user, ...parts) => path('sip-users', user, 'mailbox', ...parts);
 
-const mayChange = () => me.role !== 'readonly';
+const listing = new Listing('mailboxes');
 
 /**
- * @param {string} [user]
+ * @param {string[]} rest a username, or "of" and a customer
  * @returns {Promise<Data>}
  */
-export async function load(user) {
-  if (!user) return { boxes: await all('/mailboxes') };
+export async function load(...rest) {
+  const [user] = rest, customer = await customerOf(rest);
+  if (!user || customer) return { customer, page: await listing.load('/mailboxes', { customer: customer?.id }) };
   const [box, messages] = await Promise.all([get(mailboxPath(user)), get(mailboxPath(user, 'messages'))]);
   return { box, messages: messages.items.reverse() };
 }
 
 /** @param {Data} data */
-export const draw = data => 'boxes' in data ? drawList(data.boxes) : drawMailbox(data.box, data.messages);
+export const draw = data => 'page' in data ? drawList(data) : drawMailbox(data.box, data.messages);
 
-/** @type {[string, (box: Mailbox) => unknown][]} */
+/** @type {import('../listing.js').Column<Mailbox>[]} */
 const columns = [
-  ['User', box => link(path('voicemail', box.username), box.username)],
-  ['Display name', box => box.name],
+  ['Name', box => link(path('voicemail', box.username), box.name ?? box.username)],
   ['Extension', box => box.extension],
-  ['New', box => String(box.new)],
+  ['New', box => box.new > 0 ? word(String(box.new), 'good') : '0'],
   ['Heard', box => String(box.heard)],
+  ['Greeting', box => box.greetingSeconds ? 'Own' : 'Default'],
+  ['PIN', box => box.hasPin ? 'Set' : 'None'],
 ];
 
-/** @param {Mailbox[]} boxes */
-const drawList = boxes => [head('Voice mail'), table('', columns, boxes, 'Each SIP user has a mailbox. There are no SIP users yet.')];
+/** @param {List} list */
+const drawList = ({ page, customer }) => [
+  head(titleFor('Voice mail', customer)),
+  tabs(officeTabs, 'voicemail', customer),
+  listing.draw(page, columns, emptyList('Each SIP user has a mailbox. There are no SIP users yet.',
+    mayChange() && link(pageOf('users', customer) + '/new', 'Add a SIP user', { class: 'button main' }))),
+];
 
 /**
  * @param {Mailbox} box
@@ -75,7 +85,8 @@ function drawMailbox(box, messages) {
   const greeting = box.greetingSeconds ? `The user’s own, ${span(box.greetingSeconds)}` : 'The default';
   const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user’s own phones open the mailbox.';
   return [
-    head(`Voice mail of ${user}`),
+    me.role !== 'user' && backTo('/voicemail', 'Voice mail'), // a SIP user sees only its own
+    head(`Mailbox of ${box.name ?? user}`),
     panel('Messages', messages.length === 0 ? h('p', { class: 'empty' }, 'There are no messages.')
       : h('ul', { class: 'rows' }, messages.map(message => drawMessage(user, message)))),
     panel('Settings', h('ul', { class: 'rows' },

@@ -1,0 +1,135 @@
+// The form of an application: its script, its server and its variables.
+
+import { edit, path, post } from '../../api.js';
+import { ask, toast } from '../../dialogs.js';
+import { h } from '../../dom.js';
+import { checkbox, drawFields, filled, list, readFields, section, select, text } from '../../editor.js';
+import { choice, group, lines } from '../../forms.js';
+import { link } from '../../parts.js';
+import { accountField, isOperator } from '../office/frame.js';
+import { showOnce } from '../office/secrets.js';
+import { noProblems, ScriptEditor } from './scripteditor.js';
+
+/**
+ * @typedef {object} Application
+ * @property {string} [id] absent until it is saved
+ * @property {string} [name]
+ * @property {string} [customerId]
+ * @property {string} [customerName]
+ * @property {string} [accountName]
+ * @property {string} [url]
+ * @property {string} [script]
+ * @property {Record<string, string>} [variables]
+ * @property {boolean} [phones]
+ * @property {string} [homeSite]
+ * @property {string} [createdAt]
+ */
+
+/** @typedef {{name: string, description: string, script: string}} Example */
+/** @typedef {import('../../editor.js').Field} Field */
+/** @typedef {import('./scripteditor.js').Report} Report */
+
+/** @type {(example: Example) => string} */
+export const exampleTitle = ({ name }) => name[0].toUpperCase() + name.slice(1).replaceAll('-', ' ');
+
+/** @type {(application: Application) => Promise<Report>} */
+export const checkScript = async ({ script, variables, url }) =>
+  script ? post('/scripts/check', { script, variables, hasUrl: Boolean(url) }) : noProblems;
+
+/** @param {string} secret */
+export const showSecret = secret => showOnce('Signing secret',
+  'Your server verifies the header Jambonz-Signature with it. Copy it now: it is not shown again.', [['Secret', secret]]);
+
+/** @type {Field} */
+const variablesField = {
+  draw: ({ variables }) => lines('Variables', 'variables', Object.entries(variables ?? {}).map(formatVariable).join('\n'),
+    { spellcheck: 'false', says: 'One in each line, such as sales = 101. They override the script’s, and are sent to the server.' }),
+  read: form => ({
+    variables: Object.fromEntries(String(form.get('variables')).split('\n').filter(line => line.trim()).map(parseVariable)),
+  }),
+};
+
+/**
+ * formatVariable quotes a value that would not survive parseVariable, such as one of several lines.
+ * @param {[string, string]} variable
+ */
+const formatVariable = ([name, value]) => `${name} = ${/^["\s]|\s$|[\r\n]/.test(value) ? JSON.stringify(value) : value}`;
+
+/** @param {string} line */
+function parseVariable(line) {
+  const [, name, value] = line.trim().match(/^([^=]+?)\s*=\s*(.*)$/) ?? [];
+  if (!name) throw new Error(`Variables: write “${line}” as NAME = VALUE.`);
+  return [name, /^"([^"\\]|\\["\\/bfnrt]|\\u[\da-f]{4})*"$/i.test(value) ? JSON.parse(value) : value];
+}
+
+const urlField = text('URL', 'url', {
+  maxlength: 2000, spellcheck: 'false', placeholder: 'wss://ivr.example.com/',
+  says: 'Of a server that controls the calls by the jambonz protocol. The script then runs only if the server fails. ' +
+    'Write client: if the server connects to the API instead.',
+});
+
+const advancedFields = () => section('Advanced',
+  text('Fallback URL', 'fallbackUrl', { maxlength: 2000, says: 'Used when the URL fails.' }),
+  text('Status URL', 'statusUrl', { maxlength: 2000, says: 'Receives call status and errors by HTTP.' }),
+  select('Dialect', 'dialect', [['conclave', 'Conclave'], ['jambonz', 'jambonz']],
+    { says: 'Choose jambonz for a server written for it.' }),
+  text('Home site', 'homeSite', { maxlength: 64, says: 'Where its conferences run.' }),
+  checkbox('Handles calls from the account’s phones', 'phones',
+    { says: 'To anything that is neither an access number nor a colleague.' }),
+  isOperator() && list('Trusted SIP hosts', 'trusted', { says: 'Networks and host names that it may call, one in each line.' }),
+  isOperator() && list('Carriers', 'carriers', { says: 'Those that it may choose for a call, one name in each line.' }),
+  isOperator() && checkbox('May transfer calls to phone numbers by REFER', 'referNumbers',
+    { says: 'The account pays one minute for each.' }));
+
+/** @type {(editor: ScriptEditor, examples: Example[]) => unknown} */
+function exampleChoice(editor, examples) {
+  const onchange = async (/** @type {{target: HTMLSelectElement}} */ { target }) => {
+    const example = examples.find(({ name }) => name === target.value);
+    target.value = '';
+    if (!example || editor.text && !await ask('Replace the script?', 'The text in the editor is lost.', 'Replace', true)) return;
+    editor.text = example.script;
+  };
+  const options = [['', 'Choose …'], ...examples.map(example => [example.name, exampleTitle(example)])];
+  return choice('Start from a ready-made script', 'example', '', options, { onchange });
+}
+
+/** @type {(application: Application, values: import('../../editor.js').Values) => Promise<boolean>} */
+async function save({ id }, values) {
+  if (!values.script && !values.url) throw new Error('Write a script, or enter the URL of a server.');
+  const saved = id ? await edit(path('applications', id), { ...values, homeSite: values.homeSite || undefined, replaceVariables: true })
+    : await post('/applications', filled(values));
+  if (saved.secret && (saved.url || saved.statusUrl)) await showSecret(saved.secret);
+  toast(saved.warnings ? `Saved, with a warning about ${saved.warnings.join('; ')}.` : 'Saved.', Boolean(saved.warnings));
+  if (!id) location.hash = path('applications', saved.id);
+  return false;
+}
+
+/**
+ * @param {Application} application
+ * @param {Report} report of its script
+ * @param {Example[]} examples
+ */
+export function applicationForm(application, report, examples) {
+  const general = application.id ? [] : [
+    text('Name', 'name', { required: true, maxlength: 255 }), accountField(application.customerId, { says: 'It pays for the calls.' }),
+  ];
+  const server = [urlField, advancedFields()], initial = { ...application, account: application.accountName };
+  const editor = new ScriptEditor(application.script ?? '', report,
+    async script => checkScript({ ...readFields([variablesField, urlField], new FormData(form)), script }));
+  const onsubmit = async () => {
+    const values = readFields([...general, variablesField, ...server], new FormData(form));
+    if (!await editor.validate()) throw new Error('Not saved: the script has errors.');
+    return save(application, { ...values, script: editor.text });
+  };
+  const onchange = (/** @type {{target: HTMLInputElement}} */ { target }) => {
+    if (target.name === 'variables' || target.name === 'url') editor.changed();
+  };
+  /** @type {HTMLFormElement} */
+  const form = h('form', { class: 'sheet application-form', key: application.id ?? 'new', own: true, onsubmit, onchange },
+    general.length > 0 && group('General', h('div', { class: 'pair' }, drawFields(general, initial))),
+    group('Script', exampleChoice(editor, examples), editor.element, variablesField.draw(initial)),
+    group('Server', drawFields(server, initial)),
+    h('div', { class: 'actions stay' }, h('button', { class: 'main' }, application.id ? 'Save' : 'Add application'),
+      link('/applications', 'Cancel', { class: 'button' })));
+  return form;
+}

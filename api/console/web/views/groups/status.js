@@ -1,0 +1,75 @@
+// The live state of a group: its members, and the callers of a queue.
+
+import { get, path, put } from '../../api.js';
+import { button, h, table, word } from '../../dom.js';
+import { number, telephone } from '../../words.js';
+import { mayChange, userLabel } from '../office/frame.js';
+
+/** @typedef {import('./form.js').Group} Group */
+/** @typedef {import('./members.js').Member & {loggedIn: boolean, status: keyof typeof states}} Agent */
+/** @typedef {{callId: string, number?: string, name?: string, since: string, ringing: boolean}} Caller */
+/** @typedef {{members: Agent[], waiting: Caller[]}} Status */
+
+const states = {
+  idle: ['Idle', 'good'], busy: ['On a call', 'bad'], 'wrap-up': ['Wrap-up', 'warn'],
+  'do-not-disturb': ['Do not disturb', 'warn'], 'logged-out': ['Logged out', 'soft'],
+};
+
+const listedCallers = 20;
+
+/**
+ * loadStatus returns undefined for a group that the node's replica lacks, because it was just added or removed.
+ * @param {string} id
+ * @returns {Promise<Status | undefined>}
+ */
+export const loadStatus = id => get(path('groups', id, 'status')).catch(error => {
+  if (error.status !== 404) throw error;
+});
+
+/** @param {number} seconds */
+export const stopwatch = seconds => `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+
+/** @param {Caller} caller */
+const waited = caller => stopwatch(Math.max(0, Math.floor((Date.now() - Date.parse(caller.since)) / 1000)));
+
+/** @param {[label: string, value: string, className?: string | false][]} list */
+export const figures = list => h('dl', { class: 'wall-figures' },
+  list.map(([label, value, className]) => h('div', null, h('dt', null, label), h('dd', { class: className }, value))));
+
+/** @param {Status} status */
+export function queueFigures({ members, waiting }) {
+  const agents = (/** @type {string} */ state) => members.filter(agent => agent.status === state).length;
+  const unattended = waiting.length > 0 && !members.some(agent => agent.loggedIn);
+  return [
+    figures([
+      ['Waiting', number(waiting.length), waiting.length > 0 && 'warn'], ['Longest wait', waiting.length ? waited(waiting[0]) : '0:00'],
+      ['Agents idle', number(agents('idle'))], ['On a call', number(agents('busy'))],
+    ]),
+    unattended && h('p', { class: 'bad' }, 'Callers are waiting, and no agent is logged in.'),
+  ];
+}
+
+/** @param {Caller[]} waiting */
+export function callerTable(waiting) {
+  /** @type {import('../../listing.js').Column<Caller>[]} */
+  const columns = [
+    ['Caller', caller => [caller.name, caller.number && telephone(caller.number)].filter(Boolean).join(', ') || 'Anonymous'],
+    ['State', caller => caller.ringing ? 'Ringing an agent' : 'Waiting'],
+    ['Wait', waited, 'number'],
+  ];
+  return table(waiting.length > listedCallers ? `The first ${listedCallers} callers` : '', columns,
+    waiting.slice(0, listedCallers).map(caller => ({ ...caller, id: caller.callId })), 'No caller is waiting.');
+}
+
+/** @type {(group: Group, agent: Agent) => unknown} */
+function loginButton(group, agent) {
+  const label = agent.loggedIn ? 'Log out' : 'Log in';
+  return button(label, () => put(path('groups', group.id, 'agents', agent.username), { loggedIn: !agent.loggedIn }),
+    { class: 'plain', 'aria-label': `${label}: ${userLabel(agent)}` });
+}
+
+/** @type {(group: Group, members: Agent[]) => unknown} */
+export const memberList = (group, members) => members.length === 0 ? h('p', { class: 'empty' }, 'There are no members yet.')
+  : h('ul', { class: 'rows agent-rows' }, members.map(agent => h('li', { key: agent.username },
+    h('span', null, userLabel(agent)), word(states[agent.status][0], states[agent.status][1]),
+    group.kind === 'queue' && mayChange() && loginButton(group, agent))));

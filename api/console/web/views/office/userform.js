@@ -1,0 +1,93 @@
+// The dialogs that add, edit and remove a SIP user.
+
+import { edit, path, post } from '../../api.js';
+import { ask, toast } from '../../dialogs.js';
+import { checkbox, editObject, filled, picker, removeObject, section, select, text } from '../../editor.js';
+import { changed } from '../../forms.js';
+import { telephone } from '../../words.js';
+import { accountField, isOperator, onlyAccount } from './frame.js';
+import { showPhoneSettings } from './secrets.js';
+
+/**
+ * @typedef {object} User
+ * @property {string} username
+ * @property {string} realm
+ * @property {string} accountId
+ * @property {string} [accountName]
+ * @property {boolean} callsOut
+ * @property {string} [name]
+ * @property {string} [number]
+ * @property {string} [extension]
+ * @property {string} [pickupGroup]
+ * @property {'on' | 'off'} [voiceMail]
+ * @property {string} [email]
+ * @property {Phone[]} [phones]
+ */
+
+/** @typedef {{agent?: string, source: string, transport: string, until: string}} Phone */
+
+/** @type {(user: {username: string, realm?: string}, ...parts: string[]) => string} a user's address in the API */
+export const userPath = (user, ...parts) => path('sip-users', user.username, ...parts) + '?realm=' + encodeURIComponent(user.realm ?? '');
+
+/** @type {(user: {username: string, realm?: string}) => string} */
+export const userPage = ({ username, realm }) => path('users', 'show', username, ...realm ? [realm] : []);
+
+const nameField = text('Display name', 'name', { maxlength: 64, says: 'Called phones show it.' });
+const extensionField = text('Extension', 'extension',
+  { inputmode: 'numeric', pattern: '[0-9]{1,6}', says: 'Up to six digits that colleagues dial, such as 101.' });
+const callsOutField = checkbox('May dial outside numbers', 'callsOut', { says: 'The account pays, within its limits.' });
+const payerHint = { says: 'It pays for the user’s calls.' };
+
+const rareFields = () => [
+  picker('Caller ID', 'number', { path: '/numbers', name: n => telephone(n.number) },
+    { says: 'One of the customer’s access numbers. Empty: the account’s caller ID.' }),
+  select('Unanswered calls go to voice mail', 'voiceMail', [['default', 'As in the office settings'], ['on', 'Yes'], ['off', 'No']]),
+  text('E-mail address', 'email', { type: 'email', says: 'Gets the voice messages, if it is that of one of the customer’s people.' }),
+  text('Pickup group', 'pickupGroup', { maxlength: 64, says: 'Users with the same name here pick up one another’s calls.' }),
+];
+
+/** @param {import('./frame.js').Customer} [customer] */
+export async function addUser(customer) {
+  const says = isOperator() ? 'The phone signs in with it. It is unique among all customers.'
+    : 'Such as ann. A suffix is added that makes it unique.';
+  const fields = [
+    nameField, text('Username', 'username', { required: true, maxlength: 128, autocapitalize: 'none', autocomplete: 'off', says }),
+    extensionField, accountField(customer?.id, payerHint), callsOutField, section('More settings', ...rareFields()),
+  ];
+  const initial = { account: await onlyAccount(customer?.id), callsOut: true };
+  const settings = await editObject('New SIP user', fields, initial, values => post('/sip-users', filled(values)), 'Add user');
+  if (settings) await showPhoneSettings(settings);
+}
+
+/** @param {User} user */
+export async function editUser(user) {
+  const signIn = section('Account and sign-in', accountField(undefined, payerHint), text('Username', 'username', { required: true }),
+    text('New password', 'password',
+      { type: 'password', autocomplete: 'new-password', minlength: 8, says: 'Empty: unchanged. A new username needs one.' }));
+  const fields = [nameField, extensionField, callsOutField, ...rareFields(), isOperator() && signIn];
+  const old = {
+    name: '', extension: '', pickupGroup: '', email: '', voiceMail: 'default', password: '',
+    ...user, account: user.accountName, number: user.number ? telephone(user.number) : '',
+  };
+  const saved = await editObject(`Edit ${user.name ?? user.username}`, fields, old,
+    values => edit(userPath(user), changed(old, values) ?? {}));
+  if (!saved) return false;
+  toast('Saved.');
+  if (saved.username === user.username || !location.hash.startsWith('#/users/show/')) return true;
+  location.hash = userPage(saved);
+  return false;
+}
+
+/** @param {User} user */
+export async function resetPassword(user) {
+  const question = `Reset the password of ${user.name ?? user.username}?`;
+  if (!await ask(question, 'The user’s phones stop working until they have the new one.', 'Reset password', true)) return;
+  await showPhoneSettings(await post(userPath(user, 'password')));
+}
+
+/** @param {User} user */
+export async function removeUser(user) {
+  const consequence = 'The user’s phones no longer ring, and its settings and voice messages are deleted.';
+  if (await removeObject(user.name ?? user.username, userPath(user), consequence)) location.hash = '/users';
+  return false;
+}

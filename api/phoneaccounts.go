@@ -1,0 +1,122 @@
+package api
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
+	"errors"
+	"net/http"
+	"regexp"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// phoneAccounts has the handlers by which customers too can add SIP users. The node generates the passwords, because a guessed one
+// lets a stranger make calls that the operator's carriers charge for.
+type phoneAccounts struct{ server *server }
+
+func (h phoneAccounts) register() {
+	register(h.server, endpoint{method: http.MethodPost, path: "/sip-users", id: "add-sip-user", tag: "Callers",
+		summary: "Add a SIP user with a generated password",
+		doc: "Only this response contains the password. A username that a customer chooses gets the customer's suffix. " +
+			"The setting customer-sip-users limits how many users a customer can add.",
+		access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
+	register(h.server, endpoint{method: http.MethodPost, path: "/sip-users/{username}/password", id: "reset-sip-password", tag: "Callers",
+		summary: "Generate a new password for a SIP user", doc: "Only this response contains it. The old one stops working.",
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, drafted(h.server, resetSIPPassword))
+}
+
+// checkSelfService returns an error for a customer if the operator has reserved the management of SIP users.
+func checkSelfService(ctx context.Context, c Config) error {
+	if c.CustomerSIPUsers == 0 && !auth.CallerOf(ctx).Administers() {
+		return problem.New(http.StatusForbidden, "customers cannot add or remove SIP users, or reset passwords; ask the operator")
+	}
+	return nil
+}
+
+func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }) (*reply[v1.PhoneSettings], error) {
+	b, caller := in.Body, auth.CallerOf(ctx)
+	err := checkSelfService(ctx, h.server.Config)
+	if err == nil && !caller.Administers() {
+		if b.Username, err = customerUsername(caller.Scope.CustomerID, b.Username); err == nil {
+			err = h.checkLimit(ctx, caller.Scope)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	put := &struct {
+		InUser
+		Body v1.PutSIPUser
+	}{InUser{b.Username}, v1.PutSIPUser{
+		Account: b.Account, Password: generatePhonePassword(),
+		CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
+	}}
+	err = h.server.draft(ctx, func(ctx context.Context, s *server) error {
+		switch _, err := s.Store.SIPUser(ctx, s.Realm, b.Username); {
+		case err == nil:
+			return problem.New(http.StatusConflict, "the username %q is taken; choose another", b.Username)
+		case !errors.Is(err, store.ErrNotFound):
+			return err
+		}
+		_, err := s.putUser(ctx, put)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.PhoneSettings]{
+		v1.PhoneSettings{Server: h.server.PhoneServer, Username: b.Username, Realm: h.server.Realm, Password: put.Body.Password},
+	}, nil
+}
+
+func (h phoneAccounts) checkLimit(ctx context.Context, customer store.Scope) error {
+	limit := h.server.CustomerSIPUsers
+	users, err := h.server.Store.SIPUsersOf(ctx, customer, store.Page{Limit: limit})
+	if err == nil && len(users) >= limit {
+		err = problem.New(http.StatusConflict, "the limit of %d SIP users is reached; remove one, or ask the operator", limit)
+	}
+	return err
+}
+
+var customerUsernames = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,39}$`)
+
+// customerUsername appends the customer's suffix to a name that lacks it. All customers share one realm. With the suffix, none can take
+// or discover another's names, or choose a name that other callers dial as a number or a code.
+func customerUsername(customer store.CustomerID, name string) (string, error) {
+	hash := sha256.Sum256([]byte(customer))
+	suffix := "." + strings.ToLower(base32.StdEncoding.EncodeToString(hash[:])[:6])
+	if name = strings.TrimSuffix(name, suffix); !customerUsernames.MatchString(name) {
+		return "", problem.New(http.StatusUnprocessableEntity,
+			"username %q: begin with a letter, and write up to 40 letters, digits, dots, hyphens and underscores", problem.Excerpt(name))
+	}
+	return name + suffix, nil
+}
+
+// generatePhonePassword returns 100 random bits in lower-case letters and digits, which can be typed on a phone.
+func generatePhonePassword() string { return strings.ToLower(rand.Text()[:20]) }
+
+func resetSIPPassword(s *server, ctx context.Context, in *struct {
+	InUser
+	InRealm
+}) (*reply[v1.PhoneSettings], error) {
+	if err := checkSelfService(ctx, s.Config); err != nil {
+		return nil, err
+	}
+	u, err := visibleUser(ctx, s, in.Realm, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	password := generatePhonePassword()
+	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, password)
+	if err := s.Store.PutSIPUser(ctx, u); err != nil {
+		return nil, err
+	}
+	return &reply[v1.PhoneSettings]{v1.PhoneSettings{Server: s.PhoneServer, Username: u.Username, Realm: u.Realm, Password: password}}, nil
+}

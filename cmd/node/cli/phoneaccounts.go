@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+func addSIPUser(c *connection) *cobra.Command {
+	var in v1.NewSIPUser
+	var calling callingFlags
+	var office userOfficeFlags
+	cmd := &cobra.Command{Use: "add USERNAME", Short: "Add a SIP user and print its generated password, once", Args: cobra.ExactArgs(1),
+		Long:    "With a customer's token, the username gets the customer's suffix.",
+		Example: `  conclave users add bob --account conf1234 --name "Bob Miller" --extension 102`,
+		RunE: c.run(func(t task) error {
+			in.Username, in.SIPUserOffice = t.args[0], office.given(t)
+			in.CallsOut, in.Name, in.Number = calling.given(t)
+			return printPhoneSettings(t, "/sip-users", in)
+		})}
+	cmd.Flags().StringVar(&in.Account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
+	calling.addTo(cmd)
+	office.addTo(cmd)
+	_ = cmd.MarkFlagRequired("account") // the flag is there
+	return cmd
+}
+
+func resetSIPPassword(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "reset-password USERNAME", Short: "Generate a new password for a SIP user and print it, once",
+		Args: cobra.ExactArgs(1),
+		RunE: c.run(func(t task) error { return printPhoneSettings(t, client.Path("sip-users", t.args[0], "password"), nil) })}
+}
+
+func printPhoneSettings(t task, path string, body any) error {
+	var v v1.PhoneSettings
+	if err := client.Send(t, t.node, http.MethodPost, path, body, &v); err != nil {
+		return err
+	}
+	return t.one(v)
+}
