@@ -178,6 +178,7 @@ func New(c Config) http.Handler {
 		resource()
 	}
 	registerUserCalls(s)
+	registerPhoneSetup(s)
 	return router
 }
 

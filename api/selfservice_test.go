@@ -33,7 +33,7 @@ func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 	open := []string{ // in an order in which they succeed
 		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "get-mailbox", "list-voice-messages", "download-voice-message",
 		"edit-voice-message", "remove-voice-message", "put-mailbox-pin", "remove-mailbox-pin", "add-greeting", "download-greeting",
-		"remove-greeting", "sign-out",
+		"remove-greeting", "get-phone-setup", "sign-out", "reset-sip-password",
 	}
 	own := map[string]func() (int, string){}
 	for name, op := range f.operations() {
@@ -62,6 +62,7 @@ func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 		}
 	}
 	for _, id := range open {
+		b.is(http.StatusOK, http.MethodPost, prefix+"/session/sip-user", bobsLogin)
 		if status, text := own[id](); status >= http.StatusMultipleChoices {
 			t.Errorf("%s: %d %s", id, status, text)
 		}

@@ -17,3 +17,15 @@ type UserCall struct {
 	Outcome         string    `json:"outcome" enum:"answered,unanswered,in-progress"`
 	DurationSeconds int64     `json:"durationSeconds" doc:"From the answer to the end"`
 }
+
+// PhoneSetup is what a user needs to set up a phone, except the password.
+type PhoneSetup struct {
+	Server           string   `json:"server" doc:"The registrar and proxy: HOST or HOST:PORT" example:"sip.example.com"`
+	Username         string   `json:"username"`
+	Name             string   `json:"name,omitempty" doc:"Display name"`
+	Extension        string   `json:"extension,omitempty"`
+	Number           string   `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's"`
+	CallsOut         bool     `json:"callsOut" doc:"It may dial outside numbers, and forward to them"`
+	MayResetPassword bool     `json:"mayResetPassword" doc:"False if the operator has reserved new passwords to itself"`
+	Phones           []string `json:"phones" nullable:"false" doc:"The User-Agent of each registered phone"`
+}

@@ -11,6 +11,7 @@ export const pages = Object.entries({
     { name: 'my-voicemail', title: 'Voice mail', icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
     { name: 'my-calls', title: 'Call history', icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
     { name: 'my-forwarding', title: 'Forwarding', icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
+    { name: 'my-phone', title: 'My phone', icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
   ],
   Conferencing: [
     { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },

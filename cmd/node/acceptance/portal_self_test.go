@@ -139,4 +139,16 @@ func TestUsersOwnPage(t *testing.T) {
 	if text := command(t, ctx, n, "routes", "show", "bob", "--user", "ann"); !strings.Contains(text, "do not disturb is on") {
 		t.Error(text)
 	}
+
+	t.Log("a new password registers a phone, and ends the session")
+	e.Click("nav", "My phone")
+	e.Shows("baresip", "Not allowed", n.SIP())
+	e.inspect("phone")
+	bob.Kill() // its old password would lock the user out
+	e.Click("main", "New password")
+	e.Click("dialog", "Create password")
+	password := e.Read("dialog [data-label=Password]")
+	must(t, baresip.Start(t, baresip.Options{Name: "bob", Username: "bob", Password: password, Registrar: n.SIP()}).AwaitRegistered(ctx))
+	e.confirm("Done")
+	e.Shows("SIP password")
 }
