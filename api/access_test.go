@@ -102,6 +102,10 @@ func bodies(d tenantData) map[string]string {
 		"add-prompt":            string(soundfile.WAV([]int16{20000, -20000}, prompt.Wideband, true)),
 		"try-prompt":            string(soundfile.WAV([]int16{20000, -20000}, prompt.Wideband, true)),
 		"add-greeting":          string(soundfile.WAV(twoSeconds, prompt.Narrowband, true)),
+		"edit-setup":            `{"step":"trunk","skipped":true}`,
+		"edit-branding":         `{"name":"Nord Telecom"}`,
+		"upload-logo":           logoFile(40, 40),
+		"upload-customer-logo":  logoFile(40, 40),
 		"put-mailbox-pin":       `{"pin":"4711"}`,
 		"edit-voice-message":    `{"heard":true}`,
 		"add-person":            fmt.Sprintf(`{"email":"bob@example.com","role":"customer","customerId":%q}`, d.customer.ID),
@@ -155,6 +159,7 @@ func bodies(d tenantData) map[string]string {
 		"refund":                `{"amount":"1.00"}`,
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
+	all["edit-customer-branding"] = all["edit-branding"]
 	for _, k := range spreadsheetResources() {
 		all["import-"+k.kind.Name] = "name,username,number\nnew,new,4989123\n"
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/brand"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/mail"
@@ -118,6 +119,8 @@ type Config struct {
 	Mail  *mail.Mailer
 	// PortalURL is the portal's public address without a trailing slash; empty if it is not configured.
 	PortalURL string
+	// HTTPS is true if this node serves HTTPS itself.
+	HTTPS bool
 	// Provider is the OpenID Connect provider; nil if there is none.
 	Provider *openid.Provider
 	// Admitted is called for each authenticated request. It may be nil.
@@ -165,6 +168,7 @@ func New(c Config) http.Handler {
 	s.huma = humachi.New(router, document())
 	openapi.Serve(router, prefix+"/openapi", s.huma.OpenAPI())
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI(s.huma.OpenAPI()))
+	router.Handle(brand.Prefix+"*", brand.Handler(c.Copy, c.Logger))
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
@@ -179,6 +183,8 @@ func New(c Config) http.Handler {
 	}
 	registerUserCalls(s)
 	registerPhoneSetup(s)
+	registerSetup(s)
+	registerBranding(s)
 	return router
 }
 

@@ -103,6 +103,8 @@ func (o *order) picture(v any) picture {
 		return named("group", string(v.ID), v.Name, v.CustomerID, groupView(v))
 	case store.Office:
 		return picture{object: o.object, owner: v.CustomerID, fields: officeFields(v)}
+	case store.Brand:
+		return picture{object: o.object, owner: v.CustomerID, fields: fieldsOf(brandingView("", v))}
 	case store.Person:
 		p := named("person", string(v.ID), v.Name, v.CustomerID, personView(v))
 		delete(p.fields, "hasPassword")

@@ -34,6 +34,7 @@ type Switchboard interface {
 // Copy is the replica-aware view of the store: it reads the node's replica while the database is distant or unavailable.
 type Copy interface {
 	groupFinder
+	store.BrandReader
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)

@@ -29,7 +29,7 @@ func (f *fixture) portal(t *testing.T, token string) *browser.Browser {
 func TestOperatorKeepsTheCatalogue(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.portal(t, "operator")
-	b.Shows("All is well")
+	b.Shows("Finish the setup")
 	b.Holds("document.querySelector('#menu [aria-current]').innerText == 'Cluster'")
 	b.Click("nav", "Customers")
 	b.Holds("document.querySelector('#menu [aria-current]').innerText == 'Customers'")

@@ -25,6 +25,8 @@ type Store interface {
 	store.People
 	store.Prompts
 	store.Reports
+	store.Brands
+	store.Setup
 	store.Rooms
 	Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error
 	Conferences

@@ -19,6 +19,8 @@ type Store interface {
 	OfficeRecords
 	People
 	Prompts
+	Brands
+	Setup
 	Rooms
 	Conferences
 	Recordings

@@ -11,6 +11,9 @@ import (
 //go:embed web
 var files embed.FS
 
+//go:embed web/brand.js
+var brandScript []byte
+
 // Prefix is the path that the console is served under.
 const Prefix = "/console/"
 
@@ -18,3 +21,6 @@ const Prefix = "/console/"
 var Handler = sync.OnceValue(func() http.Handler {
 	return static.MustLoad(files, Prefix, static.File{Name: roomFormFile, Text: roomForm()})
 })
+
+// BrandScript returns the module that applies the branding, for other pages to share.
+func BrandScript() static.File { return static.File{Name: "brand.js", Text: brandScript} }

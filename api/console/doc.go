@@ -15,6 +15,7 @@
 //	choices.js  fields that choose between sets of fields, or several items
 //	dialogs.js  toast, ask, dialog
 //	words.js    dates, durations, numbers, money
+//	brand.js    the name, logo and colour of the operator or a customer
 //	icons.js    icons
 //	api.js      the API: get, post, put, edit, remove, all
 //	socket.js   the API's WebSocket for commands and events, which the switchboard uses instead

@@ -5,5 +5,7 @@
 //	web/line.js                 the SIP call, and reconnecting
 //	web/jssip/                  JsSIP from its npm package; its README gives the version
 //
+// brand.js of package console applies the branding.
+//
 // The server side is under callflow. Text from other participants is only ever inserted as text, never as markup.
 package join

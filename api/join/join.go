@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/static"
 )
 
@@ -17,7 +18,7 @@ const Prefix = "/join/"
 
 // Handler serves the same page for every id: whether there is such a room is not for everybody to know.
 var Handler = sync.OnceValue(func() http.Handler {
-	site := static.MustLoad(files, Prefix)
+	site := static.MustLoad(files, Prefix, console.BrandScript())
 	site.Leads = func(name string) bool { return !strings.ContainsAny(name, "./") }
 	return site
 })

@@ -41,6 +41,8 @@ type Config struct {
 	Plain bool
 	// PerDay is how many e-mails one customer may send in a day; 0: DefaultPerDay.
 	PerDay int
+	// Letterhead is called once for each message. It may be nil.
+	Letterhead func() Letterhead
 }
 
 // Attachment is a file that goes with a letter.
@@ -67,6 +69,7 @@ func (m Message) size() int {
 // Mailer sends letters one after another. Make one with New; call Run.
 type Mailer struct {
 	config Config
+	from   *mail.Address
 	client *smtp.Client // nil: there is no server
 	clock  clockwork.Clock
 	logger hclog.Logger
@@ -109,7 +112,7 @@ func New(c Config, clock clockwork.Clock, logger hclog.Logger) (*Mailer, error) 
 	if err != nil || number != nil || host == "" {
 		return nil, fmt.Errorf("mail server %q: write HOST:PORT, such as mail.example.com:587", c.Server)
 	}
-	if _, err := mail.ParseAddress(c.From); err != nil {
+	if m.from, err = mail.ParseAddress(c.From); err != nil {
 		return nil, fmt.Errorf("e-mail sender %q: write an address, such as Conclave <conferences@example.com>", c.From)
 	}
 	options := []smtp.Option{smtp.WithPort(port), smtp.WithTimeout(timeout)}
@@ -158,10 +161,18 @@ func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 	if !m.Sends() {
 		return ErrNoServer
 	}
+	var head Letterhead
+	if m.config.Letterhead != nil {
+		head = m.config.Letterhead()
+	}
+	html, err := head.html(message)
+	if err != nil {
+		return err
+	}
 	now := m.clock.Now()
 	letters := make([]*letter, len(to))
 	for i, address := range to {
-		composed, err := m.compose(message, address, now)
+		composed, err := m.compose(message, head, html, address, now)
 		if err != nil {
 			return err
 		}
@@ -169,7 +180,7 @@ func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	releases, err := m.shares.take(sender, len(letters), message.size(), now)
+	releases, err := m.shares.take(sender, len(letters), message.size()+len(html), now)
 	if err != nil {
 		m.stats.Refused += len(letters)
 		return err
@@ -199,16 +210,23 @@ func (m *Mailer) Check(sender Sender) error {
 	return err
 }
 
-func (m *Mailer) compose(from Message, to string, now time.Time) (*smtp.Msg, error) {
+func (m *Mailer) compose(from Message, head Letterhead, html, to string, now time.Time) (*smtp.Msg, error) {
 	message := smtp.NewMsg()
-	if err := errors.Join(message.From(m.config.From), message.To(to)); err != nil {
+	author := mail.Address{Name: cmp.Or(m.from.Name, head.Name), Address: m.from.Address}
+	if err := errors.Join(message.From(author.String()), message.To(to)); err != nil {
 		return nil, fmt.Errorf("compose the e-mail: %w", err)
 	}
 	message.Subject(strings.Join(strings.Fields(from.Subject), " "))
 	message.SetDateWithValue(now)
 	message.SetMessageID()
 	message.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: nobody's absence is to be told
-	message.SetBodyString(smtp.TypeTextPlain, from.Text)
+	message.SetBodyString(smtp.TypeTextPlain, head.signed(from.Text))
+	if html != "" {
+		message.AddAlternativeString(smtp.TypeTextHTML, html)
+	}
+	if head.Logo != nil {
+		message.EmbedReadSeeker(logoName, bytes.NewReader(head.Logo), smtp.WithFileContentType("image/png"))
+	}
 	for _, a := range from.Attachments {
 		message.AttachReadSeeker(a.Name, bytes.NewReader(a.Content), smtp.WithFileContentType(smtp.ContentType(a.Type)))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/join"
 	"github.com/conclave-voice/conclave/api/static"
 )
@@ -24,5 +25,6 @@ const Prefix = "/phone/"
 var Handler = sync.OnceValue(func() http.Handler {
 	styles := join.File("style.css")
 	styles.Text = slices.Concat(styles.Text, style)
-	return static.MustLoad(files, Prefix, styles, join.File("icon.svg"), join.File("jssip/jssip.min.js"), join.File("jssip/LICENSE.txt"))
+	return static.MustLoad(files, Prefix, styles, console.BrandScript(), join.File("icon.svg"),
+		join.File("jssip/jssip.min.js"), join.File("jssip/LICENSE.txt"))
 })

@@ -1,6 +1,6 @@
 // Package replica maintains a node's local replica of the data that authorizes and routes calls, so that calls continue
 // while the database is unavailable: customers, tariffs, accounts, SIP users, rooms and codes, access numbers, call
-// rules, API tokens, carriers, routes and callback phones.
+// rules, API tokens, carriers, routes and callback phones. It also has the brands, for the meeting page.
 //
 // The replica is a SQLite file with the schema of the store. [Replica] refreshes changed rows every second, accounts
 // whose balances have changed every half minute, and everything at the start and then every hour. The full refresh

@@ -14,6 +14,7 @@ import (
 
 // Reads is what calls are decided by. The store and its copy have it.
 type Reads interface {
+	store.BrandReader
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)

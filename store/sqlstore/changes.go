@@ -29,6 +29,7 @@ const (
 	callRules     entity = "call_rule"
 	apiTokens     entity = "api_token"
 	prompts       entity = "customer_prompt"
+	brands        entity = "brand"          // of a customer, or of the operator
 	callbacks     entity = "callback_phone" // all entries of a number
 )
 

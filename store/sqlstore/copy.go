@@ -82,6 +82,7 @@ var parts = []part{
 	{callbacks, "callback_phone", callbackColumns, []string{"number"}},
 	{callbacks, "customer_callback_phone", callbackColumns, []string{"number"}},
 	{prompts, "customer_prompt", promptColumns, []string{"id"}},
+	{brands, "brand", brandColumns, []string{"customer_id"}},
 }
 
 // What the table copy_state keeps.
@@ -149,6 +150,9 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 			}
 		}
 		if err := copySounds(ctx, from, to); err != nil {
+			return err
+		}
+		if err := copyLogos(ctx, from, to); err != nil {
 			return err
 		}
 		if err := copySpending(ctx, from, to); err != nil {

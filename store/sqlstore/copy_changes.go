@@ -43,6 +43,11 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 				return err
 			}
 		}
+		if slices.ContainsFunc(found, func(n note) bool { return n.entity == brands }) {
+			if err := copyLogos(ctx, source, to); err != nil {
+				return err
+			}
+		}
 		return stamp(ctx, to, now, stateChanges)
 	})
 	if err != nil {

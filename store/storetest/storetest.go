@@ -21,7 +21,7 @@ type test struct {
 // Run runs the suite, some of its tests at once. open gives an empty, migrated store for each.
 func Run(t *testing.T, open func(t *testing.T) store.Store) {
 	for _, group := range [][]test{catalogueTests, removalTests, tariffTests, carrierTests, callbackTests, applicationTests, promptTests, peopleTests, scopeTests, roomTests, codeTests, conferenceTests, callTests, correctionTests,
-		officeTests, accountTests, listTests, stayTests, xdrTests, newsTests, batchTests, openingTests, leaseTests, reportTests,
+		brandTests, officeTests, accountTests, listTests, stayTests, xdrTests, newsTests, batchTests, openingTests, leaseTests, reportTests,
 		nodeTests, recordingTests, webhookTests, trailTests, officeRecordTests, limitedScopeTests, generalTests} {
 		for _, c := range group {
 			t.Run(c.name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 // The frame: finds the page by the fragment of the address, keeps what it shows up to date, and does what its buttons say.
 
 import { token, get, remove, signedIn, Refused } from './api.js';
+import { setTitle } from './brand.js';
 import { h, patch, listen, button } from './dom.js';
 import { icon } from './icons.js';
 import { pages } from './pages.js';
@@ -58,7 +59,7 @@ async function show() {
     if (turn !== round) return;
     if (view !== module) setView(module);
     patch(main, h('div', null, view.draw(data, ...rest)));
-    document.title = (main.querySelector('h1')?.textContent ?? page.title) + ' – Conclave';
+    setTitle(main.querySelector('h1')?.textContent ?? page.title);
     tell('');
   } catch (e) {
     if (turn !== round) return;
@@ -102,7 +103,7 @@ function frame() {
 
 function mark(page) {
   const entry = page.icon ? page.name : page.parent;
-  for (const a of document.querySelectorAll('nav a')) {
+  for (const a of document.querySelectorAll('#menu a, #tabs a')) {
     if (a.hash === '#/' + entry) a.setAttribute('aria-current', 'page');
     else a.removeAttribute('aria-current');
   }
@@ -129,7 +130,7 @@ async function signIn(problem) {
   for (const part of [menu, document.getElementById('tabs')]) patch(part, h('div'));
   tell('');
   patch(main, h('div', null, page));
-  document.title = 'Sign in – Conclave';
+  setTitle('Sign in');
   main.querySelector('input')?.focus();
 }
 

@@ -12,6 +12,9 @@ export const pages = Object.entries({
     { name: 'my-calls', title: 'Call history', icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
     { name: 'my-forwarding', title: 'Forwarding', icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
     { name: 'my-phone', title: 'My phone', icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
+    { name: 'journal', title: 'Journal', parent: 'cluster', roles: operator, module: () => import('./views/cluster/journal.js') },
+    { name: 'keys', title: 'Keys', parent: 'cluster', roles: operator, module: () => import('./views/cluster/keys.js') },
+    { name: 'setup', title: 'Setup', parent: 'cluster', roles: operator, module: () => import('./views/cluster/setup.js') },
   ],
   Conferencing: [
     { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },
@@ -52,6 +55,7 @@ export const pages = Object.entries({
     { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: all, module: () => import('./views/webhooks.js') },
     { name: 'tokens', title: 'API tokens', icon: 'token', roles: operator, module: () => import('./views/tokens.js') },
     { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
+    { name: 'branding', title: 'Branding', icon: 'brand', roles: ['customer', 'operator'], module: () => import('./views/branding.js') },
     { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
     { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },
   ],

@@ -5,6 +5,7 @@ import "github.com/spf13/cobra"
 // Commands are the groups of commands, for the program's root.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
+		statusCommand(), brandingCommand(),
 		officeCommand(),
 		groupsCommand(),
 		presenceCommand(),

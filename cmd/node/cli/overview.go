@@ -27,16 +27,8 @@ func Alarms() *cobra.Command {
 				return err
 			case t.json:
 				return t.encode(v.Alarms)
-			case len(v.Alarms) == 0:
-				fmt.Fprintln(t.w, "All is well.")
 			}
-			for _, a := range v.Alarms {
-				since := ""
-				if !a.Since.IsZero() {
-					since = "Since " + clock(a.Since) + ". "
-				}
-				fmt.Fprintf(t.w, "%s\n  %s%s\n", plain(a.What), since, plain(a.Do))
-			}
+			printStatus(t.w, readStatus(t, v.Alarms))
 			return nil
 		})}
 	c.flags(cmd)

@@ -58,6 +58,10 @@ func TestAlone(t *testing.T) {
 	expect(t, findings, "ports", OK, "10 RTP ports are free")
 	expect(t, findings, "data", OK, "fsync")
 	expect(t, findings, "codecs", OK, "PCMU")
+	expect(t, findings, "setup", Warning, "All incoming calls are refused", "conclave rules add")
+	if files, _ := filepath.Glob(filepath.Join(c.DataDir, "*.db*")); len(files) > 0 {
+		t.Errorf("the doctor has created %v", files)
+	}
 
 	taken, err := net.Listen("tcp", c.SIP)
 	if err != nil {

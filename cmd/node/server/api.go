@@ -81,6 +81,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Realm:     n.config.Realm,
 		Country:   n.country,
 		PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"),
+		HTTPS:     n.https != nil,
 		Clock:     n.clock,
 		Logger:    n.logger.Named("api"),
 	})

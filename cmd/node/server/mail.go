@@ -6,13 +6,14 @@ import (
 	"os"
 	"strings"
 
+	"github.com/conclave-voice/conclave/api/brand"
 	"github.com/conclave-voice/conclave/api/mail"
 )
 
 // openMail makes what sends mail. Without a server it refuses letters.
 func (n *Node) openMail() error {
 	c := mail.Config{Server: n.config.MailServer, From: n.config.MailFrom, User: n.config.MailUser, Plain: n.config.MailPlain,
-		PerDay: n.config.MailPerDay}
+		PerDay: n.config.MailPerDay, Letterhead: brand.NewLetterheads(n.reader, n.logger.Named("mail")).Current}
 	if c.PerDay < 1 || c.PerDay > 10_000_000 {
 		return fmt.Errorf("--mail-per-day %d: write 1 to 10000000", c.PerDay)
 	}

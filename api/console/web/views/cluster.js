@@ -4,6 +4,10 @@ import { head, panel, facts, link } from '../parts.js';
 import { count, number, since, span } from '../words.js';
 import { dialog, toast } from '../dialogs.js';
 import { icon } from '../icons.js';
+import { query } from '../listing.js';
+import { acknowledge, drainOptions, overrideProbes, removeNode } from './cluster/commands.js';
+import { checklist } from './cluster/setup.js';
+import { tabs } from './cluster/tabs.js';
 import { map } from './map.js';
 import { plot, legend, lately } from './plot.js';
 
@@ -15,21 +19,24 @@ let history, readAt = 0;
 export async function load(site) {
   const overview = get('/cluster');
   if (site) return { ...await overview, site };
+  const setup = get('/setup').catch(problem => ({ problem })); // the alarms matter most while the database is unavailable
   if (Date.now() - readAt > keep) {
     history = lately(await get('/cluster/load'));
     readAt = Date.now();
   }
-  return { ...await overview, history, running: await get('/conferences?newest=true&limit=6') };
+  return { ...await overview, setup: await setup, history, running: await get('/conferences?newest=true&limit=6') };
 }
 
 export const draw = data => data.site ? one(data) : overview(data);
 
-function overview({ sites, alarms, history, running }) {
+function overview({ sites, alarms, setup, history, running }) {
   const nodes = sites.flatMap(s => s.members), names = history.sites.map(s => s.site);
   const series = what => history.sites.map(s => [s.site, s[what]]);
   return [
     head('Cluster'),
-    wrong(alarms),
+    tabs('cluster'),
+    alarms.length > 0 ? wrong(alarms) : verdict(setup),
+    setup.complete === false && checklist(setup),
     panel('Sites', map(sites)),
     panel('Load history', h('div', { class: 'graphs' },
       plot('People in conferences', series('participants'), history.from),
@@ -46,10 +53,26 @@ function overview({ sites, alarms, history, running }) {
   ];
 }
 
+const well = text => h('p', { class: 'well', key: 'well' }, icon('fine'), text);
+
+/** verdict is for a cluster without alarms. A node of an earlier release has no checklist, and answers 404. */
+function verdict({ complete, problem }) {
+  if (complete || problem?.status === 404) return well('All is well.');
+  return problem && h('p', { class: 'warn' }, `The setup could not be checked: ${problem.message}`);
+}
+
 /** wrong tells what is, and what helps. */
-const wrong = alarms => alarms.length === 0 ? h('p', { class: 'well', key: 'well' }, icon('fine'), 'All is well.') :
+const wrong = alarms => alarms.length === 0 ? well('No alarms.') :
   h('section', { class: 'alarms', key: 'alarms', 'aria-label': 'Alarms' }, alarms.map(a => h('div', { class: a.severe ? 'alarm severe' : 'alarm', key: a.what },
-    icon('alarm'), h('div', null, h('strong', null, a.what), h('p', null, a.since && [h('span', { class: 'soft' }, 'For ', since(a.since), '. ')], a.do)))));
+    icon('alarm'), h('div', null, h('strong', null, a.what),
+      h('p', null, a.since && [h('span', { class: 'soft' }, 'For ', since(a.since), '. ')], remedy(a)),
+      a.code === 'database-went-back' && button('Acknowledge', acknowledge)))));
+
+/** remedy names the portal's buttons in place of the commands that they replace. */
+const remedy = alarm => alarm.do.replace('conclave cluster alarms --acknowledge', 'acknowledge this alarm.')
+  .replace(/conclave nodes remove \S+$/, 'remove it in the list of nodes.')
+  .replace(/conclave sites auto \S+$/, 'choose “Override probes” on the site’s page.')
+  .replace('Run conclave journal show against this node', 'Open the Journal tab at this node');
 
 function state(n) {
   if (n.revoked) return word('revoked', 'bad');
@@ -66,19 +89,29 @@ const nodeTable = (nodes, more = [['Site', n => link(path('cluster', n.site), n.
   ['Calls', n => n.alive && !n.problem ? number(n.calls) : '', 'number'],
   ...more,
   ['Release', n => n.version],
-  ['', n => n.draining ? button('Return to service', () => drain(path('nodes', n.node), n.node, false)) : n.alive && button('Drain', () => drain(path('nodes', n.node), n.node, true))],
+  ['', n => h('div', { class: 'actions' },
+    n.draining ? button('Return to service', () => drain(path('nodes', n.node), n.node, false))
+      : n.alive && button('Drain', () => drain(path('nodes', n.node), n.node, true)),
+    !n.alive && button('Remove', () => removeNode(n.node), { class: 'danger' }))],
 ], nodes.map(n => ({ ...n, id: `${n.site} ${n.node}` })), 'No node is known.');
 
 /** drain takes a node or a site out of use, after it has shown what becomes of callers; or into use again. */
-async function drain(what, name, draining) {
-  if (draining && await dialog(`Drain ${name}?`, preview(await get(what + '/draining'), name), 'Drain', true) === null) return false;
-  await put(what + '/draining', { draining });
+async function drain(what, name, draining, options = {}) {
+  const effects = draining && preview(await get(what + '/draining' + query({ to: options.to })), name, options.withinSeconds);
+  if (effects && await dialog(`Drain ${name}?`, effects, 'Drain', true) === null) return false;
+  await put(what + '/draining', { draining, ...options });
   toast(draining ? `${name} is draining.` : `${name} is back in service.`);
+}
+
+async function drainSite(site, sites) {
+  const standalone = sites.length === 1 && sites[0].nodes === 1;
+  const options = standalone ? {} : await drainOptions(site, sites.map(s => s.site).filter(other => other !== site));
+  return options ? drain(path('sites', site), site, true, options) : false;
 }
 
 const most = 5; // conferences that are named
 
-function preview({ moves, stays, calls, silent = [] }, name) {
+function preview({ moves, stays, calls, silent = [] }, name, deadline) {
   const left = stays.slice(most);
   return h('ul', { class: 'preview' },
     h('li', null, `${name} takes no new calls.`),
@@ -86,6 +119,7 @@ function preview({ moves, stays, calls, silent = [] }, name) {
     stays.slice(0, most).map(c => h('li', null, h('strong', null, c.room), ` with ${count(c.participants, 'person', 'people')} stays until it ends: ${c.why}.`)),
     left.length > 0 && h('li', null, `So do ${count(left.length, 'more conference')}.`),
     calls > 0 && h('li', null, `${count(calls, 'call')} that came in here ${calls === 1 ? 'continues' : 'continue'} until hangup. Stop it when none is left.`),
+    deadline > 0 && h('li', null, word(`Calls that remain after ${span(deadline)} are ended.`, 'warn')),
     silent.map(n => h('li', null, word(`Node ${n.node} did not report its conferences.`, 'warn'))));
 }
 
@@ -94,7 +128,9 @@ function one({ sites, alarms, site }) {
   if (!s) return [head(site), h('p', { class: 'empty' }, 'There is no such site.')];
   const views = s.views.map(v => ({ ...v, id: `${v.from.site} ${v.from.node}` }));
   return [
-    head(s.site, s.drain ? button('Return to service', () => drain(path('sites', s.site), s.site, false)) : button('Drain', () => drain(path('sites', s.site), s.site, true))),
+    head(s.site, !s.own && button('Override probes', () => overrideProbes(s)),
+      s.drain ? button('Return to service', () => drain(path('sites', s.site), s.site, false))
+        : button('Drain', () => drainSite(s.site, sites))),
     wrong(alarms.filter(a => !a.site || a.site === s.site)),
     panel('Site', facts([
       ['Conferences', number(s.conferences)],

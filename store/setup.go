@@ -1,0 +1,27 @@
+package store
+
+import "context"
+
+// Inventory says which of the objects that calls need exist. Removed ones do not count.
+type Inventory struct {
+	Carrier  bool
+	Route    bool // to a carrier that is enabled
+	Number   bool
+	Tariff   bool
+	Rate     bool // with a price
+	Customer bool
+	Account  bool
+	Room     bool
+	// Call is true once a call has been charged, or answered for a customer.
+	Call  bool
+	Rules []CallRule // by ascending position
+	// Skipped are the setup steps that the operator does not need, by name.
+	Skipped []string
+}
+
+// Setup has the state behind the first-run checklist.
+type Setup interface {
+	Inventory(ctx context.Context) (Inventory, error)
+	// SkipSetupStep adds a step to Inventory.Skipped, or removes it. It is idempotent.
+	SkipSetupStep(ctx context.Context, step string, skip bool) error
+}
