@@ -109,6 +109,27 @@ func TestPortalPicksCustomers(t *testing.T) {
 	b.Shows("No prompts match")
 }
 
+func TestPortalPicksAmongManyAccounts(t *testing.T) {
+	testenv.Long(t)
+	f := newFixture(t, false)
+	for i := range 60 {
+		account := fmt.Sprintf(`{"name":"branch %02d","customerId":"two","tariffId":"conferencing"}`, i)
+		f.exchanges([]exchange{{"operator", "POST /accounts", account, 201, ""}})
+	}
+	b := f.portal(t, "operator")
+	b.Evaluate("location.hash = '/rooms/new'")
+	b.Type("[name=account]", "branch 59")
+	b.Type("[name=name]", "Far")
+	b.Holds("document.querySelector('[name=codeSpace]').value === 'space two'")
+	b.Click("main", "Create room")
+	b.Shows("Far is ready", f.two.number.Number)
+
+	b.Evaluate("location.hash = '/rooms/of/" + string(f.one.customer.ID) + "'")
+	b.Click("main", "New room")
+	b.Type("[name=name]", "Near\r") // the customer's only account pays
+	b.Shows("Near is ready", f.one.number.Number)
+}
+
 // CONCLAVE_PICTURES=DIR keeps pictures of the pages.
 func TestPortalListsAreAccessible(t *testing.T) {
 	testenv.Long(t)

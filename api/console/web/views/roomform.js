@@ -1,24 +1,29 @@
 // The form for a room's settings: for a new one, a copy, and one that there is.
 
-import { get, all, edit, post, path } from '../api.js';
+import { get, edit, post, path } from '../api.js';
 import { h } from '../dom.js';
 import { head, link } from '../parts.js';
 import { field, lines, choice, group, fold, changed } from '../forms.js';
 import { toast } from '../dialogs.js';
+import { picker } from '../editor.js';
+import { query } from '../listing.js';
 import { describe, defaults, inputs, read } from './roomfields.js';
 import { codeSpaceField, codeSpaces, followAccount } from './numbers/codespaces.js';
 
 const repeats = [['', 'Once'], ['FREQ=DAILY', 'Every day'], ['FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR', 'Monday to Friday'], ['FREQ=WEEKLY', 'Every week'],
   ['FREQ=WEEKLY;INTERVAL=2', 'Every two weeks'], ['FREQ=MONTHLY', 'Every month'], ['FREQ=YEARLY', 'Every year']];
 
-/** load reads the room that is edited or copied, if there is one. */
-export async function load(id) {
-  const [room, described, accounts, numbers] = await Promise.all([id && get(path('rooms', id)), describe(), all('/accounts'), get('/numbers?limit=1')]);
+const manyAccounts = 50; // from which the account is searched for, not selected
+
+/** load reads the room that is edited or copied, if there is one. A customer's id limits the accounts that are offered. */
+export async function load(id, customer) {
+  const [room, described, { items: accounts }, numbers] = await Promise.all([id && get(path('rooms', id)), describe(),
+    get('/accounts' + query({ customer, limit: String(manyAccounts) })), get('/numbers?limit=1')]);
   const spaces = accounts.length > 0 ? await codeSpaces((room || accounts[0]).customerId) : [];
-  return { room: room || { name: '', ...defaults(described.fields) }, described, accounts, spaces, hasNumbers: numbers.items.length > 0 };
+  return { room: room || { name: '', ...defaults(described.fields) }, described, customer, accounts, spaces, hasNumbers: numbers.items.length > 0 };
 }
 
-export function draw({ room, described, accounts, spaces, hasNumbers }, old) {
+export function draw({ room, described, customer, accounts, spaces, hasNumbers }, old) {
   if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' }, accounts.length ? 'There is no number yet that people could call.' : 'There is no account yet that could pay for a room.')];
   const copied = !old && room.id, s = room.schedule, keys = room.keys;
   const pressed = action => Object.entries(keys ?? {}).filter(([, a]) => a === action).map(([key]) => key).join(' ');
@@ -28,7 +33,8 @@ export function draw({ room, described, accounts, spaces, hasNumbers }, old) {
     h('form', { class: 'sheet', key: 'room', onchange: followAccount, onsubmit: ({ target }) => keep(target, room, old, described) },
       group('The room',
         field('Name', 'name', copied ? `${room.name} (copy)` : room.name, { required: true, maxlength: 255, autofocus: !old }),
-        accounts.length > 1 && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id, accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
+        accounts.length >= manyAccounts && !old && picker('Paid by', 'account', { path: '/accounts', filters: { customer } }, { required: true }).draw({}),
+        accounts.length > 1 && accounts.length < manyAccounts && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id, accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
         accounts.length === 1 && !old && h('input', { type: 'hidden', name: 'account', value: accounts[0].id }),
         !old && codeSpaceField(spaces, room.codeSpace),
         h('div', { class: 'pair' },
