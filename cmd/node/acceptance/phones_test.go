@@ -97,7 +97,8 @@ func TestAllTelephonesOfAUserRing(t *testing.T) {
 		must(t, ann.Dial(ctx, "bob", n.SIP()))
 		picksUp(t, ctx, ann, i+1, bob...)
 	}
-	command(t, ctx, n, "numbers", "add", "4989777", "--forward", "sip:bob@conclave", "--account", "conf1234")
+	command(t, ctx, n, "numbers", "add", "4989777")
+	command(t, ctx, n, "numbers", "edit", "4989777", "--leads-to", "forward", "--forward", "sip:bob@conclave", "--account", "conf1234")
 	must(t, ann.Dial(ctx, "4989777", n.SIP()))
 	picksUp(t, ctx, ann, 3, bob...)
 

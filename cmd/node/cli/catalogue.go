@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 
 	"github.com/spf13/cobra"
@@ -90,17 +91,23 @@ func addNumber(c *connection) *cobra.Command {
 		"callers pay, from the room on")
 	f.BoolVar(&in.Callback, "callback", false, "do not answer calls, but call the callers back: see conclave callbacks")
 	f.StringVar(&in.ApplicationID, "application", "", "route its calls to this `APPLICATION`, by id or name: see conclave applications")
+	forwardingFlags(cmd, &forward)
+	return cmd
+}
+
+func forwardingFlags(cmd *cobra.Command, forward *v1.Forwarding) {
+	f := cmd.Flags()
 	f.StringVar(&forward.Contact, "forward", "", "forward its calls to this `SIP-URI` or phone number")
 	f.StringVar(&forward.Account, "account", "", "with --forward: the `ACCOUNT` that pays, by id or name")
 	f.StringSliceVar(&forward.Trusted, "trust", nil, "with --forward: `NETWORKS` and host names that the phone may redirect calls to")
 	f.BoolVar(&forward.Elsewhere, "elsewhere", false, "with --forward: follow redirects to telephone numbers, at the account's cost")
 	cmd.MarkFlagsRequiredTogether("forward", "account")
-	return cmd
 }
 
 func editNumber(c *connection) *cobra.Command {
-	var number, space, room, customer, language, application string
+	var number, space, room, customer, language, application, leadsTo string
 	var languages []string
+	var forward v1.Forwarding
 	var early bool
 	cmd := &cobra.Command{Use: "edit NUMBER", Short: "Change an access number", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. Active calls are not affected.",
@@ -108,7 +115,13 @@ func editNumber(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) error {
 			edit := v1.AccessNumberEdit{Number: given(t, "number", &number), CodeSpace: given(t, "code-space", &space), RoomID: given(t, "room", &room),
 				CustomerID: given(t, "customer", &customer), Language: given(t, "language", &language), Languages: given(t, "languages", &languages), EarlyMedia: given(t, "early-media", &early),
-				ApplicationID: given(t, "application", &application)}
+				ApplicationID: given(t, "application", &application), Application: given(t, "leads-to", &leadsTo)}
+			switch {
+			case given(t, "forward", &forward) != nil:
+				edit.Forwarding = &forward
+			case len(forward.Trusted) > 0 || forward.Elsewhere:
+				return errors.New("--trust and --elsewhere need --forward and --account")
+			}
 			var v v1.AccessNumber
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("numbers", t.args[0]), edit, &v); err != nil {
 				return err
@@ -124,5 +137,7 @@ func editNumber(c *connection) *cobra.Command {
 	f.StringVar(&application, "application", "", "route its calls to this `APPLICATION`, by id or name")
 	f.StringSliceVar(&languages, "languages", nil, "`LANGUAGES` that callers choose from, such as en,de; \"\": no language menu")
 	f.BoolVar(&early, "early-media", false, "use early media until the room: the call is answered, and callers pay, from then on")
+	f.StringVar(&leadsTo, "leads-to", "", "new `KIND` of destination: conference, callback, forward (--forward) or program (--application)")
+	forwardingFlags(cmd, &forward)
 	return cmd
 }
