@@ -35,6 +35,7 @@ type Switchboard interface {
 type Copy interface {
 	groupFinder
 	store.BrandReader
+	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)

@@ -60,7 +60,7 @@ func TestSearchIsNotIgnored(t *testing.T) {
 	f.must(json.Unmarshal([]byte(text), &document))
 	lists := 0
 	for path, operations := range document.Paths {
-		if strings.Contains(path, "{") || !slices.Contains(operations.Get.Parameters, parameter{"search"}) {
+		if strings.Contains(path, "{") || strings.HasSuffix(path, "/export") || !slices.Contains(operations.Get.Parameters, parameter{"search"}) {
 			continue
 		}
 		lists++

@@ -22,6 +22,9 @@ func (f *fixture) signInBob() *tab {
 	f.leaveMessage()
 	f.answers(http.StatusOK, "operator", http.MethodPut, "/sip-users/carol", `{"account":"account one","password":"long enough"}`)
 	b := &tab{f: f}
+	f.answers(http.StatusCreated, "operator", http.MethodPost, "/call-rules", `{"position":900,"source":"198.51.100.0/24","action":"digest"}`)
+	b.is(http.StatusForbidden, http.MethodPost, prefix+"/session/sip-user", bobsLogin) // no rule admits its phone
+	f.answers(http.StatusCreated, "operator", http.MethodPost, "/call-rules", `{"position":901,"transport":"tls","action":"digest"}`)
 	b.is(http.StatusOK, http.MethodPost, prefix+"/session/sip-user", bobsLogin)
 	return b
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 const (
@@ -33,6 +35,7 @@ const (
 type Directory interface {
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
+	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 }
 
 // SIPUsers holds the dependencies for the sessions of SIP users.
@@ -70,10 +73,28 @@ func (c SIPUsers) find(ctx context.Context, username string, check func(sipUser)
 	return u, passed, err
 }
 
+// admit refuses an address from which the user's phone could not register, because a call rule may be all that protects a weak password.
+func (c SIPUsers) admit(ctx context.Context, from netip.Addr, username string) error {
+	rules, err := c.Directory.ListCallRules(ctx)
+	if err != nil {
+		return fmt.Errorf("read the call rules: %w", err)
+	}
+	phone := screening.Caller{Source: netip.AddrPortFrom(from, 0), Called: telephone.Country{}.Read(username)}
+	for _, phone.Transport = range []string{"udp", "tcp", "tls", "ws", "wss"} {
+		if action, _ := screening.Decide(rules, phone); action != store.RuleRefuse {
+			return nil
+		}
+	}
+	return problem.New(http.StatusForbidden, "phones cannot register from your network; sign in from your phone's network")
+}
+
 // SignInUser checks a SIP user's password and, if its mailbox has one, the PIN. It returns the Set-Cookie header of a session.
 // Wrong passwords and PINs count together with those of phones.
 func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCookie string, err error) {
 	users, req := s.cfg.SIPUsers, requestOf(ctx)
+	if err := users.admit(ctx, req.address, in.Username); err != nil {
+		return "", err
+	}
 	hash, _ := screening.HA1(in.Username, users.Realm, in.Password)
 	u, right, err := users.find(ctx, in.Username, func(u sipUser) bool { return hmac.Equal([]byte(u.HA1MD5), []byte(hash)) })
 	if err != nil {
