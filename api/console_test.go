@@ -68,7 +68,7 @@ func TestConsoleIsForEverybody(t *testing.T) {
 					b.Open("about:blank")
 					b.Open(f.server.URL + console.Prefix + "#/" + page)
 					b.Holds("document.querySelector('main h1')")
-					b.Hides("This cannot be shown")
+					b.Hides("This page cannot be shown")
 					for _, problem := range b.Complaints(axe) {
 						t.Errorf("%s, %s, %d, %s: %s", who, page, width, scheme, problem)
 					}

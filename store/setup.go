@@ -4,15 +4,16 @@ import "context"
 
 // Inventory says which of the objects that calls need exist. Removed ones do not count.
 type Inventory struct {
-	Carrier  bool
-	Route    bool // to a carrier that is enabled
-	Number   bool
-	Tariff   bool
-	Rate     bool // with a price
-	Customer bool
-	Account  bool
-	Room     bool
-	// Call is true once a call has been charged, or answered for a customer.
+	Carrier                   bool
+	Route                     bool // to a carrier that is enabled
+	Number                    bool
+	Tariff                    bool
+	Rate                      bool // with a price
+	Customer                  bool
+	Account                   bool
+	Room                      bool
+	ConferencingRate, SIPUser bool
+	// Call is true while a caller is in a conference or a bridge, and once a usage record has a duration.
 	Call  bool
 	Rules []CallRule // by ascending position
 	// Skipped are the setup steps that the operator does not need, by name.

@@ -22,7 +22,7 @@ type step struct {
 }
 
 func steps(have store.Inventory, web Web) []step {
-	return []step{
+	list := []step{
 		{"trunk", "Trunk", true, []requirement{
 			{have.Carrier, "carrier", "Outbound calls have no carrier.", "Add the SIP trunk of your carrier.",
 				"conclave carriers set NAME ADDRESS"},
@@ -52,6 +52,8 @@ func steps(have store.Inventory, web Web) []step {
 		{"room", "Room", true, []requirement{
 			{have.Room, "room", "There are no conference rooms.", "Create a room, which gets its own access codes.",
 				"conclave rooms add NAME --account ACCOUNT"},
+			{have.ConferencingRate, "conferencing-rate", "No tariff has a rate for conferencing, so callers cannot enter a room.",
+				"Add a rate for the service conferencing. Its price may be zero.", "conclave tariffs set-rate TARIFF PRICE"},
 		}},
 		{"test-call", "Test call", false, []requirement{
 			{have.Call, "call", "No call has been connected yet.",
@@ -59,6 +61,13 @@ func steps(have store.Inventory, web Web) []step {
 		}},
 		{"browsers", "Browser access", true, web.requirements(have.Rules)},
 	}
+	if have.SIPUser {
+		list = append(list, step{"phones", "Phone access", true, []requirement{
+			{slices.ContainsFunc(have.Rules, challengesPhones), "phone-rule", "There are SIP users, but no rule asks phones for a password.",
+				"Add such a rule for the phones' networks, or they cannot register.", "conclave rules add digest --position 100"},
+		}})
+	}
+	return list
 }
 
 // Checklist returns the state of each step. A skipped step that has been done since is done.
@@ -82,7 +91,7 @@ func Checklist(have store.Inventory, web Web) v1.Setup {
 // CheckOptional returns store.ErrInvalid unless a step can be skipped.
 func CheckOptional(id string) error {
 	var optional []string
-	for _, s := range steps(store.Inventory{}, Web{}) {
+	for _, s := range steps(store.Inventory{SIPUser: true}, Web{}) {
 		if s.optional {
 			optional = append(optional, s.id)
 		}
@@ -104,4 +113,8 @@ func admitsCalls(rules []store.CallRule) bool {
 		}
 	}
 	return false
+}
+
+func challengesPhones(r store.CallRule) bool {
+	return r.Action == store.RuleDigest && r.Transport != "ws" && r.Transport != "wss"
 }

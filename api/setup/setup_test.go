@@ -27,11 +27,13 @@ func TestChecklist(t *testing.T) {
 	intranet := store.CallRule{Action: store.RuleDigest, Transport: "wss", Source: netip.MustParsePrefix("10.0.0.0/8")}
 	ready := func(rules ...store.CallRule) store.Inventory {
 		return store.Inventory{Carrier: true, Route: true, Number: true, Tariff: true, Rate: true, Customer: true, Account: true, Room: true,
-			Call: true, Rules: rules}
+			ConferencingRate: true, Call: true, Rules: rules}
 	}
 	https, proxy := Web{PortalURL: "https://meet.example.com", HTTPS: true}, Web{PortalURL: "https://meet.example.com"}
 	inboundOnly := ready(gateway)
 	inboundOnly.Carrier, inboundOnly.Route, inboundOnly.Skipped = false, false, []string{"trunk", "browsers"}
+	outboundPrices, office := ready(gateway, wss), ready(gateway, wss)
+	outboundPrices.ConferencingRate, office.SIPUser = false, true
 	for name, c := range map[string]struct {
 		have store.Inventory
 		web  Web
@@ -45,6 +47,8 @@ func TestChecklist(t *testing.T) {
 		"no trunk and no browsers wanted": {inboundOnly, Web{}, ""},
 		"a required step stays open": {store.Inventory{Skipped: []string{"tariff", "trunk", "number", "room", "browsers"}}, Web{},
 			"call-rule tariff customer call"},
+		"only outbound prices":        {outboundPrices, https, "conferencing-rate"},
+		"phones without a rule":       {office, https, "phone-rule"},
 		"rules behind a refusal":      {ready(refuseAll, gateway, wss), https, "call-rule browser-rule"},
 		"only the gateway is trusted": {ready(gateway), https, "browser-rule"},
 		"browsers of one network":     {ready(intranet), https, ""},

@@ -3,6 +3,7 @@ package member
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
@@ -33,8 +34,11 @@ func (m *Member) Refuse(step string, err error) {
 			c.Release(r.Cause)
 		}
 	case r.Err != nil:
-		c.Step(step, call.Refused, r.Err.Error())
-		c.Log().Info("caller not admitted", "step", step, "reason", r.Err)
+		if r.Err != billing.ErrNotAllowed { // that one has several causes, such as a missing rate
+			err = r.Err
+		}
+		c.Step(step, call.Refused, err.Error())
+		c.Log().Info("caller not admitted", "step", step, "reason", err)
 		c.Release(r.Cause, r.Prompt)
 	default:
 		c.Step(step, call.Failed, "technical problem")

@@ -6,7 +6,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// inventoryQuery stops at the first row of each table, so its time does not grow with them.
+// inventoryQuery stops at the first row of each table, so its time does not grow with them. An answered call
+// proves nothing, because a caller can still be refused after the access code.
 const inventoryQuery = `SELECT
 	EXISTS (SELECT 1 FROM carrier),
 	EXISTS (SELECT 1 FROM route WHERE carrier_id IN (SELECT id FROM carrier WHERE off = 0)),
@@ -16,10 +17,12 @@ const inventoryQuery = `SELECT
 	EXISTS (SELECT 1 FROM customer WHERE removed_at = 0),
 	EXISTS (SELECT 1 FROM account WHERE removed_at = 0),
 	EXISTS (SELECT 1 FROM room),
-	EXISTS (SELECT 1 FROM xdr) OR EXISTS (SELECT 1 FROM call WHERE customer_id > '' AND answered_at > 0)`
+	EXISTS (SELECT 1 FROM tariff_rate WHERE service = 'conferencing' AND tariff_id IN (SELECT id FROM tariff WHERE removed_at = 0)),
+	EXISTS (SELECT 1 FROM sip_user),
+	EXISTS (SELECT 1 FROM xdr WHERE duration_s > 0) OR EXISTS (SELECT 1 FROM participant WHERE left_at = 0 AND conference_id > '')`
 
 func scanInventory(r scanner) (i store.Inventory, err error) {
-	err = r.Scan(&i.Carrier, &i.Route, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room, &i.Call)
+	err = r.Scan(&i.Carrier, &i.Route, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room, &i.ConferencingRate, &i.SIPUser, &i.Call)
 	return i, err
 }
 

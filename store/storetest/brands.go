@@ -51,7 +51,7 @@ func brandsAndLogos(f *fixture) {
 
 func inventory(f *fixture) {
 	ctx := f.Context()
-	want := store.Inventory{Tariff: true, Rate: true, Customer: true, Account: true}
+	want := store.Inventory{Tariff: true, Rate: true, ConferencingRate: true, Customer: true, Account: true}
 	check := func() {
 		f.Helper()
 		got, err := f.s.Inventory(ctx)
@@ -68,7 +68,7 @@ func inventory(f *fixture) {
 	call := store.Call{ID: store.NewCallID(), SIPCallID: "1", CustomerID: f.customer.ID, Direction: "in", From: "1", To: "2",
 		Source: "192.0.2.1:5060", Transport: "udp", Node: store.Place{Site: "a", Node: "n1"}, StartedAt: t0}
 	f.must(f.s.PutCall(ctx, call))
-	want.Carrier, want.Rate = true, false
+	want.Carrier, want.Rate, want.ConferencingRate = true, false, false
 	check()
 
 	carrier.Off, call.AnsweredAt = false, t0
@@ -79,6 +79,10 @@ func inventory(f *fixture) {
 		f.must(f.s.SkipSetupStep(ctx, step, true))
 	}
 	f.must(f.s.SkipSetupStep(ctx, "room", false))
-	want.Route, want.Room, want.Call, want.Skipped = true, true, true, []string{"trunk"}
+	want.Route, want.Room, want.Skipped = true, true, []string{"trunk"}
+	check()
+
+	f.must(f.s.BeginStay(ctx, f.participant(f.open("a")), 0))
+	want.Call = true
 	check()
 }

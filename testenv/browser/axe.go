@@ -68,6 +68,8 @@ func unpack(archive, name string) (string, error) {
 // Complaints are what axe-core, as Axe fetches it, finds in the page.
 func (b *Browser) Complaints(axe string) []string {
 	b.t.Helper()
+	// An element that is fading in has too little contrast.
+	b.Holds("document.getAnimations().every(a => a.playState != 'running' || a.effect.getTiming().iterations == Infinity)")
 	b.Evaluate(axe + "; 0")
 	list, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](`axe.run(document, { resultTypes: ['violations'] }).then(r =>
 		r.violations.flatMap(v => v.nodes.map(n => v.help + ': ' + n.html + ' ' + (n.any[0]?.message ?? ''))))`, chromedp.EvalAwaitPromise))

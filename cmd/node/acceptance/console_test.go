@@ -3,6 +3,7 @@ package acceptance
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -117,6 +118,7 @@ func callNewCustomer(t *testing.T, ctx context.Context, n *node.Node, b *browser
 		}
 		b.Click("dialog", "Add")
 		b.Shows("Added " + fields[1] + ".")
+		b.Holds(fmt.Sprintf("document.querySelector('main').innerText.includes(%q)", fields[1])) // the buttons have stopped moving
 	}
 	b.Click("nav", "Customers")
 	add("customer", "name", "Acme")

@@ -56,7 +56,7 @@ func TestFirstRunChecklist(t *testing.T) {
 	for _, line := range []string{
 		"rules add trust --position 10 --source 127.0.0.1/32", "numbers add " + number, "tariffs add Standard --currency EUR",
 		"tariffs set-rate Standard 0.05", "customers add Acme", "accounts add acme-1 --customer Acme --tariff Standard --balance 10",
-		"rooms add Weekly --account acme-1 --guest-code " + guestCode, "status --skip browsers",
+		"rooms add Weekly --account acme-1 --guest-code " + strings.TrimSuffix(guestCode, "#"), "status --skip browsers",
 	} {
 		command(t, ctx, n, strings.Fields(line)...)
 	}

@@ -24,7 +24,7 @@ func statusCommand() *cobra.Command {
 	var skip, unskip []string
 	cmd := &cobra.Command{Use: "status", Short: "Show the alarms, and the steps that remain to set up", Args: cobra.NoArgs,
 		Long: `Shows the cluster's alarms, and the first-run checklist while a step of it is open. Skip the optional
-steps that you do not need: trunk, number, room and browsers.`,
+steps that you do not need: trunk, number, room, browsers and phones.`,
 		Example: "  conclave status\n  conclave status --skip trunk,browsers",
 		RunE: c.run(func(t task) error {
 			if err := skipSteps(t, skip, true); err != nil {

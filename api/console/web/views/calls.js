@@ -59,8 +59,9 @@ const well = ['hangup', 'left', 'ended', 'ejected', 'moved'];
 
 function outcome(c) {
   if (!c.endedAt) return c.answeredAt ? word('in progress', 'good') : word('rings', 'warn');
+  if (c.sipStatus === 401) return 'password requested';
   const text = c.cause + (c.sipStatus >= 300 ? ` (${c.sipStatus})` : '');
-  return well.includes(c.cause) || c.sipStatus === 401 ? text : word(text, 'warn');
+  return well.includes(c.cause) ? text : word(text, 'warn');
 }
 
 function trace(c) {

@@ -1,6 +1,6 @@
 // The form for a room's settings: for a new one, a copy, and one that there is.
 
-import { get, edit, post, path } from '../api.js';
+import { get, edit, me, post, path } from '../api.js';
 import { h } from '../dom.js';
 import { head, link } from '../parts.js';
 import { field, lines, choice, group, fold, changed } from '../forms.js';
@@ -24,7 +24,8 @@ export async function load(id, customer) {
 }
 
 export function draw({ room, described, customer, accounts, spaces, hasNumbers }, old) {
-  if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' }, accounts.length ? 'There is no number yet that people could call.' : 'There is no account yet that could pay for a room.')];
+  if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' }, accounts.length ? 'There is no number yet that people could call. ' : 'There is no account yet that could pay for a room. ',
+    me.role === 'operator' && (accounts.length ? link('/numbers/new', 'Add a number') : link('/accounts/new', 'Add an account')))];
   const copied = !old && room.id, s = room.schedule, keys = room.keys;
   const pressed = action => Object.entries(keys ?? {}).filter(([, a]) => a === action).map(([key]) => key).join(' ');
   const section = (name, ...layout) => inputs(described.fields, room, name, ...layout);

@@ -30,6 +30,8 @@ const forms = {
   customer: ['/customers/new', 'Add a customer'],
   account: ['/accounts/new', 'Add an account'],
   room: ['/rooms/new', 'Create a room'],
+  'conferencing-rate': ['/tariffs', 'Add a rate'],
+  'phone-rule': ['/call-rules/new', 'Add a rule for phones'],
   call: ['/rooms', 'Open the rooms'],
   'browser-rule': ['/call-rules/new', 'Add a rule for browsers'],
 };
