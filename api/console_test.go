@@ -36,8 +36,11 @@ func TestConsoleFindsConferences(t *testing.T) {
 	b.Type("[name=number]", "99999\r")
 	b.Shows("No call was found")
 	f.ask("customer", http.MethodPatch, "/api/v1/rooms/"+string(f.one.room.ID), `{"maxParticipants":50}`)
+	f.delivering()
+	f.answers(http.StatusOK, "operator", http.MethodGet, "/xdrs/export", "") // its entry is about no object
+	f.must(f.journal.Drained(t.Context()))
 	b.Click("nav", "Audit")
-	b.Shows("edit room", "room one", "max participants", "50")
+	b.Shows("export xdrs", "edit room", "room one", "max participants", "50")
 	b.Type("[name=object]", "room two\r")
 	b.Shows("Nothing was found")
 }

@@ -42,6 +42,7 @@ async function show() {
   clearTimeout(timer);
   const turn = ++round;
   if (/^#\/(signin|welcome|forgotten)\b/.test(location.hash) || /[?&]state=/.test(location.search)) return signIn(''); // whoever has signed in
+  let loaded = false;
   try {
     const known = who ? undefined : identify();
     if (!who) await known;
@@ -57,6 +58,7 @@ async function show() {
     }
     const data = await loading;
     if (turn !== round) return;
+    loaded = true;
     if (view !== module) setView(module);
     patch(main, h('div', null, view.draw(data, ...rest)));
     setTitle(main.querySelector('h1')?.textContent ?? page.title);
@@ -68,7 +70,7 @@ async function show() {
       tell('');
       return patch(main, h('div', null, h('h1', null, 'This page cannot be shown'), h('p', null, e.message)));
     }
-    tell(e instanceof Refused ? e.message : 'This node is not responding; retrying. ' + e.message);
+    tell(e instanceof Refused ? e.message : (loaded ? 'The page failed: ' : 'This node is not responding; retrying. ') + e.message);
   }
   const pause = typeof view?.every === 'function' ? view.every(...of) : view?.every ?? every;
   if (pause && !document.hidden) timer = setTimeout(show, pause);
@@ -154,6 +156,7 @@ window.addEventListener('unhandledrejection', event => tell('The page failed: ' 
 window.addEventListener('hashchange', () => {
   if (location.hash && !location.hash.startsWith('#/')) return; // a place within the page
   if (menu.matches(':popover-open')) menu.hidePopover();
+  for (const failure of document.querySelectorAll('.toast.bad')) failure.remove(); // it was about the previous page
   setView(undefined);
   patch(main, h('div', null, h('p', { class: 'wait' }, 'Loading …')));
   window.scrollTo(0, 0);

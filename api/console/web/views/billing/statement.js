@@ -70,7 +70,8 @@ function lines({ currency, digits, lines }, showExact) {
 
 /** @param {Line} line */
 function detail({ kind, count: n = 0, billedSeconds = 0 }) {
-  const text = kind === 'charges' ? `${count(n, 'call')}, ${span(billedSeconds)} billed` : count(n, 'entry', 'entries');
+  const seconds = billedSeconds > 60 && billedSeconds % 60 ? ` ${billedSeconds % 60} s` : '';
+  const text = kind === 'charges' ? `${count(n, 'call')}, ${span(billedSeconds)}${seconds} billed` : count(n, 'entry', 'entries');
   return n > 0 && h('small', null, text);
 }
 
