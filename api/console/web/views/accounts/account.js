@@ -75,5 +75,5 @@ const callLimits = ({ calls, currency }) => facts([
   ['Max. per minute', exact(calls.perMinute, currency)],
   ['Concurrent calls', number(calls.atOnce)],
   ['Daily spending limit', money(calls.aDay, currency)],
-  ['Caller ID', calls.from ? telephone(calls.from) : 'An access number'],
+  ['Caller ID', calls.from ? telephone(calls.from) : 'That of the room or the SIP user, otherwise withheld'],
 ]);
