@@ -32,7 +32,9 @@ func TestEveryFieldOfTheAPIIsDescribed(t *testing.T) {
 	for _, f := range All() {
 		described = append(described, f.Path)
 	}
-	noSettings := []string{"id", "customerId", "accountId", "name", "codeSpace", "version", "createdAt", "updatedAt", "schedule.next"}
+	noSettings := []string{
+		"id", "customerId", "customerName", "accountId", "name", "codeSpace", "version", "createdAt", "updatedAt", "schedule.next",
+	}
 	for _, of := range []reflect.Type{reflect.TypeFor[v1.Room](), reflect.TypeFor[v1.RoomSettings]()} {
 		has := paths(of, "")
 		for _, path := range has {
