@@ -197,7 +197,7 @@ func (cl *client) request(ctx context.Context, kind string, hook verb.Hook, data
 }
 
 // parse reads the verbs of a response. Like jambonz, it ignores a verb hook's acknowledgement, such as {"ok": true}. Other text may be
-// an error page, and a verb outside of an array is a mistake: only the jambonz dialect ignores those too.
+// an error page, and a verb outside of an array is an error: only the jambonz dialect ignores those too.
 func (cl *client) parse(kind string, answer []byte) ([]verb.Verb, error) {
 	verbs, err := verb.Parse(answer)
 	if err == nil || kind != verbHook || bytes.HasPrefix(bytes.TrimLeft(answer, "\ufeff \t\r\n"), []byte("[")) {

@@ -2,6 +2,7 @@ package soundfile
 
 import (
 	"math"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +16,9 @@ import (
 
 func TestRawG729IsConvertedByAChild(t *testing.T) {
 	library, err := g729.Open()
-	if err != nil {
+	if err != nil && os.Getenv("CI") != "" {
+		t.Fatal(err)
+	} else if err != nil {
 		t.Skip(err)
 	}
 	encoder, err := library.NewEncoder(false)

@@ -46,7 +46,9 @@ function overview({ page, customer, room, history }) {
       ['Room', c => link(path('conferences', c.id), c.roomName || 'Two-party call')],
       ['Started', c => time(c.startedAt)],
       ['Duration', c => history && !c.endedAt ? word('In progress', 'on') : since(c.startedAt, c.endedAt)],
-      me.role === 'operator' && ['Node', c => [`${c.focus.site} ${c.focus.node}`, !c.endedAt && c.kind === 'local' && word(' (its home site cannot be reached)', 'warn')]],
-    ].filter(Boolean), [history ? 'There have been no conferences yet.' : 'No conference is in progress.', ' One begins when somebody joins a ', link('/rooms' + of, 'room'), '.']),
+      me.role === 'operator' && ['Node', c => [`${c.focus.site} ${c.focus.node}`,
+        !c.endedAt && c.kind === 'local' && word(' (its home site cannot be reached)', 'warn')]],
+    ].filter(Boolean), [history ? 'There have been no conferences yet.' : 'No conference is in progress.',
+      ' One begins when somebody joins a ', link('/rooms' + of, 'room'), '.']),
   ];
 }

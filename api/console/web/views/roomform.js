@@ -24,7 +24,8 @@ export async function load(id, customer) {
 }
 
 export function draw({ room, described, customer, accounts, spaces, hasNumbers }, old) {
-  if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' }, accounts.length ? 'There is no number yet that people could call. ' : 'There is no account yet that could pay for a room. ',
+  if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' },
+    accounts.length ? 'There is no number yet that people could call. ' : 'There is no account yet that could pay for a room. ',
     me.role === 'operator' && (accounts.length ? link('/numbers/new', 'Add a number') : link('/accounts/new', 'Add an account')))];
   const copied = !old && room.id, s = room.schedule, keys = room.keys;
   const pressed = action => Object.entries(keys ?? {}).filter(([, a]) => a === action).map(([key]) => key).join(' ');
@@ -35,7 +36,8 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
       group('The room',
         field('Name', 'name', copied ? `${room.name} (copy)` : room.name, { required: true, maxlength: 255, autofocus: !old }),
         accounts.length >= manyAccounts && !old && picker('Paid by', 'account', { path: '/accounts', filters: { customer } }, { required: true }).draw({}),
-        accounts.length > 1 && accounts.length < manyAccounts && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id, accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
+        accounts.length > 1 && accounts.length < manyAccounts && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id,
+          accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
         accounts.length === 1 && !old && h('input', { type: 'hidden', name: 'account', value: accounts[0].id }),
         !old && codeSpaceField(spaces, room.codeSpace),
         h('div', { class: 'pair' },
@@ -49,7 +51,8 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
             field('First conference', 'start', s?.start ?? tomorrow(), { type: 'datetime-local' }),
             field('Duration (minutes)', 'minutes', (s?.lengthSeconds ?? 3600) / 60, { type: 'number', min: 1, max: 10080 })),
           h('div', { class: 'pair' },
-            choice('Repeat', 'repeat', s?.repeat ?? '', !s?.repeat || repeats.some(([rule]) => rule === s.repeat) ? repeats : [...repeats, [s.repeat, s.repeat]]),
+            choice('Repeat', 'repeat', s?.repeat ?? '',
+              !s?.repeat || repeats.some(([rule]) => rule === s.repeat) ? repeats : [...repeats, [s.repeat, s.repeat]]),
             field('Last date', 'until', s?.until, { type: 'date', says: 'Leave it empty to repeat without end.' })),
           field('Time zone', 'zone', s?.zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone, { list: 'zones' }),
           h('datalist', { id: 'zones' }, Intl.supportedValuesOf('timeZone').map(z => h('option', { value: z }))),

@@ -41,7 +41,8 @@ export function draw(c) {
       button(c.recordingId ? 'Stop recording' : 'Record', () => (c.recordingId ? remove : post)(path('conferences', c.id, 'recording')), { class: c.recordingId && 'danger' }),
       button('End', () => end(c), { class: 'danger' })]),
     source(c.fromNodes),
-    h('p', { class: 'soft' }, word(count(c.participants.length, 'person', 'people'), 'on'), ` for ${since(c.startedAt)}, `, state, c.roomId && [' · ', link(path('rooms', c.roomId), 'View room')],
+    h('p', { class: 'soft' }, word(count(c.participants.length, 'person', 'people'), 'on'), ` for ${since(c.startedAt)}, `, state,
+      c.roomId && [' · ', link(path('rooms', c.roomId), 'View room')],
       me.role === 'operator' && ` · ${c.focus.site} ${c.focus.node}`),
     panel('Participants', table('', [
       ['Name', m => h('span', { class: 'person' }, face(m), h('span', null, name(m), h('small', null, roles[m.role], m.owner && ', owner')))],

@@ -11,7 +11,8 @@ export const every = 0;
 export const load = () => undefined;
 
 // Each kind has its name, and the page that it belongs to.
-const kinds = { rooms: ['rooms', '/rooms'], customers: ['customers', '/customers'], accounts: ['accounts', '/accounts'], numbers: ['access numbers', '/numbers'], 'sip-users': ['SIP users', '/users'] };
+const kinds = { rooms: ['rooms', '/rooms'], customers: ['customers', '/customers'], accounts: ['accounts', '/accounts'],
+  numbers: ['access numbers', '/numbers'], 'sip-users': ['SIP users', '/users'] };
 
 const most = 200; // lines that are shown
 
