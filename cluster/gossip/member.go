@@ -45,7 +45,8 @@ type Addresses struct {
 //	8  the dial plan, and calls that depend on it
 //	9  the office phone system
 //	10 switchboards, billed ad-hoc conferences, tokens for accounts and resellers, more of jambonz's protocol
-const Level = 10
+//	11 meetings: video, the lobby and chat
+const Level = 11
 
 // Load describes how busy a node is.
 type Load struct {

@@ -7,7 +7,7 @@ const retryAfter = 300;
 const thrift = 'usedtx=1;maxplaybackrate=16000'; // wideband, and nothing in silence: a node holds several times as many
 const giveUpAfter = 60000; // the node has let the caller go by then
 
-/** Line is one stay in a room. It tells by events: news, audio, away, and last of all over. */
+/** Line is one stay in a room. It tells by events: news, audio, confirmed, video, away, and last of all over. */
 export class Line extends EventTarget {
   #seat = crypto.randomUUID();
   #wanted;
@@ -29,6 +29,12 @@ export class Line extends EventTarget {
   wish(what) {
     if (this.#attempt?.session?.isEstablished()) this.#attempt.session.sendInfo('application/conclave-wish', what);
   }
+
+  /** The receiver of the mixed audio, if the call is up. */
+  get audioReceiver() { return this.#attempt?.session?.connection?.getReceivers()[0]; }
+
+  /** The TURN servers, once the node has named them. */
+  get iceServers() { return this.#turn ? [this.#turn] : []; }
 
   leave() {
     const session = this.#attempt?.session;
@@ -61,7 +67,8 @@ export class Line extends EventTarget {
     session.on('sdp', e => { if (e.originator === 'local') e.sdp = e.sdp.replace('useinbandfec=1', `$&;${thrift}`); });
     session.on('icecandidate', ({ ready }) => ready()); // the node learns where we are from our checks, not from a list
     session.on('accepted', () => { attempt.seeksWay = performance.now(); });
-    session.on('newInfo', current(({ originator, info }) => originator === 'remote' && this.#news(JSON.parse(info.body))));
+    session.on('newInfo', current(({ originator, info }) => originator === 'remote' && this.#info(info)));
+    session.on('confirmed', current(() => this.#tell('confirmed')));
     session.on('failed', current(({ message }) => this.#refused(message)));
     session.on('ended', current(({ originator, message }) => originator === 'remote'
       ? this.#end({ cause: /text="([^"]*)"/.exec(message.getHeader('Reason'))?.[1] }) : this.#lost()));
@@ -87,6 +94,11 @@ export class Line extends EventTarget {
     attempt.seeksWay = performance.now();
     this.#tell('away', true);
     if (!attempt.session.renegotiate({ rtcOfferConstraints: { iceRestart: true } })) this.#noWay(attempt);
+  }
+
+  #info({ contentType, body }) {
+    if (contentType === 'application/conclave-video+json') this.#tell('video', JSON.parse(body));
+    else this.#news(JSON.parse(body));
   }
 
   #news(news) {

@@ -13,6 +13,7 @@ const (
 	levelDialPlan     = 8
 	levelOffice       = 9
 	levelCallControl  = 10
+	levelMeetings     = 11
 )
 
 // Features gates features during a rolling upgrade. Each method returns an error until all live nodes support one.
@@ -44,3 +45,6 @@ func (f Features) OfficeFeatures() error { return f.view.Supports(levelOffice) }
 
 // CallControl gates the commands, verbs, tokens and call state that came with switchboards.
 func (f Features) CallControl() error { return f.view.Supports(levelCallControl) }
+
+// Meetings gates video, the lobby and chat.
+func (f Features) Meetings() error { return f.view.Supports(levelMeetings) }
