@@ -241,7 +241,8 @@ func TestPortalCustomerPagesAreAccessible(t *testing.T) {
 			b.submit("Cancel")
 		}
 	}
-	b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q); location.reload()", f.tokens["customer"]))
+	b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens["customer"]))
+	b.Reload()
 	b.Hides("API tokens")
 	for page, shows := range map[string]string{"accounts": "Balance", "accounts/account one": "Ledger", "numbers": "Leads to"} {
 		b.visit(page)

@@ -20,7 +20,8 @@ func (f *fixture) portal(t *testing.T, token string) *browser.Browser {
 	b := browser.Start(t)
 	b.Open(f.server.URL + console.Prefix)
 	b.Shows("Forgotten your password?") // it has found out that nobody has signed in, and forgotten all tokens
-	b.Evaluate("sessionStorage.setItem('conclave-token', '" + f.tokens[token] + "'); location.reload()")
+	b.Evaluate("sessionStorage.setItem('conclave-token', '" + f.tokens[token] + "')")
+	b.Reload()
 	b.Shows("Sign out")
 	return b
 }

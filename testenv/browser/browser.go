@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -78,27 +79,11 @@ func (b *Browser) text() string {
 // Open loads a page.
 func (b *Browser) Open(url string) { b.t.Helper(); b.do(chromedp.Navigate(url)) }
 
-// Click clicks on the first link or button that is called so, once it is there. where is
-// what it is in, as a step of XPath: main, tr[2].
-func (b *Browser) Click(where, name string) {
-	b.t.Helper()
-	b.do(chromedp.Click(fmt.Sprintf("(//%s//*[(self::a or self::button) and normalize-space()=%q])[1]", where, name)))
-}
-
-// Type types into a field, named by a CSS selector.
-func (b *Browser) Type(field, text string) {
-	b.t.Helper()
-	b.do(chromedp.SendKeys(chromedp.CSS(field), text))
-}
+// Reload loads the page again. Unlike location.reload, it returns only when the old document is gone.
+func (b *Browser) Reload() { b.t.Helper(); b.do(chromedp.Reload()) }
 
 // Press presses keys, wherever the focus is.
 func (b *Browser) Press(keys string) { b.t.Helper(); b.do(chromedp.KeyEvent(keys)) }
-
-// Choose chooses a file in a field, named by a CSS selector.
-func (b *Browser) Choose(field, file string) {
-	b.t.Helper()
-	b.do(chromedp.SetUploadFiles(chromedp.CSS(field), []string{file}))
-}
 
 // Shows waits until the page shows all of the texts.
 func (b *Browser) Shows(texts ...string) {
@@ -121,11 +106,13 @@ func (b *Browser) Hides(text string) {
 
 func (b *Browser) awaits(wanted func(string) bool, what string) {
 	b.t.Helper()
-	for began := time.Now(); !wanted(b.text()); {
-		if time.Since(began) > patience {
-			b.t.Fatalf("the page never %s; it says:\n%s", what, b.text())
+	b.retry("waiting until the page "+what, func(ctx context.Context) error {
+		page, err := evaluate[string](ctx, "document.body.innerText")
+		if err == nil && !wanted(page) {
+			return errors.New("it never does")
 		}
-	}
+		return err
+	})
 }
 
 // Rows tells how many rows the page's only table has.
@@ -138,21 +125,11 @@ func (b *Browser) Rows() int {
 	return n
 }
 
-// Read is the text of an element, named by a CSS selector, once it is there.
-func (b *Browser) Read(element string) string {
-	b.t.Helper()
-	b.do(chromedp.WaitVisible(chromedp.CSS(element)))
-	text, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](fmt.Sprintf("document.querySelector(%q).innerText", element)))
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	return text
-}
-
-// Evaluate runs a script in the page.
+// Evaluate runs a script in the page, and lets the page handle the events that it caused, such as a hashchange.
 func (b *Browser) Evaluate(script string) {
 	b.t.Helper()
 	b.do(chromedp.Evaluate[chromedp.Void](script))
+	awaitValue[chromedp.Void](b, "waiting for the page's events", "scheduler.postTask(() => {})")
 }
 
 // AnswerDialogs answers each question that the page asks with yes.
