@@ -61,6 +61,10 @@ type Room struct {
 	Recording           RecordingSettings
 	// Calls are whom the room calls when its conference begins: numbers with the code of their country.
 	Calls []string `json:",omitempty"`
+	// MaxVideoSenders limits the cameras and screens that send at once. 0 means DefaultVideoSenders.
+	MaxVideoSenders int `json:",omitzero"`
+	// Video allows cameras and screen sharing.
+	Video bool `json:",omitzero"`
 	// CallBack: who was lost in a conference is called, and may come back by a key.
 	CallBack bool     `json:",omitzero"`
 	AfterCut AfterCut `json:",omitempty"` // empty: AfterCutDrain
@@ -88,6 +92,12 @@ type Room struct {
 
 // Kept reports whether it is a stored room.
 func (r *Room) Kept() bool { return !r.Pair && !r.Made }
+
+// The default and the highest value of Room.MaxVideoSenders.
+const (
+	DefaultVideoSenders = 25
+	MaxVideoSenders     = 100
+)
 
 // How many codes of others a customer may hit upon, and within what time.
 const (
@@ -151,6 +161,8 @@ func (r Room) validateBesidesCodes() error {
 		return invalid("lost grace", r.LostGrace, "it must be 0 to 24h")
 	case r.MaxParticipants < 0:
 		return invalid("participant limit", r.MaxParticipants, "it must be 0 (no limit) or more")
+	case r.MaxVideoSenders < 0 || r.MaxVideoSenders > MaxVideoSenders:
+		return invalid("limit of video senders", r.MaxVideoSenders, fmt.Sprintf("it must be 1 to %d, or 0 for the default", MaxVideoSenders))
 	case r.GuestRole != RoleSpeaker && r.GuestRole != RoleListenOnly && r.GuestRole != RoleModerator:
 		return invalid("guest role", r.GuestRole, "write speaker, listen-only or moderator")
 	}

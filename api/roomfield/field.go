@@ -56,6 +56,7 @@ type Section string
 const (
 	Access    Section = "access"
 	Audio     Section = "audio"
+	Video     Section = "video"
 	Recording Section = "recording"
 	Calls     Section = "calls"
 	Placement Section = "placement"

@@ -97,6 +97,13 @@ func All() []Field {
 			Flag: "after-cut", Usage: "after a network partition: drain (the sites' conferences stay separate) or bridge (they are merged)",
 			Control: Control{Section: Placement, Label: "After a network partition",
 				Choices: []Choice{{"drain", "the sites’ conferences stay separate"}, {"bridge", "they are merged"}}}},
+
+		{Path: "video", Kind: Bool, Column: "video",
+			Flag: "video", Usage: "allow cameras and screen sharing",
+			Control: Control{Section: Video, Label: "Allow cameras and screen sharing"}},
+		{Path: "maxVideoSenders", Kind: Int, Column: "max video senders",
+			Flag: "max-video-senders", Usage: "limit of cameras and screens at once, at most 100; 0: 25",
+			Control: Control{Section: Video, Label: "Cameras and screens at once", Hint: "At most 100. Empty: 25.", ZeroIsBlank: true}},
 	}
 }
 
@@ -108,6 +115,7 @@ func Defaults() store.Room {
 		ExitSound:     store.SoundTone,
 		AnnounceCount: true,
 		Music:         true,
+		Video:         true,
 		Recording:     store.RecordingSettings{Mode: store.RecordOnDemand},
 	}
 }
@@ -133,6 +141,8 @@ func View(r store.Room) v1.Room {
 		ExitSound:        string(r.ExitSound),
 		AnnounceCount:    r.AnnounceCount,
 		Music:            r.Music,
+		Video:            r.Video,
+		MaxVideoSenders:  r.MaxVideoSenders,
 		Keys:             convertKeys[string](r.Keys),
 		Language:         r.Language,
 		Calls:            r.Calls,
@@ -162,6 +172,8 @@ func Apply(r *store.Room, given v1.RoomSettings) {
 	set((*string)(&r.ExitSound), given.ExitSound)
 	set(&r.AnnounceCount, given.AnnounceCount)
 	set(&r.Music, given.Music)
+	set(&r.Video, given.Video)
+	set(&r.MaxVideoSenders, given.MaxVideoSenders)
 	set(&r.Language, given.Language)
 	set(&r.CallBack, given.CallBack)
 	set((*string)(&r.AfterCut), given.AfterCut)

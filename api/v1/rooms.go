@@ -17,6 +17,8 @@ type Room struct {
 	EndGraceSeconds  int               `json:"endGraceSeconds" doc:"How long a moderated conference continues after the last moderator leaves"`
 	LostGraceSeconds int               `json:"lostGraceSeconds" doc:"How long it continues after the last moderator's call is lost; 0 is no limit"`
 	MaxParticipants  int               `json:"maxParticipants" doc:"0 means that the room has no limit of its own"`
+	Video            bool              `json:"video" doc:"Participants may use cameras and share screens"`
+	MaxVideoSenders  int               `json:"maxVideoSenders" doc:"Cameras and screens at once; 0 means 25"`
 	GuestRole        string            `json:"guestRole" enum:"speaker,listen-only,moderator"`
 	EntrySound       string            `json:"entrySound" enum:"none,tone,name"`
 	ExitSound        string            `json:"exitSound" enum:"none,tone,name"`
@@ -93,6 +95,8 @@ type RoomSettings struct {
 	EndGraceSeconds  *int               `json:"endGraceSeconds,omitempty" minimum:"0" maximum:"86400" doc:"New room: 0"`
 	LostGraceSeconds *int               `json:"lostGraceSeconds,omitempty" minimum:"0" maximum:"86400" doc:"New room: 0"`
 	MaxParticipants  *int               `json:"maxParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"New room: 0, no limit"`
+	Video            *bool              `json:"video,omitempty" doc:"New room: true"`
+	MaxVideoSenders  *int               `json:"maxVideoSenders,omitempty" minimum:"0" maximum:"100" doc:"New room: 0, which means 25"`
 	GuestRole        *string            `json:"guestRole,omitempty" enum:"speaker,listen-only,moderator" doc:"New room: speaker"`
 	EntrySound       *string            `json:"entrySound,omitempty" enum:"none,tone,name" doc:"New room: tone"`
 	ExitSound        *string            `json:"exitSound,omitempty" enum:"none,tone,name" doc:"New room: tone"`

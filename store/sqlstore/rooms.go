@@ -43,6 +43,8 @@ func roomFields(r *store.Room) fields {
 		{"call_back", &r.CallBack},
 		{"schedule", asJSON{&r.Schedule}},
 		{"after_cut", &r.AfterCut},
+		{"video", &r.Video},
+		{"max_video_senders", &r.MaxVideoSenders},
 	}
 }
 

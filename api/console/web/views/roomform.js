@@ -62,6 +62,7 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
             field('Warn before the end (minutes)', 'warning', (s?.warningSeconds ?? 300) / 60, { type: 'number', min: 0, max: 10080, says: '0: nobody is told.' })))),
       fold('Who can do what', section('access', 'moderated', 'guestRole', 'maxParticipants', ['endGraceSeconds', 'lostGraceSeconds'])),
       fold('What people hear', section('audio', ['entrySound', 'exitSound'])),
+      fold('Video', section('video')),
       fold('Recording', section('recording', 'recording.mode', 'recording.announce', 'recording.tracks', ['recording.format', 'recording.retentionDays'])),
       fold('Dial-out',
         lines('Call when a conference begins', 'calls', room.calls?.map(n => '+' + n).join('\n'), { says: 'Telephone numbers, one in each line. The account pays.' }),

@@ -15,6 +15,7 @@ export function inWords(r) {
     r.entrySound !== 'none' && `When somebody joins, the others hear ${sounds[r.entrySound]}${r.exitSound === r.entrySound ? ', and likewise when somebody leaves' : ''}.`,
     r.exitSound !== 'none' && r.exitSound !== r.entrySound && `When somebody leaves, the others hear ${sounds[r.exitSound]}.`,
     { off: 'Conferences cannot be recorded.', 'on-demand': 'Moderators can record a conference.', always: 'Each conference is recorded.' }[mode] + (mode !== 'off' && !announce ? ' Nobody is told.' : ''),
+    r.video ? `Up to ${r.maxVideoSenders || 25} cameras and screens can be on at once.` : 'Video is off.',
     r.callBack && 'Participants whose calls are lost are called back.',
     r.afterCut === 'bridge' && 'After a network partition, the sites’ conferences are merged.',
   ].filter(Boolean);
