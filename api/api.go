@@ -94,6 +94,8 @@ type Config struct {
 	OfficeFeatures func() error
 	// CallControl returns an error until all nodes support the features of gossip level 10. It may be nil.
 	CallControl func() error
+	// Meetings returns an error until all nodes support video, the lobby and chat. It may be nil.
+	Meetings func() error
 	// OfficeState has the settings and messages that phones change.
 	OfficeState *officestate.State
 	// Presence composes the presence of SIP users.

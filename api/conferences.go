@@ -26,8 +26,8 @@ func (s *server) conferences() {
 	register(s, endpoint{method: http.MethodGet, path: "/conferences/{conference}/events", id: "list-conference-events", tag: "Conferences",
 		summary: "List a conference's events", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.listEvents)
 	register(s, endpoint{method: http.MethodPatch, path: "/conferences/{conference}", id: "control-conference", tag: "Conferences",
-		summary: "Lock a conference or mute all participants", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict},
-		asks: true}, s.controlConference)
+		summary: "Lock a conference, mute all participants, or switch the lobby",
+		access:  auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlConference)
 	register(s, endpoint{method: http.MethodPost, path: "/conferences/{conference}/end", id: "end-conference", tag: "Conferences",
 		summary: "End a conference", access: auth.Manager, status: http.StatusNoContent,
 		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.endConference)
@@ -215,8 +215,16 @@ func (s *server) controlConference(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
+	if err := s.checkLobby(in.Body.Lobby); err != nil {
+		return nil, err
+	}
 	if v := in.Body.Locked; v != nil {
 		if err := s.command(ctx, c.Focus, conference.Command{Verb: conference.Lock, Conference: c.ID, On: *v}); err != nil {
+			return nil, err
+		}
+	}
+	if v := in.Body.Lobby; v != nil {
+		if err := s.command(ctx, c.Focus, conference.Command{Verb: conference.SetLobby, Conference: c.ID, On: *v}); err != nil {
 			return nil, err
 		}
 	}
@@ -226,6 +234,17 @@ func (s *server) controlConference(ctx context.Context, in *struct {
 		}
 	}
 	return &empty{}, nil
+}
+
+// checkLobby refuses to switch a lobby on while an older node runs, which would ignore it. on may be nil.
+func (s *server) checkLobby(on *bool) error {
+	if on == nil || !*on || s.Meetings == nil {
+		return nil
+	}
+	if err := s.Meetings(); err != nil {
+		return problem.New(http.StatusConflict, "lobby: %s", err)
+	}
+	return nil
 }
 
 func (s *server) endConference(ctx context.Context, in *InConference) (*empty, error) {

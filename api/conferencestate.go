@@ -24,7 +24,7 @@ func stateAt(c store.Conference, rows []store.ConferenceEvent, at time.Time) (v1
 	r := roster.Replay(events)
 	state.Phase = phase(c, r, len(events), at)
 	state.Locked, state.AllMuted, state.EndsAt = r.Locked(), r.AllMuted(), r.EndAt()
-	state.RecordingID = string(r.Recording().ID)
+	state.RecordingID, state.Lobby = string(r.Recording().ID), r.LobbyOn()
 	if r.Ended() {
 		state.EndsAt = time.Time{}
 	}
@@ -48,7 +48,7 @@ func phase(c store.Conference, r *roster.Roster, events int, at time.Time) strin
 
 func memberView(r *roster.Roster, m *roster.Member) v1.Member {
 	mode := r.Mode(m.ID)
-	view := v1.Member{ParticipantID: string(m.ID), Caller: m.Caller, Role: string(m.Role), Owner: m.Owner, Muted: m.Muted,
+	view := v1.Member{ParticipantID: string(m.ID), Caller: m.Caller, Role: string(m.Role), Owner: m.Owner, Muted: m.Muted, InLobby: m.InLobby,
 		MutedByModerator: m.MutedByModerator, OnHold: m.OnHold, HandRaised: m.HandRaised, TalksTo: string(m.Aside.To),
 		Private: m.Aside.Private, JoinedAt: m.JoinedAt, UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears}
 	if r.Len() > matrixMembers {

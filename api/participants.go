@@ -23,8 +23,8 @@ func (s *server) participants() {
 	register(s, endpoint{method: http.MethodGet, path: "/participants/{participant}", id: "get-participant", tag: "Participants",
 		summary: "Show a participant", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, s.getParticipant)
 	register(s, endpoint{method: http.MethodPatch, path: "/participants/{participant}", id: "control-participant", tag: "Participants",
-		summary: "Mute a participant or change the role", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict},
-		asks: true}, s.controlParticipant)
+		summary: "Admit or mute a participant, or change the role", access: auth.Manager,
+		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlParticipant)
 	register(s, endpoint{method: http.MethodDelete, path: "/participants/{participant}", id: "eject-participant", tag: "Participants",
 		summary: "Eject a participant", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
 		s.ejectParticipant)
@@ -180,6 +180,15 @@ func (s *server) controlParticipant(ctx context.Context, in *struct {
 	if v := in.Body.Muted; v != nil {
 		if err := s.command(ctx, p.Focus,
 			conference.Command{Verb: conference.Mute, Conference: p.ConferenceID, Participant: p.ID, On: *v}); err != nil {
+			return nil, err
+		}
+	}
+	if v := in.Body.Admit; v != nil { // after the role and the mute, so that a guest can be let in silently
+		k := conference.Command{Verb: conference.Deny, Conference: p.ConferenceID, Participant: p.ID}
+		if *v {
+			k.Verb = conference.Admit
+		}
+		if err := s.command(ctx, p.Focus, k); err != nil {
 			return nil, err
 		}
 	}

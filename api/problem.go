@@ -47,6 +47,7 @@ func statuses() []struct {
 		{billing.ErrAlive, http.StatusConflict},
 		{roster.ErrEnded, http.StatusConflict},
 		{roster.ErrNotIn, http.StatusConflict},
+		{roster.ErrNotInLobby, http.StatusConflict},
 		{roster.ErrForbidden, http.StatusForbidden},
 		{roster.ErrToItself, http.StatusUnprocessableEntity},
 		{conference.ErrOldNode, http.StatusConflict},

@@ -100,6 +100,9 @@ func (s *server) change(r *store.Room, settings v1.RoomSettings) error {
 			r.Calls = append(r.Calls, number)
 		}
 	}
+	if err := s.checkLobby(settings.Lobby); err != nil && !r.Lobby {
+		return err
+	}
 	roomfield.Apply(r, settings)
 	return nil
 }

@@ -106,6 +106,7 @@ func New(c Config) *Engine {
 	e.subscriptions = subscription.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
+		Dialer: e.Dialer, Meetings: c.Host.Meetings,
 	})
 	return e
 }
@@ -164,7 +165,7 @@ func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite) {
 	established = c.Setup(in, func() bool {
 		acceptance, rejection := e.dispatch(ctx, c, in)
 		if rejection != nil {
-			c.Reject(in, rejection)
+			c.Reject(in, browser.WithRefusalCode(in, rejection))
 			return false
 		}
 		if user, found := e.callingPhone(ctx, c, in); found {

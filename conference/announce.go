@@ -71,7 +71,7 @@ func Farewell(cause store.ReleaseCause) []prompt.ID {
 // sound makes an event heard by those whom it concerns. gone are those who have left. The lock is held,
 // and the event has been applied.
 func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Member) {
-	if b.isSilent(e) {
+	if b.isSilent(e) || b.soundLobby(e, gone) {
 		return
 	}
 	if m, left := gone[e.Participant]; e.Kind == roster.Joined && e.Program || e.Kind == roster.Left && left && m.Program {
@@ -86,7 +86,7 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 			b.soundLeft(m, e.Cause)
 		}
 	case roster.Opened, roster.EndCancelled:
-		b.tell(func(m *roster.Member) bool { return !m.Moderates() }, prompt.ModeratorArrived)
+		b.tell(func(m *roster.Member) bool { return !m.Moderates() && !m.InLobby }, prompt.ModeratorArrived)
 	case roster.EndScheduled:
 		b.tellAll(b.announce.say(prompt.ModeratorLeft)...)
 	case roster.ClosingSoon:
@@ -168,10 +168,10 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	switch {
 	case !r.Open() && !m.Moderates():
 		c.say(prompt.WaitingModerator)
-	case r.Len() == 1:
+	case r.Present() == 1:
 		c.say(prompt.FirstIn)
 	case b.room.AnnounceCount:
-		c.play(c.voice.count(r.Len()))
+		c.play(c.voice.count(r.Present()))
 	}
 	if m.Role == store.RoleListenOnly {
 		c.say(prompt.ListenOnly)
@@ -179,6 +179,7 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	if m.MutedByModerator {
 		c.say(prompt.MutedByModerator)
 	}
+	c.announceLobby()
 }
 
 // soundLeft tells of one who has gone.

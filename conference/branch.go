@@ -221,11 +221,13 @@ func (b *Branch) take(v *view, n news) {
 		n.events = slices.DeleteFunc(slices.Clone(n.events), isMove)
 	}
 	gone := v.leavers(n.events)
+	next, _ := v.roster.NextInLobby()
 	v.roster.Follow(n.events)
 	if v == b.last() {
 		for _, e := range n.events {
 			b.sound(e, gone)
 		}
+		b.knock(next)
 	}
 	for _, e := range n.events {
 		switch c := b.callers[e.Participant]; {
@@ -293,6 +295,9 @@ func (b *Branch) settle() {
 func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 	for i := len(b.views) - 1; i >= 0; i-- {
 		if r := b.views[i].roster; r.Member(id) != nil {
+			if b.views[i].homeward && !r.LobbyOn() && b.last().roster.LobbyOn() {
+				return roster.Mode{} // the main conference may yet send it to its lobby
+			}
 			m := r.Mode(id)
 			m.Music = m.Music && !(m.Hears && len(b.views) > 1) // the others are on their way
 			return m

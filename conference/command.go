@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"
 )
@@ -29,6 +30,11 @@ const (
 	Leave         Verb = "leave"          // by an in-call key
 	TalkAside     Verb = "talk-aside"     // whisper. Participant, To: the only listener, empty for all; On: private
 	PassKey       Verb = "pass-key"       // Digit, for the other party of a bridge
+	SetLobby      Verb = "lobby"          // On
+	Admit         Verb = "admit"          // Participant, from the lobby
+	Deny          Verb = "deny"           // Participant, in the lobby
+	Chat          Verb = "chat"           // Messages
+	RestoreChat   Verb = "restore-chat"   // Messages of the conference that this one continues
 )
 
 // Command is a request of a participant or of the API to a conference. It states the desired result rather than a change, so it
@@ -43,6 +49,7 @@ type Command struct {
 	Role        store.Role          `json:",omitempty"`
 	Recording   RecordingOptions    `json:",omitzero"`
 	Schedule    schedule.Schedule   `json:",omitzero"`
+	Messages    []textlog.Message   `json:",omitempty"`
 	By          By
 	// Application is set if the command comes from the application that controls the call of By.Participant.
 	Application bool `json:",omitempty"`
@@ -50,7 +57,10 @@ type Command struct {
 
 // Refuses reports whether err is a conference's final answer to a command, so that the command must not be tried elsewhere.
 func Refuses(err error) bool {
-	for _, refusal := range []error{roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrToItself, ErrOldNode, ErrNoRecorder, recording.ErrNoOpus} {
+	for _, refusal := range []error{
+		roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrToItself,
+		roster.ErrNotInLobby, ErrOldNode, ErrNoRecorder, ErrWaiting, recording.ErrNoOpus, textlog.ErrBusy,
+	} {
 		if errors.Is(err, refusal) {
 			return true
 		}
@@ -62,6 +72,9 @@ func Refuses(err error) bool {
 func (c *Conference) Do(k Command) error {
 	if k.By.API != "" && c.Leaving() {
 		return ErrNoSuch // callers take along what they had when they were told that it goes on elsewhere
+	}
+	if k.Verb == Chat || k.Verb == RestoreChat {
+		return c.executeChat(k)
 	}
 	decide, err := c.decisionOn(k)
 	if err != nil {
@@ -86,6 +99,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 			return nil, fmt.Errorf("%w: %w", ErrOldNode, err)
 		}
 	}
+	if k.Verb == SetLobby && k.On {
+		return k.decide, c.host.Meetings()
+	}
 	return k.decide, nil
 }
 
@@ -101,6 +117,12 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 		return r.SetAllMuted(now, k.On, k.By)
 	case Lock:
 		return r.SetLocked(now, k.On, k.By)
+	case SetLobby:
+		return r.SetLobby(now, k.On, k.By)
+	case Admit:
+		return r.Admit(now, k.Participant, k.By)
+	case Deny:
+		return r.Deny(now, k.Participant, k.By)
 	case Reschedule:
 		return r.Reschedule(now, k.Schedule, k.By)
 	case SetRole:

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
@@ -27,6 +28,7 @@ type Conference struct {
 	alone  bool // hosted on this node's own word: see Admission
 	row    store.Conference
 	view   *view // what the branch knows of it
+	chat   textlog.Log
 
 	opened  chan struct{} // closed when the store knows of it, or openErr is set
 	openErr error
@@ -158,6 +160,9 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 		if m := c.room.MaxParticipants; m > 0 && len(c.seats) >= m+c.roster.ExtraSeats() {
 			return nil, roster.ErrFull
 		}
+	}
+	if err := c.host.CheckLobby(a, c.roster.LobbyOn()); err != nil {
+		return nil, err
 	}
 	s := newSeat(c, a)
 	switch {
@@ -433,6 +438,9 @@ func (c *Conference) tick() {
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		events := append(c.expireTransfer(r, now), r.Tick(now)...)
 		c.summon(r, now)
+		if _, waits := r.NextInLobby(); waits && c.host.Meetings() != nil { // their calls might fail over to the older node
+			events = append(events, r.ClearLobby(now)...)
+		}
 		if c.segment != nil && c.segment.Long() {
 			events = append(events, r.NextSegment(now)...)
 		}

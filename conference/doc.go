@@ -19,6 +19,7 @@
 //	follower.go                       roster updates to the other nodes that mix callers
 //	keypad.go, keys.go                in-call keys
 //	callout.go                        dial-out
+//	lobby.go, chat.go                 the lobby's announcements and keys; chat messages
 //	pair.go                           two-party bridges
 //	transfer.go                       transfers of a bridge's parties
 //	earlymedia.go                     the callee's audio in place of a bridge's ringback tone

@@ -26,7 +26,7 @@ var (
 	ErrAccountFull = store.ErrAccountFull
 	ErrNodeFull    = errors.New("the node is full") // this node mixes no more participants
 	ErrNoSuch      = errors.New("no such conference on this node")
-	ErrOldNode     = errors.New("whisper needs all nodes upgraded")                      // whisper was requested during an upgrade
+	ErrOldNode     = errors.New("this feature needs all nodes upgraded")                 // whisper, the lobby or chat
 	ErrReturning   = errors.New("the rejoining participant already has a reserved seat") // the participant is rejoining twice at once
 )
 
@@ -70,6 +70,8 @@ type Config struct {
 	Relays bool
 	// Aside returns an error until all nodes support whisper. It is nil on a node without a cluster.
 	Aside func() error
+	// Meetings does the same for video, the lobby and chat.
+	Meetings func() error
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
 	CallOut func(CallOut)
 	// Invitees may be nil if no calls are added to ad-hoc conferences.
@@ -186,7 +188,7 @@ type Admission struct {
 	// participant still has a seat here from another call, that seat is released without an announcement when it enters.
 	Standing *roster.Standing
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
-	// lock and the participant limit then apply.
+	// lock, the lobby and the participant limit then apply.
 	Newcomer bool `json:",omitempty"`
 	// From is the rejoining participant's previous Caller; nil if this node did not mix it.
 	From *Caller `json:"-"`
@@ -211,6 +213,9 @@ func (h *Host) Admit(ctx context.Context, a Admission) (*Seat, error) {
 		for _, c := range h.Conferences() {
 			a.Room, a.Kind, a.Epoch, a.Alone = *c.room, c.row.Kind, c.row.Epoch, c.alone
 		}
+	}
+	if err := h.CheckLobby(a, a.Room.Lobby); err != nil { // before a conference opens that nobody would end
+		return nil, err
 	}
 	if a.Standing != nil { // who comes back from a lost conference does not wait for words
 		h.config.Prompts.Want(string(a.Room.CustomerID))

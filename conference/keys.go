@@ -126,7 +126,15 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 			return &Command{Verb: TalkAside, To: id, On: action == store.ActionPrivate}
 		}
 	case store.ActionCount:
-		c.play(c.voice.count(r.Len()))
+		if me.InLobby {
+			c.say(prompt.InLobby)
+			return nil
+		}
+		c.play(c.voice.count(r.Present()))
+	case store.ActionAdmit:
+		return c.decideLobby(Admit)
+	case store.ActionDeny:
+		return c.decideLobby(Deny)
 	case store.ActionHearLouder:
 		c.turn(&c.hear, +1)
 	case store.ActionHearSofter:
@@ -143,7 +151,7 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 		c.say(prompt.EnterNumber)
 		c.dialling = dialling{until: now.Add(firstDigitTime)}
 	case store.ActionListKeys:
-		c.play(c.voice.keys(c.keys.keys, me.Moderates()))
+		c.play(c.voice.keys(c.keys.keys, menuFor(me.Moderates(), r.LobbyOn())))
 		c.listing = true
 	}
 	return nil
@@ -156,11 +164,19 @@ func (c *Caller) turn(volume *int, by int) {
 	c.say(prompt.ToneBeep)
 }
 
+// menuFor selects the actions that are of use to a participant.
+func menuFor(moderator, lobbyOn bool) func(store.KeyAction) bool {
+	return func(a store.KeyAction) bool {
+		ofLobby := a.Action == store.ActionAdmit || a.Action == store.ActionDeny
+		return (moderator || !a.Moderator) && (lobbyOn || !ofLobby)
+	}
+}
+
 // keys returns the spoken menu of a room's keys.
-func (a announcer) keys(keys map[string]store.Action, moderator bool) []mixer.Sound {
+func (a announcer) keys(keys map[string]store.Action, listed func(store.KeyAction) bool) []mixer.Sound {
 	var list []mixer.Sound
 	for _, item := range store.KeyActions() {
-		if item.Prompt == "" || item.Moderator && !moderator {
+		if item.Prompt == "" || !listed(item) {
 			continue
 		}
 		for _, key := range keysOf(keys, item.Action) {

@@ -18,7 +18,7 @@ func TestListOfKeysFits(t *testing.T) {
 	keys := store.DefaultKeys()
 	keys["*99"] = store.ActionLeave
 	for _, moderator := range []bool{false, true} {
-		list := announcer{library: library}.keys(keys, moderator)
+		list := announcer{library: library}.keys(keys, menuFor(moderator, true))
 		if n := len(list); n < 20 || n > mixer.MaxQueue {
 			t.Errorf("moderator %v: %d sounds, %d fit", moderator, n, mixer.MaxQueue)
 		}

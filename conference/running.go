@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -17,6 +18,8 @@ type Question struct {
 	Page        store.Page          `json:",omitzero"`  // of conferences, ordered by id
 	// AdHocOf selects the conferences that were made from live calls, and asks for their Events. Older nodes ignore it.
 	AdHocOf *AdHocFilter `json:",omitempty"`
+	// ChatAfter asks for the chat messages after a cursor.
+	ChatAfter *textlog.Cursor `json:",omitempty"`
 }
 
 // AdHocFilter narrows a list of ad-hoc conferences. An empty field matches all.
@@ -38,6 +41,8 @@ type Running struct {
 	// Events are a snapshot of the roster (roster.Summary), and Speakers are the active speakers. Lists omit both.
 	Events   []store.ConferenceEvent `json:",omitempty"`
 	Speakers []Speaker               `json:",omitempty"`
+	// Chat answers Question.ChatAfter. It is nil while older nodes run.
+	Chat *textlog.Batch `json:",omitempty"`
 }
 
 // Running answers a query about this node's conferences. A conference that is moving is left for its new focus to report.
@@ -83,6 +88,9 @@ func (c *Conference) running(q Question) (told Running, asked bool) {
 	}
 	if q.One() {
 		told.Speakers = c.Speakers()
+	}
+	if q.ChatAfter != nil && c.host.Meetings() == nil {
+		told.Chat = new(c.chat.After(*q.ChatAfter, textlog.MaxBytes))
 	}
 	return told, true
 }

@@ -35,6 +35,7 @@ type Seat struct {
 	traits     roster.Traits
 	muted      bool // from the start
 	callsPeer  bool // see Admission
+	newcomer   bool // likewise
 	released   chan Release
 	told       atomic.Pointer[func()] // nil: nobody wants to know
 
@@ -55,7 +56,7 @@ type Release struct {
 
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, traits: a.Traits, muted: a.Muted,
-		identity: a.Identity, callsPeer: a.CallsPeer, released: make(chan Release, 1)}
+		identity: a.Identity, callsPeer: a.CallsPeer, newcomer: a.Newcomer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)
 	}
@@ -132,7 +133,11 @@ func (s *Seat) pressUnheard(r *roster.Roster, now time.Time) (last []roster.Even
 func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	if s.before != nil {
 		s.conference.moved = true
-		return r.Return(now, s.id, s.caller, *s.before)
+		st := *s.before
+		if s.newcomer {
+			st = r.Screen(st)
+		}
+		return r.Return(now, s.id, s.caller, st)
 	}
 	events, err := r.JoinAs(now, s.id, s.role, s.caller, s.traits)
 	if err == nil && s.muted {
@@ -154,7 +159,9 @@ func (s *Seat) Expected() roster.Standing {
 	s.conference.mu.Lock()
 	defer s.conference.mu.Unlock()
 	if r := s.conference.roster; r != nil {
-		return r.Newcomer(s.role)
+		st := r.Newcomer(s.role)
+		st.Traits, st.InLobby = s.traits, st.InLobby && roster.NeedsAdmission(s.role, s.traits)
+		return st
 	}
 	return roster.Standing{Role: s.role}
 }

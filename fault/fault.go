@@ -67,6 +67,8 @@ const (
 	UnmutedUnasked Fault = "unmuted-unasked"
 	// NumbersShown: guests see the phone numbers of other callers, also while they wait for the host.
 	NumbersShown Fault = "numbers-shown"
+	// LobbySkipped: a guest who waits in the lobby gets in by a move, a failover or a partition.
+	LobbySkipped Fault = "lobby-skipped"
 	// WebSocketTrusted: a rule that trusts an address also trusts the WebSockets that web pages open from there.
 	WebSocketTrusted Fault = "websocket-trusted"
 	// LinkOutlives: a person's sign-in link still works after the person has got another role.

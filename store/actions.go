@@ -27,6 +27,8 @@ const (
 	ActionCallOut     Action = "call-out"
 	ActionPrivate     Action = "private"
 	ActionCoach       Action = "coach"
+	ActionAdmit       Action = "admit"
+	ActionDeny        Action = "deny"
 	ActionEjectLast   Action = "eject-last"
 	ActionEnd         Action = "end"
 	ActionUnassigned  Action = "" // the key does nothing
@@ -62,6 +64,8 @@ func KeyActions() []KeyAction {
 		{ActionCallOut, "#1", moderator, "key-call-out", "Dial out"},
 		{ActionPrivate, "#2", moderator, "key-private", "Start or end a private talk"},
 		{ActionCoach, "#3", moderator, "key-coach", "Start or end coaching"},
+		{ActionAdmit, "#4", moderator, "key-admit", "Admit the next guest from the lobby"},
+		{ActionDeny, "#5", moderator, "key-deny", "Turn the next guest in the lobby away"},
 		{ActionEjectLast, "*#", moderator, "key-eject-last", "Remove the guest who joined last"},
 		{ActionEnd, "##", moderator, "key-end", "End the conference for all"},
 	}

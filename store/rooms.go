@@ -46,6 +46,8 @@ type Room struct {
 	HomeSite   string // the site where the conference runs when all is well
 
 	Moderated bool // guests wait with music until a moderator is in
+	// Lobby makes each guest wait until a moderator admits it.
+	Lobby bool `json:",omitzero"`
 	// EndGrace is how long the conference goes on after the last moderator left
 	// a moderated room; LostGrace, after the last moderator could no longer be
 	// reached (which is not leaving). Both 0 to 24 h.

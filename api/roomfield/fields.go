@@ -24,6 +24,9 @@ func All() []Field {
 			Flag: "guest-role", Usage: "speaker, listen-only or moderator",
 			Control: Control{Section: Access, Label: "Guests can",
 				Choices: []Choice{{"speaker", "speak"}, {"listen-only", "only listen"}, {"moderator", "do all that moderators can"}}}},
+		{Path: "lobby", Kind: Bool, Column: "lobby",
+			Flag: "lobby", Usage: "guests wait in a lobby until a moderator admits them, one by one",
+			Control: Control{Section: Access, Label: "Guests wait in a lobby until a moderator admits them"}},
 		{Path: "entrySound", Kind: Enum, Column: "entry sound",
 			Flag: "entry-sound", Usage: "none, tone or name",
 			Control: Control{Section: Audio, Label: "When somebody joins", Choices: sounds}},
@@ -133,6 +136,7 @@ func View(r store.Room) v1.Room {
 		GuestCode:        r.GuestCode,
 		HomeSite:         r.HomeSite,
 		Moderated:        r.Moderated,
+		Lobby:            r.Lobby,
 		EndGraceSeconds:  int(r.EndGrace / time.Second),
 		LostGraceSeconds: int(r.LostGrace / time.Second),
 		MaxParticipants:  r.MaxParticipants,
@@ -164,6 +168,7 @@ func Apply(r *store.Room, given v1.RoomSettings) {
 	setCode(&r.GuestCode, given.GuestCode)
 	set(&r.HomeSite, given.HomeSite)
 	set(&r.Moderated, given.Moderated)
+	set(&r.Lobby, given.Lobby)
 	setSeconds(&r.EndGrace, given.EndGraceSeconds)
 	setSeconds(&r.LostGrace, given.LostGraceSeconds)
 	set(&r.MaxParticipants, given.MaxParticipants)

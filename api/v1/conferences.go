@@ -32,6 +32,7 @@ type ConferenceState struct {
 	At           time.Time `json:"at" doc:"The instant that is shown"`
 	Phase        string    `json:"phase" enum:"not-started,waiting,open,ended" doc:"waiting: a moderated room without a moderator so far"`
 	Locked       bool      `json:"locked" doc:"Only moderators may join"`
+	Lobby        bool      `json:"lobby,omitempty" doc:"New guests wait until they are admitted"`
 	AllMuted     bool      `json:"allMuted" doc:"Applies to everyone but moderators, including those who join later"`
 	EndsAt       time.Time `json:"endsAt,omitzero" doc:"When it ends unless a moderator returns"`
 	RecordingID  string    `json:"recordingId,omitempty" doc:"Absent if it is not being recorded"`
@@ -70,6 +71,7 @@ type Member struct {
 	UnmuteRequested  bool      `json:"unmuteRequested,omitempty" doc:"The participant was asked to unmute and has not responded"`
 	OnHold           bool      `json:"onHold"`
 	HandRaised       bool      `json:"handRaised"`
+	InLobby          bool      `json:"inLobby,omitempty" doc:"Waits to be admitted"`
 	TalksTo          string    `json:"talksTo,omitempty" doc:"The only participant who hears this one (whisper). Absent: all do"`
 	Private          bool      `json:"private,omitempty" doc:"Hears only the participants who whisper to this one"`
 	JoinedAt         time.Time `json:"joinedAt"`
@@ -115,11 +117,13 @@ type Participant struct {
 // ConferenceEdit changes what is given and leaves the rest.
 type ConferenceEdit struct {
 	Locked   *bool `json:"locked,omitempty" doc:"Only moderators may join"`
+	Lobby    *bool `json:"lobby,omitempty" doc:"true: new guests wait until they are admitted. false: also admits all who wait"`
 	AllMuted *bool `json:"allMuted,omitempty" doc:"Applies to everyone but moderators, including those who join later"`
 }
 
 // ParticipantEdit changes what is given and leaves the rest.
 type ParticipantEdit struct {
+	Admit *bool   `json:"admit,omitempty" doc:"For a guest in the lobby. true: let it in. false: turn it away, which ends its call"`
 	Muted *bool   `json:"muted,omitempty" doc:"true: mute as a moderator. false: lift that mute; a self-muted participant is asked to unmute"`
 	Role  *string `json:"role,omitempty" enum:"moderator,speaker,listen-only" doc:"A promoted listener is muted, and asked to unmute"`
 	// TalksTo makes a coach of the participant or, with Private, has the two talk in private.

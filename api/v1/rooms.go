@@ -14,6 +14,7 @@ type Room struct {
 	GuestCode        string            `json:"guestCode" doc:"Empty for read-only tokens, if guests are moderators"`
 	HomeSite         string            `json:"homeSite"`
 	Moderated        bool              `json:"moderated" doc:"Guests wait until a moderator joins"`
+	Lobby            bool              `json:"lobby" doc:"Each guest waits until a moderator admits it"`
 	EndGraceSeconds  int               `json:"endGraceSeconds" doc:"How long a moderated conference continues after the last moderator leaves"`
 	LostGraceSeconds int               `json:"lostGraceSeconds" doc:"How long it continues after the last moderator's call is lost; 0 is no limit"`
 	MaxParticipants  int               `json:"maxParticipants" doc:"0 means that the room has no limit of its own"`
@@ -92,6 +93,7 @@ type RoomSettings struct {
 	GuestCode        *string            `json:"guestCode,omitempty" pattern:"^([0-9]{4,12}|random)$" patternDescription:"4 to 12 digits, or random" doc:"Like hostCode, and different from it"`
 	HomeSite         *string            `json:"homeSite,omitempty" maxLength:"255" doc:"New room: the node's site"`
 	Moderated        *bool              `json:"moderated,omitempty" doc:"New room: false"`
+	Lobby            *bool              `json:"lobby,omitempty" doc:"New room: false"`
 	EndGraceSeconds  *int               `json:"endGraceSeconds,omitempty" minimum:"0" maximum:"86400" doc:"New room: 0"`
 	LostGraceSeconds *int               `json:"lostGraceSeconds,omitempty" minimum:"0" maximum:"86400" doc:"New room: 0"`
 	MaxParticipants  *int               `json:"maxParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"New room: 0, no limit"`

@@ -16,8 +16,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/quota/ratelimit"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -45,18 +47,29 @@ type Config struct {
 	TURN  *turn.Servers
 	Focus *focus.Service
 	// Calls takes over a call whose page reconnects at this node.
-	Calls custody.Calls
+	Calls  custody.Calls
+	Dialer *outbound.Dialer
+	// Meetings returns an error until all nodes support the lobby and chat.
+	Meetings func() error
 }
 
 // Service serves the browsers of a node.
 type Service struct {
-	node    *call.Node
-	config  Config
-	rosters rosterCache
+	node     *call.Node
+	config   Config
+	meetings meetings
+
+	commandRate, chatRate *ratelimit.Limiter[store.CallID]
 }
 
 // New returns the service of a node.
-func New(node *call.Node, c Config) *Service { return &Service{node: node, config: c} }
+func New(node *call.Node, c Config) *Service {
+	return &Service{
+		node: node, config: c,
+		commandRate: ratelimit.New[store.CallID](commandInterval, commandBurst),
+		chatRate:    ratelimit.New[store.CallID](chatInterval, chatBurst),
+	}
+}
 
 // IsPage reports whether an INVITE comes from the join page.
 func IsPage(in *signaling.Invite) bool { return secretHash(in) != "" }
@@ -79,7 +92,7 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 		room, err = s.config.Codes.Catalogue.Room(ctx, store.Scope{}, store.RoomID(strings.ToLower(id)))
 	}
 	if errors.Is(err, store.ErrNotFound) {
-		return refusal(404, "room", "there is none with this id", "There is no such room. Ask for a new link.")
+		return refusal(404, refusedNoRoom, "room", "there is none with this id", "There is no such room. Ask for a new link.")
 	} else if err != nil {
 		return c.StoreFailed("room", err)
 	}
@@ -88,19 +101,19 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 	token := header(in, linkHeader)
 	switch {
 	case token == "":
-		if rejection := s.checkCode(c, room, header(in, codeHeader), wrongCode); rejection != nil {
+		if rejection := s.checkCode(c, room, header(in, codeHeader), refusedWrongCode, wrongCode); rejection != nil {
 			return rejection
 		}
 	case joinlink.IsCode(token):
-		if rejection := s.checkCode(c, room, token, wrongCodeInLink); rejection != nil {
+		if rejection := s.checkCode(c, room, token, refusedLinkInvalid, wrongCodeInLink); rejection != nil {
 			return rejection
 		}
 	default:
 		grant, err := s.config.LinkKeys.Verify(room, token, c.Now())
 		if errors.Is(err, joinlink.ErrExpired) {
-			return refusal(403, "link", err.Error(), "This link has expired. Ask for a new one.")
+			return refusal(403, refusedLinkExpired, "link", err.Error(), "This link has expired. Ask for a new one.")
 		} else if err != nil {
-			return refusal(403, "link", err.Error(), "This link is incomplete, or has been revoked. Ask for a new one.")
+			return refusal(403, refusedLinkInvalid, "link", err.Error(), "This link is incomplete, or has been revoked. Ask for a new one.")
 		}
 		c.Party.Role, name = grant.Role(room), cmp.Or(grant.Name, name)
 		c.Step("link", call.OK, string(c.Party.Role)+" of "+room.Name)
@@ -115,7 +128,7 @@ const (
 	wrongCodeInLink = "This link is incomplete, or has been revoked. Ask for a new one. After several tries you have to wait."
 )
 
-func (s *Service) checkCode(c *call.Call, room store.Room, code, ifWrong string) *call.Rejection {
+func (s *Service) checkCode(c *call.Call, room store.Room, code string, why refusalCode, ifWrong string) *call.Rejection {
 	s.config.Codes.Throttle(c, room.CodeSpace)
 	if len(code) > maxCodeLength || strings.Trim(code, "0123456789") != "" {
 		code = accesscode.Invalid
@@ -125,15 +138,10 @@ func (s *Service) checkCode(c *call.Call, room store.Room, code, ifWrong string)
 		return c.StoreFailed("code", err)
 	}
 	if !found {
-		return refusal(403, "room", "not its access code", ifWrong)
+		return refusal(403, why, "room", "not its access code", ifWrong)
 	}
 	c.Party.Role = match.Role
 	return nil
-}
-
-// refusal has a message that the page shows to its user.
-func refusal(status int, step, detail, message string) *call.Rejection {
-	return (&call.Rejection{Status: status, Step: step, Detail: detail}).WithWarning(message)
 }
 
 // displayName adds a suffix because anybody can type any name, and none may pass for a telephone number.

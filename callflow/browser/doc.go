@@ -1,8 +1,15 @@
 // Package browser serves the calls of the join page (package api/join).
 //
 // The page calls a room by its id. A link or an access code in the INVITE replaces the password and the IVR (admission.go).
-// After that it is an ordinary call, except that the page gets roster updates and sends commands by SIP INFO (page.go,
-// roster.go), and reconnects by itself after a failover or a network change (reconnect.go).
+// After that it is an ordinary call, except that the page gets updates and sends commands by SIP INFO, and reconnects by itself
+// after a failover or a network change.
+//
+//	page.go, roster.go        the updates
+//	meeting.go                polls the focus once for all pages of a conference
+//	commands.go, dialout.go   the commands, which are retried across a failover
+//	chat.go                   chat messages, and who may read them
+//	results.go, refusal.go    the stable codes of refused commands and INVITEs
+//	reconnect.go              a new INVITE that continues the call
 //
 // The visitor of a call link (package calllink) is only admitted here, and is then an ordinary outside caller (visitor.go).
 package browser

@@ -9,7 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/turn"
-	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -21,7 +22,8 @@ const (
 
 // Saved is a page's share of its call's checkpoint. Its field names are the format between nodes.
 type Saved struct {
-	Browser *Identity `json:",omitempty"`
+	Browser   *Identity `json:",omitempty"`
+	ChatSince time.Time `json:",omitzero"`
 }
 
 // Identity is what admission has established about a page.
@@ -38,6 +40,11 @@ type page struct {
 	identity   Identity // constant
 	reconnects chan reconnect
 
+	meeting   *meeting  // nil until the caller has joined
+	chatSince time.Time // when it was let in; zero while it waits
+	commands  commandQueue
+	results   results
+
 	updating bool
 	updateAt time.Time
 	sent     pageState
@@ -47,6 +54,7 @@ type page struct {
 type pageState struct {
 	self   self
 	roster rosterView
+	chat   textlog.Cursor // in the log of page.meeting
 }
 
 // self is the page's own participant.
@@ -60,6 +68,14 @@ type self struct {
 	Hand      bool                `json:"hand,omitempty"`
 	Waits     bool                `json:"waits,omitempty"` // for the moderator
 	Recording bool                `json:"recording,omitempty"`
+	Moderator bool                `json:"moderator,omitempty"`
+	Locked    bool                `json:"locked,omitempty"`
+	AllMuted  bool                `json:"allMuted,omitempty"`
+	Lobby     bool                `json:"lobby,omitempty"` // the lobby is on
+	InLobby   bool                `json:"inLobby,omitempty"`
+	CanRecord bool                `json:"canRecord,omitempty"`
+	CanCall   bool                `json:"canCall,omitempty"`
+	CanChat   bool                `json:"canChat,omitempty"`
 }
 
 // update is the body of an INFO to the page.
@@ -69,20 +85,15 @@ type update struct {
 	Count    int                   `json:"count"`
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
 	TURN     *turn.Access          `json:"turn,omitempty"` // in the first update
+	Chat     []textlog.Message     `json:"chat,omitempty"` // repeated after a reconnect or a move
+	Results  []result              `json:"results,omitempty"`
 }
 
-// commands are the bodies of an INFO from the page.
-var commands = map[string]conference.Command{
-	"mute":       {Verb: conference.Mute, On: true},
-	"unmute":     {Verb: conference.Mute},
-	"raise-hand": {Verb: conference.RaiseHand, On: true},
-	"lower-hand": {Verb: conference.RaiseHand},
-}
-
-func (s *Service) attach(c *call.Call, id Identity) {
+func (s *Service) attach(c *call.Call, id Identity) *page {
 	p := &page{service: s, call: c, identity: id, reconnects: make(chan reconnect, 1), updateAt: c.Now()}
 	c.Attach(p)
 	c.Party.Role, c.Failover.Recovery = id.Role, p
+	return p
 }
 
 // Restore recreates the page of a call that fails over, if it had one.
@@ -90,12 +101,12 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
 	if err == nil && saved.Browser != nil {
-		s.attach(c, *saved.Browser)
+		s.attach(c, *saved.Browser).chatSince = saved.ChatSince
 	}
 	return err
 }
 
-func (p *page) Save() any { return Saved{&p.identity} }
+func (p *page) Save() any { return Saved{&p.identity, p.chatSince} }
 
 func (p *page) Due() time.Time {
 	if p.updating {
@@ -110,9 +121,16 @@ func (p *page) Handle(e call.Event) bool {
 		if !p.updating && !e.Now.Before(p.updateAt) {
 			p.update(e.Now)
 		}
-	case call.Info: // ignored while the caller is joining; the page sees that nothing has changed
-		if k, known := commands[e.Body]; known && member.Of(p.call).Participant() != "" {
-			member.Of(p.call).Do(k)
+		p.sendCommands()
+	case call.Info:
+		p.receive(e.Body)
+	case member.Joined:
+		p.follow(member.Of(p.call))
+	case member.Changed:
+		p.trackWaiting(e.State)
+	case call.Closing:
+		if p.meeting != nil {
+			p.service.meetings.leave(p.meeting)
 		}
 	case call.Abandoned: // makes the page reconnect
 		p.call.Leg.Dialog().Disconnect()
@@ -120,20 +138,47 @@ func (p *page) Handle(e call.Event) bool {
 	return false
 }
 
+// follow turns to the conference that the caller has joined or moved to.
+func (p *page) follow(m *member.Member) {
+	previous := p.meeting
+	p.meeting, p.sent.chat = p.service.meetings.join(m.Conference(), m.Assignment().Focus), 0
+	if previous == nil {
+		return
+	}
+	if previous != p.meeting {
+		p.restoreChat(previous)
+	}
+	p.service.meetings.leave(previous)
+}
+
 // update sends the page what has changed. It does not wait.
 func (p *page) update(now time.Time) {
-	c, m, dialog := p.call, member.Of(p.call), p.call.Leg.Dialog()
+	c, dialog, meeting, chatSince := p.call, p.call.Leg.Dialog(), p.meeting, p.chatSince
 	p.updating, p.updateAt = true, now.Add(updateInterval)
-	sent, next, key := p.sent, pageState{selfOf(c, m), p.sent.roster}, rosterKey{m.Room().ID, m.Assignment()}
+	sent, next := p.sent, p.sent
+	next.self = selfOf(c, member.Of(c))
+	next.self.CanChat = sent.self.CanChat // messages are queued while the focus is being replaced
 	c.Node.Tasks.Notify(func(ctx context.Context) {
-		if view, found := p.service.rosterFor(ctx, key, next.self.ID); found {
-			next.roster = view
+		var chat textlog.Batch
+		if q := p.service.poll(ctx, meeting, next.self.ID); q != nil {
+			sees := q.roster.Visibility(next.self.ID)
+			chat = readChat(&meeting.chat, sent.chat, chatSince, sees)
+			next.roster, next.chat = q.views[sees], chat.Next
+			next.self.CanChat = q.hasChat && sees != roster.SeesNobody && !chatSince.IsZero()
 		}
-		body := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))
-		if body != nil && dialog.Inform(ctx, updateType, body) != nil {
-			next = sent
+		u, changed := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))
+		if u.Chat, u.Results = chat.Messages, p.results.peek(); changed || len(u.Chat)+len(u.Results) > 0 {
+			body, _ := json.Marshal(u) // cannot fail for these types
+			if dialog.Inform(ctx, updateType, body) == nil {
+				p.results.drop(len(u.Results))
+			} else {
+				next = sent
+			}
 		}
 		c.Do(func() {
+			if meeting != p.meeting {
+				next.chat = 0
+			}
 			if p.updating = false; dialog == c.Leg.Dialog() {
 				p.sent = next
 			}
@@ -143,25 +188,28 @@ func (p *page) update(now time.Time) {
 
 func selfOf(c *call.Call, m *member.Member) self {
 	s := self{Call: c.Row.ID, Room: m.Room().Name, ID: m.Participant()}
-	if s.ID != "" {
-		st := m.Latest()
-		s.Muted, s.Asked, s.Hand = st.Muted, st.UnmuteRequested, st.HandRaised
-		s.Silenced, s.Waits, s.Recording = st.MutedByModerator || st.Role == store.RoleListenOnly, member.Waits(st), st.Recording.On()
+	if s.ID == "" {
+		return s
 	}
+	st := m.Latest()
+	s.Muted, s.Asked, s.Hand = st.Muted, st.UnmuteRequested, st.HandRaised
+	s.Silenced, s.Recording = st.MutedByModerator || st.Role == store.RoleListenOnly, st.Recording.On()
+	s.Moderator, s.Locked, s.AllMuted = st.Role == store.RoleModerator, st.Locked, st.AllMuted
+	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby
+	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
+	s.CanCall = s.Moderator && m.Policy().ConfirmsDialOut
 	return s
 }
 
-// since returns the update for a page that has an older state, or nil if nothing has changed.
-func (s pageState) since(old pageState, relay *turn.Access) []byte {
-	u := update{Self: s.self, Count: s.roster.count, Speaking: s.roster.speaking}
+// since returns the update for a page that has an older state.
+func (s pageState) since(old pageState, relay *turn.Access) (u update, changed bool) {
+	u = update{Self: s.self, Count: s.roster.count, Speaking: s.roster.speaking}
 	if old.self.Call == "" {
 		u.TURN = relay
 	}
 	if !slices.Equal(s.roster.people, old.roster.people) {
 		u.People = s.roster.people
-	} else if s.self == old.self && u.Count == old.roster.count && slices.Equal(u.Speaking, old.roster.speaking) {
-		return nil
+		return u, true
 	}
-	body, _ := json.Marshal(u) // cannot fail for these types
-	return body
+	return u, s.self != old.self || u.Count != old.roster.count || !slices.Equal(u.Speaking, old.roster.speaking)
 }

@@ -31,9 +31,9 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 	}
 	switch {
 	case errors.Is(err, joinlink.ErrExpired):
-		return refusal(403, "link", err.Error(), "This link has expired.")
+		return refusal(403, refusedLinkExpired, "link", err.Error(), "This link has expired.")
 	case errors.Is(err, joinlink.ErrInvalid):
-		return refusal(403, "link", err.Error(), "This link is incomplete, or has been revoked.")
+		return refusal(403, refusedLinkInvalid, "link", err.Error(), "This link is incomplete, or has been revoked.")
 	case err != nil:
 		return c.StoreFailed("link", err)
 	}

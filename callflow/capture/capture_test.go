@@ -117,3 +117,12 @@ func TestSecretsAreNotCopied(t *testing.T) {
 		}
 	}
 }
+
+func TestChatIsNotCopied(t *testing.T) {
+	for _, contentType := range []string{"application/conclave-wish", "application/conclave-scene+json"} {
+		head, body := "INFO sip:room@example.com SIP/2.0\r\nContent-Type: "+contentType+"\r\n\r\n", `{"text":"Grüße"}`
+		if got := string(discreet([]byte(head + body))); got != head+strings.Repeat("x", len(body)) {
+			t.Errorf("%q", got)
+		}
+	}
+}

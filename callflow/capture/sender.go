@@ -152,9 +152,10 @@ func discreet(raw []byte) []byte {
 	if !bytes.HasPrefix(text, []byte("INFO ")) {
 		return text
 	}
-	if _, body, found := bytes.Cut(text, []byte("\r\n\r\n")); found {
+	if head, body, found := bytes.Cut(text, []byte("\r\n\r\n")); found {
+		ofPage := bytes.Contains(bytes.ToLower(head), []byte("application/conclave-")) // it may carry chat messages
 		for i, b := range body {
-			if b >= '0' && b <= '9' || b == '*' || b == '#' {
+			if ofPage || b >= '0' && b <= '9' || b == '*' || b == '#' {
 				body[i] = 'x'
 			}
 		}

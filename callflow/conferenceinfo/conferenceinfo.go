@@ -113,7 +113,7 @@ const full, partial, deleted = "full", "partial", "deleted"
 // describe makes the whole document.
 func describe(c Conference) *document {
 	d := &document{State: full, Description: &description{c.Room, c.Most}, Users: &users{State: full},
-		Conference: &state{Count: c.Roster.Len(), Active: c.Roster.Open(), Locked: c.Roster.Locked()}}
+		Conference: &state{Count: c.Roster.Present(), Active: c.Roster.Open(), Locked: c.Roster.Locked()}}
 	sees, members := roster.SeesMasked, c.Roster.Members()
 	if c.Viewer != "" {
 		sees = c.Roster.Visibility(c.Viewer)
@@ -121,6 +121,8 @@ func describe(c Conference) *document {
 	if sees == roster.SeesNobody {
 		members = slices.DeleteFunc(slices.Clone(members), func(m *roster.Member) bool { return m.ID != c.Viewer })
 		d.Conference.Count = len(members)
+	} else if sees == roster.SeesMasked {
+		members = slices.DeleteFunc(slices.Clone(members), func(m *roster.Member) bool { return m.InLobby })
 	}
 	if sees != roster.SeesNumbers && c.Roster.NamedAfterCaller() {
 		d.Description.Text = roster.MaskNumbers(c.Room)

@@ -17,8 +17,8 @@ func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
 		if e.Recording != nil {
 			data.RecordingID = e.Recording.ID
 		}
-		if e.Kind == roster.Returned {
-			data.Role = e.Standing.Role
+		if data.InLobby = e.InLobby; e.Kind == roster.Returned {
+			data.Role, data.InLobby = e.Standing.Role, e.Standing.InLobby
 		}
 		if t := typeOf(e); t != "" {
 			h.Emit(t, About{Customer: row.CustomerID, Account: row.AccountID}, data)

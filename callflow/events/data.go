@@ -74,6 +74,7 @@ type Conference struct {
 	Change        string              `json:"change,omitempty" doc:"As in the history; returned after a move or failover" example:"muted"`
 	Caller        string              `json:"caller,omitempty"`
 	Role          store.Role          `json:"role,omitempty"`
+	InLobby       bool                `json:"inLobby,omitempty" doc:"The participant has joined the lobby; the change admitted follows"`
 	RecordingID   store.RecordingID   `json:"recordingId,omitempty"`
 	Cause         string              `json:"cause,omitempty" doc:"Why a participant has left, or the conference or recording has ended"`
 }

@@ -188,6 +188,12 @@ func (l *focusLeg) Transfer(to conference.Transfer) error {
 	return l.foci().Transfer(ctx, l.node, l.participant, to)
 }
 
+func (l *focusLeg) execute(ctx context.Context, k conference.Command) error {
+	ctx, cancel := context.WithTimeout(ctx, focus.RPCTimeout)
+	defer cancel()
+	return l.foci().Command(ctx, l.node, l.participant, k)
+}
+
 func (l *focusLeg) PassOn(q850 store.Q850) { l.q850.Store(uint32(q850)) }
 
 // Leave does not wait for the answer to the BYE, which may never come. The stay must be settled while this node lives.

@@ -149,14 +149,22 @@ func (m *Member) Latest() roster.Standing {
 	return st
 }
 
-// Waits reports whether a participant in this state waits for the moderator.
-func Waits(st roster.Standing) bool { return !st.Open && st.Role != store.RoleModerator }
+// Waits reports whether a participant in this state waits for the moderator, or in the lobby.
+func Waits(st roster.Standing) bool { return st.InLobby || !st.Open && st.Role != store.RoleModerator }
 
 // Do sends the conference a command by and about the caller, who must be joined. It does not wait.
 func (m *Member) Do(k conference.Command) {
 	k.Participant = m.stay().Participant.ID
 	k.By = conference.By{Participant: k.Participant}
 	m.seat.order(k)
+}
+
+// Prepare returns a function that executes a command of the caller, who must be joined, and waits for the answer. Call it off the
+// call's turn. After an error for which conference.Refuses is false, the command may be prepared again for the next focus.
+func (m *Member) Prepare(k conference.Command) func(context.Context) error {
+	s := m.seat
+	k.By = conference.By{Participant: m.Participant()}
+	return func(ctx context.Context) error { return s.execute(ctx, k) }
 }
 
 // Transfer executes a transfer by the caller, who must be joined.
@@ -224,7 +232,7 @@ func (m *Member) changed(st roster.Standing) {
 		m.transferTo(st.Next)
 		return
 	}
-	if stay := c.Charge.Stay; st.Open && stay != nil && stay.Waits() {
+	if stay := c.Charge.Stay; st.Open && !st.InLobby && stay != nil && stay.Waits() {
 		m.startCharging(stay)
 	}
 	c.Emit(Changed{st})
@@ -235,7 +243,7 @@ func (m *Member) changed(st roster.Standing) {
 	}
 }
 
-// startCharging ends the free wait for the moderator.
+// startCharging ends the free wait for the moderator or in the lobby.
 func (m *Member) startCharging(stay *billing.Stay) {
 	ctx, cancel := m.call.Node.StoreContext(context.Background())
 	defer cancel()

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"context"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -22,6 +23,8 @@ type seat interface {
 	// Say plays prompts to the caller alone.
 	Say(prompts ...prompt.ID)
 	order(conference.Command)
+	// execute is order that waits for the answer, and neither retries nor announces a refusal. Any goroutine may call it.
+	execute(context.Context, conference.Command) error
 	Transfer(to conference.Transfer) error
 
 	// tick watches the focus and retries commands; due returns when that is next needed.
@@ -70,6 +73,13 @@ func (localSeat) unheard() (time.Duration, []timedDTMF) { return 0, nil }
 func (localSeat) unanswered() []conference.Command      { return nil }
 func (localSeat) collect()                              {}
 func (localSeat) close()                                {}
+
+func (s localSeat) execute(_ context.Context, k conference.Command) error {
+	if s.Conference().Leaving() { // callers have already taken their state along
+		return conference.ErrNoSuch
+	}
+	return s.Conference().Do(k)
+}
 
 func (s localSeat) vacate(released <-chan conference.Release) {
 	if s.Leave(store.CauseMoved); released != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
@@ -61,6 +62,7 @@ func Codes() rpc.Codes {
 		"taken-over": callflow.ErrTaken,
 		"behind":     conference.ErrBehind, "no-recording": roster.ErrNoRecording, "no-recorder": conference.ErrNoRecorder,
 		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrToItself, "old-node": conference.ErrOldNode,
+		"not-in-lobby": roster.ErrNotInLobby, "waiting": conference.ErrWaiting, "chat-busy": textlog.ErrBusy,
 	}
 }
 

@@ -23,7 +23,7 @@ var ErrToItself = errors.New("a participant cannot whisper to itself; name anoth
 func (r *Roster) TalkAside(now time.Time, id store.ParticipantID, a Aside, by By) ([]Event, error) {
 	m, other := r.Member(id), r.Member(a.To)
 	switch {
-	case m == nil || other == nil && a.To != "":
+	case m == nil || a.To != "" && (other == nil || other.InLobby || m.InLobby):
 		return nil, ErrNotIn
 	case m == other:
 		return nil, ErrToItself
@@ -104,7 +104,7 @@ func (r *Roster) Asks(moderator store.ParticipantID) (store.ParticipantID, bool)
 	var last store.ParticipantID
 	for _, m := range r.members {
 		switch {
-		case m.ID == moderator:
+		case m.ID == moderator, m.InLobby:
 		case m.HandRaised:
 			return m.ID, true
 		default:

@@ -13,6 +13,7 @@ var (
 	ErrFull        = errors.New("the conference is full")
 	ErrEnded       = errors.New("the conference has ended")
 	ErrNotIn       = errors.New("no such participant in the conference")
+	ErrNotInLobby  = errors.New("the participant is not in the lobby")
 	ErrForbidden   = errors.New("only a moderator may do this")
 	ErrHardMuted   = errors.New("muted by a moderator")
 	ErrNoRecording = errors.New("recording is disabled in the room's settings")
@@ -78,7 +79,7 @@ func (r *Roster) JoinAs(now time.Time, id store.ParticipantID, role store.Role, 
 	}
 	s := r.step(now, By{Participant: id})
 	moderates := role == store.RoleModerator
-	s.emit(Event{Kind: Joined, Participant: id, Role: role, Caller: caller, Traits: t,
+	s.emit(Event{Kind: Joined, Participant: id, Role: role, Caller: caller, Traits: t, InLobby: r.lobby.On && NeedsAdmission(role, t),
 		Owner: moderates && r.owner() == nil, MutedByModerator: r.allMuted && !moderates})
 	if moderates {
 		s.moderatorIn()
@@ -301,6 +302,7 @@ func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role,
 		s.emit(Event{Kind: RoleChanged, Participant: id, Role: role})
 		switch {
 		case m.Moderates():
+			s.admit(m)
 			if r.owner() == nil {
 				s.emit(Event{Kind: OwnerChanged, Participant: id})
 			}
@@ -332,10 +334,10 @@ func (r *Roster) Eject(now time.Time, id store.ParticipantID, by By) ([]Event, e
 	return r.Leave(now, id, store.CauseEjected, by), nil
 }
 
-// LastGuest returns the participant who joined last, not counting moderators.
+// LastGuest returns the participant who joined last, not counting moderators and the lobby.
 func (r *Roster) LastGuest() (store.ParticipantID, bool) {
 	for i := len(r.members) - 1; i >= 0; i-- {
-		if !r.members[i].Moderates() {
+		if !r.members[i].Moderates() && !r.members[i].InLobby {
 			return r.members[i].ID, true
 		}
 	}

@@ -12,7 +12,7 @@ type Kind string
 
 const (
 	Started      Kind = "started"       // Settings; always the first
-	Joined       Kind = "joined"        // Role, Owner, Caller, MutedByModerator, Traits
+	Joined       Kind = "joined"        // Role, Owner, Caller, MutedByModerator, InLobby, Traits
 	Returned     Kind = "returned"      // Caller, Standing: rejoined from the conference that this one replaces
 	Restored     Kind = "restored"      // Standing: conference state taken over from there
 	Left         Kind = "left"          // Cause
@@ -42,6 +42,11 @@ const (
 
 	UnmuteRequested Kind = "unmute-requested" // a moderator or an application asks the participant to unmute itself
 	UnmuteDeclined  Kind = "unmute-declined"  // the participant stays muted
+
+	LobbyEnabled  Kind = "lobby-enabled"  // LobbyVersion
+	LobbyDisabled Kind = "lobby-disabled" // LobbyVersion
+	Admitted      Kind = "admitted"       // from the lobby
+	SentToLobby   Kind = "sent-to-lobby"  // the guest had joined after a failover, before the lobby was restored
 
 	RecordingStarted Kind = "recording-started" // Recording
 	RecordingResumed Kind = "recording-resumed" // Recording: it continues with this segment
@@ -73,4 +78,7 @@ type Event struct {
 
 	MutedByApplication bool `json:"mutedByApplication,omitempty"`
 	HeldByApplication  bool `json:"heldByApplication,omitempty"`
+
+	InLobby      bool   `json:"inLobby,omitempty"`
+	LobbyVersion uint32 `json:"lobbyVersion,omitempty"`
 }

@@ -18,13 +18,13 @@ func (r *Roster) Mode(id store.ParticipantID) Mode {
 	if m == nil || r.ended {
 		return Mode{}
 	}
-	if !r.open {
+	if !r.open || m.InLobby {
 		return Mode{Music: r.settings.Music}
 	}
 	return Mode{
 		Speaks: m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold,
 		Hears:  !m.OnHold,
-		Music:  r.settings.Music && len(r.members) == 1,
+		Music:  r.settings.Music && r.Present() == 1,
 		Aside:  m.Aside,
 
 		LeftOnHold: r.leftOnHold(m),

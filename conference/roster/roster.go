@@ -12,6 +12,7 @@ import (
 type Traits struct {
 	Program bool `json:"program,omitempty"` // a customer application's audio stream, not a caller
 	Ends    bool `json:"ends,omitempty"`    // the conference ends when it leaves
+	Invited bool `json:"invited,omitempty"` // the conference has called it, so it skips the lobby
 }
 
 // Consent says whose consent is needed to unmute a member. It is zero for a member that is not Muted.
@@ -31,6 +32,7 @@ type Member struct {
 	OnHold            bool
 	HeldByApplication bool // with OnHold: its phone has not put the call on hold
 	HandRaised        bool
+	InLobby           bool
 	Aside             Aside
 	Traits
 	Consent
@@ -45,6 +47,7 @@ func (m *Member) Moderates() bool { return m.Role == store.RoleModerator }
 // Settings are the room's settings that the roster needs.
 type Settings struct {
 	Moderated       bool              `json:"moderated,omitempty"`
+	Lobby           bool              `json:"lobby,omitempty"`
 	EndGrace        time.Duration     `json:"endGrace,omitempty"`        // ns; see store.Room
 	LostGrace       time.Duration     `json:"lostGrace,omitempty"`       // ns
 	MaxParticipants int               `json:"maxParticipants,omitempty"` // 0: no limit
@@ -58,7 +61,7 @@ type Settings struct {
 
 // SettingsOf returns the Settings of a room.
 func SettingsOf(r store.Room) Settings {
-	return Settings{Moderated: r.Moderated, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
+	return Settings{Moderated: r.Moderated, Lobby: r.Lobby, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
 		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.Pair, Made: r.Made, OnTheSpot: r.Opener != ""}
 }
 
@@ -68,6 +71,8 @@ type Roster struct {
 	members     []*Member // by time of joining
 	byID        map[store.ParticipantID]*Member
 	programs    int // among the members
+	inLobby     int // likewise
+	lobby       Lobby
 	locked      bool
 	allMuted    bool
 	open        bool      // not moderated, or a moderator has been in
@@ -81,6 +86,7 @@ type Roster struct {
 	transfer    transfer  // of a bridge
 	deserted    bool      // the last caller to leave an ad-hoc conference has hung up
 	ended       bool
+	continued   bool              // a participant has rejoined from another conference
 	recording   Recording         // zero: none goes on
 	recorded    store.RecordingID // the last one that has ended here
 }
@@ -124,6 +130,9 @@ func (r *Roster) add(m *Member) {
 	if m.Program {
 		r.programs++
 	}
+	if m.InLobby {
+		r.inLobby++
+	}
 }
 
 // Programs returns the number of members that are audio streams of customer applications.
@@ -166,17 +175,18 @@ func (r *Roster) apply(e Event) {
 		if e.Settings != nil {
 			r.settings = *e.Settings
 		}
-		r.open = !r.settings.Moderated
+		r.open, r.lobby.On = !r.settings.Moderated, r.settings.Lobby
 		r.closesAt = closing(r.settings.Schedule, e.At)
 	case Joined:
-		r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: e.Role,
+		r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: e.Role, InLobby: e.InLobby,
 			Owner: e.Owner, MutedByModerator: e.MutedByModerator, Traits: e.Traits, JoinedAt: e.At})
 		r.await(e.At)
 	case Returned:
+		r.continued = true
 		if st := e.Standing; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
 				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside,
-				Traits: st.Traits, Consent: st.Consent, JoinedAt: e.At})
+				Traits: st.Traits, Consent: st.Consent, InLobby: st.InLobby, JoinedAt: e.At})
 			r.await(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
 				r.parted = e.At
@@ -193,6 +203,7 @@ func (r *Roster) apply(e Event) {
 		if m := r.Member(e.Participant); m != nil && m.Program {
 			r.programs--
 		}
+		r.setInLobby(r.Member(e.Participant), false)
 		r.members = slices.DeleteFunc(r.members, func(m *Member) bool { return m.ID == e.Participant })
 		delete(r.byID, e.Participant)
 		r.await(e.At)
@@ -217,6 +228,10 @@ func (r *Roster) apply(e Event) {
 		}
 	case Locked, Unlocked:
 		r.locked = e.Kind == Locked
+	case LobbyEnabled, LobbyDisabled:
+		r.lobby = Lobby{On: e.Kind == LobbyEnabled, Version: e.LobbyVersion}
+	case Admitted, SentToLobby:
+		r.setInLobby(r.Member(e.Participant), e.Kind == SentToLobby)
 	case Opened:
 		r.open = true
 	case EndScheduled:

@@ -15,6 +15,7 @@ type Standing struct {
 	Muted            bool       `json:"muted,omitempty"`
 	MutedByModerator bool       `json:"mutedByModerator,omitempty"`
 	HandRaised       bool       `json:"handRaised,omitempty"`
+	InLobby          bool       `json:"inLobby,omitempty"`
 	Aside            Aside      `json:"aside,omitzero"`
 	Traits
 	Consent
@@ -22,6 +23,7 @@ type Standing struct {
 	Locked    bool      `json:"locked,omitempty"`
 	AllMuted  bool      `json:"allMuted,omitempty"`
 	Open      bool      `json:"open,omitempty"`
+	Lobby     Lobby     `json:"lobby,omitzero"`
 	EndsAt    time.Time `json:"endsAt,omitzero"` // zero: no end is scheduled
 	Recording Recording `json:"recording,omitzero"`
 	// Schedule is the room's schedule, if it has changed since the conference started.
@@ -57,7 +59,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 		return Standing{}, false
 	}
 	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
-		Traits: m.Traits, Consent: m.Consent,
+		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty && len(r.members) > 1}
 	st.PeerHolds = r.peerHolds(id)
 	if r.rescheduled {
@@ -70,6 +72,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 // Newcomer returns the initial state of a participant who joins in this role.
 func (r *Roster) Newcomer(role store.Role) Standing {
 	return Standing{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
+		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording}
 }
 
@@ -116,6 +119,7 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	if r.Moderators() > 0 {
 		st.EndsAt = time.Time{} // one has come back since
 	}
+	s.restoreLobby(&st)
 	if st.Bridged {
 		s.bridge(&st)
 	}
@@ -131,6 +135,9 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	if kept != nil { // the cut was so short that its seat is still here, as it was before
 		for _, e := range kept.Lacks(st) {
 			s.emit(e)
+		}
+		if !st.InLobby && st.Lobby != (Lobby{}) { // a moderator on its side of the partition has admitted it
+			s.admit(kept)
 		}
 		return s.events, nil
 	}

@@ -14,6 +14,9 @@ func (r *Roster) Summary(now time.Time) []Event {
 		{Kind: Started, At: now, Settings: &settings},
 		{Kind: Restored, At: now, Standing: &Standing{Locked: r.locked, AllMuted: r.allMuted, Open: r.open}},
 	}
+	if r.lobby != (Lobby{On: settings.Lobby}) {
+		events = append(events, Event{Kind: pick(r.lobby.On, LobbyEnabled, LobbyDisabled), At: now, LobbyVersion: r.lobby.Version})
+	}
 	for _, m := range r.members {
 		standing, _ := r.Standing(m.ID)
 		standing.Aside = Aside{} // below, when all are in

@@ -12,9 +12,9 @@ import (
 type Visibility int
 
 const (
-	SeesNobody  Visibility = iota // it is waiting for a moderator
+	SeesNobody  Visibility = iota // it is waiting for a moderator, or in the lobby
 	SeesMasked                    // names, with phone numbers as MaskNumbers gives them
-	SeesNumbers                   // it is a moderator
+	SeesNumbers                   // it is a moderator, and also sees the lobby
 )
 
 // Visibility returns what a participant may see of the others.
@@ -23,7 +23,7 @@ func (r *Roster) Visibility(viewer store.ParticipantID) Visibility {
 	switch {
 	case fault.Planted(fault.NumbersShown):
 		return SeesNumbers
-	case m == nil || !r.open:
+	case m == nil || !r.open || m.InLobby:
 		return SeesNobody
 	case m.Moderates() && r.rules().moderatorsSeeNumbers:
 		return SeesNumbers

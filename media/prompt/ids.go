@@ -40,6 +40,8 @@ const (
 // Moderators, and the end of a conference.
 const (
 	WaitingModerator ID = "waiting-moderator"  // The conference will begin when the moderator arrives. Please hold.
+	InLobby          ID = "in-lobby"           // Please hold until a moderator lets you in.
+	GuestInLobby     ID = "guest-in-lobby"     // A guest is waiting in the lobby.
 	ModeratorArrived ID = "moderator-arrived"  // The moderator has arrived.
 	ModeratorLeft    ID = "moderator-left"     // The moderator has left. The conference will end soon.
 	ModeratorLost    ID = "moderator-lost"     // The moderator cannot be reached at the moment. The conference goes on.

@@ -28,6 +28,7 @@ func roomFields(r *store.Room) fields {
 		{"entry_sound", &r.EntrySound},
 		{"exit_sound", &r.ExitSound},
 		{"announce_count", &r.AnnounceCount},
+		{"lobby", &r.Lobby},
 		{"music", &r.Music},
 		{"keys", asJSON{&r.Keys}},
 		{"language", &r.Language},

@@ -21,7 +21,8 @@ type dialOut struct {
 func (a *Application) newDialOut(c *call.Call, in *outbound.Invitation) *dialOut {
 	d := &dialOut{app: a, call: c, in: in}
 	d.Menu = ivr.NewMenu(c, d.perform)
-	member.Of(c).Options.Resume = in.Back
+	options := &member.Of(c).Options
+	options.Resume, options.Traits.Invited = in.Back, true
 	return d
 }
 

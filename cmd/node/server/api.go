@@ -52,6 +52,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Trunking:           n.trunking,
 		OfficeFeatures:     n.officeFeatures,
 		CallControl:        n.callControl,
+		Meetings:           n.host.Meetings,
 		OfficeState:        n.office.State,
 		Mailboxes:          n.office.Mailboxes,
 		Groups:             n.office.Groups,

@@ -228,7 +228,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
 	}
 	if n.cluster != nil {
-		hosting.Aside = n.cluster.TalksAside
+		hosting.Aside, hosting.Meetings = n.cluster.TalksAside, n.cluster.Meetings
 	}
 	if n.voices != nil {
 		hosting.Voices, hosting.Tell, hosting.Relays = n.voices, n.cluster.Foci().Tell, n.config.Role == "edge"

@@ -25,7 +25,7 @@ function standing(m, all) {
   if (m.onHold) words.push('on hold');
   if (m.handRaised) words.push('hand raised');
   if (m.talksTo) words.push(`${m.private ? 'in private with' : 'heard only by'} ${name(all.find(o => o.id === m.talksTo) ?? {})}`);
-  if (!m.hearing) words.push('waiting');
+  if (!m.hearing) words.push(m.inLobby ? 'in the lobby' : 'waiting');
   return words.join(', ');
 }
 
@@ -37,6 +37,8 @@ export function draw(c) {
   return [
     head(c.roomName || 'Two-party call', may && [
       button(c.locked ? 'Unlock' : 'Lock', () => edit(path('conferences', c.id), { locked: !c.locked }), { title: 'Nobody else can join a locked conference' }),
+      c.roomId && button(c.lobby ? 'Turn lobby off' : 'Turn lobby on', () => edit(path('conferences', c.id), { lobby: !c.lobby }),
+        { title: c.lobby ? 'Admits all who wait' : 'New guests wait until they are admitted' }),
       button(c.allMuted ? 'Unmute all' : 'Mute all', () => edit(path('conferences', c.id), { allMuted: !c.allMuted }), { title: 'All but moderators' }),
       button(c.recordingId ? 'Stop recording' : 'Record', () => (c.recordingId ? remove : post)(path('conferences', c.id, 'recording')), { class: c.recordingId && 'danger' }),
       button('End', () => end(c), { class: 'danger' })]),
@@ -51,7 +53,7 @@ export function draw(c) {
       ['Quality', m => quality(m.media?.inbound?.mos || undefined, m.media?.outbound?.mos || undefined)],
       me.role === 'operator' && ['Codec', m => m.media?.codec],
       ['Duration', m => since(m.joinedAt)],
-      may && ['', m => h('div', { class: 'actions' },
+      may && ['', m => m.inLobby ? lobbyActions(m) : h('div', { class: 'actions' },
         button(m.mutedByModerator || m.muted && !c.roomId ? 'Unmute' : m.muted ? 'Ask to unmute' : 'Mute', () => edit(path('participants', m.id), { muted: !(m.mutedByModerator || m.muted) })),
         m.talksTo ? button('End whisper', () => edit(path('participants', m.id), { talksTo: '' }), { title: 'Everybody hears this participant again' })
           : c.participants.length > 1 && button('Whisper', () => aside(c, m), { title: 'Only one other participant hears this one' }),
@@ -64,9 +66,14 @@ export function draw(c) {
   ];
 }
 
+function lobbyActions(m) {
+  const decide = admit => () => edit(path('participants', m.id), { admit });
+  return h('div', { class: 'actions' }, button('Admit', decide(true)), button('Deny', decide(false)));
+}
+
 async function aside(c, m) {
   const fields = [
-    h('label', null, 'Whisper to', h('select', { name: 'to' }, c.participants.filter(o => o.id !== m.id).map(o => h('option', { value: o.id }, name(o))))),
+    h('label', null, 'Whisper to', h('select', { name: 'to' }, c.participants.filter(o => o.id !== m.id && !o.inLobby).map(o => h('option', { value: o.id }, name(o))))),
     tick('In private', 'private', false, { says: 'The two hear nobody else.' })];
   return await dialog(`Whisper: ${name(m)}`, fields, 'Start whisper', false,
     data => edit(path('participants', m.id), { talksTo: data.get('to'), private: data.has('private') })) !== null;

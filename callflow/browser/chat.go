@@ -1,0 +1,93 @@
+package browser
+
+import (
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/conference/textlog"
+)
+
+const (
+	maxChatLength = 2000 // characters
+	// A page may send chatBurst messages at once, and then one in each chatInterval.
+	chatBurst    = 5
+	chatInterval = time.Second
+	// maxChatPerUpdate is in bytes of text. It is enough to keep up with a conference at its limit.
+	maxChatPerUpdate = 8 << 10
+)
+
+var errTooLong = fmt.Errorf("a chat message may have at most %d characters", maxChatLength)
+
+func (p *page) postChat(r request) error {
+	c := p.call
+	switch {
+	case strings.TrimSpace(r.Text) == "":
+		return errInvalid
+	case utf8.RuneCountInString(r.Text) > maxChatLength:
+		return errTooLong
+	case !p.service.chatRate.Allow(c.Row.ID, c.Now()):
+		return errRateLimited
+	}
+	if err := p.service.config.Meetings(); err != nil {
+		return err
+	}
+	message := textlog.Message{ID: rand.Text(), Text: r.Text, At: c.Now().UTC()}
+	return p.enqueue(conference.Command{Verb: conference.Chat, Messages: []textlog.Message{message}}, func(err error) {
+		if err != nil {
+			p.results.add(resultOf(r, err))
+		} else if id := member.Of(c).Participant(); id != "" {
+			message.From, message.Name = id, c.PublicName()
+			p.meeting.chat.Merge(message) // the focus may fail before any node has fetched it
+		}
+	})
+}
+
+// restoreChat carries this node's copy of the chat into the conference that the page has moved to.
+func (p *page) restoreChat(from *meeting) {
+	messages := from.chat.After(0, textlog.MaxBytes).Messages
+	if len(messages) == 0 || from.restored.Swap(true) { // one page does it for the node
+		return
+	}
+	p.meeting.chat.Merge(messages...)
+	report := func(err error) {
+		if err != nil {
+			p.call.Log().Info("restoring the chat at the new focus failed", "error", err)
+		}
+	}
+	err := p.service.config.Meetings()
+	if err == nil {
+		err = p.enqueue(conference.Command{Verb: conference.RestoreChat, Messages: messages}, report)
+	}
+	report(err)
+}
+
+// trackWaiting notes when the participant was let in. It never reads what was written before.
+func (p *page) trackWaiting(st roster.Standing) {
+	if member.Waits(st) {
+		p.chatSince = time.Time{}
+	} else if p.chatSince.IsZero() {
+		p.chatSince = p.call.Now()
+	}
+}
+
+// readChat returns the next messages for a participant who was let in at a time, which is zero while it waits.
+func readChat(log *textlog.Log, after textlog.Cursor, since time.Time, sees roster.Visibility) textlog.Batch {
+	if since.IsZero() || sees == roster.SeesNobody {
+		return textlog.Batch{Next: after}
+	}
+	b := log.After(after, maxChatPerUpdate)
+	b.Messages = slices.DeleteFunc(b.Messages, func(m textlog.Message) bool { return m.At.Before(since) })
+	if sees == roster.SeesMasked {
+		for i, m := range b.Messages {
+			b.Messages[i].Name = roster.MaskNumbers(m.Name)
+		}
+	}
+	return b
+}

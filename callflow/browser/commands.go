@@ -1,0 +1,165 @@
+package browser
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// A page may send commandBurst commands at once, and then one in each commandInterval.
+	commandBurst    = 30
+	commandInterval = 200 * time.Millisecond
+	// maxPending commands of a page may wait for the focus.
+	maxPending = 32
+	// commandTimeout is how long a command is retried. It outlasts a failover.
+	commandTimeout = 10 * time.Second
+	// maxField bounds the fields of a request other than its text, in bytes.
+	maxField = 64
+)
+
+// request is the body of an INFO from the page, unless that is one of wordCommands.
+type request struct {
+	Do     string              `json:"do"`
+	ID     store.ParticipantID `json:"id"`
+	On     bool                `json:"on"`
+	Number string              `json:"number"`
+	Text   string              `json:"text"`
+}
+
+// wordCommands concern the page's own participant.
+var wordCommands = map[string]conference.Command{
+	"mute":       {Verb: conference.Mute, On: true},
+	"unmute":     {Verb: conference.Mute},
+	"raise-hand": {Verb: conference.RaiseHand, On: true},
+	"lower-hand": {Verb: conference.RaiseHand},
+}
+
+// moderatorVerbs are the requests that go to the roster, which authorizes them.
+var moderatorVerbs = map[string]conference.Verb{
+	"mute":     conference.Mute,
+	"mute-all": conference.MuteAll,
+	"remove":   conference.Eject,
+	"lock":     conference.Lock,
+	"lobby":    conference.SetLobby,
+	"admit":    conference.Admit,
+	"deny":     conference.Deny,
+	"record":   conference.Record,
+	"end":      conference.End,
+}
+
+// receive handles the body of an INFO.
+func (p *page) receive(body string) {
+	if strings.HasPrefix(body, `{"video":`) { // another part's
+		return
+	}
+	r, m := parseRequest(body), member.Of(p.call)
+	own, isWord := wordCommands[body]
+	var err error
+	switch {
+	case body != "mute" && !p.service.commandRate.Allow(p.call.Row.ID, p.call.Now()): // a microphone can always be closed
+		err = errRateLimited
+	case !isWord:
+		err = p.execute(r)
+	case m.Participant() != "": // while the caller is joining, the page sees that nothing has changed
+		m.Do(own)
+	}
+	if err != nil {
+		p.results.add(resultOf(r, err))
+	}
+}
+
+// parseRequest returns the zero request for a malformed body.
+func parseRequest(body string) (r request) {
+	if _, isWord := wordCommands[body]; isWord {
+		return request{Do: body}
+	}
+	if json.Unmarshal([]byte(body), &r) != nil || max(len(r.Do), len(r.ID), len(r.Number)) > maxField {
+		return request{}
+	}
+	return r
+}
+
+func (p *page) execute(r request) error {
+	verb, known := moderatorVerbs[r.Do]
+	switch {
+	case r.Do == "chat":
+		return p.postChat(r)
+	case r.Do == "call":
+		return p.dialOut(r)
+	case !known:
+		return errInvalid
+	case member.Of(p.call).Policy().Keys != conference.KeysMenu: // the roster would take it for an application's command
+		return roster.ErrForbidden
+	case verb == conference.Record && !r.On:
+		verb = conference.StopRecording
+	case verb == conference.SetLobby && r.On:
+		if err := p.service.config.Meetings(); err != nil {
+			return err
+		}
+	}
+	return p.enqueue(conference.Command{Verb: verb, Participant: r.ID, On: r.On}, func(err error) {
+		if err != nil {
+			p.results.add(resultOf(r, err))
+		}
+	})
+}
+
+// commandQueue has a page's commands for the focus. They are sent one at a time, to keep their order.
+type commandQueue struct {
+	pending []pendingCommand
+	sending bool
+}
+
+type pendingCommand struct {
+	conference.Command
+	deadline time.Time
+	done     func(error) // runs on the call's turn
+}
+
+func (q *commandQueue) finishFirst(err error) {
+	done := q.pending[0].done
+	q.pending = slices.Delete(q.pending, 0, 1)
+	done(err)
+}
+
+func (p *page) enqueue(k conference.Command, done func(error)) error {
+	if len(p.commands.pending) == maxPending {
+		return errRateLimited
+	}
+	p.commands.pending = append(p.commands.pending, pendingCommand{k, p.call.Now().Add(commandTimeout), done})
+	p.sendCommands()
+	return nil
+}
+
+// sendCommands sends commands until one gets no answer. The next tick retries it, at whichever node is the focus by then.
+func (p *page) sendCommands() {
+	c, m, q := p.call, member.Of(p.call), &p.commands
+	if q.sending {
+		return
+	}
+	for len(q.pending) > 0 && c.Now().After(q.pending[0].deadline) {
+		q.finishFirst(errUnavailable)
+	}
+	if len(q.pending) == 0 || m.Participant() == "" {
+		return
+	}
+	q.sending = true
+	send := m.Prepare(q.pending[0].Command)
+	c.Node.Tasks.Notify(func(ctx context.Context) {
+		err := send(ctx)
+		c.Do(func() {
+			if q.sending = false; err == nil || conference.Refuses(err) {
+				q.finishFirst(err)
+				p.sendCommands()
+			}
+		})
+	})
+}
