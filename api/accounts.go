@@ -57,7 +57,7 @@ func accountView(a store.Account) v1.Account {
 	return v1.Account{ID: string(a.ID), CustomerID: string(a.CustomerID), Name: a.Name, Currency: a.Currency, TariffID: string(a.TariffID),
 		ProductID: string(a.ProductID), Balance: a.Balance, CreditLimit: a.CreditLimit, Reserved: a.Reserved, Leased: a.Leased,
 		Funds: a.Funds(), Blocked: a.Blocked, LowBalance: a.LowBalance, OfflineCredit: a.OfflineCredit, MaxParticipants: a.MaxParticipants,
-		AdHoc: !a.AdHocOff, CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt,
+		AdHoc: !a.AdHocOff, Video: !a.VideoOff, MaxVideo: a.MaxVideoParticipants, CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt,
 		Calls: v1.AccountCalls{To: append([]string{}, a.Calls.To...), PerMinute: a.Calls.Price,
 			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
 }
@@ -227,6 +227,9 @@ func checkCallerID(ctx context.Context, s *server, a store.Account, from *string
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.
 func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.AccountEdit, err error) {
 	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked}
+	if e.MaxVideoParticipants = b.MaxVideo; b.Video != nil {
+		e.VideoOff = new(!*b.Video)
+	}
 	if b.AdHoc != nil {
 		if e.AdHocOff = new(!*b.AdHoc); *e.AdHocOff {
 			if err := adHocUpgraded(s.CallControl, "adHocConferences"); err != nil {

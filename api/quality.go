@@ -32,7 +32,7 @@ func (s *server) viewWithMedia(ctx context.Context, list []store.Participant) fu
 
 func mediaView(q callflow.Quality) *v1.ParticipantMedia {
 	return &v1.ParticipantMedia{Codec: q.Codec, Way: q.Media, RoundTripMs: q.RoundTripMs, Inbound: directionView(q.Inbound),
-		Outbound: directionView(q.Outbound)}
+		Outbound: directionView(q.Outbound), Video: (*v1.MediaVideo)(q.Video)}
 }
 
 // directionView is nil where nothing is known.

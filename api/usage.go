@@ -68,6 +68,7 @@ func usageSums(items []v1.Usage, top int) *reply[v1.UsageSums] {
 		}
 		v.Totals[i].Stays += u.Stays
 		v.Totals[i].DurationSeconds += u.DurationSeconds
+		v.Totals[i].VideoSeconds += u.VideoSeconds
 		v.Totals[i].Amount += u.Amount
 	}
 	if top > 0 {
@@ -80,7 +81,7 @@ func usageSums(items []v1.Usage, top int) *reply[v1.UsageSums] {
 
 func usageView(u store.UsageSum) v1.Usage {
 	return v1.Usage{RoomID: string(u.RoomID), RoomName: u.RoomName, Stays: u.Stays, DurationSeconds: int64(u.Duration / time.Second),
-		Amount: u.Amount, Currency: u.Currency}
+		VideoSeconds: int64(u.Video / time.Second), Amount: u.Amount, Currency: u.Currency}
 }
 
 // byDay adds up what is sorted by time to the days of a time zone.
@@ -98,6 +99,7 @@ func byDay(rows []store.UsageSum, zone *time.Location) []v1.Usage {
 		}
 		days[at].Stays += u.Stays
 		days[at].DurationSeconds += int64(u.Duration / time.Second)
+		days[at].VideoSeconds += int64(u.Video / time.Second)
 		days[at].Amount += u.Amount
 	}
 	return days

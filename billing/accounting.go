@@ -13,11 +13,15 @@ import (
 type accountingRecord func(Elsewhere, radius.Session) error
 
 // sessions returns the external system's sessions for a usage record: that of the call, and that of the time in a conference. Either
-// may be nil. Calls have sessions only if the system authorizes them.
+// may be nil. Calls have sessions only if the system authorizes them. An extra service is reported like time in a conference.
 func (s *Service) sessions(x store.XDR) (call, conference *store.XDR) {
 	leg := x.Leg
 	x.Leg = nil
 	switch {
+	case hasOwnSession(x.Rate):
+		return nil, &x
+	case x.Service.Extra():
+		return nil, nil
 	case x.Service != store.ServiceConferencing && s.external.Decide:
 		return &x, nil
 	case x.Service != store.ServiceConferencing:
@@ -100,7 +104,7 @@ func (s *Stay) soFar(at time.Time, cause store.ReleaseCause) store.XDR {
 // scheduleUpdates starts the interim updates, unless they run already or the stay has no session.
 func (s *Stay) scheduleUpdates() {
 	conferencing := cmp.Or(s.Participant.Rate.Service, store.ServiceConferencing) == store.ServiceConferencing
-	if s.service.external.Tell && s.updated.IsZero() && (s.callGrant.given() || conferencing) {
+	if s.service.external.Tell && s.updated.IsZero() && (s.callGrant.given() || conferencing || hasOwnSession(s.Participant.Rate)) {
 		s.updated = s.service.clock.Now()
 	}
 }

@@ -128,6 +128,14 @@ func (c *Credit) available(account store.Account) money.Amount {
 	return c.left(account)
 }
 
+// spare is available for an extra service, which must leave half of the credit to the calls.
+func (c *Credit) spare(account store.Account) money.Amount {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sweep()
+	return max((c.left(account)-c.owed[account.ID].sum)/2, 0)
+}
+
 // left is available with the lock held.
 func (c *Credit) left(account store.Account) money.Amount {
 	return min(c.part(c.siteCredit(account)), account.Funds()-account.Leased) - c.owed[account.ID].sum

@@ -18,6 +18,7 @@
 //	accounting.go             the accounting records for that system
 //	calls.go                  outbound calls, and the accounts' limits for them
 //	adhoc.go                  the time in ad-hoc conferences
+//	extra.go                  services that go on and off during a call, such as video
 //	inside.go                 calls to our own numbers and rooms
 //	daily.go                  the daily spending limit of outbound calls
 //	free.go                   calls without carrier charges, and calls transferred by REFER

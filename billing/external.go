@@ -59,7 +59,7 @@ func (g granted) given() bool { return g.Updates != 0 }
 // check that opens no session.
 func (s *Service) ask(ctx context.Context, p store.Participant, account store.Account) (g granted, err error) {
 	r := radius.Request{User: string(account.ID), Caller: p.Caller, Called: p.Called,
-		Call: p.CallID, Stay: p.ID, Conference: p.ConferenceID, Room: p.RoomID}
+		Call: p.CallID, Stay: p.ID, Conference: p.ConferenceID, Room: p.RoomID, Service: p.Rate.Service}
 	refusal := ErrNotAllowed
 	if p.Rate.Service == store.ServiceOutgoing {
 		r.Caller, r.Called, r.Outgoing, refusal = p.Called, p.Caller, true, ErrNotCallable

@@ -38,6 +38,9 @@ func (r reservation) need() store.Allowance {
 
 // fromLease makes a reservation without the store, and reports whether it could.
 func (s *Service) fromLease(ctx context.Context, r reservation) bool {
+	if r.stay.Rate.Service.Extra() && !r.need().IsZero() { // only the database knows its limit, and what the calls need
+		return false
+	}
 	if s.leases == nil || !s.leases.Take(ctx, r.account, r.stay.ID, r.total, r.need()) {
 		return false
 	}

@@ -94,6 +94,9 @@ func (s *Stay) extendOffline(ctx context.Context, p store.Participant, total mon
 // borrow raises the reservation from had to total, within the offline credit and the daily limit, and writes it to the journal.
 func (s *Stay) borrow(ctx context.Context, account store.Account, p store.Participant, total, had money.Amount) error {
 	credit := s.service.credit
+	if p.Rate.Service.Extra() && total-had > credit.spare(account) {
+		return ErrOfflineCredit
+	}
 	spend := spendOf(p, total) - spendOf(s.Participant, had)
 	if spend > 0 {
 		left, err := s.service.dailyLeft(ctx, account)

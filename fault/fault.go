@@ -41,6 +41,8 @@ const (
 	PrimaryUnfenced Fault = "primary-unfenced"
 	// DailyLimitUnchecked: a running call is extended beyond its account's daily limit.
 	DailyLimitUnchecked Fault = "daily-limit-unchecked"
+	// VideoUnbilled: video flows without a stay, so it is neither counted nor charged.
+	VideoUnbilled Fault = "video-unbilled"
 	// ReferUnchecked: sip:refer has numbers called whatever the operator allows, and whatever the account has.
 	ReferUnchecked Fault = "refer-unchecked"
 	// ClaimBelieved: a number that a caller only claims is called back.

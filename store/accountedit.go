@@ -20,6 +20,9 @@ type AccountEdit struct {
 	CallsFrom   *string
 	Blocked     *bool
 	AdHocOff    *bool
+
+	VideoOff             *bool
+	MaxVideoParticipants *int
 }
 
 // Validate says what is wrong with it, or nil.
@@ -38,6 +41,9 @@ func (e AccountEdit) Validate() error {
 		participants = *e.MaxParticipants
 	}
 	err := ValidateLimits(limit, participants)
+	if err == nil && e.MaxVideoParticipants != nil {
+		err = videoLimit(*e.MaxVideoParticipants)
+	}
 	if err == nil && e.LowBalance != nil {
 		err = ValidateLowBalance(*e.LowBalance)
 	}
@@ -66,6 +72,8 @@ func (e AccountEdit) Applied(a Account) Account {
 	apply(&a.Calls.From, e.CallsFrom)
 	apply(&a.Blocked, e.Blocked)
 	apply(&a.AdHocOff, e.AdHocOff)
+	apply(&a.VideoOff, e.VideoOff)
+	apply(&a.MaxVideoParticipants, e.MaxVideoParticipants)
 	if len(a.Calls.To) == 0 {
 		a.Calls.To = nil // as the store reads it
 	}

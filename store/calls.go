@@ -336,7 +336,8 @@ type UsageSum struct {
 	RoomID   RoomID    // empty: of any room, or of no one
 	RoomName string    // one that it had then
 	Currency string
-	Stays    int64
-	Duration time.Duration
+	Stays    int64         // without those of extra services
+	Duration time.Duration // of these stays
+	Video    time.Duration
 	Amount   money.Amount
 }

@@ -44,8 +44,19 @@ type Account struct {
 	MaxParticipants int
 	Calls           CallLimits `json:",omitzero"`
 	AdHocOff        bool       `json:",omitzero"` // it may own no ad-hoc conferences
-	CreatedAt       time.Time
-	RemovedAt       time.Time `json:",omitzero"` // as that of a Customer; a removed account is Blocked
+	VideoOff        bool       `json:",omitzero"` // its calls have no video
+	// MaxVideoParticipants limits those who send or receive video at once; 0 is no limit.
+	MaxVideoParticipants int `json:",omitzero"`
+	CreatedAt            time.Time
+	RemovedAt            time.Time `json:",omitzero"` // as that of a Customer; a removed account is Blocked
+}
+
+// ExtraLimit returns how many participants may use an extra service at once (0: no limit), and whether it is turned off.
+func (a Account) ExtraLimit(s Service) (participants int, off bool) {
+	if s == ServiceVideo {
+		return a.MaxVideoParticipants, a.VideoOff
+	}
+	return 0, false
 }
 
 // CallLimits bound the calls to the outside that an account may have made, so that a stolen code or

@@ -358,6 +358,9 @@ type Usage interface {
 	// BeginCall is BeginStay for a call to the outside, which is in no conference, within limits of its
 	// account: ErrCallsAtOnce, ErrCallsADay, and ErrAccountFull as above. p.JoinedAt is when it will be answered at the latest: of a
 	// node that dies before, it costs nothing. TakeStay says when it was answered, and what it has become.
+	//
+	// It also begins the stay of an extra service. p.Places then limits the open stays of that service, and this reservation and
+	// its extensions leave funds for ExtraHeadroomMinutes of the account's other stays.
 	BeginCall(ctx context.Context, p Participant, amount money.Amount, limits CallLimits) error
 	// TellCallLimit has a customer's webhooks know that a limit of an account has refused a call.
 	TellCallLimit(ctx context.Context, customer CustomerID, l CallLimit, at time.Time) error

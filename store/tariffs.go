@@ -27,7 +27,14 @@ const (
 	ServiceConferencing Service = "conferencing" // one participant's stay in a conference
 	ServiceIncoming     Service = "incoming"     // a call that comes in, as a voice call
 	ServiceOutgoing     Service = "outgoing"     // a call to another number
+	ServiceVideo        Service = "video"        // a period in which a participant sends or receives video
 )
+
+// Extra reports whether the service goes on and off during a call. Each period is a stay of its own, beside the call's.
+func (s Service) Extra() bool { return s == ServiceVideo }
+
+// ExtraHeadroomMinutes is how many minutes of an account's other open stays an extra service must leave funds for.
+const ExtraHeadroomMinutes = 5
 
 // Rate is the price of a service within a tariff, from some time on. Of several rates that
 // fit, the one with the longest prefix counts, and of these the latest that has begun.

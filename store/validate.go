@@ -89,10 +89,18 @@ func (a Account) Validate() error {
 		clean("account name", a.Name),
 		bounded("balance", a.Balance),
 		ValidateLimits(a.CreditLimit, a.MaxParticipants),
+		videoLimit(a.MaxVideoParticipants),
 		ValidateLowBalance(a.LowBalance),
 		ValidateOfflineCredit(a.OfflineCredit),
 		a.Calls.Validate(),
 		currency(a.Currency))
+}
+
+func videoLimit(participants int) error {
+	if participants < 0 {
+		return invalid("limit of video participants", participants, "it must be 0 (no limit) or more")
+	}
+	return nil
 }
 
 // maxPrefixes is how many beginnings of numbers an account may name.
@@ -257,10 +265,10 @@ func span(field string, d, least time.Duration) error {
 
 func (s Service) validate() error {
 	switch s {
-	case ServiceConferencing, ServiceIncoming, ServiceOutgoing:
+	case ServiceConferencing, ServiceIncoming, ServiceOutgoing, ServiceVideo:
 		return nil
 	}
-	return invalid("service", s, fmt.Sprintf("write %s, %s or %s", ServiceConferencing, ServiceIncoming, ServiceOutgoing))
+	return invalid("service", s, fmt.Sprintf("write %s, %s, %s or %s", ServiceConferencing, ServiceIncoming, ServiceOutgoing, ServiceVideo))
 }
 
 // digits checks the beginning of a number; empty is that of all.

@@ -43,9 +43,9 @@ func (p Participant) Validate() error {
 		p.Leg.validate())
 }
 
-// inConference: only who pays for a call alone may be in none.
+// inConference: only the stay of a call or of an extra service may be in none.
 func (p Participant) inConference() error {
-	if p.ConferenceID == "" && (p.Rate.Service == ServiceOutgoing || p.Rate.Service == ServiceIncoming) {
+	if p.ConferenceID == "" && (p.Rate.Service == ServiceOutgoing || p.Rate.Service == ServiceIncoming || p.Rate.Service.Extra()) {
 		return nil
 	}
 	return identified("conference of the participant", p.ConferenceID)

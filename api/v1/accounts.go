@@ -45,6 +45,8 @@ type Account struct {
 	OfflineCredit   *money.Amount `json:"offlineCredit,omitempty" doc:"Amount that it may spend per site while the database is unavailable. Absent: the nodes' default" example:"5.00"`
 	MaxParticipants int           `json:"maxParticipants" doc:"Limit across all conferences of the account; 0 is no limit"`
 	AdHoc           bool          `json:"adHocConferences" doc:"The account may own ad-hoc conferences"`
+	Video           bool          `json:"video" doc:"Its rooms and calls may have video"`
+	MaxVideo        int           `json:"maxVideoParticipants" doc:"Participants who send or receive video at once; 0 is no limit"`
 	Calls           AccountCalls  `json:"calls"`
 	CreatedAt       time.Time     `json:"createdAt"`
 	RemovedAt       time.Time     `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
@@ -91,6 +93,8 @@ type AccountLimits struct {
 	MaxParticipants *int          `json:"maxParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"0 is no limit"`
 	Blocked         *bool         `json:"blocked,omitempty"`
 	AdHoc           *bool         `json:"adHocConferences,omitempty" doc:"false refuses new ad-hoc conferences and participants"`
+	Video           *bool         `json:"video,omitempty" doc:"false turns video off, also in live calls within a minute"`
+	MaxVideo        *int          `json:"maxVideoParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"0 is no limit"`
 
 	Calls *AccountCallsEdit `json:"calls,omitempty" doc:"Outbound call limits; only the given fields change"`
 }

@@ -8,6 +8,18 @@ type ParticipantMedia struct {
 	RoundTripMs int64           `json:"roundTripMs,omitempty" doc:"Round-trip time between the endpoint and its media node, from RTCP. Absent without RTCP"`
 	Inbound     *MediaDirection `json:"inbound,omitempty" doc:"Audio from the participant. Absent before the first interval"`
 	Outbound    *MediaDirection `json:"outbound,omitempty" doc:"Audio to the participant, from the endpoint's RTCP reports. Absent without them"`
+	Video       *MediaVideo     `json:"video,omitempty" doc:"Absent until the participant has sent or received video"`
+}
+
+// MediaVideo has the figures of a participant's video since its call came to its present node.
+type MediaVideo struct {
+	Seconds          int64  `json:"seconds" doc:"Time with video sent or received"`
+	Received         uint64 `json:"packetsReceived" doc:"From the participant"`
+	Sent             uint64 `json:"packetsSent" doc:"To the participant"`
+	Lost             uint64 `json:"packetsLost"`
+	Retransmitted    uint64 `json:"packetsRetransmitted"`
+	KeyFrameRequests uint64 `json:"keyFrameRequests"`
+	BandwidthKbps    int    `json:"bandwidthKbps" doc:"Latest estimate of the bandwidth toward the participant"`
 }
 
 // MediaDirection is how one direction is.

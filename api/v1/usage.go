@@ -9,6 +9,7 @@ type Usage struct {
 	RoomName        string       `json:"roomName,omitempty"`
 	Stays           int64        `json:"stays"`
 	DurationSeconds int64        `json:"durationSeconds"`
+	VideoSeconds    int64        `json:"videoSeconds,omitzero" doc:"Absent without video. Video counts toward amount, but not toward stays and durationSeconds"`
 	Amount          money.Amount `json:"amount" doc:"After corrections" example:"12.60"`
 	Currency        string       `json:"currency" example:"USD"`
 }

@@ -37,6 +37,7 @@ type Request struct {
 	Stay       store.ParticipantID
 	Conference store.ConferenceID
 	Room       store.RoomID
+	Service    store.Service
 	Outgoing   bool // the call is outbound
 }
 
@@ -110,6 +111,7 @@ func (c *Config) accessRequest(r Request, at time.Time, secret Secret) (*wire.Pa
 	c.leg(a, r.Call, r.Stay, r.Outgoing)
 	a.pair("conference-id", string(r.Conference))
 	a.pair("room-id", string(r.Room))
+	a.service(r.Service)
 	return p, nil
 }
 

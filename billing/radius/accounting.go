@@ -86,6 +86,7 @@ func (c *Config) accountingRequest(r record, now time.Time, secret Secret) *wire
 	a.pair("room-name", x.RoomName)
 	a.pair("account-id", string(x.AccountID))
 	a.pair("carrier", x.Carrier)
+	a.service(x.Service)
 	if r.Status != rfc2866.AcctStatusType_Value_Start {
 		a.number(rfc2866.AcctSessionTime_Type, uint32(x.Duration/time.Second))
 		a.quality(x)
@@ -98,6 +99,13 @@ func (c *Config) accountingRequest(r record, now time.Time, secret Secret) *wire
 		a.pair("release-cause", string(x.Cause))
 	}
 	return p
+}
+
+// service marks the session of an extra service.
+func (a attributes) service(s store.Service) {
+	if s.Extra() {
+		a.pair("service", string(s))
+	}
 }
 
 // quality tells how good the media was, the worse direction of both.

@@ -30,7 +30,8 @@ type Charge struct {
 	// Conferencing is a second stay for the time in an ad-hoc conference, or nil. It ends with Stay at the latest.
 	Conferencing *billing.Stay
 
-	call *Call
+	call   *Call
+	extras map[store.Service]*Extra
 }
 
 // Participant returns the record of a stay that Call.Payer is to pay for.
@@ -58,6 +59,11 @@ func (ch *Charge) AuthorizeInbound(ctx context.Context, answerWithin time.Durati
 
 // stays yields the call's open stays. The loop may end them.
 func (ch *Charge) stays(yield func(*billing.Stay) bool) {
+	for _, e := range ch.extras {
+		if !yield(e.Stay) {
+			return
+		}
+	}
 	if ch.Conferencing != nil && !yield(ch.Conferencing) {
 		return
 	}
@@ -73,7 +79,7 @@ func (ch *Charge) due() (at time.Time) {
 	return at
 }
 
-// meter extends the reservations, and releases the call when the money for one of its stays runs out.
+// meter extends the reservations, and releases the call when the money for Stay or Conferencing runs out.
 func (ch *Charge) meter(now time.Time) {
 	for stay := range ch.stays {
 		ch.meterStay(stay, now)
@@ -86,6 +92,10 @@ func (ch *Charge) meterStay(stay *billing.Stay, now time.Time) {
 		var cancel context.CancelFunc
 		ctx, cancel = c.Node.StoreContext(ctx)
 		defer cancel()
+	}
+	if service := stay.Participant.Rate.Service; service.Extra() {
+		ch.meterExtra(ctx, service, now)
+		return
 	}
 	switch a := stay.Tick(ctx, now); a.Kind {
 	case billing.Warn:
@@ -108,6 +118,9 @@ func (ch *Charge) Exhausted(detail string) {
 
 // Settle ends the stays, if there are any, and writes their usage records.
 func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
+	for service := range ch.extras {
+		ch.settleExtra(service, at, cause)
+	}
 	c, stay := ch.call, ch.Stay
 	if stay == nil {
 		return
@@ -146,6 +159,11 @@ func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
 
 func (ch *Charge) settled(x store.XDR) {
 	c := ch.call
-	c.Step("settle", OK, x.Billed.String()+", "+x.Total().String()+" "+x.Currency)
+	c.Step("settle", OK, charged(x))
 	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", x.Total())
+}
+
+// charged describes a usage record for the trace.
+func charged(x store.XDR) string {
+	return x.Billed.String() + ", " + x.Total().String() + " " + x.Currency
 }

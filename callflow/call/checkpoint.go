@@ -34,6 +34,8 @@ type Snapshot struct {
 	User     string             `json:",omitempty"`
 	// Conferencing is as in Charge. Only nodes of gossip level 10 know it.
 	Conferencing *billing.StayState `json:",omitempty"`
+	// Extras are the open periods of extra services. Only nodes of gossip level 11 know them.
+	Extras []billing.StayState `json:",omitempty"`
 	// As in Party. The names differ, because the fields of all parts share one object.
 	PartyName     string           `json:",omitempty"`
 	PartyCustomer store.CustomerID `json:",omitempty"`
@@ -142,6 +144,9 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 	}
 	if c.Charge.Conferencing != nil {
 		s.Conferencing = new(c.Charge.Conferencing.State(now))
+	}
+	for _, e := range c.Charge.extras {
+		s.Extras = append(s.Extras, e.Stay.State(now))
 	}
 	if c.state == releasing {
 		s.Leaving = c.Row.Cause

@@ -46,6 +46,8 @@ type (
 	Delivered struct{}
 	// FundsLow comes shortly before the stay's money runs out.
 	FundsLow struct{}
+	// ExtraExhausted reports that the money for an extra service has run out. Its part must stop the service.
+	ExtraExhausted struct{ Service store.Service }
 	// Settling comes before the stay is settled. Parts may add to Quality, which is nil for an unanswered call.
 	Settling struct {
 		Participant store.ParticipantID

@@ -149,7 +149,7 @@ func (f *Failover) Disown() {
 	for stay := range f.call.Charge.stays {
 		stay.HandedOver()
 	}
-	f.call.Charge.Stay, f.call.Charge.Conferencing, f.gone = nil, nil, true
+	f.call.Charge.Stay, f.call.Charge.Conferencing, f.call.Charge.extras, f.gone = nil, nil, nil, true
 }
 
 // Shed hands the call over to another node to reduce the load, if a re-INVITE is sure to reach its endpoint. An internal
@@ -250,7 +250,7 @@ func (f *Failover) resume(s *Snapshot, attempted *Latch) {
 	// If the caller is gone and its node died before this one started, only the database knows how long the stay lasted.
 	// The next run of that node settles it.
 	if saved := c.Node.Replication.savedAt(s); s.Stay != nil && (err == nil || !saved.IsZero()) {
-		f.resumeStays(s, saved)
+		f.resumeStays(s, saved, began)
 	}
 	if err != nil {
 		c.Node.failovers.unreached.Add(1)
@@ -284,11 +284,14 @@ func (f *Failover) reach(st leg.State, attempted *Latch) error {
 	return f.call.Leg.Resume(ctx, st, f.call.Peer().Host)
 }
 
-// resumeStays takes the stays over, even if the database is unavailable.
-func (f *Failover) resumeStays(s *Snapshot, saved time.Time) {
+// resumeStays takes the stays over, even if the database is unavailable. began is the start of the failover.
+func (f *Failover) resumeStays(s *Snapshot, saved, began time.Time) {
 	c := f.call
 	if c.Charge.Stay = f.resumeStay(*s.Stay, saved); s.Conferencing != nil {
 		c.Charge.Conferencing = f.resumeStay(*s.Conferencing, saved)
+	}
+	for _, st := range s.Extras {
+		c.Charge.addExtra(f.resumeStay(st, saved), began, failoverPause)
 	}
 	c.Emit(StayResumed{})
 }

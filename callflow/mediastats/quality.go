@@ -27,6 +27,8 @@ type Quality struct {
 	Outbound Direction `json:"outbound,omitzero"`
 	// Media is Relayed if the focus mixed the caller instead of the ingress.
 	Media string `json:"media,omitempty"`
+	// Video is nil for a call that has had none.
+	Video *Video `json:"video,omitempty"`
 }
 
 // Relayed is the value of Quality.Media for a caller whose RTP the ingress relays.

@@ -10,12 +10,13 @@ import (
 
 const accountColumns = `id, customer_id, name, currency, tariff_id, balance, credit_limit, reserved, blocked,
 	max_participants, created_at, product_id, low_balance, offline_credit,
-	calls_to, calls_price, calls_at_once, calls_a_day, calls_from, ad_hoc_off, leased` + removalColumns
+	calls_to, calls_price, calls_at_once, calls_a_day, calls_from, ad_hoc_off, video_off, max_video_participants, leased` + removalColumns
 
 func scanAccount(r scanner) (a store.Account, err error) {
 	err = r.Scan(append([]any{&a.ID, &a.CustomerID, &a.Name, &a.Currency, &a.TariffID, &a.Balance, &a.CreditLimit, &a.Reserved, &a.Blocked,
 		&a.MaxParticipants, instant{&a.CreatedAt}, reference[store.ProductID]{&a.ProductID}, &a.LowBalance, &a.OfflineCredit,
-		words{&a.Calls.To}, &a.Calls.Price, &a.Calls.AtOnce, &a.Calls.ADay, &a.Calls.From, &a.AdHocOff, &a.Leased},
+		words{&a.Calls.To}, &a.Calls.Price, &a.Calls.AtOnce, &a.Calls.ADay, &a.Calls.From, &a.AdHocOff,
+		&a.VideoOff, &a.MaxVideoParticipants, &a.Leased},
 		removal(&a.Name, &a.RemovedAt)...)...)
 	a.Reserved -= a.Leased // the column has both
 	a.Blocked = a.Blocked || !a.RemovedAt.IsZero()

@@ -19,7 +19,8 @@ type recordBook struct {
 type recordRow struct {
 	service     store.Service
 	amount      money.Amount
-	correctable bool
+	provisional bool
+	corrected   bool
 }
 
 func readRecords(p *pipeline, ends []store.XDR, m *postings) *recordBook {
@@ -34,8 +35,8 @@ func readRecords(p *pipeline, ends []store.XDR, m *postings) *recordBook {
 		var id store.ParticipantID
 		var row recordRow
 		var correctedAt int64
-		err := r.Scan(&id, &row.service, &row.amount, &row.correctable, &correctedAt)
-		row.correctable = row.correctable && correctedAt == 0
+		err := r.Scan(&id, &row.service, &row.amount, &row.provisional, &correctedAt)
+		row.corrected = correctedAt != 0
 		b.known[id] = &row
 		return err
 	}, "SELECT id, service, amount, provisional, corrected_at FROM xdr WHERE id", ids)
@@ -44,15 +45,16 @@ func readRecords(p *pipeline, ends []store.XDR, m *postings) *recordBook {
 
 // add records and charges a usage record.
 func (b *recordBook) add(x store.XDR, charge store.LedgerEntry) {
-	b.known[x.ID] = &recordRow{x.Service, x.Amount, x.Provisional}
+	b.known[x.ID] = &recordRow{service: x.Service, amount: x.Amount, provisional: x.Provisional}
 	b.added = append(b.added, xdrRow(x))
 	b.money.post(charge)
 	b.money.spend(x, x.Amount)
 }
 
 // correct puts the provisional records of a stay right, when the node that had the call tells what it knows, and
-// charges or gives back the difference. It reports whether there was anything to correct.
-func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry) (corrected bool) {
+// charges or gives back the difference. It reports whether there was anything to correct. With evenFinal, the records
+// need not be provisional.
+func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry, evenFinal bool) (corrected bool) {
 	records, charges := x.Records(), slices.Clone(charges)
 	// The provisional record is of the call if it was made before the called person was in a conference. Then the
 	// call's record gets the stay's id, so that each record is corrected by one of its own kind.
@@ -64,8 +66,8 @@ func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry) (correcte
 	}
 	for i, r := range records {
 		switch row := b.known[r.ID]; {
-		case row != nil && row.correctable:
-			row.correctable, corrected = false, true
+		case row != nil && !row.corrected && (row.provisional || evenFinal):
+			row.corrected, corrected = true, true
 			b.corrected = append(b.corrected, []any{r.ID, micros(r.RecordedAt), micros(r.EndedAt), seconds(r.Duration), seconds(r.Billed),
 				r.Amount, r.Cause, r.Cost, seconds(r.Waited)})
 			charges[i].Kind, charges[i].Amount = store.EntryCorrection, row.amount-r.Amount
@@ -83,5 +85,5 @@ func (b *recordBook) write(p *pipeline) {
 	p.expect("id, at, ended_at, duration_s, billed_s, amount, cause, cost, waited_s", b.corrected, `UPDATE xdr
 		SET corrected_at = v.at, corrected_ended_at = v.ended_at, corrected_duration_s = v.duration_s, corrected_billed_s = v.billed_s,
 		corrected_amount = v.amount, corrected_cause = v.cause, cost = v.cost, waited_s = v.waited_s
-		FROM v WHERE xdr.id = v.id AND xdr.id IN (SELECT id FROM v) AND provisional = 1 AND corrected_at = 0`)
+		FROM v WHERE xdr.id = v.id AND xdr.id IN (SELECT id FROM v) AND corrected_at = 0`)
 }

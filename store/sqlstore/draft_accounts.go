@@ -31,7 +31,8 @@ const openingBalance = "opening balance"
 func accountRow(a store.Account) []any {
 	return []any{a.ID, a.CustomerID, a.Name, a.Currency, a.TariffID, a.Balance, a.CreditLimit, 0, flag(a.Blocked), a.MaxParticipants,
 		micros(a.CreatedAt), optional(a.ProductID), perhaps(a.LowBalance), perhaps(a.OfflineCredit),
-		strings.Join(a.Calls.To, ","), a.Calls.Price, a.Calls.AtOnce, a.Calls.ADay, a.Calls.From, flag(a.AdHocOff), 0, 0, ""}
+		strings.Join(a.Calls.To, ","), a.Calls.Price, a.Calls.AtOnce, a.Calls.ADay, a.Calls.From, flag(a.AdHocOff),
+		flag(a.VideoOff), a.MaxVideoParticipants, 0, 0, ""}
 }
 
 func (p *accountDraft) Account(_ context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // These SQL expressions count what the row "account" has in use of its limits: by open stays, and by the leases that
@@ -16,19 +17,37 @@ const fundsLeft = "(account.balance + account.credit_limit - account.reserved)"
 // silentFor is how long a node must be silent until the seats of its callers are free: they may be calling again.
 const silentFor = 30 * time.Second
 
+// heard is the further condition that a run of a node has neither stopped nor fallen silent.
+func heard(node, incarnation string) string {
+	return fmt.Sprintf(` AND NOT EXISTS (SELECT 1 FROM node_run AS run WHERE run.node = %s AND run.incarnation = %s
+		AND (run.stopped_at <> 0 OR run.heartbeat_at < %d))`, node, incarnation, micros(fault.Clock().Now().Add(-silentFor)))
+}
+
 // seatsTaken counts those who are in the account's conferences, or are being called into one.
 func seatsTaken(leases string) string {
-	heard := func(node, incarnation string) string {
-		return fmt.Sprintf(` AND NOT EXISTS (SELECT 1 FROM node_run AS run WHERE run.node = %s AND run.incarnation = %s
-			AND (run.stopped_at <> 0 OR run.heartbeat_at < %d))`, node, incarnation, micros(fault.Clock().Now().Add(-silentFor)))
-	}
 	return `((SELECT COUNT(*) FROM participant WHERE account_id = account.id AND left_at = 0
 		AND (service = 'conferencing' OR called_out = 1 AND EXISTS (SELECT 1 FROM room WHERE room.id = participant.room_id))` +
 		heard("participant.ingress_node", "participant.incarnation") + ") + " +
 		leased("seats", leases+heard("lease.node", "lease.incarnation")) + ")"
 }
 
-const openCalls = "participant WHERE account_id = account.id AND left_at = 0 AND called_out = 1"
+// isExtra is store.Service.Extra for a row of participant or xdr.
+const isExtra = "service = 'video'"
+
+const openStays = "participant WHERE account_id = account.id AND left_at = 0"
+
+// extrasTaken counts the open stays of an extra service, which is an SQL expression.
+func extrasTaken(service string) string {
+	return "(SELECT COUNT(*) FROM " + openStays + " AND service = " + service +
+		heard("participant.ingress_node", "participant.incarnation") + ")"
+}
+
+// headroom is the part of fundsLeft that extra services must leave to the calls.
+func headroom() string {
+	return fmt.Sprintf("%d * %s", store.ExtraHeadroomMinutes, sumOf("rate_per_minute", openStays+" AND NOT "+isExtra))
+}
+
+const openCalls = openStays + " AND called_out = 1"
 
 // callsTaken counts the account's calls to the outside.
 func callsTaken(leases string) string {

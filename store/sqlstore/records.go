@@ -28,8 +28,16 @@ func (s *Store) UsageByRoom(ctx context.Context, sc store.Scope, f store.XDRFilt
 	return s.usage(ctx, sc, f, "0, room_id, MAX(room_name)", "room_id")
 }
 
-// correctedSums are the duration and the amount of xDRs after their corrections.
-const correctedSums = `CAST(SUM(CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END) AS BIGINT),
+const correctedDuration = "CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END"
+
+const videoSum = "CAST(SUM(CASE WHEN service = 'video' THEN " + correctedDuration + " ELSE 0 END) AS BIGINT)"
+
+// callCount counts xDRs without those of extra services.
+const callCount = "COUNT(CASE WHEN NOT " + isExtra + " THEN 1 END)"
+
+// correctedSums are the duration and the amount of xDRs after their corrections. An extra service adds no duration,
+// because its call has that time already.
+const correctedSums = "CAST(SUM(CASE WHEN " + isExtra + " THEN 0 ELSE " + correctedDuration + ` END) AS BIGINT),
 	CAST(SUM(CASE WHEN corrected_at = 0 THEN amount ELSE corrected_amount END) AS BIGINT)`
 
 // usage adds up xDRs. The columns are the time, the room's id and its name.
@@ -40,9 +48,10 @@ func (s *Store) usage(ctx context.Context, sc store.Scope, f store.XDRFilter, co
 	named(&w, "room_id", f.RoomID)
 	named(&w, "conference_id", f.ConferenceID)
 	return all(ctx, s, "add up usage", func(r scanner) (u store.UsageSum, err error) {
-		err = r.Scan(instant{&u.At}, &u.RoomID, &u.RoomName, &u.Currency, &u.Stays, span{&u.Duration, time.Second}, &u.Amount)
+		err = r.Scan(instant{&u.At}, &u.RoomID, &u.RoomName, &u.Currency, &u.Stays, span{&u.Duration, time.Second}, &u.Amount,
+			span{&u.Video, time.Second})
 		return u, err
-	}, "SELECT "+columns+", currency, COUNT(*), "+correctedSums+" FROM xdr"+w.text()+
+	}, "SELECT "+columns+", currency, "+callCount+", "+correctedSums+", "+videoSum+" FROM xdr"+w.text()+
 		" GROUP BY "+by+", currency ORDER BY "+by+", currency", w.args...)
 }
 

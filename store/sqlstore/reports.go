@@ -84,6 +84,6 @@ func (s *Store) Revenue(ctx context.Context, sc store.Scope, from, to time.Time,
 		err = r.Scan(&u.CustomerID, &u.CustomerName, &u.Currency, &u.CostCurrency, &u.Records, &u.Carried, span{&u.Duration, time.Second},
 			&u.Amount, &u.Cost)
 		return u, err
-	}, "SELECT "+customer+", currency, cost_currency, COUNT(*), COUNT(CASE WHEN carrier <> '' THEN 1 END), "+correctedSums+
+	}, "SELECT "+customer+", currency, cost_currency, "+callCount+", COUNT(CASE WHEN carrier <> '' THEN 1 END), "+correctedSums+
 		", CAST(SUM(cost) AS BIGINT) FROM xdr"+w.text()+" GROUP BY "+groups+" ORDER BY "+groups, w.args...)
 }

@@ -102,7 +102,11 @@ func (s *Store) BeginStay(ctx context.Context, p store.Participant, amount money
 
 func (s *Store) BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error {
 	return s.admit(ctx, "begin the call of participant "+string(p.ID), p, amount, func(_ *pipeline, v *verdict) {
-		v.lack(fmt.Sprintf("%d > 0 AND %s < %[1]d", int64(amount), fundsLeft), store.ErrInsufficientFunds, fundsLeft)
+		funds := fundsLeft
+		if p.Rate.Service.Extra() {
+			funds += " - " + headroom()
+		}
+		v.lack(fmt.Sprintf("%d > 0 AND %s < %[1]d", int64(amount), funds), store.ErrInsufficientFunds, funds)
 		if p.CalledOut {
 			v.lack(callsTaken("TRUE")+" >= "+v.arg(limits.AtOnce), store.ErrCallsAtOnce, "0")
 			left := fmt.Sprintf("%d - %s", int64(limits.ADay), spendTaken("TRUE"))
@@ -123,7 +127,10 @@ func (s *Store) admit(ctx context.Context, what string, p store.Participant, amo
 		v.account = "account.id = " + v.arg(p.AccountID)
 		v.refuse("EXISTS (SELECT 1 FROM participant WHERE id = "+v.arg(p.ID)+")", nil)
 		prepare(w, &v)
-		if p.Places > 0 {
+		switch service := p.Rate.Service; {
+		case p.Places > 0 && service.Extra(): // no Shortage, because recalling leases would not help
+			v.refuse(extrasTaken(v.arg(service))+" >= "+v.arg(p.Places), fmt.Errorf("%w for %s", store.ErrAccountFull, service))
+		case p.Places > 0:
 			v.lack(seatsTaken("TRUE")+" >= "+v.arg(p.Places), store.ErrAccountFull, "0")
 		}
 		lockRows(w, "account", "id", []store.AccountID{p.AccountID})
@@ -163,7 +170,9 @@ func (s *Store) extend(ctx context.Context, id store.ParticipantID, total money.
 		v := verdict{account: "account.id = (SELECT participant.account_id FROM participant WHERE participant.id = $1)", args: []any{id, total}}
 		v.refuse("EXISTS (SELECT 1 FROM participant WHERE id = $1 AND left_at <> 0)", store.ErrClosed)
 		v.refuse(held+" >= $2", nil)
-		v.lack(fundsLeft+" + "+held+" < $2", store.ErrInsufficientFunds, fundsLeft+" + "+held)
+		const extra = "EXISTS (SELECT 1 FROM participant WHERE id = $1 AND " + isExtra + ")"
+		funds := fundsLeft + " + " + held + " - CASE WHEN " + extra + " THEN " + headroom() + " ELSE 0 END"
+		v.lack(funds+" < $2", store.ErrInsufficientFunds, funds)
 		if !fault.Planted(fault.DailyLimitUnchecked) {
 			const called = "EXISTS (SELECT 1 FROM participant WHERE id = $1 AND called_out = 1)"
 			most := "account.calls_a_day - " + spendTaken("TRUE") + " + " + held + " - " + heldConferencing + " + " + conferencing

@@ -194,6 +194,8 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 	// An xDR of another stay would charge somebody else, or show one customer's call to another. Its conference is
 	// not compared: the move to another may not have been told yet.
 	fits := x.RoomID == row.RoomID && x.CustomerID == row.CustomerID && x.AccountID == row.AccountID && x.Currency == row.Currency
+	// A partitioned node takes the loss of its caller for the end of an extra service, which continues at the next node.
+	continued := x.Service.Extra() && x.IngressTerm > row.IngressTerm && x.EndedAt.After(row.LeftAt)
 	switch {
 	case row.open() && !fits:
 		return false, fmt.Errorf("%w xDR: its room, customer, account or currency is not the stay's; copy them from the participant", store.ErrInvalid)
@@ -203,7 +205,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 		for i, r := range x.Records() {
 			b.records.add(r, charges[i])
 		}
-	case !fits || x.Provisional || !b.records.correct(x, charges):
+	case !fits || x.Provisional || !b.records.correct(x, charges, continued):
 		return false, nil
 	}
 	b.close(row, x.EndedAt, x.Cause)

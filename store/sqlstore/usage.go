@@ -78,7 +78,9 @@ func xdrRow(x store.XDR) []any {
 func chargesOf(x store.XDR) (charges []store.LedgerEntry) {
 	for _, r := range x.Records() {
 		reason := fmt.Sprintf("%s in %s", r.Caller, r.RoomName)
-		if r.Service != store.ServiceConferencing {
+		if r.Service.Extra() {
+			reason = fmt.Sprintf("%s of %s", r.Service, reason)
+		} else if r.Service != store.ServiceConferencing {
 			reason = fmt.Sprintf("%s call %s to %s", r.Service, r.Caller, r.Called)
 		}
 		charges = append(charges, store.LedgerEntry{ID: store.NewEntryID(), AccountID: r.AccountID, At: r.RecordedAt, Kind: store.EntryUsage,

@@ -43,8 +43,8 @@ func testAccounts(f *fixture) {
 		got, err = f.s.Account(ctx, f.own, a.ID)
 		f.equal(got, err, a)
 	}
-	a.AdHocOff = true
-	got, err = f.s.EditAccount(ctx, f.own, a.ID, store.AccountEdit{AdHocOff: &a.AdHocOff})
+	a.AdHocOff, a.VideoOff, a.MaxVideoParticipants = true, true, 4
+	got, err = f.s.EditAccount(ctx, f.own, a.ID, store.AccountEdit{AdHocOff: &a.AdHocOff, VideoOff: new(true), MaxVideoParticipants: new(4)})
 	f.equal(got, err, a)
 	below := money.Amount(-1)
 	f.is(f.s.SetOfflineCredit(ctx, f.own, a.ID, &below), store.ErrInvalid)

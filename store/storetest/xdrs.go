@@ -14,6 +14,9 @@ var xdrTests = []test{
 	{"OneOfManySettlesAStay", testParallelSettling},
 	{"InvalidRecords", testInvalidRecords},
 	{"RecordsAreFound", testFindXDRs},
+	{"ExtrasHaveALimitOfTheirOwn", testExtraLimit},
+	{"ExtrasLeaveMoneyForCalls", testExtrasLeaveMoneyForCalls},
+	{"ExtrasContinuedElsewhereAreCorrected", testExtraContinuedElsewhere},
 }
 
 func testSettleOnce(f *fixture) {

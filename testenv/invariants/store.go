@@ -53,7 +53,7 @@ func Always() []Rule {
 			FROM conference GROUP BY room_id, kind, site, node, epoch HAVING count(*) > 1`},
 		{OneStay, `
 			SELECT call_id, 'open stays: ' || count(*) FROM participant
-			WHERE left_at = 0 GROUP BY call_id HAVING count(*) > 1`},
+			WHERE left_at = 0 GROUP BY call_id, service = 'video' HAVING count(*) > 1`},
 	}
 }
 

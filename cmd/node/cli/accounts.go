@@ -88,8 +88,8 @@ func addAccount(c *connection) *cobra.Command {
 
 func limitAccount(c *connection) *cobra.Command {
 	var credit money.Amount
-	var max int
-	var blocked, adHoc bool
+	var max, maxVideo int
+	var blocked, adHoc, video bool
 	var name, tariff, product, low, offline string
 	var calls callFlags
 	cmd := &cobra.Command{Use: "edit ACCOUNT", Short: "Change an account's name, limits or tariff, or block it", Args: cobra.ExactArgs(1),
@@ -99,6 +99,7 @@ func limitAccount(c *connection) *cobra.Command {
 			edit := v1.AccountLimits{Name: given(t, "name", &name), TariffID: given(t, "tariff", &tariff), ProductID: given(t, "product", &product), CreditLimit: given(t, "credit-limit", &credit), LowBalance: given(t, "low-balance", &low),
 				OfflineCredit: given(t, "offline-credit", &offline), MaxParticipants: given(t, "max-participants", &max), Blocked: given(t, "blocked", &blocked), Calls: calls.given(t)}
 			edit.AdHoc = given(t, "ad-hoc-conferences", &adHoc)
+			edit.Video, edit.MaxVideo = given(t, "video", &video), given(t, "max-video-participants", &maxVideo)
 			var a v1.Account
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("accounts", t.args[0]), edit, &a); err != nil {
 				return err
@@ -115,6 +116,8 @@ func limitAccount(c *connection) *cobra.Command {
 	cmd.Flags().IntVar(&max, "max-participants", 0, "participant limit across all its conferences; 0: no limit")
 	cmd.Flags().BoolVar(&blocked, "blocked", false, "refuse new calls that would be charged to it; --blocked=false allows them again")
 	cmd.Flags().BoolVar(&adHoc, "ad-hoc-conferences", true, "let it own ad-hoc conferences; --ad-hoc-conferences=false turns them off")
+	cmd.Flags().BoolVar(&video, "video", true, "allow video in its rooms and calls; --video=false turns it off")
+	cmd.Flags().IntVar(&maxVideo, "max-video-participants", 0, "limit of participants who send or receive video at once; 0: no limit")
 	calls.flags(cmd)
 	return cmd
 }

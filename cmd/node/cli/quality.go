@@ -14,14 +14,16 @@ func conferenceQuality(c *connection) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		Long: `Shows the participants' media quality over the last seconds. IN is the audio from the caller; OUT is
 the audio to the caller, according to its phone's RTCP reports. LOSS includes late packets; DELAY is
-one-way; MOS follows the E-model, from 1 to 4.5.`,
+one-way; MOS follows the E-model, from 1 to 4.5. VIDEO has the estimated bandwidth toward the
+caller, and the video packets lost so far.`,
 		RunE: c.run(func(t task) error {
 			id, err := t.conference(t.args[0])
 			if err != nil {
 				return err
 			}
 			list := client.List[v1.Participant](t, t.node, client.Path("conferences", id, "participants"), nil)
-			return table(t.printer, list, "CALLER CODEC WAY IN-LOSS IN-JITTER IN-DELAY IN-MOS OUT-LOSS OUT-JITTER OUT-DELAY OUT-MOS", qualityRow)
+			return table(t.printer, list,
+				"CALLER CODEC WAY IN-LOSS IN-JITTER IN-DELAY IN-MOS OUT-LOSS OUT-JITTER OUT-DELAY OUT-MOS VIDEO", qualityRow)
 		})}
 }
 
@@ -30,7 +32,11 @@ func qualityRow(p v1.Participant) []any {
 		p.Media = &v1.ParticipantMedia{}
 	}
 	row := append([]any{p.Caller, p.Media.Codec, p.Media.Way}, directionColumns(p.Media.Inbound)...)
-	return append(row, directionColumns(p.Media.Outbound)...)
+	row = append(row, directionColumns(p.Media.Outbound)...)
+	if v := p.Media.Video; v != nil {
+		return append(row, fmt.Sprintf("%d kbit/s, %d lost", v.BandwidthKbps, v.Lost))
+	}
+	return append(row, "")
 }
 
 // directionColumns are empty where nothing is known.

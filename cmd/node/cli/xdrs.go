@@ -55,10 +55,12 @@ func listXDRs(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return table(t.printer, limited[v1.XDR](t, "/xdrs", q, limit), "ID ROOM CALLER CALLED STARTED SECONDS BILLED AMOUNT CURRENCY CAUSE",
+			return table(t.printer, limited[v1.XDR](t, "/xdrs", q, limit),
+				"ID ROOM CALLER CALLED STARTED SECONDS BILLED AMOUNT CURRENCY CAUSE SERVICE",
 				func(x v1.XDR) []any {
 					x = asItIs(x)
-					return []any{x.ID, x.RoomName, x.Caller, x.Called, x.StartedAt, x.DurationSeconds, x.BilledSeconds, x.Amount, x.Currency, x.Cause}
+					return []any{x.ID, x.RoomName, x.Caller, x.Called, x.StartedAt, x.DurationSeconds, x.BilledSeconds, x.Amount, x.Currency,
+						x.Cause, x.Service}
 				})
 		})}
 	usage.flags(cmd)

@@ -17,12 +17,13 @@ export async function load(c) {
   return { ...c, people, records, totals: usage.totals, recordings: kept.items };
 }
 
-/** charges lists a participant's stay, and the call that ended with it if that has a record of its own. */
+/** charges lists a participant's stay, its video, and the call that ended with it if that has a record of its own. */
 function charges(records, p) {
   const stay = records.find(x => x.id === p.id);
   if (!stay) return '';
   const amount = x => exact(x.correction?.amount ?? x.amount, x.currency);
-  const calls = records.filter(x => x !== stay && x.callId === stay.callId && x.endedAt === stay.endedAt && x.service !== stay.service);
+  const calls = records.filter(x => x !== stay && x.callId === stay.callId && x.service !== stay.service &&
+    (x.endedAt === stay.endedAt || x.service === 'video'));
   return h('span', null, amount(stay), calls.map(x => h('small', null, `+ ${amount(x)} ${x.service}`)));
 }
 

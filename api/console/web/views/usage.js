@@ -37,13 +37,14 @@ export function draw({ at, m, filter, accounts, days, totals, rooms, name }) {
     panel(monthName(at.month), totals.length === 0 ? h('p', { class: 'empty' }, 'No usage this month.') : [
       totals.map(t => [
         facts([['Charged', figure(money(t.amount, t.currency))], ['Time', figure(span(t.durationSeconds))],
-          ['Calls', figure(number(t.stays))]]),
+          ['Calls', figure(number(t.stays))], ...t.videoSeconds > 0 ? [['Video', figure(span(t.videoSeconds))]] : []]),
         plot(m, t.currency, days.filter(d => d.currency === t.currency))]),
       h('div', { class: 'actions' }, exportButtons('/xdrs/export', filter, `Usage ${m.text}`))]),
     rooms.length > 0 && panel('By room', table(rooms.length === topRooms ? `The ${topRooms} rooms with the highest charges` : '', [
       ['Room', u => u.roomId ? link(path('rooms', u.roomId), u.roomName) : 'Calls without a room'],
       ['Calls', u => number(u.stays), 'number'],
       ['Time', u => span(u.durationSeconds), 'number'],
+      ...rooms.some(u => u.videoSeconds > 0) ? [['Video', u => span(u.videoSeconds ?? 0), 'number']] : [],
       ['Charged', u => money(u.amount, u.currency), 'number'],
     ], rooms.map(u => ({ id: u.roomId + u.currency, ...u })), '')),
   ];

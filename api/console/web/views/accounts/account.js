@@ -66,6 +66,8 @@ const settings = a => facts([
   ['Offline credit', a.offlineCredit ? money(a.offlineCredit, a.currency) : 'Default'],
   ['Participant limit', a.maxParticipants ? number(a.maxParticipants) : 'No limit'],
   ['Ad-hoc conferences', a.adHocConferences ? 'Allowed' : 'Not allowed'],
+  ['Video', a.video ? 'Allowed' : 'Not allowed'],
+  ['Video participant limit', a.maxVideoParticipants ? number(a.maxVideoParticipants) : 'No limit'],
   ['Created', day(a.createdAt)],
 ]);
 

@@ -34,6 +34,8 @@ export async function addAccount(customerName = '') {
 export async function editSettings(a) {
   const fields = [
     name, tariff(`It must be in ${a.currency}. Live calls keep their prices.`), product, creditLimit, participants,
+    checkbox('Allow video', 'video', { says: 'In its rooms and two-party calls.' }),
+    integer('Video participant limit', 'maxVideoParticipants', { says: 'Those who send or receive video at once. Empty: no limit.' }),
     checkbox('Allow ad-hoc conferences', 'adHocConferences', { says: 'Conferences without a room, made from live calls.' }), blocked,
     section('More settings',
       amount('Low balance alert', 'lowBalance', { says: 'Webhooks are notified when the balance falls below it. Empty: off.' }),

@@ -9,7 +9,7 @@ import { link } from '../../parts.js';
 /** @typedef {import('../../editor.js').Field} Field */
 
 /** @type {Record<string, string>} */
-export const services = { conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls' };
+export const services = { conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls', video: 'Video' };
 
 export const serviceField = select('Service', 'service', Object.entries(services));
 
