@@ -25,6 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/media/video/webrtc"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -48,6 +49,8 @@ type Config struct {
 	Tracing call.Tracing
 	// TURN are the servers for browsers that cannot send UDP, or nil.
 	TURN *turn.Servers
+	// BrowserVideo is browser.Config.Video.
+	BrowserVideo func() *webrtc.Server
 
 	Admission Admission
 	Cluster   Cluster

@@ -106,7 +106,7 @@ func New(c Config) *Engine {
 	e.subscriptions = subscription.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
-		Dialer: e.Dialer, Meetings: c.Host.Meetings,
+		Dialer: e.Dialer, Meetings: c.Host.Meetings, Video: c.BrowserVideo,
 	})
 	return e
 }

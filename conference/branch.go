@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -37,6 +38,7 @@ type Branch struct {
 	segment *recording.Segment                  // of the recording that goes on; nil: there is none
 	recent  *recent                             // of one that another node writes; nil: there is none
 	early   earlyMedia                          // of the call that its callers wait for
+	video   *sfu.Room                           // nil until a caller has video
 	uses    int                                 // callers, and conferences of this node
 
 	playsHoldMusic bool // see chooseMusic
@@ -138,6 +140,7 @@ func (b *Branch) drop() {
 	}
 	b.forgetRecent()
 	b.early.close()
+	b.closeVideo()
 	// The engine waits for a running tick, which takes no lock of a branch.
 	b.host.config.Engine.Remove(b.mixer)
 }
@@ -199,6 +202,10 @@ func (b *Branch) remove(c *Caller) {
 		return
 	}
 	delete(b.callers, c.id)
+	if c.video != nil {
+		c.video = nil
+		b.settleVideo()
+	}
 	b.mixer.Remove(c.port)
 	c.port.SetMode(mixer.Mode{})
 	c.port.Stop()
@@ -289,6 +296,7 @@ func (b *Branch) settle() {
 			c.tellStanding()
 		}
 	}
+	b.settleVideo()
 }
 
 // mode is what a participant may do, by the latest conference that has it. Who is unknown is silent.

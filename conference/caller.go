@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -40,6 +41,7 @@ type Caller struct {
 type handset struct {
 	speaker  *link.Speaker       // nil: there are no other nodes
 	to       store.ParticipantID // who alone hears it; empty: all do
+	video    *sfu.Peer           // nil: it has none
 	keys     keypad
 	dialling dialling
 	hear     int // volume in steps
@@ -111,6 +113,7 @@ func (c *Caller) set(change func()) {
 	change()
 	if c.branch.callers[c.id] == c {
 		c.port.SetMode(c.branch.modeOf(c))
+		c.branch.settleVideo()
 	}
 }
 

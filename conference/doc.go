@@ -14,6 +14,7 @@
 //	policy.go                         the differences between the kinds of conference
 //	branch.go, caller.go              audio and DTMF of this node's callers
 //	far.go                            remote participants, and the media links that carry their audio
+//	video.go                          who sees whom
 //	elsewhere.go                      this node's callers in conferences with another focus
 //	succession.go                     a branch that follows its callers through a move or failover
 //	follower.go                       roster updates to the other nodes that mix callers

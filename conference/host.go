@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
 )
@@ -66,6 +67,8 @@ type Config struct {
 	// Host.Hear). Both are nil on a node without a cluster.
 	Voices *link.Hub
 	Tell   func(ctx context.Context, node store.Place, n News) error
+	// Video forwards video. It may be nil.
+	Video *sfu.Router
 	// Relays is set at an edge, which mixes only the callers whose audio it needs itself.
 	Relays bool
 	// Aside returns an error until all nodes support whisper. It is nil on a node without a cluster.

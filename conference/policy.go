@@ -30,6 +30,9 @@ type Policy struct {
 	// regardless.
 	Announce bool
 
+	// Video: participants may see one another.
+	Video bool
+
 	// Observable: endpoints may subscribe to its roster (RFC 4575), and customer applications may attach to its audio.
 	Observable bool
 	// CallCommands: call control commands may address its calls. Otherwise they must address the conference or the participant.
@@ -72,7 +75,7 @@ const (
 
 // PolicyOf returns the policy of a room's conferences.
 func PolicyOf(room store.Room) Policy {
-	p := Policy{AppControlled: room.Made}
+	p := Policy{AppControlled: room.Made, Video: room.Video}
 	if room.Pair {
 		p.TwoParty, p.Ringback, p.PassesCallerID, p.CallCommands = true, true, true, true
 		p.Keys, p.Refer, p.Dial = KeysPassThrough, ReferTransfers, DialPeer

@@ -65,6 +65,10 @@ const (
 	EchoHeard Fault = "echo-heard"
 	// AsideHeard: what is said to one participant alone is heard by all.
 	AsideHeard Fault = "aside-heard"
+	// HiddenSeen: the video of a participant who waits, is on hold or talks in private is shown.
+	HiddenSeen Fault = "hidden-seen"
+	// HiddenSees: such a participant sees the others.
+	HiddenSees Fault = "hidden-sees"
 	// UnmutedUnasked: a moderator opens the microphone of a participant who has muted itself.
 	UnmutedUnasked Fault = "unmuted-unasked"
 	// NumbersShown: guests see the phone numbers of other callers, also while they wait for the host.

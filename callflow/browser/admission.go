@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/media/video/webrtc"
 	"github.com/conclave-voice/conclave/quota/ratelimit"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -46,6 +47,8 @@ type Config struct {
 	// TURN are the servers for browsers that cannot send UDP, or nil.
 	TURN  *turn.Servers
 	Focus *focus.Service
+	// Video returns the server for video, or nil while there is none. It may be nil.
+	Video func() *webrtc.Server
 	// Calls takes over a call whose page reconnects at this node.
 	Calls  custody.Calls
 	Dialer *outbound.Dialer

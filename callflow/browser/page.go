@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/pagevideo"
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
@@ -92,6 +93,9 @@ type update struct {
 func (s *Service) attach(c *call.Call, id Identity) *page {
 	p := &page{service: s, call: c, identity: id, reconnects: make(chan reconnect, 1), updateAt: c.Now()}
 	c.Attach(p)
+	if s.config.Video != nil {
+		pagevideo.Attach(c, s.config.Video)
+	}
 	c.Party.Role, c.Failover.Recovery = id.Role, p
 	return p
 }

@@ -1,6 +1,9 @@
 package member
 
-import "github.com/conclave-voice/conclave/conference"
+import (
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/media/video/sfu"
+)
 
 // audioPath tracks the conference that the caller hears.
 type audioPath struct {
@@ -10,6 +13,7 @@ type audioPath struct {
 	mixed *conference.Caller
 	// lingering is the seat in that last conference. Its focus may not have answered all commands.
 	lingering seat
+	video     *sfu.Peer // goes where the audio goes; nil without video
 }
 
 // enter moves the caller's audio into a conference of this node.
@@ -30,6 +34,7 @@ func (a *audioPath) switchTo(next *conference.Caller) {
 	if a.mixed = next; previous != nil && previous != next {
 		previous.Rise()
 	}
+	next.SetVideo(a.video)
 	for _, old := range []seat{a.member.seat, a.lingering} {
 		if old != nil {
 			for _, k := range old.unanswered() {

@@ -26,7 +26,7 @@
 //	peer.go                      the call to the second party of a bridge
 //	router.go                    finds and enters a conference; package journey decides the next step
 //	move.go                      moves to another focus; suspects.go remembers unreachable nodes
-//	audio.go                     the conference that the caller hears
+//	audio.go, video.go           the conference that the caller hears and sees
 //	seat.go                      what all seats offer, and the local one
 //	focusleg.go                  the call to a focus, for mixedseat.go and relayedseat.go
 //	rpcqueue.go, commands.go     ordered RPCs to a focus; commands that are retried

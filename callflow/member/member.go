@@ -32,6 +32,8 @@ type Options struct {
 	Resume *roster.Standing
 	// Audible makes an edge mix the caller instead of relaying it; see Member.MakeAudible.
 	Audible bool
+	// Video is set if the endpoint can have video. In a conference with video it works as Audible, because a relay carries only audio.
+	Video bool
 
 	// The following fields are cleared before Left.
 

@@ -262,7 +262,7 @@ func (r *router) reserve(ctx context.Context, node store.Place, a conference.Adm
 		return focus.Reserved{}, err
 	}
 	want := focus.Reservation{Admission: a, Name: spokenname.Encode(r.member.Options.Name), Term: term}
-	want.Mixes = config.Host.Mixes(r.member.Options.Audible)
+	want.Mixes = config.Host.Mixes(r.member.Options.Audible || r.member.Options.Video && r.member.Policy().Video)
 	got, err := config.Foci.Reserve(ctx, node, want)
 	if err != nil {
 		r.noteTimeout(node, err)

@@ -20,17 +20,20 @@ const stunHeader = 20
 func IsDTLS(b []byte) bool { return len(b) > 0 && b[0] >= 20 && b[0] <= 63 }
 
 // STUN is the call that a check asks for, or nil. Whether it knows the password is for that call to see.
-func (t *Table[T]) STUN(b []byte) *Call[T] {
+func (t *Table[T]) STUN(b []byte) *Call[T] { return t.byUfrag[Ufrag(b)] }
+
+// Ufrag returns our part of the user name in a check, or "".
+func Ufrag(b []byte) string {
 	const username = 6
 	for b = b[stunHeader:]; len(b) >= 4; {
 		kind, length := binary.BigEndian.Uint16(b), min(int(binary.BigEndian.Uint16(b[2:])), len(b)-4)
 		if kind == username {
 			ours, _, _ := strings.Cut(string(b[4:4+length]), ":")
-			return t.byUfrag[ours]
+			return ours
 		}
 		b = b[min(4+(length+3)&^3, len(b)):]
 	}
-	return nil
+	return ""
 }
 
 // DTLS is the call that a part of a handshake is of, or nil. With the wrong call it would fail, for the certificate is another.

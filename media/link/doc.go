@@ -9,6 +9,7 @@
 //	line.go      the link to one node
 //	keep.go      link monitoring, and relaying through a third node if a link fails
 //	seal.go      datagram encryption
+//	datagram.go  other content than audio
 //	coding.go    audio encoding
 //
 // A stream is accepted only from the node that has the caller, and only while it is expected ([Hub.Expect]). Audio

@@ -40,6 +40,8 @@ type Config struct {
 	Ask  func(ctx context.Context, node, of string) error
 	Near func(node string) bool // says whether a node is of this site
 	Now  func() time.Duration   // the clock of the mixers
+	// Deliver gets the datagrams of Hub.Send. A hub that has it needs neither Ask nor Near.
+	Deliver func(node string, content []byte)
 	// Logger is for what goes wrong.
 	Logger hclog.Logger
 }
@@ -136,6 +138,11 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 	}
 	now := h.config.Now()
 	l.heard.Store(int64(now))
+	if b[1] == opaque && h.config.Deliver != nil {
+		l.Want()
+		h.config.Deliver(l.node, content)
+		return
+	}
 	id := ID(content[:len(ID{})])
 	if id == nobody {
 		l.kept(content[len(id)], now)

@@ -62,7 +62,8 @@ func (h *Hub) line(node string) (*Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Line{hub: h, node: node, near: h.config.Near(node), sends: &sealer{aead: aead}, ours: Terms{Address: h.config.Address, Key: key}, asked: -greetPause}
+	near := h.config.Near != nil && h.config.Near(node)
+	l := &Line{hub: h, node: node, near: near, sends: &sealer{aead: aead}, ours: Terms{Address: h.config.Address, Key: key}, asked: -greetPause}
 	h.lines[node] = l
 	return l, nil
 }

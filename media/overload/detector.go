@@ -29,7 +29,7 @@ type Detector struct {
 	last                 engine.Load
 	at                   time.Time
 	high, calm, skipping int // samples in a row
-	refusing             bool
+	refusing, strained   bool
 	busy                 float64
 }
 
@@ -50,6 +50,7 @@ func (d *Detector) Observe(now time.Time, l engine.Load) (refuse bool, reason st
 	if d.skipping++; skipped <= skippedShare {
 		d.skipping = 0
 	}
+	d.strained = d.Gaps()
 	if d.Limit == 0 {
 		return false, ""
 	}
@@ -61,6 +62,7 @@ func (d *Detector) Observe(now time.Time, l engine.Load) (refuse bool, reason st
 	default:
 		d.high, d.calm = 0, 0
 	}
+	d.strained = d.strained || d.calm == 0
 	switch {
 	case !d.refusing && d.high >= refuseAfter:
 		d.refusing = true
@@ -76,3 +78,6 @@ func (d *Detector) Busy() float64 { return d.busy }
 
 // Gaps reports whether callers have been hearing gaps.
 func (d *Detector) Gaps() bool { return d.skipping >= gapsAfter }
+
+// Strained reports whether audio was near its limits in the last sample. That is the time to shed video.
+func (d *Detector) Strained() bool { return d.strained }

@@ -71,7 +71,7 @@ func (l *Links) Addr() netip.AddrPort { return l.pair.rtcp.local }
 func (l *Links) ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error) {
 	for {
 		n, from, err := l.conn.ReadFromUDPAddrPort(b)
-		if err != nil || !isRTCP(b[:n]) {
+		if err != nil || !IsRTCP(b[:n]) {
 			return n, from, err
 		}
 		l.pair.mu.Lock()

@@ -143,7 +143,7 @@ func (pr *pair) drain(s *socket, r *Reader) {
 // deliver takes one datagram to its inbox. What is of no known kind is counted by a call that has the pair to itself.
 func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	b, from := r.datagram(i)
-	if s == pr.rtcp || isRTCP(b) {
+	if s == pr.rtcp || IsRTCP(b) {
 		pr.deliverReport(b, from, r.arrival(i))
 		return
 	}
@@ -168,7 +168,7 @@ func (pr *pair) deliver(s *socket, r *Reader, i int) {
 // deliverReport is deliver for RTCP. The lock is held.
 func (pr *pair) deliverReport(b []byte, from netip.AddrPort, arrival time.Time) {
 	c := pr.table.Only()
-	if isRTCP(b) {
+	if IsRTCP(b) {
 		c = pr.table.RTCP(from, binary.BigEndian.Uint32(b[4:]))
 	}
 	if c == nil {
@@ -178,9 +178,9 @@ func (pr *pair) deliverReport(b []byte, from netip.AddrPort, arrival time.Time) 
 	c.Value.rtcp.put(b, from, arrival.UnixNano())
 }
 
-// isRTCP tells it from RTP at the same port (RFC 5761 section 4). Only the types that begin a report count, for a peer that
+// IsRTCP tells it from RTP at the same port (RFC 5761 section 4). Only the types that begin a report count, for a peer that
 // does not multiplex may use the others for audio.
-func isRTCP(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 200 && b[1] <= 207 }
+func IsRTCP(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 200 && b[1] <= 207 }
 
 // age has the table forget strangers who have gone. The lock is held.
 func (pr *pair) age() {

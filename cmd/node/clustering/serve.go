@@ -49,6 +49,9 @@ func (c *Cluster) ServeMixing(host Mixing, voices *link.Hub) {
 	c.mixing.Store(&host)
 }
 
+// ServeVideo accepts video links.
+func (c *Cluster) ServeVideo(links *link.Hub) { peers.ServeVideo(c.server, links) }
+
 // mixers lists the nodes known to have callers in a room's conference.
 func (c *Cluster) mixers(room store.RoomID) []store.Place {
 	if host := c.mixing.Load(); host != nil {

@@ -32,7 +32,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
 			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses,
 		},
-		TURN: s.turn, MediaTimeout: n.config.MediaTimeout, StorePatience: n.config.StorePatience,
+		TURN: s.turn, BrowserVideo: n.video.Browsers, MediaTimeout: n.config.MediaTimeout, StorePatience: n.config.StorePatience,
 	}
 	if n.cluster == nil {
 		return c

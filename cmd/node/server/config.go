@@ -103,6 +103,7 @@ type Config struct {
 	MediaTimeout    time.Duration // a caller whose RTP stops for so long is released; 0: never
 	ForwardMedia    string        // forwardMedia, or what earlier releases knew besides
 	CustomerCPU     int           // percent of the processors' time for each kind of one customer's work; 0: no limit
+	MaxVideoRate    int           // Mbit/s; 0: no video
 	MaxMediaLoad    int           // percent of the processors' time for audio, above which callers are refused; 0: no limit
 	LoadRelief      bool          // calls are given to other nodes while their audio is late here
 	MaxCalls        int           // on this node; 0: no limit
@@ -155,7 +156,7 @@ type Config struct {
 func DevConfig() Config {
 	return Config{
 		Site: "local", Node: "node1", DataDir: defaultDataDir(),
-		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5",
+		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5", MaxVideoRate: 500,
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
 		SocketHeartbeat: controlsocket.DefaultHeartbeat, SocketTimeout: controlsocket.DefaultTimeout,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
@@ -299,6 +300,9 @@ func (c Config) check() (settings, error) {
 	}
 	if c.CustomerCPU < 0 || c.CustomerCPU > 100 {
 		return s, fmt.Errorf("--customer-cpu %d: write a percentage, 1 to 100, or 0 for no limit", c.CustomerCPU)
+	}
+	if c.MaxVideoRate < 0 {
+		return s, fmt.Errorf("--max-video-rate %d: write Mbit/s, or 0 for no video", c.MaxVideoRate)
 	}
 	if c.MaxMediaLoad < 0 || c.MaxMediaLoad > 100 {
 		return s, fmt.Errorf("--max-media-load %d: write a percentage, 1 to 100, or 0 for no limit", c.MaxMediaLoad)

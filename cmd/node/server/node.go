@@ -44,6 +44,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/office"
+	"github.com/conclave-voice/conclave/cmd/node/video"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
@@ -103,6 +104,7 @@ type Node struct {
 	clients    *tunnel.Hub
 	host       *conference.Host
 	voices     *link.Hub // nil outside a cluster
+	video      *video.System
 	guard      *screening.Guard
 	mail       *mail.Mailer
 	provider   *openid.Provider
@@ -216,10 +218,14 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if err := n.openVoices(); err != nil {
 		return err
 	}
+	n.video, err = video.Open(video.Config{Ports: n.ports, Cluster: n.cluster, MaxRate: n.config.MaxVideoRate, Logger: n.logger.Named("video")})
+	if err != nil {
+		return err
+	}
 	n.ports.Hold()
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
-		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.overloaded.Load,
+		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.overloaded.Load, Video: n.video.Router,
 		Clock: n.clock, Logger: n.logger.Named("conference"),
 		Mixing:   mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
 		Happened: n.events.Decided,
@@ -400,6 +406,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	parts = append(parts,
 		part{name: "recovery", run: n.recovery.Run},
 		part{name: "media", run: n.media.Run},
+		part{name: "video", run: n.video.Run},
 		part{name: "billing", run: n.billing.Run},
 		part{name: "heartbeat", run: n.heart.Run},
 		part{name: "files of recordings", run: n.archive.Run},
@@ -475,6 +482,9 @@ func (n *Node) close() {
 	}
 	if n.voices != nil {
 		n.voices.Close()
+	}
+	if n.video != nil {
+		n.video.Close()
 	}
 	if n.ports != nil {
 		n.ports.Close()

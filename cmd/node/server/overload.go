@@ -6,6 +6,7 @@ import "github.com/conclave-voice/conclave/media/overload"
 func (n *Node) applyOverload(detector *overload.Detector, complexity *overload.Complexity) {
 	refuse, reason := detector.Observe(n.clock.Now(), n.media.Load())
 	n.audioGaps.Store(detector.Gaps())
+	n.video.Balance(detector.Strained())
 	if complexity.Observe(detector.Busy()) {
 		n.codecs.Economize(complexity.Reduced())
 		n.logger.Info("Opus complexity changed with the load", "reduced", complexity.Reduced())

@@ -92,7 +92,8 @@ func keys() []key {
 			"except to callers with a private address, which count as inside the machine's network, like other nodes. Empty: no NAT",
 			func(c *server.Config) *string { return &c.Public }),
 		text(sectionNetwork, "rtp",
-			"`FROM-TO`: RTP port range on the hosts of sip. Calls share the ports: 8 are enough, unless gateways send all calls from one port",
+			"`FROM-TO`: RTP port range on the hosts of sip. Calls share the ports: 8 are enough for audio, unless gateways send all calls "+
+				"from one port. Video needs 16",
 			func(c *server.Config) *string { return &c.RTP }),
 		text(sectionNetwork, "http", "`HOST:PORT` for the API, the portal, health checks and metrics",
 			func(c *server.Config) *string { return &c.HTTP }),
@@ -202,6 +203,8 @@ func keys() []key {
 		number(sectionCalls, "max-media-load", "`PERCENT` of CPU time for audio above which new calls are refused with 503, as they "+
 			"are while audio is late, so that active calls do not degrade (admission control). 0: never",
 			func(c *server.Config) *int { return &c.MaxMediaLoad }),
+		number(sectionCalls, "max-video-rate", "`MBIT/S` of video that the node sends before it reduces video; keep it well below the "+
+			"capacity of its network, which audio shares. 0: no video", func(c *server.Config) *int { return &c.MaxVideoRate }),
 		{section: sectionCalls, name: "load-relief", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
 			f.BoolVar(&c.LoadRelief, "load-relief", c.LoadRelief, "move calls to other nodes of the site while this one lacks CPU "+
 				"time for their audio (load shedding); false: keep them, for example when all nodes share one machine")

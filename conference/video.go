@@ -1,0 +1,98 @@
+package conference
+
+import (
+	"cmp"
+
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/media/video/selection"
+	"github.com/conclave-voice/conclave/media/video/sfu"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// SetVideo connects the caller's video to the conference, if its policy allows video. nil disconnects it.
+func (c *Caller) SetVideo(p *sfu.Peer) {
+	b := c.branch
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if c.video == p {
+		return
+	}
+	if c.video = p; p != nil {
+		b.openVideo()
+	}
+	b.settleVideo()
+}
+
+// openVideo is called when video is first needed, so that other conferences do not pay for it. The lock is held.
+func (b *Branch) openVideo() {
+	if router := b.host.config.Video; b.video == nil && router != nil && b.policy.Video && b.uses > 0 {
+		b.video = router.NewRoom(sfu.RoomConfig{
+			Customer: string(b.room.CustomerID), MaxSources: cmp.Or(b.room.MaxVideoSenders, store.DefaultVideoSenders), Voices: b.voices,
+		})
+	}
+}
+
+func (b *Branch) closeVideo() {
+	if b.video != nil {
+		b.video.Close()
+		b.video = nil
+	}
+}
+
+// settleVideo tells the video room who may see and be seen. Like audio, it uses the latest roster that has a participant. The lock
+// is held.
+func (b *Branch) settleVideo() {
+	if b.video == nil {
+		return
+	}
+	var members []sfu.Member
+	known := map[store.ParticipantID]bool{}
+	for i := len(b.views) - 1; i >= 0; i-- {
+		v := b.views[i]
+		for _, m := range v.roster.Members() {
+			if known[m.ID] || m.Program {
+				continue
+			}
+			known[m.ID] = true
+			member := sfu.Member{ID: string(m.ID), Node: b.otherNode(cmp.Or(m.Node, v.focus))}
+			member.Visible, member.Sees = v.roster.Sight(m.ID)
+			if c := b.callers[m.ID]; c != nil {
+				if member.Node, member.Peer = "", c.video; c.held || b.outdated(c) {
+					member.Visible, member.Sees = false, false
+				}
+			}
+			member.Visible = member.Visible || fault.Planted(fault.HiddenSeen)
+			member.Sees = member.Sees || fault.Planted(fault.HiddenSees)
+			members = append(members, member)
+		}
+	}
+	recorder := ""
+	if b.last().roster.Recording().On() {
+		recorder = b.otherNode(b.last().focus)
+	}
+	b.video.SetMembers(members, recorder)
+}
+
+// otherNode returns the name by which links know a node, or "" for this one.
+func (b *Branch) otherNode(at store.Place) string {
+	if at == b.host.config.Place || at == (store.Place{}) {
+		return ""
+	}
+	return lineTo(at)
+}
+
+// voices returns the participants who are speaking to everybody.
+func (b *Branch) voices() (voices []selection.Voice) {
+	for _, talk := range b.mixer.Talking() {
+		if s, found := b.speaker(talk); found && !b.whispers(s.Participant) {
+			voices = append(voices, selection.Voice{Participant: string(s.Participant), Level: s.Level})
+		}
+	}
+	return voices
+}
+
+func (b *Branch) whispers(id store.ParticipantID) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.mode(id).Aside.To != ""
+}

@@ -1,0 +1,137 @@
+package sockets
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// assuredForwarding is DSCP AF41, the class of interactive video (RFC 4594). Routers serve it after voice.
+const assuredForwarding = 34 << 2
+
+// VideoPair is a pair of ports that is taken out of the range for video, so that no burst of video can displace audio.
+type VideoPair struct {
+	RTP, RTCP *VideoSocket
+	release   func()
+}
+
+// VideoSocket is read as datagrams arrive, and never blocks a sender.
+type VideoSocket struct {
+	*net.UDPConn
+	busy atomic.Int64
+
+	mu     sync.RWMutex // keeps the descriptor from being reused during a send
+	socket *socket
+	closed bool
+}
+
+// Addrs returns the node's addresses, one of each family.
+func (p *Ports) Addrs() []netip.Addr { return p.addrs }
+
+// Pairs returns the size of the range.
+func (p *Ports) Pairs() int { return p.size }
+
+// OpenVideo takes a pair at one of the node's addresses. It returns ErrNoPort if none is free, as in a small range after Hold.
+func (p *Ports) OpenVideo(own netip.Addr) (*VideoPair, error) {
+	p.mu.Lock()
+	pr, err := p.openPair(own)
+	p.open = slices.DeleteFunc(p.open, func(other *pair) bool { return other == pr })
+	p.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	v := &VideoPair{RTP: &VideoSocket{socket: pr.rtp}, RTCP: &VideoSocket{socket: pr.rtcp}, release: sync.OnceFunc(func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		delete(p.taken, pr.rtp.local)
+		p.rests[pr.rtp.local] = time.Now().Add(strangersTime)
+	})}
+	if err := errors.Join(v.RTP.open(), v.RTCP.open()); err != nil {
+		v.Close()
+		return nil, fmt.Errorf("open %s for video: %w", pr.rtp.local, err)
+	}
+	return v, nil
+}
+
+// Close closes both sockets, and gives the ports back.
+func (v *VideoPair) Close() {
+	_, _ = v.RTP.Close(), v.RTCP.Close()
+	v.release()
+}
+
+func (v *VideoSocket) open() (err error) {
+	s := v.socket
+	if s.local.Addr().Is4() {
+		_ = unix.SetsockoptInt(s.fd, unix.IPPROTO_IP, unix.IP_TOS, assuredForwarding)
+		_ = unix.SetsockoptInt(s.fd, unix.IPPROTO_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_WANT) // the sender chose the size
+	} else {
+		_ = unix.SetsockoptInt(s.fd, unix.IPPROTO_IPV6, unix.IPV6_TCLASS, assuredForwarding)
+	}
+	s.enlarge()
+	s.noteArrival()
+	v.UDPConn, err = s.polled()
+	return err
+}
+
+// Addr returns the local address.
+func (v *VideoSocket) Addr() netip.AddrPort { return v.socket.local }
+
+// Serve passes each datagram to handle, with the time since the kernel got it, until the socket is closed.
+func (v *VideoSocket) Serve(handle func(b []byte, from netip.AddrPort, age time.Duration)) error {
+	raw, err := v.SyscallConn()
+	r, n := NewReader(), 0
+	receive := func(fd uintptr) bool {
+		n = r.receive(&socket{fd: int(fd)})
+		return n > 0
+	}
+	for err == nil {
+		began := time.Now()
+		for i := range n {
+			b, from := r.datagram(i)
+			handle(b, from, max(time.Since(r.arrival(i)), 0))
+		}
+		v.busy.Add(int64(time.Since(began)))
+		err = raw.Read(receive)
+	}
+	if errors.Is(err, net.ErrClosed) {
+		return nil
+	}
+	return fmt.Errorf("receive video at %s: %w", v.Addr(), err)
+}
+
+// Busy returns the time that Serve has spent on datagrams since the last call.
+func (v *VideoSocket) Busy() time.Duration { return time.Duration(v.busy.Swap(0)) }
+
+// Send sends a datagram. One that the kernel cannot take is lost, as on any network.
+func (v *VideoSocket) Send(b []byte, to netip.AddrPort) { _, _ = v.WriteToUDPAddrPort(b, to) }
+
+// WriteToUDPAddrPort is Send with the error.
+func (v *VideoSocket) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	if v.closed {
+		return 0, net.ErrClosed
+	}
+	return len(b), v.socket.send(b, to)
+}
+
+// Close ends reading and sending. It is idempotent.
+func (v *VideoSocket) Close() error {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.closed {
+		return nil
+	}
+	v.closed = true
+	if v.socket.close(); v.UDPConn == nil {
+		return nil
+	}
+	return v.UDPConn.Close()
+}

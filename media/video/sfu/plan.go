@@ -1,0 +1,108 @@
+package sfu
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/conclave-voice/conclave/media/video"
+	"github.com/conclave-voice/conclave/media/video/selection"
+)
+
+// offer is what a room can forward: its tracks by recent speech, and each as a candidate for selection.
+type offer struct {
+	tracks     []*track
+	candidates []selection.Candidate
+}
+
+// plan decides which tracks exist and who gets which, and tells the endpoints and the other nodes.
+func (r *Room) plan() {
+	limit := selection.Limit(r.limit.Load())
+	r.reviewTracks(limit)
+	var o offer
+	for _, m := range r.members {
+		for _, t := range m.tracks {
+			if t != nil {
+				o.tracks, o.candidates = append(o.tracks, t), append(o.candidates, t.candidate(limit))
+			}
+		}
+	}
+	for _, m := range r.members {
+		if m.Peer != nil {
+			m.Peer.down.plan(o)
+		}
+	}
+	r.recording.plan(o)
+	for _, t := range r.tracks {
+		if t.local() {
+			t.announce()
+		} else {
+			t.subscribe()
+		}
+	}
+	for _, m := range r.members {
+		if m.Peer != nil {
+			m.Peer.setStatus(r.statusOf(m, limit))
+		}
+	}
+}
+
+// reviewTracks adds and removes tracks. Nodes that have admitted too many at the same time agree on the ones to remove.
+func (r *Room) reviewTracks(limit selection.Limit) {
+	slices.SortFunc(r.tracks, func(a, b *track) int {
+		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.member.ID, b.member.ID), cmp.Compare(a.kind, b.kind))
+	})
+	for i, t := range r.tracks {
+		if t.local() && i >= r.config.MaxSources || !t.local() && r.now-t.announcedAt > announcementLife {
+			t.remove()
+		}
+	}
+	for _, m := range r.members {
+		if m.Peer == nil {
+			continue
+		}
+		for kind := range video.Kinds {
+			var layers []video.Layer
+			if m.Visible && m.Peer.enabled() && limit < selection.NoVideo && (m.tracks[kind] != nil || len(r.tracks) < r.config.MaxSources) {
+				layers = m.Peer.up.layers(kind, r.now)
+			}
+			if t := r.setTrack(m, kind, layers); t != nil {
+				t.measure()
+			}
+		}
+	}
+}
+
+func (r *Room) statusOf(m *member, limit selection.Limit) Status {
+	p := m.Peer
+	s := Status{Tiles: p.down.tiles}
+	sends, refused := false, false
+	for kind, t := range m.tracks {
+		publishes := m.Visible && p.up.publishes(video.Kind(kind), r.now)
+		if sends = sends || publishes; t != nil {
+			s.Send[kind] = t.demand()
+		} else if publishes && p.started {
+			refused = true
+		}
+	}
+	p.stats.Demand = sends || p.down.wants
+	for _, other := range r.members {
+		if other != m && other.spoke && other.Visible && m.Sees {
+			s.Speaker = other.ID
+		}
+		if s.Speaker != "" || !other.spoke {
+			break
+		}
+	}
+	switch {
+	case !p.stats.Demand:
+	case p.suspended != "":
+		s.Notice = p.suspended
+	case limit == selection.NoVideo:
+		s.Notice = Overload
+	case refused:
+		s.Notice = RoomLimit
+	default:
+		s.Notice = p.down.notice
+	}
+	return s
+}

@@ -1,0 +1,91 @@
+package sfu
+
+import (
+	"math"
+
+	"github.com/conclave-voice/conclave/media/video"
+	"github.com/conclave-voice/conclave/media/video/selection"
+)
+
+// recordedHeight is the size in which cameras are recorded. The first shared screen has its full size.
+const recordedHeight = 360
+
+// Recorder gets every source of a conference that may be seen. Its methods and those of its tracks are called with the room locked,
+// and must not block.
+type Recorder interface {
+	// StartTrack is called when a source is turned on or becomes visible.
+	StartTrack(video.Source) RecordedTrack
+}
+
+// RecordedTrack is one unbroken stream in one codec. It begins with a key frame, and its picture size may change at any other.
+type RecordedTrack interface {
+	// Write takes a packet, whose payload it must copy. Retransmitted packets come up to 1.5 s late, and some never do.
+	Write(video.Packet) (needsKeyFrame bool)
+	End()
+}
+
+// recording feeds a Recorder.
+type recording struct {
+	recorder Recorder
+	outputs  map[*track]*recordedOutput
+}
+
+type recordedOutput struct {
+	output
+	to RecordedTrack
+}
+
+// SetRecorder starts or, with nil, ends a recording.
+func (r *Room) SetRecorder(recorder Recorder) {
+	r.lock()
+	defer r.mu.Unlock()
+	for _, t := range r.tracks {
+		r.recording.end(t)
+	}
+	if r.recording = nil; recorder != nil {
+		r.recording = &recording{recorder, map[*track]*recordedOutput{}}
+	}
+	r.replan()
+}
+
+func (rec *recording) plan(o offer) {
+	if rec == nil {
+		return
+	}
+	receiver := selection.Receiver{Codecs: []video.Codec{video.VP8, video.H264}, Bandwidth: math.MaxInt,
+		View: selection.View{Tiles: len(o.tracks), Height: recordedHeight}}
+	for _, t := range o.tracks {
+		if t.kind == video.Screen {
+			receiver.StageHeight = maxHeight
+		}
+	}
+	for _, choice := range selection.Select(o.candidates, receiver).Choices {
+		if t := o.tracks[choice.Candidate]; choice.Layer == selection.Paused {
+			rec.end(t)
+		} else {
+			t.want(choice.Wanted)
+			rec.outputOf(t).aim(t.layers[choice.Layer])
+		}
+	}
+}
+
+func (rec *recording) outputOf(t *track) *recordedOutput {
+	if rec.outputs[t] == nil {
+		o := &recordedOutput{to: rec.recorder.StartTrack(t.source())}
+		o.write = func(p video.Packet) {
+			if o.to.Write(p) {
+				o.current.needsKeyFrame = true
+			}
+		}
+		rec.outputs[t] = o
+	}
+	return rec.outputs[t]
+}
+
+func (rec *recording) end(t *track) {
+	if rec != nil && rec.outputs[t] != nil {
+		rec.outputs[t].aim(nil)
+		rec.outputs[t].to.End()
+		delete(rec.outputs, t)
+	}
+}
