@@ -17,7 +17,7 @@ var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, Neve
 	DailyLimitUnchecked, ReferUnchecked, ClaimBelieved, CallbackTaken, ForeignNumberShown, EarlyMediaFree, SIPCallsUnchecked,
 	TLSUnpinned, StateUnsealed,
 	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
-	UnmutedUnasked, NumbersShown, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut}
+	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut}
 
 // planted is the one that the environment names. A wrong name ends the program: who looks
 // for a mistake that is not there learns nothing.

@@ -89,4 +89,10 @@ func TestGuestsSeeNoNumbers(t *testing.T) {
 	check("ann", "+4989000111", "***222", "***333")
 	check("host", "+4989000111", "+4989000222", "+4989000333")
 	check("", "***111", "***222", "***333")
+
+	r.SetLobby(now, true, roster.By{Participant: "host"})
+	r.Join(now, "eve", store.RoleSpeaker, "Eve")
+	check("eve", "Eve")
+	check("ann", "+4989000111", "***222", "***333")
+	check("host", "+4989000111", "+4989000222", "+4989000333", "Eve")
 }
