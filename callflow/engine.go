@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/subscription"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/callflow/videometer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -93,6 +94,7 @@ func New(c Config) *Engine {
 	e.Members = member.New(e.Node, member.Config{
 		Catalogue: c.Catalogue, Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
+		MeterVideo: videometer.Attach,
 	})
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.hairpins = hairpin.New(c.Admission.Realm, e)

@@ -16,9 +16,9 @@ type MediaVideo struct {
 	Seconds          int64  `json:"seconds" doc:"Time with video sent or received"`
 	Received         uint64 `json:"packetsReceived" doc:"From the participant"`
 	Sent             uint64 `json:"packetsSent" doc:"To the participant"`
-	Lost             uint64 `json:"packetsLost"`
-	Retransmitted    uint64 `json:"packetsRetransmitted"`
-	KeyFrameRequests uint64 `json:"keyFrameRequests"`
+	Lost             uint64 `json:"packetsLost" doc:"From the participant, before retransmission"`
+	Retransmitted    uint64 `json:"packetsRetransmitted" doc:"To the participant"`
+	KeyFrameRequests uint64 `json:"keyFrameRequests" doc:"By the participant"`
 	BandwidthKbps    int    `json:"bandwidthKbps" doc:"Latest estimate of the bandwidth toward the participant"`
 }
 

@@ -16,12 +16,12 @@ const (
 )
 
 // Extra is a period in which a call uses an extra service, such as video. It is a stay of its own, which fails over with the call.
-// It ends as of its last Use: after a pause, when its money runs out, or with the call's stay.
+// It ends as of its last Use: after a pause, when its money runs out, or with the call's stay. Without any Use it is free.
 type Extra struct {
 	Stay *billing.Stay
 
 	conference store.ConferenceID
-	used       time.Time
+	used       time.Time // zero before the first Use
 	expires    time.Time
 }
 
@@ -35,7 +35,7 @@ func (ch *Charge) Extra(service store.Service) *Extra { return ch.extras[service
 
 // BeginExtra takes over a stay of billing.Service.AuthorizeExtra. The call must have a Stay, and no open period of that service.
 func (ch *Charge) BeginExtra(stay *billing.Stay) {
-	ch.addExtra(stay, ch.call.Now(), extraPause)
+	ch.addExtra(stay, time.Time{}, extraPause)
 	ch.call.Failover.Save()
 }
 
@@ -57,7 +57,12 @@ func (ch *Charge) settleExtra(service store.Service, atLatest time.Time, cause s
 		return
 	}
 	e.Stay.Participant.ConferenceID = e.conference // for the usage record only
-	x := e.Stay.Settle(Earliest(e.used, atLatest), cause, nil)
+	var x store.XDR
+	if e.used.IsZero() {
+		x = e.Stay.Void(atLatest, cause)
+	} else {
+		x = e.Stay.Settle(Earliest(e.used, atLatest), cause, nil)
+	}
 	delete(ch.extras, service)
 	ch.call.Step(string(service), "ended", charged(x))
 }

@@ -13,17 +13,6 @@ type Video struct {
 	BandwidthKbps    int    `json:"bandwidthKbps"` // the latest estimate, toward the caller
 }
 
-// Then combines two consecutive periods, such as those before and after a reconnect.
-func (v Video) Then(later Video) Video {
-	later.Seconds += v.Seconds
-	later.Received += v.Received
-	later.Sent += v.Sent
-	later.Lost += v.Lost
-	later.Retransmitted += v.Retransmitted
-	later.KeyFrameRequests += v.KeyFrameRequests
-	return later
-}
-
 // String describes the figures for a call's trace.
 func (v Video) String() string {
 	return fmt.Sprintf("%d s; packets: %d received, %d sent, %d lost, %d retransmitted; %d key frame requests; bandwidth %d kbit/s",

@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/mediastats"
@@ -115,7 +116,9 @@ func (s *Service) Qualities(ctx context.Context, callers []store.ParticipantID) 
 			continue
 		}
 		if media := endpoint.Live(); media != nil {
-			known[id] = mediastats.Of(media)
+			q := mediastats.Of(media)
+			q.Video = s.videoQuality(id)
+			known[id] = q
 		}
 		if toFocus == nil {
 			continue
@@ -129,6 +132,26 @@ func (s *Service) Qualities(ctx context.Context, callers []store.ParticipantID) 
 	}
 	s.addFoci(ctx, known, relayed)
 	return known
+}
+
+// VideoReporter is the part of a call that has the figures of its video.
+type VideoReporter interface {
+	call.Part
+	// VideoQuality returns nil if the call has had no video. Any goroutine may call it.
+	VideoQuality() *mediastats.Video
+}
+
+func (s *Service) videoQuality(id store.ParticipantID) *mediastats.Video {
+	s.mu.Lock()
+	m := s.stays[id].member
+	s.mu.Unlock()
+	if m == nil {
+		return nil
+	}
+	if reporter, found := call.Find[VideoReporter](m.call); found {
+		return reporter.VideoQuality()
+	}
+	return nil
 }
 
 func (s *Service) legsOf(id store.ParticipantID) (*leg.Leg, *focusLeg) {

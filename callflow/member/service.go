@@ -60,6 +60,8 @@ type Config struct {
 	Focus     *focus.Service // of this node
 	// CallOut calls the second party of a bridge. It must not block.
 	CallOut func(conference.CallOut)
+	// MeterVideo runs before each VideoChanged, so that only calls with video need a part that charges it.
+	MeterVideo func(*call.Call)
 
 	Foci      Foci
 	Handovers focus.Handovers

@@ -2,8 +2,8 @@ package member
 
 import "github.com/conclave-voice/conclave/media/video/sfu"
 
-// VideoChanged reports that Member.Video has changed, before the new peer is connected to the conference. Previous may be nil.
-type VideoChanged struct{ Previous *sfu.Peer }
+// VideoChanged reports that Member.Video has changed, before the new peer is connected to the conference.
+type VideoChanged struct{}
 
 // Video returns the call's video, or nil.
 func (m *Member) Video() *sfu.Peer { return m.audio.video }
@@ -11,9 +11,9 @@ func (m *Member) Video() *sfu.Peer { return m.audio.video }
 // SetVideo makes a peer the call's video, which follows its audio from conference to conference. The caller closes the previous peer
 // first. Set Options.Video before joining.
 func (m *Member) SetVideo(p *sfu.Peer) {
-	previous := m.audio.video
 	m.audio.video = p
-	m.call.Emit(VideoChanged{previous})
+	m.service.config.MeterVideo(m.call)
+	m.call.Emit(VideoChanged{})
 	if m.audio.mixed != nil {
 		m.audio.mixed.SetVideo(p)
 	}
