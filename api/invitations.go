@@ -109,7 +109,7 @@ func (s *server) invitationTo(ctx context.Context, id store.RoomID, in Invitatio
 			i.Link, i.LinkNeedsCode = origin+joinlink.Path(room.ID), true
 		}
 	}
-	if i.Numbers, err = s.numbersOf(ctx, room, i.Host); err != nil {
+	if i.Numbers, err = invitation.NumbersOf(ctx, s.Store, s.Country, room, i.Host); err != nil {
 		return view, err
 	}
 	view = v1.Invitation{Subject: i.Room, Text: i.Text(s.now()), Link: i.Link, Numbers: []v1.InvitedNumber{}, Code: i.Code}
@@ -118,34 +118,4 @@ func (s *server) invitationTo(ctx context.Context, id store.RoomID, in Invitatio
 	}
 	view.Calendar, err = i.Calendar(s.now())
 	return view, err
-}
-
-// mostNumbers are told in an invitation: more, nobody reads.
-const mostNumbers = 20
-
-// numbersOf are those by which people get into a room. A number of its own makes its callers guests.
-func (s *server) numbersOf(ctx context.Context, r store.Room, hosts bool) ([]invitation.Number, error) {
-	var list []invitation.Number
-	for page := (store.Page{Limit: maxPage}); ; {
-		rows, err := s.Store.ListAccessNumbers(ctx, store.Scope{CustomerID: r.CustomerID}, page)
-		if err != nil {
-			return nil, err
-		}
-		for _, n := range rows {
-			own := n.RoomID == r.ID
-			if n.Application != store.ApplicationConference || own && hosts || !own && (n.RoomID != "" || n.CodeSpace != r.CodeSpace) {
-				continue
-			}
-			number := s.Country.Stored(n.Number)
-			written, country := number.Written()
-			list = append(list, invitation.Number{Dial: number.String(), Written: written, Country: country, NoCode: own})
-			if len(list) == mostNumbers {
-				return list, nil
-			}
-		}
-		if len(rows) < page.Limit {
-			return list, nil
-		}
-		page.After = string(rows[len(rows)-1].ID)
-	}
 }

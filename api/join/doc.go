@@ -1,10 +1,19 @@
-// Package join is the page for joining a room from a browser. It is a softphone: SIP over WebSocket, with WebRTC audio.
+// Package join is the meeting page. It is a softphone: SIP over WebSocket, with WebRTC media. Its files are in web:
 //
-//	web/index.html, style.css   the page
-//	web/join.js                 the user interface
-//	web/line.js                 the SIP call, and reconnecting
-//	web/jssip/                  JsSIP from its npm package; its README gives the version
+//	index.html, *.css       the page; package phone shares base.css
+//	main.js                 wires the state to the views
+//	room.js                 the link, and the room's details from package prejoin
+//	devices.js, sound.js    microphone, camera, screen and speaker
+//	meeting.js              the meeting's state, and commands to the node
+//	line.js, loopback.js    the SIP call, and reconnecting; the client of package localrelay
+//	video*.js               sending and receiving video
+//	views/                  one file for each part of the screen
+//	toolbar.js, panels.js   where views add their buttons, shortcuts and side panels
+//	layout.js               the geometry of the tiles
+//	i18n.js, lang/          translation
+//	jssip/                  JsSIP from its npm package; its README gives the version
 //
+// To add a panel, give it an element with data-panel in index.html and an icon, write a view like views/keypad.js, and list that in main.js.
 // brand.js of package console applies the branding.
 //
 // The server side is under callflow. Text from other participants is only ever inserted as text, never as markup.

@@ -3,6 +3,7 @@ package join
 import (
 	"embed"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 
@@ -18,7 +19,8 @@ const Prefix = "/join/"
 
 // Handler serves the same page for every id: whether there is such a room is not for everybody to know.
 var Handler = sync.OnceValue(func() http.Handler {
-	site := static.MustLoad(files, Prefix, console.BrandScript())
+	styles := static.File{Name: "style.css", Text: slices.Concat(File("base.css").Text, File("page.css").Text, File("meeting.css").Text)}
+	site := static.MustLoad(files, Prefix, styles, console.BrandScript())
 	site.Leads = func(name string) bool { return !strings.ContainsAny(name, "./") }
 	return site
 })

@@ -23,8 +23,7 @@ const Prefix = "/phone/"
 
 // Handler serves the page.
 var Handler = sync.OnceValue(func() http.Handler {
-	styles := join.File("style.css")
-	styles.Text = slices.Concat(styles.Text, style)
+	styles := static.File{Name: "style.css", Text: slices.Concat(join.File("base.css").Text, style)}
 	return static.MustLoad(files, Prefix, styles, console.BrandScript(), join.File("icon.svg"),
 		join.File("jssip/jssip.min.js"), join.File("jssip/LICENSE.txt"))
 })

@@ -15,8 +15,8 @@ const (
 	// Invalid is a code that no room has. It is looked up for a caller who is locked out, so that the answer takes as long
 	// as for a wrong code.
 	Invalid = "none"
-	// throttleDelay holds up each answer during distributed guessing, so that every guess occupies a line for longer.
-	throttleDelay = 3 * time.Second
+	// ThrottleDelay holds up each answer during distributed guessing, so that every guess occupies a line for longer.
+	ThrottleDelay = 3 * time.Second
 )
 
 // Checker checks access codes.
@@ -27,7 +27,7 @@ type Checker struct {
 
 // Throttle waits if the code space is under distributed guessing. It returns false if the node stops meanwhile.
 func (k Checker) Throttle(c *call.Call, codeSpace string) bool {
-	return !k.Guard.Strained(c.Party.Guesser.At(codeSpace)) || c.Pause(throttleDelay)
+	return !k.Guard.Strained(c.Party.Guesser.At(codeSpace)) || c.Pause(ThrottleDelay)
 }
 
 // Find looks a code up and counts the attempt. Every code of a caller who is locked out is wrong. If only is set, so are

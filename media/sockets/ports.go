@@ -78,6 +78,11 @@ func (p *Ports) Close() {
 	}
 }
 
+// Contains reports whether an address is in the range.
+func (p *Ports) Contains(a netip.AddrPort) bool {
+	return slices.Contains(p.addrs, a.Addr()) && int(a.Port()) >= p.first && int(a.Port()) < p.first+2*p.size
+}
+
 // Calls is how many calls have a place.
 func (p *Ports) Calls() int { return int(p.calls.Load()) }
 

@@ -26,11 +26,13 @@ func Speaking(t testing.TB, frequency float64) *Browser {
 // for noise, or for an echo. And it gives tests the sockets and connections that the page makes.
 const ear = `{
 	const ask = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
-	navigator.mediaDevices.getUserMedia = () => ask({ audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false } });
+	navigator.mediaDevices.getUserMedia = wanted => ask(wanted.video ? wanted
+		: { audio: { ...wanted.audio, echoCancellation: false, noiseSuppression: false, autoGainControl: false } });
 	const sound = new AudioContext({ sampleRate: 8000 }), spectrum = new AnalyserNode(sound, { fftSize: 1024, smoothingTimeConstant: 0 });
 	const play = HTMLMediaElement.prototype.play;
 	let source;
 	HTMLMediaElement.prototype.play = function () {
+		if (!this.srcObject?.getAudioTracks().length) return play.call(this);
 		source?.disconnect();
 		(source = sound.createMediaStreamSource(this.srcObject)).connect(spectrum);
 		sound.resume();

@@ -1,6 +1,8 @@
 // The call. When its audio loses its way, ICE is restarted. When that fails, or the socket does, a new call names the old one, and the
 // node gives it the same seat.
 
+import { relayLoopback } from './loopback.js';
+
 const pingEvery = 1500; // ms
 const deadAfter = 4000; // without anything by the socket, or without a way for audio
 const retryAfter = 300;
@@ -29,6 +31,20 @@ export class Line extends EventTarget {
   wish(what) {
     if (this.#attempt?.session?.isEstablished()) this.#attempt.session.sendInfo('application/conclave-wish', what);
   }
+
+  /** setMicrophone sends another stream, also after a reconnect. */
+  setMicrophone(stream) {
+    this.#wanted.microphone = stream;
+    this.#sender?.replaceTrack(stream.getAudioTracks()[0]).catch(() => {}); // the connection has closed meanwhile
+  }
+
+  /** press sends a DTMF digit. */
+  press(digit) {
+    const dtmf = this.#sender?.dtmf;
+    if (dtmf && dtmf.canInsertDTMF !== false) dtmf.insertDTMF(dtmf.toneBuffer + digit); // older Firefox lacks canInsertDTMF
+  }
+
+  get #sender() { return this.#attempt?.session?.connection?.getSenders()[0]; }
 
   /** The receiver of the mixed audio, if the call is up. */
   get audioReceiver() { return this.#attempt?.session?.connection?.getReceivers()[0]; }
@@ -73,6 +89,7 @@ export class Line extends EventTarget {
     session.on('ended', current(({ originator, message }) => originator === 'remote'
       ? this.#end({ cause: /text="([^"]*)"/.exec(message.getHeader('Reason'))?.[1] }) : this.#lost()));
     const audio = session.connection;
+    relayLoopback(audio);
     audio.addEventListener('track', current(({ track }) => this.#tell('audio', new MediaStream([track]))));
     audio.addEventListener('connectionstatechange', current(() => {
       if (audio.connectionState === 'failed') this.#noWay(attempt);
@@ -127,7 +144,8 @@ export class Line extends EventTarget {
   #refused(response) {
     const status = response?.status_code;
     if (!status || status >= 500 && this.#call) return this.#lost();
-    this.#end({ cause: status === 481 ? 'lost' : status >= 500 ? 'busy' : 'denied', words: /^399 \S+ "(.*)"/.exec(response.getHeader('Warning'))?.[1] });
+    this.#end({ cause: status === 481 ? 'lost' : status >= 500 ? 'busy' : 'denied', refusal: response.getHeader('Conclave-Refusal'),
+      words: /^399 \S+ "(.*)"/.exec(response.getHeader('Warning'))?.[1] });
   }
 
   #lost() {

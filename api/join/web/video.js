@@ -1,5 +1,6 @@
 // The video of a meeting: a peer connection beside that of the call. The protocol is that of the node's package pagevideo.
 
+import { relayLoopback } from './loopback.js';
 import { Source, codec } from './video-source.js';
 import { PlayoutDelay } from './video-sync.js';
 
@@ -98,6 +99,7 @@ export class Video extends EventTarget {
   async #connect() {
     this.#connection?.peer.close();
     const peer = new RTCPeerConnection({ bundlePolicy: 'max-bundle', iceServers: this.#line.iceServers });
+    relayLoopback(peer);
     /** @type {Connection} */
     const connection = this.#connection = { peer, sources: [], slots: [], workedAt: performance.now() };
     this.#serial++;

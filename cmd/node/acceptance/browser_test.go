@@ -41,6 +41,7 @@ func TestJoinInABrowser(t *testing.T) {
 	b.Shows("The access code is wrong")
 	b.Evaluate("document.querySelector('[name=code]').value = ''")
 	b.Type("[name=code]", "123 456#\n")
+	b.Click("main", "People")
 	b.Shows("Demo room", "You are in.", "2 people", "Ann (you)", "caller0", "moderator · speaking")
 	b.Hears(tone.Caller(0))
 	b.HearsNone(tone.Caller(1))
@@ -65,7 +66,8 @@ func TestJoinInABrowser(t *testing.T) {
 	b.Open(link)
 	b.Click("main", "Join")
 	b.Shows(`Zoë "<b>" Müller (you)`, "2 people")
-	b.Holds(`document.querySelector('li:last-child').innerText.includes('moderator')`)
+	b.Click("main", "People")
+	b.Holds(`document.querySelector('#people li:last-child').innerText.includes('moderator')`)
 	must(t, p.SendDigits(ctx, "##"))
 	b.Shows("The conference has ended.")
 	if _, steps := trace(t, ctx, n, "Ann (browser)"); !tells(steps, "opus, SRTP by DTLS with ICE") || !hasStep(steps, "settle", "ok") {
@@ -131,6 +133,7 @@ func TestEncryptedCallersOutliveTheirNode(t *testing.T) {
 	b.Click("main", "Join")
 	b.Shows("You are in.")
 	b.Click("main", "Raise hand")
+	b.Click("main", "People")
 	talk := func(calls int) {
 		t.Helper()
 		b.Holds(fmt.Sprintf("connections.length >= %d && connections.at(-1).connectionState === 'connected'", calls))

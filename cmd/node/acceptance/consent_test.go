@@ -28,6 +28,7 @@ func TestGuestsKeepTheirMicrophonesAndNumbers(t *testing.T) {
 	b.Listen()
 	b.Click("main", "Join")
 	b.Shows("Waiting for the moderator.")
+	b.Click("main", "People")
 	b.Click("main", "Mute")
 	must(t, guest.SendDigits(ctx, "*6"))
 	words.hears(ctx, guest, prompt.Muted)

@@ -29,10 +29,11 @@ func TestInvitationLink(t *testing.T) {
 		b.Open("about:blank")
 		b.Open(link)
 		b.Listen()
+		b.Evaluate("document.querySelector('#name').select()")
 		b.Type("[name=name]", "Ann\r")
 	}
 	join()
-	b.Shows("no conference at this time")
+	b.Shows("The conference starts on")
 
 	move(0)
 	dialIn(t, ctx, n, phone(t, 0, baresip.Options{}), hostCode)
@@ -48,6 +49,8 @@ func TestInvitationLink(t *testing.T) {
 	b.Open(n.API() + "/console/#/rooms")
 	b.Evaluate("window.open = () => null") // as with a pop-up blocker, so that the test's tab is used
 	b.Click("main", "Join")
+	b.Holds("document.querySelector('#name').value === 'Ann'") // remembered
+	b.Evaluate("document.querySelector('#name').select()")
 	b.Type("[name=name]", "Bob\r")
 	b.Shows("You are in.")
 	s := show(t, ctx, n, func(s shown) bool { return len(s.Participants) == 2 }, "Demo room")

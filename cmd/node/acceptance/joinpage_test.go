@@ -20,17 +20,10 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// Somebody makes a link in the portal, and joins by it with the keyboard alone. Nothing keeps anybody from using the page, as far as a
-// program can find out. It tells the time to the first sound. CONCLAVE_PICTURES=DIR keeps pictures.
-func TestJoinPageIsForEverybody(t *testing.T) {
-	testenv.Long(t)
+// appearanceCheck returns a function that runs axe-core on the page, narrow and wide, light and dark. CONCLAVE_PICTURES=DIR keeps pictures.
+func appearanceCheck(t *testing.T, b *browser.Browser) func(name string) {
 	axe := browser.Axe(t)
-	ctx := within(t, 4*time.Minute)
-	n := startNode(t, ctx)
-	p := phone(t, 0, baresip.Options{})
-	dialIn(t, ctx, n, p, hostCode)
-	b := browser.Speaking(t, tone.Caller(1))
-	looksWell := func(name string) {
+	return func(name string) {
 		for _, width := range []int64{390, 1280} {
 			for _, scheme := range []string{"light", "dark"} {
 				b.As(width, scheme)
@@ -44,6 +37,18 @@ func TestJoinPageIsForEverybody(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Somebody makes a link in the portal, and joins by it with the keyboard alone. Nothing keeps anybody from using the page, as far as a
+// program can find out. It tells the time to the first sound.
+func TestJoinPageIsForEverybody(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 4*time.Minute)
+	n := startNode(t, ctx)
+	p := phone(t, 0, baresip.Options{})
+	dialIn(t, ctx, n, p, hostCode)
+	b := browser.Speaking(t, tone.Caller(1))
+	looksWell := appearanceCheck(t, b)
 	b.Open(n.API() + "/console/#/rooms")
 	b.Click("main", "Demo room")
 	b.Click("main", "Create a link")
@@ -60,15 +65,23 @@ func TestJoinPageIsForEverybody(t *testing.T) {
 	b.Open("about:blank")
 	b.Open(link)
 	b.Listen()
+	b.Shows("Join by phone")
+	looksWell("prejoin")
 	b.TimeTo(tone.Caller(0))
 	b.Press("\t\t\r")
 	b.Hears(tone.Caller(0))
 	t.Logf("from the button to the other caller's tone: %s", b.Read("#timed"))
 	b.Shows("You are in.")
-	b.Press("\t\t \t ") // past the list to the first button, and to the second
+	b.Press("\t rp") // the first button, and two shortcuts
 	b.Shows("hand raised · muted", "moderator · speaking")
 	looksWell("room")
-	b.Press("\t\r")
+	b.Press("?")
+	b.Shows("Use shortcuts")
+	looksWell("shortcuts")
+	b.Press("\rkw")
+	activate(b, "#more")
+	looksWell("menu")
+	activate(b, "#leave")
 	b.Shows("You have left.")
 }
 

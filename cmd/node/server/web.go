@@ -11,14 +11,18 @@ import (
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/httpserver"
 	"github.com/conclave-voice/conclave/api/join"
+	"github.com/conclave-voice/conclave/api/localrelay"
 	"github.com/conclave-voice/conclave/api/phone"
+	"github.com/conclave-voice/conclave/api/prejoin"
+	"github.com/conclave-voice/conclave/store/replica"
 )
 
 // serveAPI serves the API and the portal until ctx is done, by HTTPS if there is a certificate.
 func (n *Node) serveAPI(ctx context.Context) error {
 	defer n.sockets.Close()
-	connections := httpserver.NewConnections()
-	server := httpserver.Server{Handler: n.routes(connections), Connections: connections, Logger: n.logger.Named("http")}
+	connections, relays := httpserver.NewConnections(), localrelay.New(n.ports.Contains)
+	defer relays.Close()
+	server := httpserver.Server{Handler: n.routes(connections, relays), Connections: connections, Logger: n.logger.Named("http")}
 	if n.https != nil {
 		server.TLS = n.https.TLSConfig()
 	}
@@ -34,7 +38,7 @@ func (n *Node) serveMonitoring(ctx context.Context) error {
 }
 
 // routes are the API and the web pages, and health and metrics unless they have their own address.
-func (n *Node) routes(connections *httpserver.Connections) http.Handler {
+func (n *Node) routes(connections *httpserver.Connections, relays *localrelay.Service) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/api/", n.newAPI(connections))
 	mux.Handle("GET "+console.Prefix, console.Handler())
@@ -42,6 +46,10 @@ func (n *Node) routes(connections *httpserver.Connections) http.Handler {
 		Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
 	mux.Handle("GET /sip", n.sip)
 	mux.Handle("GET "+join.Prefix, join.Handler())
+	mux.Handle(localrelay.Pattern, relays)
+	local := replica.NewReader(n.store, n.replica, n.breaker).Preferring(func() bool { return true })
+	mux.Handle(prejoin.Pattern, prejoin.Handler{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.country, Clock: n.clock,
+		Logger: n.logger.Named("prejoin")})
 	mux.Handle("GET "+phone.Prefix, phone.Handler())
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.monitoring == nil {

@@ -1,0 +1,162 @@
+// The state of the meeting, from the node's updates (package callflow/browser), and the commands to the node.
+
+import { Line } from './line.js';
+import { silence } from './sound.js';
+import { Video } from './video.js';
+
+/**
+ * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'} OwnFlag
+ * @typedef {'recording' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
+ * @typedef {{call?: string, room?: string, id?: string} & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
+ * @typedef {{id: string, name: string, host?: boolean, muted?: boolean, silenced?: boolean, hand?: boolean, inLobby?: boolean}} Person
+ * @typedef {{id: string, from: string, name: string, text: string, at: string}} Message
+ * @typedef {{do: string, number?: string, error?: string, text?: string}} Result
+ * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[]}} Update
+ * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
+ * @typedef {{change: undefined, message: Message, result: Result, end: Ending}} Events
+ */
+
+/** Meeting lasts as long as the page, through any number of calls. */
+export class Meeting {
+  /** @type {Self} */
+  self = {};
+  /** @type {Person[]} without those in the lobby */
+  people = [];
+  /** @type {Person[]} */
+  lobby = [];
+  count = 0;
+  /** @type {string[]} */
+  speaking = [];
+  connected = false;
+  /** False while the call joins the conference, or moves to another focus. */
+  seated = false;
+  /** @type {Video | undefined} */
+  video;
+  /** @type {Line | undefined} */
+  #line;
+  /** @type {{microphone?: MediaStream, camera?: MediaStreamTrack | null, screen?: MediaStreamTrack | null}} */
+  #sent = {};
+  #devices;
+  #events = new EventTarget();
+
+  /** @param {import('./devices.js').Devices} devices */
+  constructor(devices) {
+    this.#devices = devices;
+    devices.addEventListener('change', () => this.#sendTracks());
+  }
+
+  get calling() { return Boolean(this.#line); }
+
+  /** Whether the node has accepted the call. The user may still have to wait in the lobby. */
+  get entered() { return Boolean(this.self.call); }
+
+  get muted() { return Boolean(this.#devices.muted || this.self.muted || this.self.silenced); }
+
+  /**
+   * @template {keyof Events} Type
+   * @param {Type} type
+   * @param {(detail: Events[Type]) => void} listener
+   */
+  on(type, listener) { listen(this.#events, type, listener); }
+
+  /**
+   * @param {import('./room.js').Room} room
+   * @param {string} name
+   */
+  join({ id, link, code }, name) {
+    const microphone = this.#devices.microphone.stream ?? silence();
+    const line = this.#line = new Line({ room: id, link, code, name, microphone });
+    this.video = new Video(line);
+    this.video.addEventListener('change', () => this.#emit('change'));
+    listen(line, 'audio', stream => this.#devices.play(stream));
+    listen(line, 'news', update => this.#update(update));
+    listen(line, 'over', ending => this.#end(ending));
+    listen(line, 'away', away => {
+      this.connected = !away;
+      this.#emit('change');
+    });
+    this.#sent = { microphone, camera: null, screen: null };
+    this.#sendTracks();
+  }
+
+  leave() { this.#line?.leave(); }
+
+  /**
+   * setMuted is for the user's own choice, which also answers an unmute request.
+   * @param {boolean} muted
+   */
+  async setMuted(muted) {
+    const { microphone } = this.#devices;
+    if (!muted && !microphone.stream) await microphone.open();
+    this.#devices.muted = muted || !microphone.stream;
+    this.#line?.wish(this.#devices.muted ? 'mute' : 'unmute');
+  }
+
+  toggleHand() { this.#line?.wish(this.self.hand ? 'lower-hand' : 'raise-hand'); }
+
+  /** @param {string} digit */
+  press(digit) { this.#line?.press(digit); }
+
+  /**
+   * @param {string} verb
+   * @param {{id?: string, on?: boolean, number?: string, text?: string}} [parameters]
+   */
+  command(verb, parameters) {
+    if (this.connected) this.#line?.wish(JSON.stringify({ do: verb, ...parameters }));
+    else this.#emit('result', { do: verb, error: 'offline' });
+  }
+
+  #sendTracks() {
+    if (!this.#line) return;
+    const { microphone, camera, screen } = this.#devices;
+    const [sent, next] = [this.#sent, { microphone: microphone.stream ?? silence(), camera: camera.track, screen: screen.track }];
+    this.#sent = next;
+    if (next.camera !== sent.camera) this.video?.setCamera(next.camera);
+    if (next.screen !== sent.screen) this.video?.setScreen(next.screen);
+    if (next.microphone === sent.microphone) return;
+    this.#line.setMicrophone(next.microphone);
+    if (!microphone.stream) this.setMuted(true);
+  }
+
+  /** @param {Update} update */
+  #update({ self, people, count, speaking = [], chat = [], results = [] }) {
+    this.seated = Boolean(self.id);
+    if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move
+    Object.assign(this, { count, speaking });
+    if (people || !count) { // an unchanged roster is left out, and so is an empty one
+      this.people = people?.filter(p => !p.inLobby) ?? [];
+      this.lobby = people?.filter(p => p.inLobby) ?? [];
+    }
+    if (this.#devices.muted && self.id && !self.muted) this.#line?.wish('mute');
+    for (const message of chat) this.#emit('message', message);
+    for (const result of results) this.#emit('result', result);
+    this.#emit('change');
+  }
+
+  /** @param {Ending} ending */
+  #end(ending) {
+    if (ending.cause === 'ejected' && this.self.inLobby) ending.cause = 'not-admitted';
+    this.video?.close();
+    this.#line = this.video = undefined;
+    Object.assign(this, { self: {}, people: [], lobby: [], count: 0, speaking: [], connected: false });
+    this.#devices.close();
+    this.#emit('end', ending);
+    this.#emit('change');
+  }
+
+  /**
+   * @template {keyof Events} Type
+   * @param {Type} type
+   * @param {Events[Type]} [detail]
+   */
+  #emit(type, detail) { this.#events.dispatchEvent(new CustomEvent(type, { detail })); }
+}
+
+/**
+ * @param {EventTarget} target
+ * @param {string} type
+ * @param {(detail: any) => void} listener
+ */
+function listen(target, type, listener) {
+  target.addEventListener(type, event => listener(/** @type {CustomEvent} */ (event).detail));
+}

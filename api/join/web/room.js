@@ -1,0 +1,64 @@
+// The room in the page's address, and what the node tells about it before the call (package prejoin).
+
+/**
+ * @typedef {object} Details
+ * @property {string} name
+ * @property {boolean} video
+ * @property {boolean} open
+ * @property {string} [start] of a closed room's next conference
+ * @property {number} [opensIn] seconds
+ * @property {{dial: string, written: string, country?: string, noCode?: boolean}[]} numbers
+ * @property {string} [guestCode]
+ */
+
+const timeout = 8000; // ms
+const maxRefreshInterval = 300; // s; the schedule may change while somebody waits
+
+/** Room dispatches change. */
+export class Room extends EventTarget {
+  id = location.pathname.split('/').pop();
+  link = /^#([\w.-]+)/.exec(location.hash)?.[1];
+  code = '';
+  /** @type {Details | undefined} */
+  details;
+  /** @type {string | undefined} */
+  refusal;
+  /** @type {Promise<void> | undefined} */
+  #loading;
+  #refresh = 0;
+
+  /** The name that a signed link prescribes. It is only for display: the node checks the link. */
+  get nameInLink() {
+    try {
+      const claims = atob((this.link ?? '').split('.')[1].replaceAll('-', '+').replaceAll('_', '/'));
+      return String(JSON.parse(new TextDecoder().decode(Uint8Array.from(claims, c => c.charCodeAt(0)))).name ?? '');
+    } catch {
+      return '';
+    }
+  }
+
+  /** load sets details or refusal. If the node cannot answer it sets neither, and a call is still worth trying. */
+  load() {
+    return this.#loading ??= this.#fetch().finally(() => {
+      this.#loading = undefined;
+      clearTimeout(this.#refresh);
+      const wait = this.details?.opensIn;
+      if (wait) this.#refresh = setTimeout(() => this.load(), 1000 * (Math.min(wait, maxRefreshInterval) + Math.random()));
+      this.dispatchEvent(new Event('change'));
+    });
+  }
+
+  async #fetch() {
+    try {
+      const response = await fetch(`${location.pathname}/details`, {
+        method: 'POST', headers: { 'Content-Type': 'application/json' }, signal: AbortSignal.timeout(timeout),
+        body: JSON.stringify({ link: this.link, code: this.code }),
+      });
+      const body = await response.json();
+      this.details = response.ok ? body : undefined;
+      this.refusal = body.refusal;
+    } catch {
+      this.details = this.refusal = undefined;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+// The chat.
+
+import { create, element, field, onSubmit, setText } from '../dom.js';
+import { formatTime, t } from '../i18n.js';
+import { displayName } from './people.js';
+import { toast } from './status.js';
+
+const maxMessages = 500;
+const previewLength = 100;
+
+/** @param {import('../main.js').Page} page */
+export function chatView({ meeting, panels }) {
+  const log = element('messages'), input = field('chat-text');
+  /** @type {Map<string, HTMLElement>} by id, because the node may repeat and reorder messages */
+  const shown = new Map();
+  let unread = 0, lastSent = '';
+  panels.add({ name: 'chat', title: 'chat.title', place: 'bar', key: 'c', badge: () => unread });
+
+  meeting.on('message', message => {
+    if (shown.has(message.id)) return;
+    const own = message.from === meeting.self.id;
+    const atEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 40;
+    const row = render(message, displayName(meeting, { id: message.from, name: message.name }), own);
+    const later = [...log.querySelectorAll('time')].find(time => Date.parse(time.dateTime) > Date.parse(message.at));
+    shown.set(message.id, log.insertBefore(row, later?.closest('.message') ?? null));
+    if (shown.size > maxMessages) {
+      const [[id, oldest]] = shown;
+      oldest.remove();
+      shown.delete(id);
+    }
+    if (own || atEnd) log.scrollTop = log.scrollHeight;
+    if (own || panels.current === 'chat') return;
+    unread++;
+    const characters = [...message.text];
+    toast(`${message.name}: ${characters.slice(0, previewLength).join('')}${characters.length > previewLength ? '…' : ''}`);
+  });
+  meeting.on('result', result => {
+    if (result.do === 'chat' && result.error) input.value ||= lastSent;
+  });
+  meeting.on('end', () => {
+    shown.clear();
+    log.replaceChildren();
+    unread = 0;
+  });
+  onSubmit('chat-form', () => {
+    if (!input.value.trim()) return;
+    lastSent = input.value.trim();
+    input.value = '';
+    meeting.command('chat', { text: lastSent });
+  });
+  input.addEventListener('keydown', event => {
+    if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+    event.preventDefault();
+    input.form?.requestSubmit();
+  });
+
+  return () => {
+    if (panels.current !== 'chat') return;
+    if (unread) log.scrollTop = log.scrollHeight;
+    unread = 0;
+    // A disabled field would lose the focus, and the rest of a sentence would trigger shortcuts.
+    input.readOnly = field('chat-send').disabled = !meeting.self.canChat;
+    input.placeholder = t('chat.message');
+    setText(element('chat-hint'), t(meeting.self.canChat ? 'chat.hint' : 'chat.unavailable'));
+  };
+}
+
+/**
+ * @param {import('../meeting.js').Message} message
+ * @param {string} sender
+ * @param {boolean} own
+ */
+function render({ text, at }, sender, own) {
+  // split puts the addresses at the odd positions. They are ASCII only, so that a link cannot look like another.
+  const parts = text.split(/(https?:\/\/[\w.~:/?#@!$&*+,;=%-]*[\w/=#-])/)
+    .map((part, i) => i % 2 ? create('a', { href: part, target: '_blank', rel: 'noopener noreferrer' }, part) : part);
+  const time = create('time', { dateTime: at }, formatTime(at, { timeStyle: 'short' }));
+  return create('div', { className: own ? 'message own' : 'message' },
+    create('p', { className: 'soft small' }, create('bdi', {}, sender), ' · ', time),
+    create('p', { className: 'bubble', dir: 'auto' }, ...parts));
+}

@@ -1,0 +1,107 @@
+// The roster and the lobby, with a moderator's buttons for each participant.
+
+import { confirmed, create, element, keyedList, setText } from '../dom.js';
+import { t } from '../i18n.js';
+import { setAvatar, setIcon } from '../icons.js';
+
+/**
+ * @typedef {import('../meeting.js').Meeting} Meeting
+ * @typedef {import('../meeting.js').Person} Person
+ */
+
+/** @param {import('../main.js').Page} page */
+export function peopleView({ meeting, panels }) {
+  panels.add({ name: 'people', title: 'people.title', place: 'wide', key: 'p', badge: () => meeting.lobby.length });
+  element('lobby-view').addEventListener('click', () => panels.open('people'));
+  const drawPeople = keyedList(element('people'), () => participantRow(meeting));
+  const drawLobby = keyedList(element('lobby'), () => lobbyRow(meeting));
+  let announced = meeting.people;
+
+  return () => {
+    const { people, lobby, count } = meeting;
+    if (people !== announced && people.length && announced.length) announce(announced, people);
+    announced = people;
+    element('lobby-notice').hidden = !lobby.length || panels.current === 'people';
+    if (lobby.length) setText(element('lobby-text'), t('lobby.waiting', { count: lobby.length, name: lobby[0].name }));
+    if (panels.current !== 'people') return;
+    element('lobby-section').hidden = !lobby.length;
+    drawLobby(lobby);
+    drawPeople(people);
+    setText(element('unlisted'), count > people.length ? t('people.more', { count: count - people.length }) : '');
+  };
+}
+
+/**
+ * displayName keeps the suffix "(browser)" of others, so that a typed name cannot pass for a phone number.
+ * @param {Meeting} meeting
+ * @param {{id: string, name: string}} person
+ */
+export function displayName(meeting, { id, name }) {
+  return id === meeting.self.id ? t('people.you', { name: name.replace(/ \(browser\)$/, '') }) : name;
+}
+
+/** @param {Meeting} meeting */
+function participantRow(meeting) {
+  const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
+  const name = create('bdi'), notes = create('span', { className: 'soft small' }), hand = create('span', { className: 'hand' });
+  const mute = create('button', { className: 'icon' }), remove = create('button', { className: 'icon' });
+  const root = create('li', {}, avatar, create('span', { className: 'name' }, name, notes), hand, mute, remove);
+  setIcon(hand, 'hand');
+
+  /** @param {Person} p */
+  function update(p) {
+    const speaks = meeting.speaking.includes(p.id) && !p.muted;
+    const named = { name: p.name };
+    root.classList.toggle('speaks', speaks);
+    setAvatar(avatar, p.name);
+    setText(name, displayName(meeting, p));
+    setText(notes, [p.host && t('people.moderator'), p.hand && t('people.hand'), p.muted && t('people.muted'),
+      speaks && t('people.speaking')].filter(Boolean).join(' · '));
+    hand.hidden = !p.hand;
+    mute.hidden = !meeting.self.moderator || p.id === meeting.self.id && !p.silenced;
+    remove.hidden = !meeting.self.moderator || p.id === meeting.self.id;
+    if (p.muted) setIcon(mute, 'microphoneOff', t(p.silenced ? 'people.allow' : 'people.ask', named));
+    else setIcon(mute, 'microphone', t('people.mute', named));
+    setIcon(remove, 'remove', t('people.remove', named));
+    mute.onclick = () => meeting.command('mute', { id: p.id, on: !p.muted });
+    remove.onclick = async () => {
+      if (await confirmed(t('people.remove-question', named), t('people.remove-confirm'))) meeting.command('remove', { id: p.id });
+    };
+  }
+  return { root, update };
+}
+
+/** @param {Meeting} meeting */
+function lobbyRow(meeting) {
+  const name = create('bdi', { className: 'name' });
+  const buttons = { admit: create('button', { className: 'main' }), deny: create('button') };
+
+  /** @param {Person} p */
+  function update(p) {
+    setText(name, p.name);
+    for (const verb of /** @type {const} */ (['admit', 'deny'])) {
+      setText(buttons[verb], t(`lobby.${verb}`));
+      buttons[verb].ariaLabel = `${t(`lobby.${verb}`)}: ${p.name}`;
+      buttons[verb].onclick = () => {
+        meeting.command(verb, { id: p.id });
+        element('panel-title').focus(); // the row is about to disappear
+      };
+    }
+  }
+  return { root: create('li', {}, name, buttons.admit, buttons.deny), update };
+}
+
+/**
+ * announce tells a screen reader who comes, goes or raises a hand. Announcing speakers would never let it rest.
+ * @param {Person[]} before
+ * @param {Person[]} now
+ */
+function announce(before, now) {
+  const old = new Map(before.map(p => [p.id, p])), present = new Set(now.map(p => p.id));
+  const changes = [
+    ...now.filter(p => !old.has(p.id)).map(({ name }) => t('people.joined', { name })),
+    ...before.filter(p => !present.has(p.id)).map(({ name }) => t('people.left', { name })),
+    ...now.filter(p => p.hand && !old.get(p.id)?.hand).map(({ name }) => t('people.raised', { name })),
+  ];
+  if (changes.length) setText(element('announcement'), changes.slice(0, 3).join(' '));
+}

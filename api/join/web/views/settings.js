@@ -1,0 +1,58 @@
+// The choice of devices and language. The same elements serve before the call and in its panel.
+
+import { element, field } from '../dom.js';
+import { catalogues, language, setLanguage, t } from '../i18n.js';
+import { preference } from '../preferences.js';
+import { playChime, watchLevel } from '../sound.js';
+
+/** @type {MediaDeviceKind[]} */
+const kinds = ['audioinput', 'audiooutput', 'videoinput'];
+
+/** @param {import('../main.js').Page} page */
+export function settingsView({ room, devices, meeting, panels }) {
+  const meter = /** @type {HTMLMeterElement} */ (element('level'));
+  /** @type {MediaStream | null} */
+  let metered = null;
+  /** @type {(() => void) | null} */
+  let stopMeter = null;
+
+  panels.add({ name: 'settings', title: 'settings.title', place: 'menu' });
+  for (const kind of kinds) element(kind).addEventListener('change', () => devices.choose(kind, field(kind).value));
+  element('test-speaker').addEventListener('click', playChime);
+  element('test-microphone').addEventListener('click', () => {
+    devices.microphone.open();
+    element('audioinput').focus(); // the meter takes the button's place
+  });
+  element('language').append(...Object.entries(catalogues).map(([code, texts]) => new Option(texts['language.name'], code)));
+  element('language').addEventListener('change', () => setLanguage(field('language').value));
+  field('language').value = language;
+
+  return () => {
+    const parent = element(meeting.entered ? 'settings-panel' : 'setup');
+    if (element('settings').parentElement !== parent) parent.append(element('settings'));
+    const stream = !meeting.entered || panels.current === 'settings' ? devices.microphone.stream : null;
+    if (stream !== metered) {
+      stopMeter?.();
+      stopMeter = stream && watchLevel(stream, level => { meter.value = level; });
+      metered = stream;
+    }
+    meter.hidden = !stream;
+    element('test-microphone').hidden = Boolean(stream);
+    element('camera-field').hidden = room.details?.video === false;
+    for (const kind of kinds) drawChoices(kind, devices.list);
+  };
+}
+
+/**
+ * drawChoices leaves unchanged options alone, or an open list would close.
+ * @param {MediaDeviceKind} kind
+ * @param {MediaDeviceInfo[]} all
+ */
+function drawChoices(kind, all) {
+  const named = all.filter(d => d.kind === kind && d.label && d.deviceId !== 'default');
+  const choices = [[t('device.default'), ''], ...named.map(d => [d.label, d.deviceId])];
+  const select = element(kind), signature = JSON.stringify(choices);
+  if (select.dataset.choices === signature) return;
+  select.dataset.choices = signature;
+  select.replaceChildren(...choices.map(([label, id]) => new Option(label, id, false, id === preference(kind))));
+}

@@ -1,0 +1,47 @@
+// The heading with its badges, and passing notices.
+
+import { element, setText } from '../dom.js';
+import { lookUp, t } from '../i18n.js';
+
+const toastDuration = 7000; // ms
+let toastTimer = 0;
+
+/** @param {string} text is shown for some seconds */
+export function toast(text) {
+  setText(element('toast'), text);
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => setText(element('toast'), ''), toastDuration);
+}
+
+/** @param {import('../main.js').Page} page */
+export function statusView({ meeting, devices }) {
+  devices.addEventListener('problem', () => meeting.entered && devices.problem && toast(t(devices.problem)));
+  meeting.on('result', ({ error, text, number }) => {
+    if (error) toast((number ? `${number}: ` : '') + (lookUp(`error.${error}`) ?? text ?? t('error.failed')));
+  });
+  meeting.on('end', () => toast(''));
+
+  return () => {
+    const { self, count, entered } = meeting;
+    const entering = entered && element('room').hidden;
+    element('room').hidden = !entered;
+    if (!entered) return;
+    document.title = self.room ?? '';
+    setText(element('title'), document.title);
+    setText(element('status'), statusText(meeting) + (self.silenced ? ` ${t('status.silenced')}` : ''));
+    setText(element('count'), count ? t('status.count', { count }) : '');
+    setText(element('video-notice'), lookUp(`video.${meeting.video?.notice}`) ?? '');
+    element('recording').hidden = !self.recording;
+    element('locked').hidden = !self.locked;
+    setText(element('waiting'), self.inLobby || self.waits || !meeting.connected ? statusText(meeting) : '');
+    if (entering) element('title').focus();
+  };
+}
+
+/** @param {import('../meeting.js').Meeting} meeting */
+function statusText({ self, seated, connected }) {
+  if (!seated) return t('status.joining');
+  if (!connected) return t('status.connecting');
+  if (self.inLobby) return t('status.lobby');
+  return t(self.waits ? 'status.waiting' : 'status.in');
+}

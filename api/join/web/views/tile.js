@@ -1,0 +1,62 @@
+// One participant's camera or screen. Without video it shows an avatar.
+
+import { create, setStream, setText } from '../dom.js';
+import { t } from '../i18n.js';
+import { setAvatar, setIcon } from '../icons.js';
+import { displayName } from './people.js';
+
+/**
+ * @typedef {object} Source
+ * @property {string} id
+ * @property {import('../meeting.js').Person} person
+ * @property {'camera' | 'screen'} kind
+ * @property {boolean} own
+ * @property {MediaStream | null} [stream] null while the video is paused, undefined if there is none
+ *
+ * @typedef {Source & {box: import('../layout.js').Box, large: boolean, pinned: boolean}} Tile
+ */
+
+/**
+ * @param {import('../meeting.js').Meeting} meeting
+ * @param {(id: string) => void} togglePin
+ */
+export function createTile(meeting, togglePin) {
+  const video = create('video', { autoplay: true, muted: true, defaultMuted: true, playsInline: true, ariaHidden: 'true' });
+  const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
+  const name = create('bdi'), muted = create('span', { role: 'img' }), hand = create('span', { className: 'hand', role: 'img' });
+  const paused = create('span', { className: 'paused' }), pin = create('button', { className: 'icon pin' });
+  const root = create('div', { className: 'tile' }, avatar, video, paused, create('p', { className: 'caption' }, muted, name), hand, pin);
+
+  /** @param {Tile} tile */
+  function update({ id, person, kind, own, stream, box, large, pinned }) {
+    const isCamera = kind === 'camera';
+    const label = isCamera ? displayName(meeting, person) : t('stage.screen', { name: displayName(meeting, person) });
+    Object.assign(root.dataset, { participant: person.id, kind, name: person.name });
+    root.toggleAttribute('data-self', own);
+    root.classList.toggle('large', large);
+    root.classList.toggle('speaks', isCamera && !person.muted && meeting.speaking.includes(person.id));
+    place(root, box);
+    setStream(video, stream ?? null);
+    video.classList.toggle('mirrored', own && isCamera);
+    setAvatar(avatar, person.name);
+    avatar.hidden = Boolean(stream);
+    setText(name, label);
+    setText(paused, stream === null ? t('stage.paused') : '');
+    setIcon(muted, 'microphoneOff', t('people.muted'));
+    muted.hidden = !isCamera || !(own ? meeting.muted : person.muted);
+    setIcon(hand, 'hand', t('people.hand'));
+    hand.hidden = !isCamera || !person.hand;
+    setIcon(pin, 'pin', t('stage.pin', { name: label }));
+    pin.ariaPressed = String(pinned);
+    pin.onclick = () => togglePin(id);
+  }
+  return { root, update };
+}
+
+/**
+ * @param {HTMLElement} target
+ * @param {import('../layout.js').Box} box
+ */
+export function place(target, box) {
+  for (const [property, pixels] of Object.entries(box)) target.style.setProperty(property, `${Math.round(pixels)}px`);
+}

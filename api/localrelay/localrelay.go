@@ -1,0 +1,165 @@
+package localrelay
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Pattern is the route of a Service.
+const Pattern = "POST /join/relay"
+
+const (
+	maxRelays   = 64
+	maxBody     = 256
+	maxDatagram = 2048
+	idleTimeout = 30 * time.Second // a browser checks consent every 5 s (RFC 7675)
+)
+
+// Service opens relays.
+type Service struct {
+	isMedia func(netip.AddrPort) bool
+	ctx     context.Context
+	cancel  context.CancelFunc
+	slots   chan struct{} // one for each running relay
+}
+
+// candidate is the body of the request and of the response.
+type candidate struct {
+	Address netip.Addr `json:"address"`
+	Port    uint16     `json:"port"`
+}
+
+// New returns a service whose relays lead to the loopback addresses that isMedia accepts.
+func New(isMedia func(netip.AddrPort) bool) *Service {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Service{isMedia, ctx, cancel, make(chan struct{}, maxRelays)}
+}
+
+// Close ends all relays and waits for them. It must be called once.
+func (s *Service) Close() {
+	s.cancel()
+	for range maxRelays {
+		s.slots <- struct{}{}
+	}
+}
+
+func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	var c candidate
+	// Another site's page cannot send this content type.
+	if r.Header.Get("Content-Type") != "application/json" || json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&c) != nil {
+		http.Error(w, `send application/json with "address" and "port"`, http.StatusBadRequest)
+		return
+	}
+	client, _ := netip.ParseAddrPort(r.RemoteAddr) // the zero address is refused
+	target := netip.AddrPortFrom(c.Address, c.Port)
+	if !client.Addr().IsLoopback() || !c.Address.IsLoopback() || !s.isMedia(target) {
+		http.Error(w, "a relay leads only from this machine to the node's media ports on loopback", http.StatusForbidden)
+		return
+	}
+	at, err := s.start(target)
+	if err != nil {
+		http.Error(w, "open a relay: "+err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(candidate{at.Addr(), at.Port()}) // fails only if the client has gone
+}
+
+func (s *Service) start(target netip.AddrPort) (netip.AddrPort, error) {
+	r, err := open(target)
+	if err != nil {
+		return netip.AddrPort{}, err
+	}
+	select {
+	case s.slots <- struct{}{}:
+	default:
+		r.close()
+		return netip.AddrPort{}, fmt.Errorf("%d are in use", maxRelays)
+	}
+	go func() {
+		r.run(s.ctx)
+		<-s.slots
+	}()
+	return r.front.LocalAddr().(*net.UDPAddr).AddrPort(), nil
+}
+
+// relay connects one socket of a browser, at front, to one port of the node, at back.
+type relay struct {
+	front, back *net.UDPConn
+	local       []netip.Addr
+}
+
+func open(target netip.AddrPort) (r relay, err error) {
+	if r.local, err = localAddresses(); err != nil {
+		return r, err
+	}
+	if r.front, err = net.ListenUDP("udp4", &net.UDPAddr{IP: r.local[0].AsSlice()}); err != nil {
+		return r, err
+	}
+	if r.back, err = net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(target)); err != nil {
+		r.front.Close()
+	}
+	return r, err
+}
+
+func (r relay) close() {
+	r.front.Close()
+	r.back.Close()
+}
+
+// run serves the first local sender until it falls silent.
+func (r relay) run(ctx context.Context) {
+	var replies sync.WaitGroup
+	defer replies.Wait()
+	defer r.close()
+	defer context.AfterFunc(ctx, r.close)()
+	var browser netip.AddrPort
+	packet := make([]byte, maxDatagram)
+	for heard := time.Now(); r.front.SetReadDeadline(heard.Add(idleTimeout)) == nil; {
+		n, from, err := r.front.ReadFromUDPAddrPort(packet)
+		if err != nil {
+			return
+		}
+		if !browser.IsValid() && slices.Contains(r.local, from.Addr()) {
+			browser = from
+			replies.Go(func() { r.reply(from) })
+		}
+		if from == browser {
+			heard = time.Now()
+			_, _ = r.back.Write(packet[:n]) // a failure is packet loss
+		}
+	}
+}
+
+func (r relay) reply(to netip.AddrPort) {
+	packet := make([]byte, maxDatagram)
+	for {
+		n, err := r.back.Read(packet)
+		if err != nil { // the relay or the node's port is closed
+			return
+		}
+		_, _ = r.front.WriteToUDPAddrPort(packet[:n], to)
+	}
+}
+
+// localAddresses returns only IPv4 addresses, because Linux drops packets from outside that claim one of those as their source.
+func localAddresses() (local []netip.Addr, err error) {
+	all, err := net.InterfaceAddrs()
+	for _, a := range all {
+		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().Is4() && p.Addr().IsGlobalUnicast() {
+			local = append(local, p.Addr())
+		}
+	}
+	if err == nil && len(local) == 0 {
+		err = errors.New("this machine has no IPv4 address besides loopback; connect it to a network")
+	}
+	return local, err
+}
