@@ -28,8 +28,9 @@ const (
 
 // Estimator estimates the bandwidth to one receiver. Create one with NewEstimator.
 type Estimator struct {
-	rate    int
-	monitor Monitor
+	rate     int
+	capacity int // the arrival rate at the last congestion
+	monitor  Monitor
 
 	history    [historySize]sentPacket // by transport-wide sequence number
 	next       int64
@@ -94,30 +95,44 @@ func (e *Estimator) Update(desired int, now time.Duration) {
 	arrives := int(usable * float64(e.monitor.rate()))
 	switch probing := e.probe.goal > 0; {
 	case probing && (e.monitor.lossy() || e.monitor.queue() > maxQueue/2 || now-e.probe.began > probeTime):
-		e.backOff(max(e.rate, min(arrives, e.probe.goal)), now)
-		e.pause = min(2*e.pause, maxPause)
+		e.abortProbe(arrives, now)
 	case probing && e.monitor.used >= probeSamples:
-		e.rate, e.probe, e.pause = max(e.rate, min(e.probe.goal, e.monitor.rate())), probe{}, max(e.pause/2, minPause)
+		if proven := int(float64(arrives) / (1 - randomLoss)); proven < e.probe.goal {
+			e.abortProbe(arrives, now)
+		} else {
+			e.rate, e.probe, e.pause = e.probe.goal, probe{}, max(e.pause/2, minPause)
+		}
 	case probing:
 	case deaf || e.monitor.Congested():
 		// A still picture needs far less than the path carries, so the arrival rate alone could be much too low.
 		e.backOff(min(max(arrives, e.rate/3), int(usable*float64(e.rate))), now)
-	case e.rate < min(desired, highest) && now >= e.nextProbe && e.monitor.queue() <= maxQueue/2:
+	case e.rate < min(desired, highest) && now >= e.nextProbe && e.clear(now):
 		e.probe, e.judgedFrom = probe{goal: min(desired, highest, e.step()), began: now, until: now}, now
 		e.monitor.Restart()
 	}
 }
 
-// step is small after failed probes, because each one disturbs the audio on a full path.
+// clear reports whether the path is known to have no queue, or has been idle.
+func (e *Estimator) clear(now time.Duration) bool {
+	idle := e.next == 0 || now-e.history[(e.next-1)%historySize].at > settleTime
+	return idle || e.monitor.used >= minSamples && e.monitor.queue() <= maxQueue/2
+}
+
+// step is small up to the capacity that was measured last, because a probe beyond it disturbs the audio.
 func (e *Estimator) step() int {
-	if e.pause > 2*minPause {
+	if e.rate < e.capacity {
 		return e.rate * 5 / 4
 	}
 	return 2 * e.rate
 }
 
+func (e *Estimator) abortProbe(arrives int, now time.Duration) {
+	e.backOff(max(e.rate, min(arrives, e.probe.goal)), now)
+	e.pause = min(2*e.pause, maxPause)
+}
+
 func (e *Estimator) backOff(rate int, now time.Duration) {
-	e.rate, e.probe, e.unreported = max(rate, lowest), probe{}, 0
+	e.rate, e.capacity, e.probe, e.unreported = max(rate, lowest), e.monitor.rate(), probe{}, 0
 	e.judgedFrom, e.nextProbe = now+settleTime, now+settleTime+e.pause
 	e.monitor.Restart()
 }

@@ -7,8 +7,8 @@ import (
 
 const (
 	// A Monitor judges the last samples, each of which has the packets that have arrived within sampleTime.
-	samples    = 10
-	sampleTime = 100 * time.Millisecond
+	minSamples, samples = 3, 10
+	sampleTime          = 100 * time.Millisecond
 	// baseTime is for how long at least the lowest delay is remembered. Routes change, and clocks drift.
 	baseTime = 10 * time.Second
 	// maxQueue is the queueing delay that counts as congestion. Audio waits in the same queue.
@@ -61,12 +61,17 @@ func (m *Monitor) Restart() { m.used = 0 }
 
 // Congested reports whether the path is given more than it carries. A queue that is draining does not count.
 func (m *Monitor) Congested() bool {
-	return m.lossy() || m.queue() > maxQueue && m.recent[1].delay > m.recent[m.used-1].delay-maxQueue/2
+	return m.lossy() || m.queue() > maxQueue && !m.drains()
+}
+
+func (m *Monitor) drains() bool {
+	newest, oldest := m.recent[0], m.recent[m.used-1]
+	return oldest.delay-newest.delay > (newest.first-oldest.first)/10
 }
 
 // queue returns the queueing delay that has stood for three samples.
 func (m *Monitor) queue() time.Duration {
-	if m.used < 3 {
+	if m.used < minSamples {
 		return 0
 	}
 	return min(m.recent[0].delay, m.recent[1].delay, m.recent[2].delay) - min(m.base[0], m.base[1])
@@ -78,12 +83,12 @@ func (m *Monitor) lossy() bool {
 	for _, s := range m.recent[:m.used] {
 		lost, all = lost+float64(s.lost), all+float64(s.lost+s.received)
 	}
-	return lost > 1+all*randomLoss+2*math.Sqrt(all*randomLoss*(1-randomLoss))
+	return m.used >= minSamples && lost > 1+all*randomLoss+2*math.Sqrt(all*randomLoss*(1-randomLoss))
 }
 
 // rate returns the bit/s that have arrived in the last half second, or 0 if that is not known yet.
 func (m *Monitor) rate() int {
-	if m.used < 3 {
+	if m.used < minSamples {
 		return 0
 	}
 	complete, bytes := m.recent[1:min(m.used, 1+samples/2)], 0
