@@ -2,24 +2,40 @@ package browser
 
 import (
 	"fmt"
+	"os/exec"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
 // Speaking starts a browser whose microphone is a tone (Hz), and which every page may use. It believes any certificate.
 func Speaking(t testing.TB, frequency float64) *Browser {
 	t.Helper()
+	return SpeakingIn(t, nil, frequency)
+}
+
+// SpeakingIn is Speaking in a network namespace.
+func SpeakingIn(t testing.TB, in *netns.Namespace, frequency float64) *Browser {
+	t.Helper()
+	enter := func(cmd *exec.Cmd) {
+		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+		if in != nil {
+			inside := exec.Command("ip", append([]string{"netns", "exec", in.Name()}, cmd.Args...)...)
+			cmd.Path, cmd.Args, cmd.Err = inside.Path, inside.Args, inside.Err
+		}
+	}
 	voice := filepath.Join(t.TempDir(), "voice.wav")
 	if err := tone.Sine(48000, frequency, -20, 10*time.Second).WriteWAV(voice); err != nil { // it is played again and again
 		t.Fatal(err)
 	}
 	return start(t, chromedp.Flag("use-fake-device-for-media-stream", true), chromedp.Flag("use-fake-ui-for-media-stream", true),
-		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.IgnoreCertErrors)
+		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.IgnoreCertErrors, chromedp.ModifyCmdFunc(enter))
 }
 
 // ear listens to what a page plays from then on. It also has the microphone left as it is, for a browser takes a steady tone

@@ -3,16 +3,14 @@ package acceptance
 import (
 	"context"
 	"fmt"
-	"io"
-	"net"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/testenv/frontdoor"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -75,41 +73,9 @@ func TestJoinInABrowser(t *testing.T) {
 	}
 }
 
-// frontDoor stands for the name of a site in DNS: each connection goes to the first of some nodes that takes it. cut ends them
-// all, as a change of the network does.
 func frontDoor(t *testing.T, nodes ...string) (address string, cut func()) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	var mu sync.Mutex
-	var open []net.Conn
-	cut = func() {
-		mu.Lock()
-		defer mu.Unlock()
-		for _, c := range open {
-			c.Close()
-		}
-	}
-	var accepting, copying sync.WaitGroup
-	t.Cleanup(func() { l.Close(); accepting.Wait(); cut(); copying.Wait() })
-	pass := func(to, from net.Conn) {
-		copying.Go(func() { _, _ = io.Copy(to, from); to.Close() })
-	}
-	accepting.Go(func() {
-		for outside, err := l.Accept(); err == nil; outside, err = l.Accept() {
-			mu.Lock()
-			open = append(open, outside)
-			for _, n := range nodes {
-				if inside, err := net.Dial("tcp", strings.TrimPrefix(n, "http://")); err == nil {
-					pass(inside, outside)
-					pass(outside, inside)
-					break
-				}
-			}
-			mu.Unlock()
-		}
-	})
-	return l.Addr().String(), cut
+	return frontdoor.Open(t, nil, nodes...)
 }
 
 // A browser and two telephones with SRTP are at one node. The browser's network changes, and then the node is killed. All are back by
