@@ -123,12 +123,15 @@ func (r *reader) checkAreas() error {
 
 var thousands = regexp.MustCompile(`^\+?[1-9]\d{0,2}(,\d{3})+$`)
 
+// decimal is a number such as 3,9: a mistyped 39 or a misplaced price is likelier than a list with a prefix of one digit.
+var decimal = regexp.MustCompile(`^\+?(\d,\d\d?|\d+,[1-9])$`)
+
 // prefixesIn reads "49151, 49160-49163". Each follows the country code, if that has a column of its own.
 func prefixesIn(cell, country string) (list spans, err error) {
 	if err := spreadsheet.CheckDigits(cell); err != nil {
 		return nil, err
 	}
-	if thousands.MatchString(cell) && (country == "" || strings.Index(cell, ",") < 3) {
+	if thousands.MatchString(cell) && (country == "" || strings.Index(cell, ",") < 3) || country == "" && decimal.MatchString(cell) {
 		return nil, fmt.Errorf("this may be one prefix or several; write %s, or the prefixes with semicolons between them",
 			strings.ReplaceAll(cell, ",", ""))
 	}
