@@ -67,7 +67,7 @@ func carrierView(c store.Carrier) v1.Carrier {
 // carrierNow is a carrier with how it is.
 func (s *server) carrierNow(c store.Carrier) v1.Carrier {
 	v, is := carrierView(c), s.Carriers.Condition(c)
-	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.Rests, Registered: is.Registered, Problem: is.Problem}
+	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.Rests, Reached: is.Reached, Registered: is.Registered, Problem: is.Problem}
 	return v
 }
 

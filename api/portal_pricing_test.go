@@ -107,7 +107,7 @@ func TestOperatorRoutesCalls(t *testing.T) {
 	b.Click("dialog", "Add")
 	b.Shows("There is already a carrier named gateway")
 	answerDialog(b, "Add", "name", "A/B <Telecom>")
-	b.Shows("Added A/B <Telecom>.", "All numbers")
+	b.Shows("Added A/B <Telecom>.", "All numbers", "not confirmed")
 	b.Click("main", "New route")
 	answerDialog(b, "Add", "carrier", "gateway", "prefix", "+49 89", "when", "mon-sun 00:00-24:00")
 	b.Shows("+4989 …")

@@ -47,6 +47,7 @@ type CarrierSIP struct {
 type CarrierState struct {
 	Calls      int       `json:"calls" doc:"Active calls from this node"`
 	RestsSince time.Time `json:"restsSince,omitzero" doc:"When it was marked down. It is tried last until it responds again. Absent while it is up"`
+	Reached    bool      `json:"reached,omitempty" doc:"It has taken a call or answered a probe from this node since the node started"`
 	Registered bool      `json:"registered" doc:"This node is registered with it"`
 	Problem    string    `json:"problem,omitempty"`
 }

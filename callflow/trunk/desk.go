@@ -90,6 +90,7 @@ type state struct {
 	rests    time.Time // since when; zero: it works
 	problem  string
 	probed   time.Time
+	reached  string // the address at which it last took a call or answered a probe
 	register *signaling.Registration
 	as       store.Carrier // whom that was made for
 	renewed  time.Time     // at the last attempt
@@ -171,6 +172,7 @@ func (d *Desk) note(c store.Carrier, t Try) {
 	s := d.of(c)
 	if t.Outcome != Failed {
 		s.faults, s.rests, s.problem, s.rejectedCalls = 0, time.Time{}, "", streak{}
+		s.reached = c.Address
 		return
 	}
 	if t.Status != 0 {
@@ -198,6 +200,7 @@ func (d *Desk) Hosts() (all []netip.Prefix) {
 type Condition struct {
 	Calls      int
 	Rests      time.Time // since when; zero: it works
+	Reached    bool      // it has taken a call or answered a probe at its current address
 	Registered bool
 	Problem    string
 }
@@ -208,7 +211,7 @@ func (d *Desk) Condition(c store.Carrier) Condition {
 	defer d.mu.Unlock()
 	s := d.of(c)
 	return Condition{Calls: s.calls, Rests: s.rests, Registered: s.register != nil && d.clock.Now().Before(s.until),
-		Problem: cmp.Or(s.problem, s.failedRegistrations.reason)}
+		Reached: s.reached != "" && s.reached == c.Address, Problem: cmp.Or(s.problem, s.failedRegistrations.reason)}
 }
 
 // Run probes carriers that rest, and registers at those that want it, until ctx is done.
@@ -322,7 +325,7 @@ func (d *Desk) probe(ctx context.Context, c store.Carrier) {
 		return
 	}
 	s := d.of(c)
-	s.faults, s.rests, s.problem = 0, time.Time{}, ""
+	s.faults, s.rests, s.problem, s.reached = 0, time.Time{}, "", c.Address
 	d.logger.Info("carrier marked up", "carrier", c.Name)
 }
 

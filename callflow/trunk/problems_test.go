@@ -31,6 +31,27 @@ func wantProblems(t *testing.T, d *Desk, when string, want ...string) {
 	}
 }
 
+func TestCarrierIsReachedOnlyAfterASuccess(t *testing.T) {
+	a := carriers("a")[0].Carrier
+	d, _ := deskOf(a)
+	check := func(when string, want bool) {
+		t.Helper()
+		if got := d.Condition(a).Reached; got != want {
+			t.Errorf("%s: reached is %v, want %v", when, got, want)
+		}
+	}
+	check("before any call", false)
+	d.note(a, Try{Outcome: Failed, Status: 403})
+	check("after a rejection", false)
+	d.note(a, Try{Outcome: Answered})
+	check("after an answer", true)
+	d, _ = deskOf(a)
+	d.probe(t.Context(), a)
+	check("after a probe", true)
+	a.Address = "192.0.2.2"
+	check("at a new address", false)
+}
+
 func TestProblemsOfCalls(t *testing.T) {
 	a := carriers("a")[0].Carrier
 	d, clock := deskOf(a)

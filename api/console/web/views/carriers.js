@@ -28,6 +28,7 @@ function state(c) {
   if (c.off) return word('off', 'warn');
   if (c.state.restsSince) return [word('down', 'bad'), ' since ', time(c.state.restsSince), `: ${c.state.problem}`];
   if (c.register && !c.state.registered) return [word('not registered', 'bad'), c.state.problem && `: ${c.state.problem}`];
+  if (!c.register && !c.state.reached) return [word('not confirmed', 'soft'), c.state.problem && `: ${c.state.problem}`];
   return word(c.register ? 'registered' : 'works', 'good');
 }
 
