@@ -51,6 +51,27 @@ func numberLabels(n *v1.AccessNumber) []label {
 	return labels
 }
 
+// labelGroup names the group that a number is forwarded to, if any. It is called for each row of a list, so it takes the
+// replica, which does not wait for a distant database.
+func labelGroup(ctx context.Context, replica groupFinder, realm string, n *v1.AccessNumber) error {
+	if n.Forwarding == nil || n.CustomerID == "" {
+		return nil
+	}
+	contact, err := signaling.ReadContact(n.Forwarding.Contact)
+	if err != nil || !strings.EqualFold(contact.Host, realm) {
+		return nil // a telephone number, or another host
+	}
+	scope := store.Scope{CustomerID: store.CustomerID(n.CustomerID), AccountID: auth.CallerOf(ctx).Scope.AccountID}
+	found, err := replica.FindGroups(ctx, scope, contact.User)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	n.GroupID, n.GroupName = string(found[0].ID), found[0].Name
+	return nil
+}
+
 // InNumber is an access number in a path.
 type InNumber struct {
 	Number string `path:"number" minLength:"1" maxLength:"64" doc:"Id, or the number in any common notation" example:"+1 866 555 2637"`
@@ -150,6 +171,11 @@ func (s *server) listNumbers(ctx context.Context, in *struct {
 		return nil, err
 	}
 	out := pageOf(page, rows, func(n store.AccessNumber) string { return string(n.ID) }, numberView)
+	for i := range out.Body.Items {
+		if err := labelGroup(ctx, s.Copy, s.Realm, &out.Body.Items[i]); err != nil {
+			return nil, err
+		}
+	}
 	return out, named(ctx, s, out.Body.Items, numberLabels)
 }
 
@@ -158,7 +184,11 @@ func (s *server) getNumber(ctx context.Context, in *InNumber) (*reply[v1.AccessN
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, numberView(n), numberLabels)
+	view := numberView(n)
+	if err := labelGroup(ctx, s.Copy, s.Realm, &view); err != nil {
+		return nil, err
+	}
+	return answerNamed(ctx, s, view, numberLabels)
 }
 
 func (s *server) editNumber(ctx context.Context, in *struct {

@@ -21,6 +21,8 @@ type AccessNumber struct {
 
 	AccountName     string `json:"accountName,omitempty" doc:"Name of forwarding.account"`
 	ApplicationName string `json:"applicationName,omitempty"`
+	GroupID         string `json:"groupId,omitempty" doc:"The ring group or queue that forwarding.contact addresses. Only with GET"`
+	GroupName       string `json:"groupName,omitempty"`
 }
 
 // Forwarding is where the calls to an account's number go.

@@ -16,6 +16,7 @@ import { editNumber } from './form.js';
 function destination(n) {
   if (n.roomId) return ['Room', link(path('rooms', n.roomId), n.roomName)];
   if (n.applicationId) return ['Application', link(path('applications', n.applicationId), n.applicationName)];
+  if (n.groupId) return ['Call group', link(path('groups', n.groupId), n.groupName)];
   if (n.forwarding) return ['Forwarding', n.forwarding.contact.replace(/^tel:/, '')];
   return n.callback ? ['Callback', ''] : ['Rooms, by access code', `Code space ${n.codeSpace}`];
 }
