@@ -104,6 +104,7 @@ func TestBillingPages(t *testing.T) {
 	f.fill(&second, "branch", "18003", f.one.account.TariffID)
 	f.clock.Advance(2 * time.Minute)
 	f.must(f.store.CloseConference(t.Context(), second.conference.ID, f.clock.Now(), "empty"))
+	f.exchanges([]exchange{{"operator", "PATCH /branding", `{"name":"Nord Telecom"}`, 200, ""}})
 	b := f.portal(t, "operator")
 	visit := func(page string) { b.Evaluate(fmt.Sprintf("location.hash = %q", page)) }
 	inspect := func(name string, texts ...string) {
@@ -146,7 +147,7 @@ func TestBillingPages(t *testing.T) {
 	b.AsPrinted()
 	b.Hides("Export CSV")
 	b.Hides("Sign out")
-	b.Shows("Closing balance")
+	b.Shows("Closing balance", "Issued by\nNord Telecom")
 
 	b.As(1280, "light")
 	b.Evaluate("sessionStorage.setItem('conclave-token', '" + f.tokens["reader"] + "')")

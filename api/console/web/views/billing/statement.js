@@ -35,8 +35,9 @@ const titles = {
 /**
  * @param {Statement} s
  * @param {boolean} showExact adds a column with the ledger's digits
+ * @param {string} [issuer] the operator's name
  */
-export function statement(s, showExact) {
+export function statement(s, showExact, issuer) {
   const days = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeZone: s.zone });
   const moments = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short', timeZone: s.zone });
   const totals = s.totals.filter(t => s.accounts.filter(a => a.currency === t.currency).length > 1);
@@ -45,6 +46,7 @@ export function statement(s, showExact) {
     a.removed && ' (removed)'];
   return h('article', { class: 'panel statement' },
     facts([
+      ['Issued by', issuer],
       ['Customer', h('strong', null, s.customerName)],
       ['Period', [days.formatRange(new Date(s.from), Date.parse(s.to) - 1), h('small', null, s.zone)]],
       ['As of', [moments.format(new Date(s.asOf)), new Date(s.asOf) < new Date(s.to) && h('small', null, 'Preliminary')]]]),

@@ -1,6 +1,7 @@
 // A customer's or an account's statement. Operators first choose the customer.
 
 import { get, me, path } from '../../api.js';
+import { fetchAppearance } from '../../brand.js';
 import { button, h } from '../../dom.js';
 import { Listing, query } from '../../listing.js';
 import { head, link } from '../../parts.js';
@@ -9,6 +10,7 @@ import { statement } from './statement.js';
 
 /** @typedef {{id: string, name: string}} Customer */
 /** @typedef {import('./period.js').Address} Address */
+/** @typedef {{at: Address, source: string, content: any, issuer?: string}} Loaded */
 
 export const every = 0;
 
@@ -21,16 +23,17 @@ export async function load(...rest) {
   const customer = at.customer ?? me.customerId ?? await ownCustomer();
   if (!customer && !at.account) return { at, page: await customers.load('/customers', { removed: showRemoved ? 'true' : undefined }) };
   const source = at.account ? path('accounts', at.account, 'statement') : path('customers', customer, 'statement');
-  return { at, source, content: await get(source + query({ month: at.month, zone: at.zone })) };
+  const [content, brand] = await Promise.all([get(source + query({ month: at.month, zone: at.zone })), fetchAppearance({})]);
+  return { at, source, content, issuer: brand.name };
 }
 
 /** The first page loads before the session is known. */
 const ownCustomer = async () => me.role === 'operator' ? undefined : (await get('/session')).customerId;
 
-/** @param {{at: Address, page: import('../../listing.js').Page<Customer>} | {at: Address, source: string, content: any}} data */
+/** @param {{at: Address, page: import('../../listing.js').Page<Customer>} | Loaded} data */
 export function draw(data) {
   if ('page' in data) return chooser(data.at, data.page);
-  const { at, source, content } = data;
+  const { at, source, content, issuer } = data;
   const name = `Statement ${at.month} ${at.account && content.accounts[0]?.accountName || content.customerName}`;
   return [
     head(`Statement for ${monthName(at.month)}`, monthChooser('statements', at), zoneChooser()),
@@ -39,7 +42,7 @@ export function draw(data) {
       button('Print', () => { window.print(); return false; }, { class: 'main' }),
       exportButtons(source + '/export', { month: at.month, zone: at.zone }, name),
       button(showExact ? 'Hide exact amounts' : 'Show exact amounts', () => { showExact = !showExact; }, { class: 'plain' })),
-    statement(content, showExact),
+    statement(content, showExact, issuer),
   ];
 }
 
