@@ -53,6 +53,18 @@ const prefix = "/api/v1"
 // register adds an operation. It is the only way in, so that none is without access
 // control, limits, documentation of its errors, and one treatment of what it returns.
 func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) (*O, error)) {
+	// This is compiled once for each of some hundred operations, so all that needs no types is in other functions.
+	run := runner(s, e)
+	huma.Register(s.huma, e.operation(), func(ctx context.Context, in *I) (*O, error) {
+		out, err := run(ctx, in, func(ctx context.Context) (any, error) { return handle(ctx, in) })
+		if err != nil {
+			return nil, err
+		}
+		return out.(*O), nil
+	})
+}
+
+func (e endpoint) operation() huma.Operation {
 	op := huma.Operation{
 		Method: e.method, Path: prefix + e.path, OperationID: e.id, Tags: []string{e.tag}, Summary: e.summary,
 		Description: join(e.doc, e.requirement()), DefaultStatus: e.status,
@@ -68,15 +80,21 @@ func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) 
 	if e.access == auth.Public {
 		op.Security = []map[string][]string{}
 	}
-	huma.Register(s.huma, op, func(ctx context.Context, in *I) (*O, error) {
+	return op
+}
+
+// boundHandler is an operation's handler, bound to the input of one request.
+type boundHandler = func(context.Context) (any, error)
+
+// runner returns a function that runs an endpoint's handler with its timeout and audit entry, and turns errors into problems.
+func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boundHandler) (any, error) {
+	return func(ctx context.Context, in any, handle boundHandler) (any, error) {
 		if !e.streaming {
 			var cancel context.CancelFunc
 			ctx, cancel = context.WithTimeout(ctx, requestTime)
 			defer cancel()
 		}
-		out, err := answer(ctx, s, e, func(ctx context.Context) (*O, error) {
-			return carryOut(ctx, s, e, in, func(ctx context.Context) (*O, error) { return handle(ctx, in) })
-		})
+		out, err := answer(ctx, s, e, func(ctx context.Context) (any, error) { return carryOut(ctx, s, e, in, handle) })
 		if err == nil {
 			return out, nil
 		}
@@ -85,11 +103,11 @@ func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) 
 			s.logger.Error("request failed", "operation", e.id, "who", auth.CallerOf(ctx).Name, "error", err)
 		}
 		return nil, p
-	})
+	}
 }
 
 // answer carries an operation out. Nobody waits for a database that does not answer.
-func answer[O any](ctx context.Context, s *server, e endpoint, handle func(context.Context) (*O, error)) (out *O, err error) {
+func answer(ctx context.Context, s *server, e endpoint, handle boundHandler) (out any, err error) {
 	if e.needsDatabase() {
 		out, err = ask(ctx, s.Database, handle)
 	} else if out, err = handle(ctx); err != nil {

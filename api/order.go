@@ -92,7 +92,7 @@ func (s *server) entry(o *order, who auth.Caller) store.TrailEntry {
 
 // carryOut has what a handler changes entered in the audit trail: by the store, in the transaction that
 // changes it, or else before the answer.
-func carryOut[I, O any](ctx context.Context, s *server, e endpoint, in *I, handle func(context.Context) (*O, error)) (*O, error) {
+func carryOut(ctx context.Context, s *server, e endpoint, in any, handle boundHandler) (any, error) {
 	o, known := ctx.Value(orderKey{}).(*order)
 	if !known || e.method == http.MethodGet && !e.entered {
 		return handle(ctx)
@@ -111,7 +111,7 @@ func carryOut[I, O any](ctx context.Context, s *server, e endpoint, in *I, handl
 }
 
 // asked is what a request asks for.
-func asked[I any](e endpoint, o *order, in *I) map[string]string {
+func asked(e endpoint, o *order, in any) map[string]string {
 	if e.method == http.MethodGet {
 		fields := map[string]string{}
 		for name := range o.query {
