@@ -43,6 +43,8 @@ step_packages() {
 }
 
 step_release() {
+	say "the program without any library"
+	"${hastily[@]}" go build -tags static -ldflags=-w -o /dev/null ./cmd/conclave
 	say "deployments"
 	deploy/terraform/tests/run
 }
