@@ -48,7 +48,10 @@ func (v variant) compile() (string, error) {
 	if v.race {
 		cgo = "CGO_ENABLED=1"
 		name += "-race"
-		args = append(args, "-race", "-gcflags=modernc.org/sqlite/lib=-race=false -dwarf=false", "-gcflags=golang.org/x/crypto/blowfish=-race=false -dwarf=false") // as scripts/test does, which says why
+		args = append(args, "-race")
+		for _, pkg := range []string{"modernc.org/sqlite/lib", "modernc.org/libc/...", "modernc.org/memory", "golang.org/x/crypto/blowfish"} {
+			args = append(args, "-gcflags="+pkg+"=-race=false -dwarf=false") // as scripts/test does, which says why
+		}
 	}
 	if v.faults {
 		name += "-faults"
