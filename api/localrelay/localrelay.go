@@ -98,13 +98,19 @@ type relay struct {
 }
 
 func open(target netip.AddrPort) (r relay, err error) {
-	if r.local, err = localAddresses(); err != nil {
+	// The front is IPv4, because Linux drops IPv4 packets from outside that claim a local source.
+	if r.local, err = localAddresses(true); err != nil {
+		return r, err
+	}
+	// The back is not on loopback either: the node's STUN responses name it, and Firefox discards those that name a loopback address.
+	sources, err := localAddresses(target.Addr().Is4())
+	if err != nil {
 		return r, err
 	}
 	if r.front, err = net.ListenUDP("udp4", &net.UDPAddr{IP: r.local[0].AsSlice()}); err != nil {
 		return r, err
 	}
-	if r.back, err = net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(target)); err != nil {
+	if r.back, err = net.DialUDP("udp", &net.UDPAddr{IP: sources[0].AsSlice()}, net.UDPAddrFromAddrPort(target)); err != nil {
 		r.front.Close()
 	}
 	return r, err
@@ -150,16 +156,16 @@ func (r relay) reply(to netip.AddrPort) {
 	}
 }
 
-// localAddresses returns only IPv4 addresses, because Linux drops packets from outside that claim one of those as their source.
-func localAddresses() (local []netip.Addr, err error) {
+// localAddresses returns this machine's addresses of one family, without loopback and link-local ones.
+func localAddresses(ipv4 bool) (local []netip.Addr, err error) {
 	all, err := net.InterfaceAddrs()
 	for _, a := range all {
-		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().Is4() && p.Addr().IsGlobalUnicast() {
+		if p, err := netip.ParsePrefix(a.String()); err == nil && p.Addr().Is4() == ipv4 && p.Addr().IsGlobalUnicast() {
 			local = append(local, p.Addr())
 		}
 	}
 	if err == nil && len(local) == 0 {
-		err = errors.New("this machine has no IPv4 address besides loopback; connect it to a network")
+		err = errors.New("this machine has no suitable address besides loopback; connect it to a network")
 	}
 	return local, err
 }

@@ -29,7 +29,7 @@ func listen(t *testing.T, host netip.Addr) (*net.UDPConn, netip.AddrPort) {
 }
 
 func serviceFor(t *testing.T, media netip.AddrPort) *Service {
-	if _, err := localAddresses(); err != nil {
+	if _, err := localAddresses(true); err != nil {
 		t.Skip(err)
 	}
 	s := New(func(a netip.AddrPort) bool { return a == media })
@@ -72,7 +72,11 @@ func TestRelayServesOneLocalSender(t *testing.T) {
 	second, _ := listen(t, at.Addr())
 	send(stranger, "stranger", at)
 	send(browser, "check", at)
-	send(node, "response", expect(node, "check"))
+	back := expect(node, "check")
+	if back.Addr().IsLoopback() {
+		t.Errorf("the node sees %v, which Firefox would not accept as its mapped address", back)
+	}
+	send(node, "response", back)
 	expect(browser, "response")
 	send(second, "second", at)
 	send(browser, "audio", at)

@@ -151,11 +151,12 @@ func (f *Firefox) Click(element string) {
 	f.Holds(fmt.Sprintf("%s(document.querySelector(%q)).click() ?? true", visibleScript, element))
 }
 
-// Listen is like [Browser.Listen].
+// Listen collects the page's peer connections in window.connections, and turns off the processing that takes a steady tone for noise.
 func (f *Firefox) Listen() { f.t.Helper(); f.Evaluate(ear + "; 0") }
 
-// Hears waits until the page has played a tone (Hz) for half a second.
-func (f *Firefox) Hears(frequency float64) {
+// HearsSound waits until the page decodes audio that is not silence. Without a sound card, Firefox runs no Web Audio to find a tone with.
+func (f *Firefox) HearsSound() {
 	f.t.Helper()
-	f.Holds(fmt.Sprintf("steadily(%v, true)", frequency))
+	f.Holds(`Promise.all(connections.map(c => c.getStats()))
+		.then(reports => reports.flatMap(r => [...r.values()]).some(s => s.type === 'inbound-rtp' && s.audioLevel > 0.01))`)
 }

@@ -180,7 +180,7 @@ func TestFirefoxJoinsOnLoopback(t *testing.T) {
 	f.Click("#join")
 	f.Shows("You are in.")
 	must(t, p.Hears(ctx, tone.Caller(1), time.Second))
-	f.Hears(tone.Caller(0))
+	f.HearsSound()
 	for _, button := range []string{"#more", "#show-keypad", "#keys :nth-child(10)", "#keys :nth-child(6)"} { // *6
 		f.Click(button)
 	}
