@@ -25,6 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/media/video/phone"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -51,6 +52,8 @@ type Config struct {
 	TURN *turn.Servers
 	// BrowserVideo is browser.Config.Video.
 	BrowserVideo func() *webrtc.Server
+	// PhoneVideo is phonevideo.Service.Pool.
+	PhoneVideo func() *phone.Pool
 
 	Admission Admission
 	Cluster   Cluster

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/subscription"
@@ -49,6 +50,7 @@ type Engine struct {
 	subscriptions *subscription.Service
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
+	video         phonevideo.Service
 	apps          applications
 	methods       map[string]UserRequestHandler
 }
@@ -70,6 +72,7 @@ func New(c Config) *Engine {
 		TURN:      c.TURN,
 		admission: c.Admission,
 		modern:    c.Cluster.Modern,
+		video:     phonevideo.Service{Pool: c.PhoneVideo},
 		methods:   map[string]UserRequestHandler{},
 	}
 	if e.modern == nil {
@@ -84,6 +87,7 @@ func New(c Config) *Engine {
 		InDialog: call.Requests{
 			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
 			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
+			Video:     e.video.Offered,
 		},
 		Carriers: c.Carriers, LacksOffice: c.Cluster.LacksOffice, LacksCallControl: c.Cluster.LacksCallControl,
 	})
@@ -102,7 +106,7 @@ func New(c Config) *Engine {
 		Directory: e.Directory, Registrar: e.Registrar, Trunks: c.Trunks, Carriers: c.Carriers, Prepare: e.prepareOutbound,
 		EarlyMedia: earlymedia.Service{Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Links: c.Cluster.Links},
 		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Enabled: c.Cluster.CallsOut, Watch: c.Cluster.Watch, Inside: e.hairpins,
-		Service: e.apps.service, Applications: c.Admission.Applications,
+		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
 	e.subscriptions = subscription.New(e.Node, e.Focus)

@@ -64,8 +64,14 @@ func (n *Node) NewCall(row store.Call) *Call {
 // Switch replaces the call's application. It does not start the new one.
 func (c *Call) Switch(app App) { c.app = app }
 
-// Attach adds a part, which gets events before all earlier ones.
-func (c *Call) Attach(p Part) { c.parts.Store(new(append([]Part{p}, *c.parts.Load()...))) }
+// Attach adds a part, which gets events before all earlier ones. Any goroutine may call it.
+func (c *Call) Attach(p Part) {
+	for {
+		if old := c.parts.Load(); c.parts.CompareAndSwap(old, new(append([]Part{p}, *old...))) {
+			return
+		}
+	}
+}
 
 // Find returns the call's part of a type. Any goroutine may call it.
 func Find[T Part](c *Call) (part T, found bool) {

@@ -60,6 +60,8 @@ type Config struct {
 type Requests struct {
 	Refer     func(*Call, signaling.Contact)
 	Subscribe func(*Call, *signaling.Subscription)
+	// Video may attach a VideoPart before an offer with video is answered. It runs on the goroutine that negotiates, and may be nil.
+	Video func(*Call)
 }
 
 // Tracing is where calls are reported. Only Store must be set.

@@ -10,6 +10,7 @@
 //	replace.go      continues a leg with a browser that has reconnected
 //	internal.go     a leg to another leg of the same node
 //	negotiation.go  SDP offer and answer
+//	video.go        lets the application add video to them
 //	address.go      chooses the RTP address to announce
 //	audio.go        prompts, voice capture and DTMF
 //	transfer.go     REFER and SUBSCRIBE from the endpoint

@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/netip"
+	"strings"
 	"sync"
 	"time"
 
@@ -39,9 +40,10 @@ type offerSize struct {
 
 // offer makes one of a description. The lock is held.
 func (n *negotiation) offer(local offeranswer.Local) ([]byte, error) {
-	offer, complete, err := offeranswer.OfferWithin(n.offered(), local, cmp.Or(n.size.room, math.MaxInt))
+	video := n.offerVideo(local)
+	offer, complete, err := offeranswer.OfferWithin(n.offered(), local, cmp.Or(n.size.room, math.MaxInt)-len(video.Text))
 	n.size.shortened = !complete
-	return offer, err
+	return video.Into(offer), err
 }
 
 // begin is before the first offer.
@@ -123,7 +125,7 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	if agreed.Profile.Keying == offeranswer.Plain && local.Profile.Keying != offeranswer.Plain && n.leg.requiresSRTP() {
+	if agreed.Profile.Keying == offeranswer.Plain && local.Profile.Keying != offeranswer.Plain && n.requiresSRTP() {
 		return nil, fmt.Errorf("%w: this call requires SRTP", offeranswer.ErrNoCommonMedia)
 	}
 	// The telephone's address is known now, and may be better met at another of ours.
@@ -137,7 +139,10 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 			return nil, err
 		}
 	}
-	return answer, n.apply(agreed, offer)
+	if err := n.apply(agreed, offer); err != nil {
+		return nil, err
+	}
+	return n.answerVideo(offer, answer), nil
 }
 
 // apply puts an agreement into force, and tells the application. The lock is not held: the application,
@@ -182,7 +187,11 @@ func (l *Leg) RemoteAnswer(answer []byte) error {
 	if err != nil {
 		return err
 	}
-	return l.sdp.apply(agreed, answer)
+	if err := l.sdp.apply(agreed, answer); err != nil {
+		return err
+	}
+	l.sdp.videoAnswered(answer)
+	return nil
 }
 
 // readAnswer does not put the answer into force.
@@ -202,10 +211,14 @@ func (n *negotiation) current() (offeranswer.Local, []codec.Format) {
 	return n.local, n.offered()
 }
 
-// Info takes a digit, or a browser's wish, that came by SIP INFO.
+// Info takes a digit, a browser's wish or a request for a key frame that came by SIP INFO.
 func (l *Leg) Info(contentType string, body []byte) int {
 	if app, takes := l.app.(Wisher); takes && contentType == wishType {
 		l.Do(func() { app.Wished(string(body)) })
+		return 200
+	}
+	if v := l.sdp.video(false); v != nil && strings.HasPrefix(strings.ToLower(contentType), MediaControlType) {
+		v.MediaControl(body)
 		return 200
 	}
 	digit, _, err := dtmf.ParseInfo(contentType, body)

@@ -54,8 +54,8 @@ func (l *Leg) Encrypt(p offeranswer.Profile) {
 }
 
 // requiresSRTP reports whether encryption, once offered, is a condition of the call. Registered phones may choose.
-func (l *Leg) requiresSRTP() bool {
-	d := l.Dialog()
+func (n *negotiation) requiresSRTP() bool {
+	d := n.leg.Dialog()
 	if d == nil { // the call that we place still rings
 		return true
 	}

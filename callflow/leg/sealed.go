@@ -32,7 +32,11 @@ func (v *sealedValue) seal(c *Config, plain []byte) []byte {
 	return v.sealed
 }
 
-func unseal(c *Config, sealed []byte) ([]byte, error) {
+// Seal encrypts a secret for a checkpoint. It returns nil for nil, and outside a cluster.
+func (c *Config) Seal(plain []byte) []byte { return new(sealedValue).seal(c, plain) }
+
+// Unseal decrypts a secret of a checkpoint.
+func (c *Config) Unseal(sealed []byte) ([]byte, error) {
 	for _, secret := range c.ClusterKeys() {
 		aead, err := sealerOf(secret)
 		if err != nil {
@@ -56,7 +60,7 @@ func (n *negotiation) sealed() []byte {
 
 // inherit restores the SRTP keys from the checkpoint of a call that fails over.
 func (l *Leg) inherit(sealed []byte) error {
-	plain, err := unseal(&l.config, sealed)
+	plain, err := l.config.Unseal(sealed)
 	if err != nil {
 		return err
 	}
@@ -72,7 +76,7 @@ func (n *negotiation) sealLogin(c *signaling.Credentials) []byte {
 }
 
 func (l *Leg) unsealLogin(sealed []byte) (*signaling.Credentials, error) {
-	plain, err := unseal(&l.config, sealed)
+	plain, err := l.config.Unseal(sealed)
 	if err != nil {
 		return nil, err
 	}

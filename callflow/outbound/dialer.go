@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/groups"
+	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -68,6 +69,8 @@ type Config struct {
 	Enabled func() error
 	// Watch returns a test for whether another node has been lost since now.
 	Watch func(store.Place) (lost func() bool)
+	// Video is offered to the phones of a user whose caller has offered it.
+	Video phonevideo.Service
 }
 
 // Dialer makes the outbound calls of a node. Any goroutine may use it.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
@@ -46,7 +47,7 @@ func phoneProfiles(flow signaling.Flow) []offeranswer.Profile {
 }
 
 // offerProfiles dials with one media profile after the other, as long as the callee refuses the offer. If codecs were left out
-// to fit into a datagram, it then begins again with all of them.
+// to fit into a datagram, it then begins again with all of them, and at last without video.
 func (a *attempt) offerProfiles(ctx context.Context, r signaling.DialRequest, profiles []offeranswer.Profile) (err error) {
 	for _, p := range profiles {
 		a.call.Leg.Encrypt(p)
@@ -54,7 +55,7 @@ func (a *attempt) offerProfiles(ctx context.Context, r signaling.DialRequest, pr
 			return err
 		}
 	}
-	if a.call.Leg.OfferAllCodecs() {
+	if a.call.Leg.OfferAllCodecs() || phonevideo.Withdraw(a.call) {
 		return a.offerProfiles(ctx, r, profiles)
 	}
 	if refused, is := errors.AsType[*signaling.StatusError](err); is && slices.Contains(profiles, sdes) && !slices.Contains(profiles, plainRTP) {

@@ -88,6 +88,9 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
 	c.ShowCallee(&r)
 	r.Alerting = a.alerting.set
+	if !phone.Flow.WebSocket() {
+		a.dialer.config.Video.Offer(c, a.in.Room.Forward.VideoCodecs)
+	}
 	err := a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
 	if errors.Is(err, signaling.ErrTransport) && registrar.MayReconnect(ctx, r) {
 		r.Flow = nil

@@ -28,6 +28,7 @@ type section struct {
 	media      []string // the words of the m= line
 	connection []string // those of c=; nil: there is none
 	attributes []attribute
+	bitrate    int // of b=, in bit/s; 0 if there is none
 }
 
 // attribute is an a= line; the key is in lower case.
@@ -59,6 +60,8 @@ func read(text []byte) (*description, error) {
 			if at.connection == nil { // more than one are for layered multicast
 				at.connection = words(value)
 			}
+		case "b":
+			at.readBandwidth(value)
 		case "a":
 			key, value, _ := strings.Cut(value, ":")
 			at.attributes = append(at.attributes, attribute{strings.ToLower(strings.TrimSpace(key)), strings.TrimSpace(value)})

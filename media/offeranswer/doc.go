@@ -1,4 +1,4 @@
-// Package offeranswer negotiates the audio of a call by SDP (RFC 8866, RFC 3264), with telephone events (RFC 4733).
+// Package offeranswer negotiates the media of a call by SDP (RFC 8866, RFC 3264), with telephone events (RFC 4733).
 //
 // It is pure: session descriptions go in, and session descriptions and a [Media] agreement come out.
 //
@@ -6,6 +6,7 @@
 //     of a call.
 //   - It accepts the first audio stream with RTP or SRTP (security.go). It rejects all other streams with port 0 (RFC
 //     3264 section 6), and keeps their places in later offers ([Refused]).
+//   - One video stream may take the place of such a rejection (video.go).
 //   - It recognizes hold by a=sendonly, a=inactive or the older c=0.0.0.0 (section 8.4), and answers with the matching
 //     direction.
 //

@@ -20,7 +20,7 @@ const extendedReports, voipMetrics = "rtcp-xr", "voip-metrics"
 // sequelAttribute has the numbers of a Sequel, in their order there.
 const sequelAttribute = "conclave-sequel"
 
-// stream is what one m= line of audio says.
+// stream is what one m= line says.
 type stream struct {
 	remote, remoteRTCP netip.AddrPort
 	direction          Direction // as the peer says it
@@ -37,8 +37,11 @@ type stream struct {
 }
 
 // usable says whether the line is audio over RTP or SRTP that is not turned off.
-func (s *section) usable() bool {
-	if !strings.EqualFold(s.word(0), "audio") || s.word(1) == "0" {
+func (s *section) usable() bool { return s.carries("audio") }
+
+// carries is usable for any kind of media.
+func (s *section) carries(media string) bool {
+	if !strings.EqualFold(s.word(0), media) || s.word(1) == "0" {
 		return false
 	}
 	switch strings.ToUpper(s.word(2)) {

@@ -27,6 +27,9 @@ func (c Codec) String() string {
 	return "VP8"
 }
 
+// MarshalText writes that name.
+func (c Codec) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
+
 // UnmarshalText reads such a name.
 func (c *Codec) UnmarshalText(text []byte) error { return parse(c, text, VP8, H264) }
 

@@ -58,6 +58,10 @@ type Options struct {
 	// TalkTime is for how long it has something to say; default 3 min.
 	TalkTime time.Duration
 
+	// Camera makes it a video phone that sends a picture of this colour. VideoCodecs are its codecs; default VP8.
+	Camera      Colour
+	VideoCodecs []VideoCodec
+
 	// Colleague is a user at the Registrar. The phone then publishes its presence, watches that user's, and sends messages to it.
 	Colleague string
 
@@ -76,6 +80,9 @@ func (o Options) withDefaults() Options {
 	}
 	if len(o.Codecs) == 0 {
 		o.Codecs = []Codec{PCMU, PCMA}
+	}
+	if len(o.VideoCodecs) == 0 {
+		o.VideoCodecs = []VideoCodec{VP8}
 	}
 	if o.TalkTime == 0 {
 		o.TalkTime = 3 * time.Minute
@@ -162,6 +169,7 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"module\taufile.so",
 		"module\taubridge.so",
 		"module\tsndfile.so",
+		o.videoConfiguration(),
 		"snd_path\t" + recordings,
 		"module_tmp\tuuid.so",
 		"module_tmp\taccount.so",

@@ -43,6 +43,9 @@ func (p *Phone) PID() int { return p.process.PID() }
 func Start(t testing.TB, o Options) *Phone {
 	t.Helper()
 	tools.Need(t, tools.Baresip)
+	if o.Camera != "" {
+		tools.NeedFile(t, "/usr/lib/baresip/modules/avformat.so", "baresip-ffmpeg")
+	}
 	o = o.withDefaults()
 	first := loopback.Ports(t, 4+rtpPorts)
 	p := &Phone{options: o, ports: ports{sip: first, control: first + 2, rtp: first + 4}}

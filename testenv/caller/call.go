@@ -21,6 +21,8 @@ type Dial struct {
 	// Apart has somebody else speak and listen for the caller: see [Call.Media]. Keys and
 	// Tone are not used then, and the Timeline has events alone.
 	Apart bool
+	// VideoPort makes the call offer VP8 at a port that somebody else serves; 0: no video.
+	VideoPort int
 
 	User, Password string // for a node that asks for them (RFC 8760, RFC 7616)
 }
@@ -44,6 +46,7 @@ type Call struct {
 	version   int       // of our session description
 	direction string    // that our last one had
 	held      bool
+	hadVideo  bool // so our descriptions keep its m= line
 	inviting  bool // a re-INVITE of ours is under way
 	offered   bool // the next ACK answers our offer
 	acks      []acknowledgement

@@ -84,7 +84,11 @@ func (c *Call) describe(direction string) string {
 		c.direction = direction
 	}
 	local := netip.AddrPortFrom(c.phone.local.Addr(), uint16(udpPort(c.media)))
-	return describe(local, c.version, direction, c.remoteEvent())
+	description := describe(local, c.version, direction, c.remoteEvent())
+	if c.hadVideo = c.hadVideo || c.dial.VideoPort != 0; c.hadVideo {
+		description += describeVideo(c.dial.VideoPort)
+	}
+	return description
 }
 
 // accept takes the 2xx to an INVITE: the dialog is as it says.

@@ -30,6 +30,7 @@ func describe(local netip.AddrPort, version int, direction string, event uint8) 
 // remote is what the other side wants.
 type remote struct {
 	media     netip.AddrPort
+	video     netip.AddrPort
 	direction string // as it sees it
 	event     uint8  // payload type of telephone events
 }
@@ -72,6 +73,7 @@ func understand(body []byte) (remote, error) {
 		}
 	}
 	r.readEvent(m)
+	r.readVideo(&d)
 	return r, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -79,6 +80,8 @@ func (f *forwarder) authorize(m *member.Member) error {
 	if dialled {
 		room.Name = c.Party.User + " to +" + number
 	}
+	room.Forward.VideoCodecs = phonevideo.Codecs(c)
+	room.Video = len(room.Forward.VideoCodecs) > 0
 	m.SetRoom(&room, store.RoleModerator)
 	room.Forward.Hops, room.Forward.Caller = c.Party.Hops, new(c.Forwarded()) // that needs the payer
 	c.Row.CustomerID = account.CustomerID

@@ -26,13 +26,13 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	c := callflow.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, Clock: n.clock, Logger: n.logger.Named("call"),
 		Catalogue: n.reader, Billing: n.billing, Locator: l, Host: n.host, Prompts: prompts, Trunks: n.trunks, Carriers: n.desk,
-		Legs:    leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media},
+		Legs: leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media}, MediaTimeout: n.config.MediaTimeout,
 		Tracing: call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
 		Admission: callflow.Admission{
 			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
 			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses,
 		},
-		TURN: s.turn, BrowserVideo: n.video.Browsers, MediaTimeout: n.config.MediaTimeout, StorePatience: n.config.StorePatience,
+		TURN: s.turn, BrowserVideo: n.video.Browsers, PhoneVideo: n.video.Phones, StorePatience: n.config.StorePatience,
 	}
 	if n.cluster == nil {
 		return c

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/sockets"
+	"github.com/conclave-voice/conclave/media/video/phone"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
 )
@@ -40,7 +41,8 @@ type System struct {
 	cluster    *clustering.Cluster
 	pairs      []*sockets.VideoPair
 	browsers   *webrtc.Server // nil if video is off
-	links      *link.Hub      // nil then, and outside a cluster
+	phones     *phone.Pool
+	links      *link.Hub // nil then, and outside a cluster
 	balancedAt time.Time
 }
 
@@ -63,6 +65,7 @@ func Open(c Config) (*System, error) {
 		config.Send = s.links.Send
 	}
 	s.Router = sfu.NewRouter(config)
+	s.phones = phone.NewPool(s.Router, c.Ports, c.Logger)
 	var at []*sockets.VideoSocket
 	for _, pair := range s.pairs {
 		at = append(at, pair.RTP)
@@ -106,6 +109,14 @@ func (s *System) Browsers() *webrtc.Server {
 		return nil
 	}
 	return s.browsers
+}
+
+// Phones returns the pool for SIP phones, or nil unless Enabled.
+func (s *System) Phones() *phone.Pool {
+	if !s.Enabled() {
+		return nil
+	}
+	return s.phones
 }
 
 // Run forwards until ctx is done.

@@ -58,6 +58,9 @@ type probe struct {
 // NewEstimator returns an estimator with a cautious first estimate.
 func NewEstimator() *Estimator { return &Estimator{rate: initial, pause: minPause} }
 
+// Assume replaces the estimate.
+func (e *Estimator) Assume(rate int) { e.rate = rate }
+
 // Rate returns the estimate, in bit/s.
 func (e *Estimator) Rate() int { return e.rate }
 

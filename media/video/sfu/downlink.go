@@ -56,6 +56,9 @@ type slot struct {
 func (d *downlink) init(p *Peer) {
 	c := &p.config
 	d.peer, d.estimator = p, bandwidth.NewEstimator()
+	if c.InitialBandwidth > 0 {
+		d.estimator.Assume(c.InitialBandwidth)
+	}
 	d.numbered = c.Extensions.TransportSequence != 0 && len(c.Slots) > 0 && len(c.Out) > 0
 	for _, f := range c.Out {
 		// Without RTX, a repeated packet with a new number would reuse SRTP's key stream for different content.

@@ -45,6 +45,8 @@ type PeerConfig struct {
 	CNAME      string
 	// MaxBitrate is the most bit/s that the endpoint takes; 0 if it has not said.
 	MaxBitrate int
+	// InitialBandwidth replaces the cautious first estimate, in bit/s, unless it is 0.
+	InitialBandwidth int
 	// NACK is set if the endpoint retransmits on request. Otherwise a loss makes us ask for a key frame.
 	NACK bool
 	// RequestKeyFrame is called beside each PLI, for an endpoint that needs another signal. It may be nil.
@@ -172,6 +174,15 @@ func (p *Peer) Suspend(reason Notice) {
 func (p *Peer) Status() Status {
 	defer p.lock().mu.Unlock()
 	return p.status
+}
+
+// SourceLacks reports whether a source that the endpoint may see has no layer in a codec.
+func (p *Peer) SourceLacks(c video.Codec) bool {
+	r := p.lock()
+	defer r.mu.Unlock()
+	return p.member != nil && p.member.Sees && slices.ContainsFunc(r.tracks, func(t *track) bool {
+		return t.member != p.member && !slices.ContainsFunc(t.layers, func(l *layer) bool { return l.Codec == c })
+	})
 }
 
 // Stats returns the figures so far.
