@@ -56,7 +56,10 @@ export function chatView({ meeting, panels }) {
 
   return () => {
     if (panels.current !== 'chat') return;
-    if (unread) log.scrollTop = log.scrollHeight;
+    if (unread) {
+      toast(''); // the preview would cover the panel on a phone
+      log.scrollTop = log.scrollHeight;
+    }
     unread = 0;
     // A disabled field would lose the focus, and the rest of a sentence would trigger shortcuts.
     input.readOnly = field('chat-send').disabled = !meeting.self.canChat;
