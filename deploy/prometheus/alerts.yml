@@ -31,6 +31,12 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the audio of {{ $labels.node }} is late"
           runbook: "The machine or its hypervisor is busy. conclave doctor shows whether the audio threads may raise their priority (LimitNICE); conclave nodes drain moves the conferences away."
+      - alert: VideoShed
+        expr: avg_over_time(conclave_video_shedding[5m]) > 0.5
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} reduces video to protect audio"
+          runbook: "See docs/video.md, Overload. The node's log tells whether its CPUs or max-video-rate are the cause; otherwise a link from another node is congested."
       - alert: PoorQuality
         expr: sum by (site, direction) (rate(conclave_stay_mos_sum[15m])) / sum by (site, direction) (rate(conclave_stay_mos_count[15m])) < 3.4
         for: 15m

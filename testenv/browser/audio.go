@@ -20,13 +20,13 @@ func Speaking(t testing.TB, frequency float64) *Browser {
 	return SpeakingIn(t, nil, frequency)
 }
 
-// SpeakingIn is Speaking in a network namespace.
+// SpeakingIn is Speaking in a namespace of a lab. The browser has a low priority there, so that the nodes and their network keep time.
 func SpeakingIn(t testing.TB, in *netns.Namespace, frequency float64) *Browser {
 	t.Helper()
 	enter := func(cmd *exec.Cmd) {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		if in != nil {
-			inside := exec.Command("ip", append([]string{"netns", "exec", in.Name()}, cmd.Args...)...)
+			inside := exec.Command("ip", append([]string{"netns", "exec", in.Name(), "nice", "-n", "10"}, cmd.Args...)...)
 			cmd.Path, cmd.Args, cmd.Err = inside.Path, inside.Args, inside.Err
 		}
 	}

@@ -11,7 +11,7 @@ export function install(camera, height) {
   devices.getUserMedia = async wanted => wanted?.video ? card(camera, height, 12) : ask(wanted);
   devices.getDisplayMedia = async () => card(camera.replace(/./g, bit => String(1 - Number(bit))), 720, 5);
   setInterval(look, 100);
-  return { moving, pictures };
+  return { moving, pictures, report };
 }
 
 const counterBits = 12;
@@ -86,4 +86,17 @@ function look() {
  */
 function moving(changes) {
   return Object.keys(pictures).filter(c => pictures[c].changes >= changes && performance.now() - pictures[c].changedAt < stillTime).sort();
+}
+
+/**
+ * Describes the pictures and the streams, for a test that has failed.
+ * @param {RTCPeerConnection[]} connections
+ */
+async function report(connections = []) {
+  const fields = ['type', 'mid', 'rid', 'active', 'frameHeight', 'framesPerSecond', 'targetBitrate', 'qualityLimitationReason', 'packetsSent',
+    'packetsReceived', 'packetsLost', 'framesReceived', 'framesDecoded', 'keyFramesEncoded', 'keyFramesDecoded', 'nackCount', 'pliCount'];
+  const stats = await Promise.all(connections.filter(c => c.connectionState === 'connected').map(c => c.getStats()));
+  const lines = [`at ${Math.round(performance.now())}: ${JSON.stringify(pictures)}`];
+  for (const all of stats) all.forEach(s => s.kind === 'video' && s.mid && (s.packetsSent || s.packetsReceived) && lines.push(JSON.stringify(s, fields)));
+  return lines.join('\n');
 }

@@ -38,6 +38,11 @@ func seesScript(colours []Colour) string {
 func (b *Browser) Film(camera Colour, height int) {
 	b.t.Helper()
 	b.Evaluate(filmScript(camera, height))
+	b.t.Cleanup(func() {
+		if b.t.Failed() {
+			b.t.Logf("the browser with camera %s:\n%s", camera, Value[string](b, "window.film?.report(window.connections) ?? ''"))
+		}
+	})
 }
 
 // Toggle clicks the meeting page's button for "camera" or "screen".
@@ -50,11 +55,6 @@ func (b *Browser) Toggle(source string) {
 func (b *Browser) Sees(colours ...Colour) {
 	b.t.Helper()
 	b.Evaluate(forgetChanges)
-	defer func(failed bool) {
-		if !failed && b.t.Failed() {
-			b.t.Logf("the pictures: %s", Value[string](b, "JSON.stringify([performance.now(), film.pictures])"))
-		}
-	}(b.t.Failed())
 	b.Holds(seesScript(colours))
 }
 
