@@ -39,6 +39,7 @@ type turns struct {
 	rang   bool            // the clock has to be looked at
 	alarm  clockwork.Timer // nil before the first rest
 	rested time.Time       // when there was nothing to do last
+	tickIn time.Duration   // from then to the next regular tick; 0: it is not set yet
 	after  func()          // called at the end
 }
 
@@ -154,7 +155,7 @@ func (t *turns) next() (handle func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.rang {
-		t.rang = false
+		t.rang, t.tickIn = false, 0
 		return t.leg.app.Tick
 	}
 	return nil
@@ -169,8 +170,12 @@ func (t *turns) rest() bool {
 		t.again = false
 		return false
 	}
-	t.rested = t.leg.config.Clock.Now()
-	left := housekeeping - time.Duration(t.rested.UnixNano())%together
+	now := t.leg.config.Clock.Now()
+	left := housekeeping - time.Duration(now.UnixNano())%together
+	if t.tickIn != 0 { // other work must not postpone it
+		left = t.tickIn - now.Sub(t.rested)
+	}
+	t.rested, t.tickIn = now, left
 	if !due.IsZero() {
 		left = min(left, due.Sub(t.rested))
 	}

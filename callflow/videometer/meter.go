@@ -15,7 +15,6 @@ import (
 )
 
 const (
-	sampleInterval = time.Second
 	// retryInterval is the wait after a refusal.
 	retryInterval = 10 * time.Second
 	// checkInterval is how often live video checks whether the operator has turned it off.
@@ -30,7 +29,6 @@ type meter struct {
 	totals totals
 
 	sampled   time.Duration // the active time at the last tick
-	sampleAt  time.Time
 	suspended sfu.Notice
 	retryAt   time.Time
 	checkAt   time.Time
@@ -39,15 +37,12 @@ type meter struct {
 // Attach gives a call its meter, unless it has one. Call it before the first member.VideoChanged.
 func Attach(c *call.Call) {
 	if _, found := call.Find[*meter](c); !found {
-		c.Attach(&meter{call: c, member: member.Of(c), sampleAt: c.Now()})
+		c.Attach(&meter{call: c, member: member.Of(c)})
 	}
 }
 
 // VideoQuality implements member.VideoReporter.
 func (m *meter) VideoQuality() *mediastats.Video { return m.totals.quality() }
-
-// Due names a deadline, because each message of a talkative page postpones the call's regular tick.
-func (m *meter) Due() time.Time { return m.sampleAt }
 
 func (m *meter) Handle(e call.Event) bool {
 	switch e := e.(type) {
@@ -78,7 +73,7 @@ func (m *meter) Handle(e call.Event) bool {
 func (m *meter) tick(now time.Time) {
 	stats := m.totals.sum()
 	flowed := stats.Active - m.sampled
-	m.sampled, m.sampleAt = stats.Active, now.Add(sampleInterval)
+	m.sampled = stats.Active
 	switch period := m.period(); {
 	case m.suspended != "":
 		if stats.Demand && !now.Before(m.retryAt) {
