@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -57,9 +56,6 @@ var moderatorVerbs = map[string]conference.Verb{
 
 // receive handles the body of an INFO.
 func (p *page) receive(body string) {
-	if strings.HasPrefix(body, `{"video":`) { // another part's
-		return
-	}
 	r, m := parseRequest(body), member.Of(p.call)
 	own, isWord := wordCommands[body]
 	var err error

@@ -26,7 +26,9 @@ func SpeakingIn(t testing.TB, in *netns.Namespace, frequency float64) *Browser {
 	enter := func(cmd *exec.Cmd) {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		if in != nil {
-			inside := exec.Command("ip", append([]string{"netns", "exec", in.Name(), "nice", "-n", "10"}, cmd.Args...)...)
+			// With the capability, Chromium would raise its priority again.
+			prefix := []string{"netns", "exec", in.Name(), "setpriv", "--bounding-set", "-sys_nice", "nice", "-n", "10"}
+			inside := exec.Command("ip", append(prefix, cmd.Args...)...)
 			cmd.Path, cmd.Args, cmd.Err = inside.Path, inside.Args, inside.Err
 		}
 	}

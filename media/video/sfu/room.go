@@ -15,6 +15,8 @@ const (
 	speakerInterval = 100 * time.Millisecond
 	// planInterval is the longest time between two plans. Most changes cause one in the next tick.
 	planInterval = 250 * time.Millisecond
+	// planPause for each member is the shortest, so that one busy page in a large room cannot occupy the router.
+	planPause = time.Millisecond
 )
 
 // RoomConfig configures a Room.
@@ -68,6 +70,7 @@ type Room struct {
 	tracks    []*track
 	recording *recording
 	planTimer timer
+	plannedAt time.Duration
 	scratch   []byte // for the datagram that is being written
 }
 
@@ -86,8 +89,10 @@ func (r *Room) lock() {
 	r.now = r.router.now()
 }
 
-// replan has the next tick make a plan.
-func (r *Room) replan() { r.planTimer = timer{} }
+// replan brings the next plan forward.
+func (r *Room) replan() {
+	r.planTimer.next = min(r.planTimer.next, r.plannedAt+time.Duration(len(r.members))*planPause)
+}
 
 // SetMembers replaces the members. When it returns, no packet flows any more that they do not allow. A peer leaves any other room
 // that it is in. recorder is the other node that records the conference, or empty.
@@ -182,6 +187,7 @@ func (r *Room) tick() {
 		r.promote(speaker)
 	}
 	if r.planTimer.due(r.now, planInterval) {
+		r.plannedAt = r.now
 		r.plan()
 	}
 	for _, t := range r.tracks {

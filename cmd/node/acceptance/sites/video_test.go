@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/frontdoor"
+	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/tone"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
 // meet has a browser at a site join by the first of some nodes that runs, and turn its camera on.
-func (w *world) meet(name string, camera browser.Colour, site string, nodes ...string) *browser.Browser {
+func (w *world) meet(name string, camera browser.Colour, height int, site string, nodes ...string) *browser.Browser {
 	w.Helper()
 	there, err := w.Callers(site)
 	w.must(err)
@@ -29,10 +31,25 @@ func (w *world) meet(name string, camera browser.Colour, site string, nodes ...s
 	link := strings.TrimSpace(w.do(nodes[0], "rooms", "link", "Room "+code, "--name", name))
 	b.Open(strings.Replace(link, urls[0], "http://"+door, 1))
 	b.Listen()
-	b.Film(camera, 360)
+	b.Film(camera, height)
 	b.Click("main", "Join")
 	b.Toggle("camera")
 	return b
+}
+
+// videoPhone has a silent baresip with a camera dial in.
+func (w *world) videoPhone(camera baresip.Colour, at string) *baresip.Phone {
+	w.Helper()
+	n := w.process(at)
+	site, err := w.Site(n.Site)
+	w.must(err)
+	there, err := w.Callers(n.Site)
+	w.must(err)
+	p := baresip.Start(w.T, baresip.Options{Local: site.Callers.String(), In: there, Camera: camera, TalkTime: 8 * time.Minute})
+	w.must(p.Call(w.ctx, number, n.At(lab.SIPPort).String()))
+	w.must(p.HearsNone(w.ctx, 200*time.Millisecond), p.SendDigits(w.ctx, code+"#"))
+	w.stays++
+	return p
 }
 
 func newMeetingWorld(t *testing.T, nodes ...int) *world {
@@ -74,8 +91,8 @@ func TestVideoOnBadNetworks(t *testing.T) {
 	testenv.Long(t)
 	w := newMeetingWorld(t, 1, 1)
 	const home = "db" // a place without nodes
-	ann, ben := w.meet("Ann", browser.Red, "alpha", "alpha-1"), w.meet("Ben", browser.Green, "beta", "beta-1")
-	cy := w.meet("Cy", browser.Blue, home, "beta-1")
+	ann, ben := w.meet("Ann", browser.Red, 360, "alpha", "alpha-1"), w.meet("Ben", browser.Green, 180, "beta", "beta-1")
+	cy := w.meet("Cy", browser.Blue, 360, home, "beta-1")
 	together := func() {
 		t.Helper()
 		ann.Sees(browser.Green, browser.Blue)
@@ -109,7 +126,8 @@ func TestVideoOnBadNetworks(t *testing.T) {
 	together()
 }
 
-// The node that has Ann and the focus dies, and later the sites are cut off from each other.
+// Three browsers, a video phone and an audio caller meet at two sites. The node that has Ann and the focus dies, and later
+// the sites are cut off from each other.
 func TestVideoThroughAKillAndACut(t *testing.T) {
 	testenv.Long(t)
 	w := newMeetingWorld(t, 3, 2)
@@ -117,15 +135,20 @@ func TestVideoThroughAKillAndACut(t *testing.T) {
 	audioOnly := w.call("beta-1")
 	focus := w.theOne("beta-1").Focus.Node
 	survivors := w.nodesOf("alpha", focus)
-	ann := w.meet("Ann", browser.Red, "alpha", focus, survivors[0])
-	ben, cy := w.meet("Ben", browser.Green, "beta", "beta-1"), w.meet("Cy", browser.Blue, "beta", "beta-2")
+	ann := w.meet("Ann", browser.Red, 180, "alpha", focus, survivors[0])
+	ben, cy := w.meet("Ben", browser.Green, 180, "beta", "beta-1"), w.meet("Cy", browser.Blue, 180, "beta", "beta-2")
+	phone := w.videoPhone(baresip.Yellow, "beta-2")
 	together := func() {
 		t.Helper()
-		ann.Sees(browser.Green, browser.Blue)
-		ben.Sees(browser.Red, browser.Blue)
-		cy.Sees(browser.Red, browser.Green)
+		ann.Sees(browser.Green, browser.Blue, browser.Yellow)
+		ben.Sees(browser.Red, browser.Blue, browser.Yellow)
+		cy.Sees(browser.Red, browser.Green, browser.Yellow)
 	}
 	together()
+	for _, b := range []*browser.Browser{ben, cy} { // so that Ann is the speaker
+		b.Click("main", "Mute")
+	}
+	w.must(audioOnly.Press("*6"), phone.Sees(w.ctx, baresip.Red))
 	w.took("before: the longest freeze", max(ann.Freeze(browser.Green), ben.Freeze(browser.Red), ben.Freeze(browser.Blue)))
 
 	w.process(focus).Kill()
@@ -133,14 +156,17 @@ func TestVideoThroughAKillAndACut(t *testing.T) {
 	w.took("node killed: its caller sees nothing for", ann.Freeze(browser.Green))
 	w.took("node killed: its caller is not seen for", ben.Freeze(browser.Red))
 	w.took("node killed: the longest freeze between callers of other nodes", ben.Freeze(browser.Blue))
+	w.must(phone.Sees(w.ctx, baresip.Red))
 
 	w.cut("alpha", "beta")
 	w.wantKinds("main at alpha", "local at beta")
 	w.pass(16 * time.Second) // until the nodes have forgotten the main conference
 	ann.Sees()
-	ben.Sees(browser.Blue)
-	cy.Sees(browser.Green)
+	ben.Sees(browser.Blue, browser.Yellow)
+	cy.Sees(browser.Green, browser.Yellow)
 	w.took("home site cut off: the longest freeze at the other site", ben.Freeze(browser.Blue))
+	cy.Click("main", "Unmute")
+	w.must(phone.Sees(w.ctx, baresip.Blue), audioOnly.AwaitTone(w.ctx, int(tone.Caller(3)), steady))
 
 	w.heal("alpha", "beta")
 	together()
