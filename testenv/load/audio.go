@@ -208,7 +208,7 @@ func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (
 		m.Buffers[0] = m.Buffers[0][:maxPacket]
 		m.Buffers[0] = m.Buffers[0][:s.sealed.seal(m.Buffers[0][:s.next(m.Buffers[0])])]
 		m.Addr, m.OOB = s.to, s.from
-		a.window.SenderLate.add(late)
+		a.window.SenderLate.Record(late)
 		filled++
 	}
 	return filled, next

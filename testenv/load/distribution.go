@@ -12,7 +12,8 @@ type Distribution struct {
 
 const distributionStep = 100 * time.Microsecond
 
-func (d *Distribution) add(t time.Duration) {
+// Record counts a time.
+func (d *Distribution) Record(t time.Duration) {
 	i := min(max(int(t/distributionStep), 0), len(d.counts)-1)
 	d.counts[i]++
 	d.total++

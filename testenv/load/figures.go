@@ -25,6 +25,8 @@ type Figures struct {
 	Descriptors  int
 	Ports        int // pairs for RTP and RTCP
 	Recordings   int
+
+	VideoShedding int // its step
 }
 
 // Figures reads them now.
@@ -59,6 +61,7 @@ func (t *Target) Figures(ctx context.Context) (f Figures, err error) {
 		Ports:        int(value("conclave_rtp_port_pairs_in_use")),
 		Recordings:   int(value("conclave_recordings")),
 	}
+	f.VideoShedding = int(sum(families["conclave_video_shedding"])) // older nodes lack it
 	if len(missing) > 0 {
 		return f, fmt.Errorf("read the node's metrics: there is no %v", missing)
 	}

@@ -102,9 +102,9 @@ func TestOneRoomOfAllCodecs(t *testing.T) {
 func TestDistribution(t *testing.T) {
 	var d Distribution
 	for i := range 1000 {
-		d.add(time.Duration(i) * 100 * time.Microsecond)
+		d.Record(time.Duration(i) * 100 * time.Microsecond)
 	}
-	d.add(time.Second)
+	d.Record(time.Second)
 	for q, want := range map[float64]time.Duration{0.5: 50 * time.Millisecond, 0.99: 99 * time.Millisecond} {
 		if got := d.Quantile(q); got < want-200*time.Microsecond || got > want+200*time.Microsecond {
 			t.Errorf("quantile %v: %v, want %v", q, got, want)

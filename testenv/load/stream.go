@@ -155,7 +155,7 @@ func (s *stream) cut(w *Window, now time.Time) {
 	if len(s.offsets) > 0 {
 		least := slices.Min(s.offsets)
 		for _, o := range s.offsets {
-			w.Late.add(time.Duration(o-least) * time.Microsecond)
+			w.Late.Record(time.Duration(o-least) * time.Microsecond)
 		}
 	}
 	s.received, s.offsets = 0, s.offsets[:0]

@@ -34,6 +34,7 @@ type TargetOptions struct {
 	CPU       int            // below 0: any
 	SIP, HTTP netip.AddrPort // on the port after that of HTTP there are profiles
 	RTP       string         // ports, "FIRST-LAST"
+	Flags     []string       // further ones
 }
 
 // StartTarget starts a node and waits until it is ready. Rooms are made for it with
@@ -51,6 +52,7 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 	}
 	args := []string{o.Program, "dev", "--data", filepath.Join(dir, "data"), "--sip", o.SIP.String(), "--http", o.HTTP.String(), "--rtp", o.RTP,
 		"--log-level", "warn", "--profiling", profiles}
+	args = append(args, o.Flags...)
 	if o.CPU >= 0 {
 		args = append([]string{"taskset", "-c", strconv.Itoa(o.CPU)}, args...)
 	}

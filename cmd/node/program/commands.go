@@ -76,7 +76,7 @@ address that they can reach.`,
 	settings.Bind(cmd.Flags(), &config, &log, "data", "country", "sip", "sip-tls", "http", "tls-cert", "tls-key", "turn", "turn-secret-file",
 		"rtp", "max-speakers", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent", "hep-key-file",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
-		"log-level", "log-json")
+		"max-video-rate", "log-level", "log-json")
 	return cmd
 }
 

@@ -42,12 +42,17 @@ func (o *options) ready(ctx context.Context) (program string, clean func(), err 
 	return program, clean, nil
 }
 
+// target returns the settings of a node on loopback.
+func (o *options) target(program string) load.TargetOptions {
+	local := netip.MustParseAddr("127.0.0.1")
+	return load.TargetOptions{Program: program, CPU: o.nodeCPU, SIP: netip.AddrPortFrom(local, o.ports.sip),
+		HTTP: netip.AddrPortFrom(local, o.ports.http), RTP: o.ports.rtp}
+}
+
 // start starts a fresh node with rooms for l, and completes l with what it takes to call
 // it.
 func (o *options) start(ctx context.Context, program string, l *load.Options) (*load.Target, []load.Room, error) {
-	local := netip.MustParseAddr("127.0.0.1")
-	target, err := load.StartTarget(ctx, load.TargetOptions{Program: program, CPU: o.nodeCPU, SIP: netip.AddrPortFrom(local, o.ports.sip),
-		HTTP: netip.AddrPortFrom(local, o.ports.http), RTP: o.ports.rtp})
+	target, err := load.StartTarget(ctx, o.target(program))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -61,7 +66,7 @@ func (o *options) start(ctx context.Context, program string, l *load.Options) (*
 		return nil, nil, err
 	}
 	l.SRTP = o.srtp
-	l.SIP, l.Local, l.OnePort, l.Codes = target.SIP, local, o.onePort, load.Codes(rooms)
+	l.SIP, l.Local, l.OnePort, l.Codes = target.SIP, target.SIP.Addr(), o.onePort, load.Codes(rooms)
 	l.Joined = func(ctx context.Context) (int, error) { f, err := target.Figures(ctx); return f.Participants, err }
 	return target, rooms, nil
 }

@@ -14,6 +14,7 @@ type object = map[string]any
 // answer is what is read of Janus's answers and events.
 type answer struct {
 	Data       struct{ ID uint64 }
+	JSEP       struct{ SDP string }
 	Error      struct{ Reason string }
 	PluginData struct {
 		Data struct {

@@ -1,3 +1,3 @@
-// Package janus runs the AudioBridge of the Janus WebRTC server, the mixer that Conclave is measured beside. Callers join it with
-// plain RTP, by its HTTP API.
+// Package janus runs the Janus WebRTC server, which Conclave is measured beside, and drives its HTTP API: the AudioBridge for callers
+// with plain RTP, and the VideoRoom.
 package janus

@@ -18,23 +18,28 @@ import (
 
 // Bridge is a running Janus.
 type Bridge struct {
-	client  *http.Client
-	session string // its URL
-	rooms   map[int]bool
-	dir     string
-	cmd     *exec.Cmd
-	done    chan error
+	client       *http.Client
+	api, session string // URLs
+	rooms        map[int]bool
+	dir          string
+	cmd          *exec.Cmd
+	done         chan error
 }
 
-// settings are Janus's files, with the port of its API left open. It is at loopback alone.
-var settings = map[string]string{
-	"janus.jcfg":                    "general: { session_timeout = 0; debug_level = 3 }\n",
-	"janus.plugin.audiobridge.jcfg": "general: { local_ip = \"127.0.0.1\"; rtp_port_range = \"30000-59999\" }\n",
-	"janus.transport.http.jcfg":     "general: { http = true; base_path = \"/janus\"; ip = \"127.0.0.1\"; port = ${port} }\n",
-}
+// httpSettings put the API at a port of loopback.
+const httpSettings = "general: { http = true; base_path = \"/janus\"; ip = \"127.0.0.1\"; port = %d }\n"
 
 // Start starts the program janus on a processor (below 0: any), with its API at a port of loopback. Stop it.
 func Start(ctx context.Context, cpu int, port uint16) (*Bridge, error) {
+	return launch(ctx, cpu, port, map[string]string{
+		"janus.jcfg":                    "general: { session_timeout = 0; debug_level = 3 }\n",
+		"janus.plugin.audiobridge.jcfg": "general: { local_ip = \"127.0.0.1\"; rtp_port_range = \"30000-59999\" }\n",
+	})
+}
+
+// launch starts Janus with configuration files, by name.
+func launch(ctx context.Context, cpu int, port uint16, settings map[string]string) (*Bridge, error) {
+	settings["janus.transport.http.jcfg"] = fmt.Sprintf(httpSettings, port)
 	if _, err := exec.LookPath("janus"); err != nil {
 		return nil, fmt.Errorf("%w: install the package janus", err)
 	}
@@ -43,13 +48,13 @@ func Start(ctx context.Context, cpu int, port uint16) (*Bridge, error) {
 		return nil, fmt.Errorf("make a directory for Janus: %w", err)
 	}
 	b := &Bridge{client: &http.Client{Transport: &http.Transport{}}, rooms: map[int]bool{}, dir: dir, done: make(chan error, 1)}
-	if err := b.start(cpu, port); err != nil {
+	if err := b.start(cpu, settings); err != nil {
 		os.RemoveAll(dir)
 		return nil, fmt.Errorf("start Janus: %w", err)
 	}
-	api := fmt.Sprintf("http://%s/janus", netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), port))
+	b.api = fmt.Sprintf("http://%s/janus", netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), port))
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
-		if b.session, err = b.make(ctx, api, object{"janus": "create"}); err == nil {
+		if b.session, err = b.make(ctx, b.api, object{"janus": "create"}); err == nil {
 			return b, nil
 		}
 		if ctx.Err() != nil || time.Now().After(deadline) {
@@ -59,9 +64,8 @@ func Start(ctx context.Context, cpu int, port uint16) (*Bridge, error) {
 	}
 }
 
-func (b *Bridge) start(cpu int, port uint16) error {
+func (b *Bridge) start(cpu int, settings map[string]string) error {
 	for name, text := range settings {
-		text = os.Expand(text, func(string) string { return fmt.Sprint(port) })
 		if err := os.WriteFile(filepath.Join(b.dir, name), []byte(text), 0o600); err != nil {
 			return err
 		}
