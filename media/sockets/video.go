@@ -3,8 +3,10 @@ package sockets
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -16,19 +18,25 @@ import (
 // assuredForwarding is DSCP AF41, the class of interactive video (RFC 4594). Routers serve it after voice.
 const assuredForwarding = 34 << 2
 
+// gatherTime is the pause between two rounds of Serve. A wake-up costs more than a packet, and the pause leaves the processor to audio.
+// Receivers hold pictures back much longer, for lip sync.
+const gatherTime = 4 * time.Millisecond
+
 // VideoPair is a pair of ports that is taken out of the range for video, so that no burst of video can displace audio.
 type VideoPair struct {
 	RTP, RTCP *VideoSocket
 	release   func()
 }
 
-// VideoSocket is read as datagrams arrive, and never blocks a sender.
+// VideoSocket is read either by Serve or as a UDPConn, and never blocks a sender.
 type VideoSocket struct {
 	*net.UDPConn
 	busy atomic.Int64
 
-	mu     sync.RWMutex // keeps the descriptor from being reused during a send
+	mu     sync.Mutex // also keeps the descriptor from being reused during a system call
 	socket *socket
+	poller io.Closer   // what a reader waits at: the UDPConn, or the waiter of Serve
+	batch  *videoBatch // collects what is sent during a round of Serve; otherwise nil
 	closed bool
 }
 
@@ -76,7 +84,9 @@ func (v *VideoSocket) open() (err error) {
 	}
 	s.enlarge()
 	s.noteArrival()
-	v.UDPConn, err = s.polled()
+	if v.UDPConn, err = s.polled(); err == nil {
+		v.poller = v.UDPConn
+	}
 	return err
 }
 
@@ -85,25 +95,67 @@ func (v *VideoSocket) Addr() netip.AddrPort { return v.socket.local }
 
 // Serve passes each datagram to handle, with the time since the kernel got it, until the socket is closed.
 func (v *VideoSocket) Serve(handle func(b []byte, from netip.AddrPort, age time.Duration)) error {
-	raw, err := v.SyscallConn()
-	r, n := NewReader(), 0
-	receive := func(fd uintptr) bool {
-		n = r.receive(&socket{fd: int(fd)})
-		return n > 0
-	}
+	r, batch := NewReader(), newVideoBatch(v.socket)
+	w, err := v.leavePoller()
 	for err == nil {
 		began := time.Now()
+		n := v.beginRound(r, batch)
 		for i := range n {
 			b, from := r.datagram(i)
 			handle(b, from, max(time.Since(r.arrival(i)), 0))
 		}
+		v.endRound()
 		v.busy.Add(int64(time.Since(began)))
-		err = raw.Read(receive)
+		switch n {
+		case 0:
+			err = w.wait()
+		case together:
+			runtime.Gosched() // a mixer tick may be due
+		default:
+			time.Sleep(gatherTime)
+		}
 	}
-	if errors.Is(err, net.ErrClosed) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.closed {
 		return nil
 	}
 	return fmt.Errorf("receive video at %s: %w", v.Addr(), err)
+}
+
+// leavePoller replaces the UDPConn with a waiter.
+func (v *VideoSocket) leavePoller() (*waiter, error) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.closed {
+		return nil, net.ErrClosed
+	}
+	w, err := newWaiter(v.socket)
+	if err != nil {
+		return nil, err
+	}
+	v.poller = w
+	return w, v.UDPConn.Close()
+}
+
+// beginRound returns the number of datagrams that it has read.
+func (v *VideoSocket) beginRound(r *Reader, batch *videoBatch) int {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.closed {
+		return 0
+	}
+	v.batch = batch
+	return r.receive(v.socket)
+}
+
+func (v *VideoSocket) endRound() {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if !v.closed {
+		v.batch.flush()
+	}
+	v.batch = nil
 }
 
 // Busy returns the time that Serve has spent on datagrams since the last call.
@@ -112,12 +164,15 @@ func (v *VideoSocket) Busy() time.Duration { return time.Duration(v.busy.Swap(0)
 // Send sends a datagram. One that the kernel cannot take is lost, as on any network.
 func (v *VideoSocket) Send(b []byte, to netip.AddrPort) { _, _ = v.WriteToUDPAddrPort(b, to) }
 
-// WriteToUDPAddrPort is Send with the error.
+// WriteToUDPAddrPort is Send with the error, unless the datagram waits for the end of a round.
 func (v *VideoSocket) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
+	v.mu.Lock()
+	defer v.mu.Unlock()
 	if v.closed {
 		return 0, net.ErrClosed
+	}
+	if v.batch != nil {
+		return len(b), v.batch.add(b, to)
 	}
 	return len(b), v.socket.send(b, to)
 }
@@ -130,8 +185,9 @@ func (v *VideoSocket) Close() error {
 		return nil
 	}
 	v.closed = true
-	if v.socket.close(); v.UDPConn == nil {
+	defer v.socket.close()
+	if v.poller == nil {
 		return nil
 	}
-	return v.UDPConn.Close()
+	return v.poller.Close()
 }

@@ -125,12 +125,12 @@ func (w *Writer) sendAllOf(fd int, waiting []outgoing) {
 		}
 	}
 	for at := 0; at < len(list); {
-		n, _, errno := unix.RawSyscall6(unix.SYS_SENDMMSG, uintptr(fd), uintptr(unsafe.Pointer(&w.headers[at])), uintptr(len(list)-at), unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, 0, 0)
-		if errno != 0 { // of the first: the others were not tried
+		n, errno := sendMessages(fd, w.headers[at:len(list)])
+		if errno != 0 {
 			list[at].failed()
 			n = 1
 		}
-		at += int(n)
+		at += n
 	}
 	for _, o := range list {
 		o.done()
