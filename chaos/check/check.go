@@ -40,6 +40,7 @@ const (
 	OneWay     = "one-way"
 	Gaps       = "gaps"
 	Privacy    = "privacy"
+	Video      = "video"
 	Records    = "records"
 	Money      = "money"
 	Crashes    = "crashes"
@@ -62,6 +63,9 @@ func All(run history.Run, b Budgets) []Verdict {
 		w.oneFocus(), w.oneMain(), w.localOnlyWhenCut(), w.goHome(), w.linearizable(),
 		w.callsGoOn(), w.silence(h), w.oneWay(h), w.gaps(h), w.privacy(),
 		w.records(), w.money(), w.crashes(), w.leftover(),
+	}
+	if w.hasVideo() {
+		all = append(all, w.video())
 	}
 	if run.Load != nil {
 		all = append(all, w.keepsUp())

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
 )
 
 const (
@@ -18,6 +20,7 @@ type pauses struct {
 	secret spans // nobody may hear it
 	absent spans // nobody need hear it
 	deaf   spans // it need not hear anybody
+	held   spans // it may neither see nor be seen
 }
 
 // pausesOf: a pause begins at the caller's own node, whatever is broken. Its end is decided by the focus, so
@@ -28,16 +31,32 @@ func (w *world) pausesOf(c *call) pauses {
 		by, _ := w.excuse(asked.Add(pressing), anywhere)
 		return by
 	}
-	var secret, absent, deaf []span
+	var secret, held []span
+	absent, deaf := w.waiting(c), w.waiting(c)
 	for _, p := range c.Pauses {
 		to := w.until(p.To)
 		secret = append(secret, span{p.From.Add(pressing), to})
 		absent = append(absent, span{p.From, decided(to)})
 		if p.Hold {
+			held = append(held, span{p.From.Add(pressing), to})
 			deaf = append(deaf, span{p.From, decided(to)})
 		} else {
 			deaf = append(deaf, span{p.From, decided(p.From).Add(confirming)}, span{to, decided(to).Add(confirming)})
 		}
 	}
-	return pauses{newSpans(secret, 0), newSpans(absent, 0), newSpans(deaf, 0)}
+	return pauses{newSpans(secret, 0), newSpans(absent, 0), newSpans(deaf, 0), newSpans(held, 0)}
+}
+
+// waiting returns the time before the first moderator has called a room that needs one.
+func (w *world) waiting(c *call) spans {
+	if w.grace[c.room] == 0 {
+		return nil
+	}
+	until := w.until(c.Ended)
+	for _, m := range w.Calls {
+		if m.Role == history.Moderator && w.room(m.Room) == c.room {
+			until = earlier(until, m.Dialed)
+		}
+	}
+	return newSpans([]span{{c.Dialed, until}}, 0)
 }

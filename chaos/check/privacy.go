@@ -20,10 +20,15 @@ const (
 )
 
 // privacy: nobody hears a room that it was not admitted to, nor itself, and who only listens, has
-// muted itself, holds its call, or talks to another one in private, is not heard.
+// muted itself, holds its call, or talks to another one in private, is not heard. video.go has the rules for pictures.
 func (w *world) privacy() Verdict {
 	v := Verdict{Name: Privacy, Says: "Nobody hears another room, itself, a listen-only caller or a muted one", Of: "voices that were heard"}
+	if w.hasVideo() {
+		v.Says, v.Of = v.Says+", and hidden callers neither see nor are seen", "voices and pictures"
+	}
 	for _, c := range w.calls {
+		v.Checked += len(c.Sees)
+		v.Broken = append(v.Broken, w.leakedPictures(c)...)
 		for who, times := range c.hears {
 			v.Checked++
 			for _, s := range times {

@@ -294,7 +294,7 @@ func (c *Caller) told(now time.Time) history.Call {
 	defer c.mu.Unlock()
 	r := c.record
 	r.Moves = append([]time.Time(nil), r.Moves...)
-	r.Pauses = slices.Clone(r.Pauses)
+	r.Pauses, r.Sees = slices.Clone(r.Pauses), slices.Clone(r.Sees)
 	r.Hears = c.hearing.all()
 	r.Silent = append([]history.Span{}, c.quiet...)
 	if c.call != nil && r.Ended.IsZero() {

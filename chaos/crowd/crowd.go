@@ -28,6 +28,8 @@ type Seat struct {
 	// the room has no other code than this.
 	Room string
 	Role history.Role // that the code gives
+	// Video makes the caller a video phone.
+	Video bool
 }
 
 // Options say where callers live.
@@ -124,7 +126,7 @@ func (c *Crowd) Call(ctx context.Context, s Seat) (*Caller, error) {
 		keys += "#"
 	}
 	if err = voice.Press(keys); err == nil {
-		call, err = phone.Call(ctx, caller.Dial{To: s.Target, Number: s.Number, From: who.record.From, Apart: true})
+		call, err = c.dial(ctx, phone, who)
 	}
 	if err != nil {
 		who.fail(err, ctx.Err() != nil)
@@ -171,6 +173,7 @@ func (c *Crowd) seat(s Seat) (*Caller, error) {
 	}
 	who := &Caller{crowd: c, seat: s, pair: pair, room: c.rooms[name], id: id, joined: make(chan struct{}), ended: make(chan struct{}),
 		record: history.Call{ID: id, From: fmt.Sprintf("4969%07d", id), Site: s.Site, Node: s.Node, Room: name, Role: s.Role, Dialed: time.Now()}}
+	who.record.Video = s.Video
 	who.over = sync.OnceFunc(func() { close(who.ended) })
 	c.callers = append(c.callers, who)
 	who.room.enter(who)

@@ -13,6 +13,7 @@
 //	line.go      the audio of a call, both ways
 //	speaker.go   the audio sent
 //	listener.go  the audio received, and the signatures in it
+//	camera.go    video: packets that name their sender
 //	socket.go    the RTP sockets
 //	playout.go   a model of a phone's jitter buffer
 //	hearing.go   turns detections into time spans
@@ -37,4 +38,5 @@
 // # Bounds
 //
 // A call records at most 10,000 spans of each kind. Two goroutines serve all lines; one more for each site reads SIP.
+// Each caller with video has a goroutine of its own.
 package crowd

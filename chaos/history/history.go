@@ -86,6 +86,9 @@ type Call struct {
 	Status int    `json:"status,omitempty"` // of the last final response to the INVITE
 	Reason string `json:"reason,omitempty"` // that came with the end: the header Reason, or the text of the status
 	Hears  []Span `json:"hears"`
+	// Video is set if it has offered video. Sees are the times from the first to the last picture of each caller in a row.
+	Video bool   `json:"video,omitempty"`
+	Sees  []Span `json:"sees,omitempty"`
 	// Silent are the times in which no RTP came at all for longer than a packet or two.
 	Silent []Span `json:"silent"`
 	// Moves are the times at which the node changed the call by a re-INVITE.

@@ -105,7 +105,10 @@ func (c *callers) occupy(room room, party scenario.Party, nth int, random *rand.
 	defer had()
 	for isFirst := true; c.pace.wait(c.over); {
 		node := c.choose(party.Site, random)
-		call, err := c.crowd.Call(c.over, crowd.Seat{Site: party.Site, Node: node.Name, Target: node.SIP, Number: room.number, Code: room.code(party.Role), Room: room.Name, Role: party.Role})
+		call, err := c.crowd.Call(c.over, crowd.Seat{
+			Site: party.Site, Node: node.Name, Target: node.SIP, Number: room.number, Code: room.code(party.Role),
+			Room: room.Name, Role: party.Role, Video: room.Video,
+		})
 		if err != nil {
 			c.Log.Info("a caller failed to join", "room", room.Name, "node", node.Name, "error", err)
 			pass(c.over, redial)

@@ -95,6 +95,9 @@ func (r *runner) furnish(ctx context.Context) error {
 		if known.Bridge {
 			args = append(args, "--after-cut", "bridge")
 		}
+		if known.Video {
+			args = append(args, "--video")
+		}
 		if known.Record {
 			args = append(args, "--record", "always", "--record-announce=false")
 		}

@@ -135,7 +135,8 @@ func (s Scenario) checkRoom(r Room) error {
 			return fmt.Errorf("callers at %q, which is no site: there are %s", p.Site, s.siteNames())
 		}
 	}
-	if r.Grace > 0 && (!has[history.Moderator] || r.Longest > 0 || r.Grace%time.Second != 0) {
+	mayWait := r.Grace > s.Lasts
+	if r.Grace > 0 && (!has[history.Moderator] && !mayWait || r.Longest > 0 || r.Grace%time.Second != 0) {
 		return errors.New("callers who are let go without a moderator have one at first, and stay until then: give it a moderator, leave out stay, and write grace in whole seconds")
 	}
 	if r.Private > 0 && (speak < 2 || r.Longest > 0 || r.Private <= r.From || r.Private >= s.Lasts) {

@@ -88,6 +88,7 @@ func readRooms(r *document.Reader, n *yaml.Node, to *[]Room, lines map[string]*y
 			"pauses":  func(n *yaml.Node) { readPauses(r, n, &room.Pauses) },
 			"bridge":  document.Scalar(r, &room.Bridge, strconv.ParseBool),
 			"record":  document.Scalar(r, &room.Record, strconv.ParseBool),
+			"video":   document.Scalar(r, &room.Video, strconv.ParseBool),
 			"grace":   document.Scalar(r, &room.Grace, duration),
 			"times":   document.Scalar(r, &room.Times, strconv.Atoi),
 		})

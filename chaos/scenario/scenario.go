@@ -56,6 +56,8 @@ type Room struct {
 	Bridge bool
 	// Record: all its conferences are recorded.
 	Record bool
+	// Video: its callers are video phones.
+	Video bool
 	// Grace is for how long its callers may go on without a moderator, whom they need; 0: they need
 	// none.
 	Grace time.Duration

@@ -47,6 +47,9 @@ func (s Scenario) String() string {
 		if r.Bridge {
 			line("    bridge: true")
 		}
+		if r.Video {
+			line("    video: true")
+		}
 		if r.Record {
 			line("    record: true")
 		}
