@@ -60,7 +60,7 @@ func callsUser(c *call.Call) bool {
 // Codecs returns the names of the codecs that a caller has offered, or nil if its call has no video.
 func Codecs(c *call.Call) (names []string) {
 	if p, has := call.Find[*part](c); has {
-		if s := p.state(); s.peer != nil {
+		if s := p.state(); s.peer != nil && s.line.Direction != offeranswer.Inactive {
 			for _, f := range s.line.Formats {
 				names = append(names, f.Codec.String())
 			}

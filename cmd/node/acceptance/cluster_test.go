@@ -43,7 +43,7 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 	return startClusterOf(t, ctx, node.Options{Flags: more}, sites...)
 }
 
-// startClusterOf gives all nodes the Flags, Path and HTTPS of some options.
+// startClusterOf gives all nodes the Flags, Path, HTTPS and RTPPorts of some options.
 func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...[]string) *cluster {
 	t.Helper()
 	more := o.Flags
@@ -79,8 +79,9 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 			} else {
 				flags = append(flags, "--join", join)
 			}
-			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true, RTPPorts: 2, // for all calls, and links
-				TLS: slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS, Path: o.Path})
+			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true,
+				RTPPorts: cmp.Or(o.RTPPorts, 2), // two serve all calls, and links
+				TLS:      slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS, Path: o.Path})
 		}
 	}
 	for _, n := range c.nodes {

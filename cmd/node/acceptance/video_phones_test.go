@@ -18,6 +18,7 @@ import (
 )
 
 var (
+	videoPorts = node.Options{RTPPorts: 100}
 	onlyH264   = []baresip.VideoCodec{baresip.H264}
 	bothCodecs = []baresip.VideoCodec{baresip.VP8, baresip.H264}
 )
@@ -80,7 +81,7 @@ func TestVideoCallBetweenUsers(t *testing.T) {
 	testenv.Long(t)
 	node.Several(t)
 	ctx := within(t, 6*time.Minute)
-	c := startCluster(t, ctx, []string{"a1"}, []string{"b1"})
+	c := startClusterOf(t, ctx, videoPorts, []string{"a1"}, []string{"b1"})
 	a, b := c.nodes["a1"], c.nodes["b1"]
 	register := func(user string, at *node.Node, voice int, o baresip.Options) *baresip.Phone {
 		addUser(t, ctx, at, user, "acme-1")
@@ -129,7 +130,7 @@ func TestVideoPhonesFailOver(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := within(t, 4*time.Minute)
-			c := startCluster(t, ctx, []string{"inside1", "inside2", "edge"})
+			c := startClusterOf(t, ctx, videoPorts, []string{"inside1", "inside2", "edge"})
 			command(t, ctx, c.nodes["edge"], "rooms", "edit", "Weekly", "--video")
 			o.Camera = baresip.Red
 			red, blue := phone(t, 0, o), phone(t, 1, baresip.Options{Camera: baresip.Blue, VideoCodecs: bothCodecs})
@@ -152,7 +153,7 @@ func TestVideoByReinvite(t *testing.T) {
 	testenv.Long(t)
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startCluster(t, ctx, []string{"inside1", "inside2", "edge"})
+	c := startClusterOf(t, ctx, videoPorts, []string{"inside1", "inside2", "edge"})
 	edge, red := c.nodes["edge"], phone(t, 0, baresip.Options{Camera: baresip.Red})
 	must(t, red.Call(ctx, operatorNumber, c.nodes["inside1"].SIP()))
 	must(t, red.SendDigits(ctx, operatorCode+"#"))
