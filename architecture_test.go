@@ -61,7 +61,7 @@ var core = []string{
 	"callflow/dialplan", "callflow/identity", "callflow/mailbox/menu",
 	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
-	"media/video", "media/video/stream", "media/video/selection", "media/video/bandwidth",
+	"media/video", "media/video/stream", "media/video/selection", "media/video/bandwidth", "media/video/frame",
 }
 
 // impure are imports that a core package has no use for.

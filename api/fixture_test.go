@@ -235,6 +235,13 @@ func (f *fixture) keepRecording(d *tenantData, place store.Place) {
 	folder := filepath.Join(f.recordings, d.segment.Path)
 	f.must(os.Mkdir(folder, 0o700))
 	f.must(os.WriteFile(filepath.Join(folder, "mix.wav"), bytes.Repeat([]byte("0123456789"), 100), 0o600))
+	for name, content := range map[string]string{
+		"segment.json":    `{"Video":true}`,
+		"ann-camera.webm": "pictures",
+		"videos.json":     `[{"file":"ann-camera.webm","source":{"id":"ann","kind":"camera"},"name":"Ann","periods":[{"start":500000000}]}]`,
+	} {
+		f.must(os.WriteFile(filepath.Join(folder, name), []byte(content), 0o600))
+	}
 }
 
 func (f *fixture) stay(d *tenantData, place store.Place) store.Participant {

@@ -51,6 +51,8 @@ var portalModules = map[string]string{
 	"views/player.js":     "get-recording download-recording remove-recording",
 	"views/prompts.js":    "list-prompts list-sentences add-prompt try-prompt hear-prompt remove-prompt",
 
+	"views/recordedvideo.js": "list-recorded-videos download-recorded-video",
+
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
 	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link

@@ -39,6 +39,7 @@ func (s *server) recordings() {
 	register(s, endpoint{method: http.MethodDelete, path: "/conferences/{conference}/recording", id: "stop-recording", tag: "Recordings",
 		summary: "Stop recording a conference", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
 		s.stopRecording)
+	recordedVideos{s}.register()
 }
 
 // InRecording is a recording in a path.
@@ -122,44 +123,58 @@ func (s *server) locateCopies(ctx context.Context, id store.RecordingID, segment
 // mediaTypes are those of the formats (RFC 2361; RFC 7845 section 9).
 var mediaTypes = map[store.RecordingFormat]string{store.FormatWAV: "audio/vnd.wave", store.FormatOgg: "audio/ogg; codecs=opus"}
 
-func (s *server) downloadRecording(ctx context.Context, in *struct {
+// InSegment is a segment of a recording in a path.
+type InSegment struct {
 	InRecording
-	Segment     string `path:"segment" maxLength:"64" doc:"Id"`
-	Participant string `query:"participant" maxLength:"64" doc:"The participant whose track to download. Default: the mix"`
-}) (*huma.StreamResponse, error) {
+	Segment string `path:"segment" maxLength:"64" doc:"Id"`
+}
+
+// findSegment returns a segment in the caller's scope, with its recording.
+func (s *server) findSegment(ctx context.Context, in InSegment) (store.Recording, store.RecordingSegment, error) {
 	var segments []store.RecordingSegment
 	r, err := ask(ctx, s.Database, func(ctx context.Context) (r store.Recording, err error) {
 		r, segments, err = s.Store.Recording(ctx, auth.CallerOf(ctx).Scope, in.id())
 		return r, err
 	})
 	if err != nil {
-		return nil, err
+		return r, store.RecordingSegment{}, err
 	}
 	about(ctx, store.Object{Kind: "recording", ID: string(r.ID), Name: r.RoomName}, r.CustomerID)
 	for _, g := range segments {
-		if string(g.ID) != in.Segment {
-			continue
+		if string(g.ID) == in.Segment {
+			return r, g, nil
 		}
-		file, err := s.Files.Open(ctx, g, r.Format, store.ParticipantID(in.Participant))
-		if err != nil {
-			return nil, err
-		}
-		return s.serveAudio(r, g, file, in.Participant), nil
 	}
-	return nil, fmt.Errorf("segment %s of the recording: %w", in.Segment, store.ErrNotFound)
+	return r, store.RecordingSegment{}, fmt.Errorf("segment %s of the recording: %w", in.Segment, store.ErrNotFound)
 }
 
-// serveAudio answers with a file, or the parts of it that are asked for.
-func (s *server) serveAudio(r store.Recording, g store.RecordingSegment, file io.ReadSeekCloser, participant string) *huma.StreamResponse {
-	name := fmt.Sprintf("%s-%03d", r.ID, g.Number)
-	if participant != "" {
-		name += "-" + participant
+func (s *server) downloadRecording(ctx context.Context, in *struct {
+	InSegment
+	Participant string `query:"participant" maxLength:"64" doc:"The participant whose track to download. Default: the mix"`
+}) (*huma.StreamResponse, error) {
+	r, g, err := s.findSegment(ctx, in.InSegment)
+	if err != nil {
+		return nil, err
 	}
+	file, err := s.Files.Open(ctx, g, r.Format, store.ParticipantID(in.Participant))
+	if err != nil {
+		return nil, err
+	}
+	suffix := "." + string(r.Format)
+	if in.Participant != "" {
+		suffix = "-" + in.Participant + suffix
+	}
+	return serveSegmentFile(r, g, file, suffix, mediaTypes[r.Format]), nil
+}
+
+// serveSegmentFile answers with a file, or the requested ranges of it. suffix ends the name of the download.
+func serveSegmentFile(r store.Recording, g store.RecordingSegment, file io.ReadSeekCloser, suffix, mediaType string) *huma.StreamResponse {
+	name := fmt.Sprintf("%s-%03d%s", r.ID, g.Number, suffix)
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		defer file.Close()
 		request, w := humachi.Unwrap(hc)
-		w.Header().Set("Content-Type", mediaTypes[r.Format])
-		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name + "." + string(r.Format)}))
+		w.Header().Set("Content-Type", mediaType)
+		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 		w.Header().Set("Cache-Control", "no-store")
 		if !g.EndedAt.IsZero() {
 			w.Header().Set("ETag", `"`+string(g.ID)+`"`) // it changes no more

@@ -76,6 +76,33 @@ func TestRecordings(t *testing.T) {
 	}
 }
 
+func TestRecordedVideos(t *testing.T) {
+	f := newFixture(t, false)
+	path := "/api/v1/recordings/" + string(f.one.recording.ID) + "/segments/" + string(f.one.segment.ID) + "/videos"
+	list := put[v1.RecordedVideos](f, http.StatusOK, http.MethodGet, path, "").Items
+	if len(list) != 1 || list[0].Name != "Ann" || list[0].Codec != "VP8" || list[0].OffsetSeconds != 0.5 {
+		t.Fatalf("%+v", list)
+	}
+	file := path + "/" + list[0].File
+	if res, body := f.fetch("customer", file, "bytes=1-3"); body != "ict" || res.Header.Get("Content-Type") != "video/webm" {
+		t.Errorf("a range: %q, %v", body, res.Header)
+	}
+	for _, c := range []struct {
+		token, path string
+		status      int
+	}{
+		{"reader", file, http.StatusForbidden},
+		{"other", path, http.StatusNotFound},
+		{"other", file, http.StatusNotFound},
+		{"customer", path + "/segment.json", http.StatusNotFound},
+		{"customer", path + "/..%2F" + f.two.segment.Path + "%2Fann-camera.webm", http.StatusNotFound},
+	} {
+		if status, body := f.ask(c.token, http.MethodGet, c.path, ""); status != c.status {
+			t.Errorf("%s asks for %s: %d %s", c.token, c.path, status, body)
+		}
+	}
+}
+
 // What rooms say of recordings is read and changed, part by part.
 func TestRoomsSayWhatIsRecorded(t *testing.T) {
 	f := newFixture(t, false)

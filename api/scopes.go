@@ -17,6 +17,7 @@ var (
 	accountOperations = []string{
 		"get-session", "list-accounts", "list-live-calls", "list-conferences", "read-events", "open-socket", "take-calls", "release-calls",
 		"list-rooms", "get-room", "call-into-room", "list-recordings", "get-recording", "download-recording",
+		"list-recorded-videos", "download-recorded-video",
 		"list-ad-hoc-conferences", "list-xdrs", "get-xdr", "export-xdrs", "export-corrections", "get-usage",
 	}
 )

@@ -38,7 +38,7 @@ type Branch struct {
 	segment *recording.Segment                  // of the recording that goes on; nil: there is none
 	recent  *recent                             // of one that another node writes; nil: there is none
 	early   earlyMedia                          // of the call that its callers wait for
-	video   *sfu.Room                           // nil until a caller has video
+	video   *sfu.Room                           // nil until a caller or a recording needs it
 	uses    int                                 // callers, and conferences of this node
 
 	playsHoldMusic bool // see chooseMusic

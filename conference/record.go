@@ -112,6 +112,7 @@ func (c *Conference) beginSegment(rec roster.Recording) {
 	before := c.segment
 	recent, missing := h.recall(rec.ID)
 	c.segment = h.config.Recorder.Start(recording.Spec{Recording: row, Number: rec.Segment, Conference: c.row.ID, Before: recent, Missing: missing,
+		Name: c.branch.rosterName,
 		Ended: func(s store.RecordingSegment) {
 			defer h.recordings.Done()
 			c.segmentEnded(rec, s)
@@ -138,6 +139,7 @@ func (b *Branch) recordBy(s *recording.Segment) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.forgetRecent()
+	b.recordVideo(s)
 	if b.segment = s; s == nil {
 		b.mixer.SetTap(nil)
 		return

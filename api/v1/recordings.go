@@ -46,6 +46,28 @@ type RecordingSegment struct {
 	InBucket bool    `json:"inBucket,omitempty" doc:"The segment is in the S3 bucket, and the bucket is reachable"`
 }
 
+// RecordedVideos are the video files of a segment.
+type RecordedVideos struct {
+	Items []RecordedVideo `json:"items" doc:"At most 256"`
+}
+
+// RecordedVideo is a participant's camera or screen in one segment.
+type RecordedVideo struct {
+	File          string        `json:"file" doc:"The name by which to download it"`
+	ParticipantID string        `json:"participantId"`
+	Name          string        `json:"name,omitempty" doc:"The participant's name or number"`
+	Kind          string        `json:"kind" enum:"camera,screen"`
+	Codec         string        `json:"codec" enum:"VP8,H264" doc:"VP8 is in WebM, and H264 in Matroska"`
+	OffsetSeconds float64       `json:"offsetSeconds" doc:"The position in the segment's audio at which the file begins"`
+	Periods       []VideoPeriod `json:"periods" doc:"When the source was on. In between, the file's time runs on without frames"`
+}
+
+// VideoPeriod is a span of a segment's audio.
+type VideoPeriod struct {
+	StartSeconds float64 `json:"startSeconds"`
+	EndSeconds   float64 `json:"endSeconds,omitempty" doc:"If absent, the end of the segment"`
+}
+
 // NewRecording asks for a recording of a conference.
 type NewRecording struct {
 	Format string `json:"format,omitempty" enum:"wav,ogg" doc:"Default: the room's setting"`

@@ -50,6 +50,16 @@ func (d realDisk) free() (uint64, error) {
 // errNearlyFull: what is left of the disk is for others.
 var errNearlyFull = errors.New("the disk is nearly full")
 
+// checkSpace returns errNearlyFull if fewer than least bytes are free.
+func checkSpace(d disk, user string, least uint64) error {
+	free, err := d.free()
+	if err != nil || free >= least {
+		return err
+	}
+	return fmt.Errorf("%w: %d MiB are free, and %s must leave %d MiB; free some space, or give recordings a separate disk",
+		errNearlyFull, free>>20, user, least>>20)
+}
+
 // endOf is why a segment ends that cannot be written.
 func endOf(err error) store.RecordingEnd {
 	if errors.Is(err, errNearlyFull) || errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {

@@ -8,7 +8,8 @@
 //   - If the ring stays full for [GiveUp], the segment ends as too slow.
 //   - If the disk has less than Config.MinFree left, the segment ends as disk-full. This leaves space for the node's journal.
 //
-// The end is reported to Spec.Ended, and the conference continues. Package copies replicates finished segments.
+// The end is reported to Spec.Ended, and the conference continues. Package copies replicates finished segments, and package
+// videofiles adds cameras and screens to them.
 //
 // # Files
 //

@@ -9,6 +9,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/conclave-voice/conclave/conference/recording/videofiles"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -64,7 +65,14 @@ func ParseFinished(metadata []byte, files []string) (f Finished, err error) {
 // IsSegmentFile reports whether a file of this name is part of a segment.
 func IsSegmentFile(name string) bool {
 	_, audio := audioName(name)
-	return (audio || name == noteName) && !strings.ContainsAny(name, `/\`)
+	_, video := videofiles.CodecOf(name)
+	return (audio || video || name == noteName || name == videofiles.IndexFile) && !strings.ContainsAny(name, `/\`)
+}
+
+// SplitFileName is the inverse of FileName. Nodes ask one another for any file of a segment by these two parts.
+func SplitFileName(name string) (store.RecordingFormat, store.ParticipantID) {
+	extension := path.Ext(name)
+	return store.RecordingFormat(strings.TrimPrefix(extension, ".")), store.ParticipantID(strings.TrimSuffix(name, extension))
 }
 
 // FileName returns the file name of a participant's track, or of the mix if track is empty. It returns store.ErrNotFound if
@@ -75,7 +83,7 @@ func FileName(f store.RecordingFormat, track store.ParticipantID) (string, error
 		name = string(track)
 	}
 	name += "." + string(f)
-	if !IsSegmentFile(name) || name == noteName {
+	if !IsSegmentFile(name) {
 		return "", fmt.Errorf("file %q of the segment: %w", name, store.ErrNotFound)
 	}
 	return name, nil

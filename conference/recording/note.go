@@ -26,6 +26,7 @@ type contents struct {
 	Recording store.Recording
 	Segment   store.RecordingSegment
 	Gaps      []gap `json:",omitempty"` // the first ones
+	Video     bool  `json:",omitempty"` // the finished segment has video files
 }
 
 // note is the segment.json that is being kept.

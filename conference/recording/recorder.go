@@ -99,6 +99,8 @@ type Spec struct {
 	// nil, the segment starts with live audio.
 	Before  *Recent
 	Missing time.Duration
+	// Name returns the name of a participant. Only a segment with video needs it.
+	Name func(participant string) string
 	// Ended is called once with the segment's final record, after Stop or a failure. It runs on a goroutine of the recorder,
 	// which waits for it.
 	Ended func(store.RecordingSegment)

@@ -78,7 +78,8 @@ type take struct {
 func (s *studio) begin(format store.RecordingFormat, tracks bool) *take {
 	ended := make(chan store.RecordingSegment, 2)
 	r := store.Recording{ID: store.NewRecordingID(), CustomerID: "c", RoomID: "r", ConferenceID: "conf", RoomName: "Söhne & co", Format: format, Tracks: tracks, StartedAt: t0}
-	seg := s.recorder.Start(Spec{Recording: r, Number: 1, Conference: "conf", Ended: func(s store.RecordingSegment) { ended <- s }})
+	seg := s.recorder.Start(Spec{Recording: r, Number: 1, Conference: "conf", Name: strings.ToUpper,
+		Ended: func(s store.RecordingSegment) { ended <- s }})
 	return &take{Segment: seg, t: s.t, ended: ended, folder: filepath.Join(s.config.Dir, seg.Row().Path)}
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/conference/recording/videofiles"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -30,7 +31,7 @@ func recoverSegment(root *os.Root, folder string) (contents, error) {
 		c.Segment.Tracks, err = tracksIn(root, folder)
 		return c, err
 	}
-	if err := repairAll(root, folder, &c.Segment); err != nil {
+	if err := repairAll(root, folder, &c); err != nil {
 		return fail(err)
 	}
 	c.Segment.Reason = store.RecordingNodeFailure
@@ -83,14 +84,22 @@ func audioName(file string) (name string, ok bool) {
 	return strings.TrimSuffix(file, "."+format), format == string(store.FormatWAV) || format == string(store.FormatOgg)
 }
 
-// repairAll makes the files of a folder whole, and says in s what there is.
-func repairAll(root *os.Root, folder string, s *store.RecordingSegment) error {
+// repairAll makes the files of a folder whole, and says in c what there is.
+func repairAll(root *os.Root, folder string, c *contents) error {
 	entries, err := fs.ReadDir(root.FS(), folder)
 	if err != nil {
 		return err
 	}
+	s := &c.Segment
 	s.Octets, s.EndedAt = 0, s.StartedAt
 	for _, e := range entries {
+		if _, isVideo := videofiles.CodecOf(e.Name()); isVideo { // it needs no repair
+			info, err := e.Info()
+			if err != nil {
+				return err
+			}
+			s.Octets, c.Video = s.Octets+info.Size(), true
+		}
 		name, ok := audioName(e.Name())
 		if !ok {
 			continue

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/conference/recording/videofiles"
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/store"
@@ -26,6 +27,7 @@ type Segment struct {
 	stopped  chan struct{} // closed when it is to end
 	once     sync.Once     // Spec.Ended is told
 	row      store.RecordingSegment
+	video    *videofiles.Recorder
 
 	ticks atomic.Uint64 // that there were
 	lost  atomic.Uint64 // of them, those just now of which nothing fitted
@@ -43,13 +45,15 @@ var _ mixer.Tap = (*Segment)(nil)
 
 func newSegment(r *Recorder, spec Spec) *Segment {
 	c := r.config
-	return &Segment{
+	s := &Segment{
 		recorder: r, spec: spec, ring: newRing(spec.Recording.Tracks), wake: make(chan struct{}, 1), stopped: make(chan struct{}),
 		ports: map[*mixer.Port]store.ParticipantID{},
 		row: store.RecordingSegment{ID: store.NewSegmentID(), RecordingID: spec.Recording.ID, Number: spec.Number, ConferenceID: spec.Conference,
 			Place: c.Place, Incarnation: c.Incarnation, StartedAt: c.Clock.Now().UTC(),
 			Path: path.Join(string(spec.Conference), fmt.Sprintf("%s-%03d", spec.Recording.ID, spec.Number))},
 	}
+	s.video = newVideoRecorder(s)
+	return s
 }
 
 // Row returns the segment's record as of its start.
@@ -67,6 +71,7 @@ func (s *Segment) Frame(rate int, mix []int16) {
 	s.full = false
 	s.ticks.Store(tick + 1)
 	if tick%wakeEvery == 0 {
+		s.video.Wake()
 		select {
 		case s.wake <- struct{}{}:
 		default: // it has not looked since the last time, and will
@@ -140,6 +145,7 @@ func (s *Segment) run() {
 	if err != nil && why != store.RecordingTooSlow {
 		why = endOf(err)
 	}
+	s.video.Close()
 	_ = contain.Do("recording", log, func() error { w.finish(why, err); return nil })
 	s.end(why, w.trackIDs(), err)
 	if finished := s.recorder.config.Finished; finished != nil && w.note != nil {
@@ -171,6 +177,8 @@ func (s *Segment) now(why store.RecordingEnd, err error) store.RecordingSegment 
 	row.Octets, row.Gaps, row.GapTime = s.octets.Load(), int(s.gaps.Load()), time.Duration(s.gapTicks.Load())*engine.FrameTime
 	if err != nil {
 		row.Detail = err.Error()
+	} else if err := s.video.Err(); err != nil {
+		row.Detail = "the video is incomplete: " + err.Error()
 	}
 	return row
 }

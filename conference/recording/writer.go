@@ -223,7 +223,10 @@ func (w *writer) trackIDs() []store.ParticipantID {
 
 // count tells how much has been written.
 func (w *writer) count() {
-	var octets int64
+	if w.mix == nil {
+		return
+	}
+	octets := w.segment.video.Size()
 	for t := range w.all() {
 		octets += t.file.size()
 	}
@@ -231,15 +234,7 @@ func (w *writer) count() {
 }
 
 func (w *writer) checkSpace() error {
-	free, err := w.disk.free()
-	if err != nil {
-		return err
-	}
-	if least := w.segment.recorder.config.MinFree; free < least {
-		return fmt.Errorf("%w: %d MiB are free, and recordings must leave %d MiB; free some space, or give recordings a separate disk",
-			errNearlyFull, free>>20, least>>20)
-	}
-	return nil
+	return checkSpace(w.disk, "recordings", w.segment.recorder.config.MinFree)
 }
 
 // finish makes the files whole, whatever has happened to them, and writes down how the
@@ -260,6 +255,7 @@ func (w *writer) finish(why store.RecordingEnd, err error) {
 	}
 	w.count()
 	if w.note != nil {
+		w.note.Video = s.video.Size() > 0
 		errs = append(errs, w.note.end(s.now(why, err), w.gapsAt))
 	}
 	if e := errors.Join(errs...); e != nil && err == nil {

@@ -231,7 +231,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "Recordings fail at {{ $labels.node }}"
-          runbook: "See docs/recording.md. The disk has less free space than --recording-min-free, or is slow."
+          runbook: "See docs/recording.md. The disk has less free space than --recording-min-free (for video, four times that), or is slow."
       - alert: RecordingsHaveOneCopy
         expr: conclave_recording_single_copy_seconds >= 1800
         labels: {severity: ticket}

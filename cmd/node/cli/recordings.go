@@ -131,10 +131,11 @@ func stopRecording(c *connection) *cobra.Command {
 
 func downloadRecording(c *connection) *cobra.Command {
 	var dir string
-	var tracks bool
+	var tracks, video bool
 	cmd := &cobra.Command{Use: "download RECORDING", Short: "Download the files of a recording", Args: cobra.ExactArgs(1),
 		Long: "Downloads each segment into its own file, RECORDING-NUMBER.wav or .ogg; with --tracks, also\n" +
-			"the participants' tracks. A second segment with the same number is RECORDING-NUMBER_2.",
+			"the participants' tracks. A second segment with the same number is RECORDING-NUMBER_2.\n" +
+			"With --video, also each camera and screen, and RECORDING-NUMBER-videos.json with their offsets.",
 		RunE: c.run(func(t task) error {
 			r, err := client.Get[v1.RecordingDetail](t, t.node, client.Path("recordings", t.args[0]), nil)
 			if err != nil {
@@ -155,32 +156,55 @@ func downloadRecording(c *connection) *cobra.Command {
 					whose = append(whose, s.Tracks...)
 				}
 				for _, participant := range whose {
-					if err := download(t, name, r.Recording, s, participant); err != nil {
+					if err := downloadAudio(t, name, r.Recording, s, participant); err != nil {
 						failed = append(failed, err)
 						break
 					}
+				}
+				if video {
+					failed = append(failed, downloadVideos(t, name, r.Recording, s))
 				}
 			}
 			return errors.Join(failed...)
 		})}
 	cmd.Flags().StringVar(&dir, "dir", ".", "`DIRECTORY` to write to")
 	cmd.Flags().BoolVar(&tracks, "tracks", false, "also download the participants' tracks")
+	cmd.Flags().BoolVar(&video, "video", false, "also download the cameras and shared screens")
 	return cmd
 }
 
-// download writes one file, which must not be there yet. One that breaks off is removed.
-func download(t task, name string, r v1.Recording, s v1.RecordingSegment, participant string) (err error) {
+func downloadAudio(t task, name string, r v1.Recording, s v1.RecordingSegment, participant string) error {
 	q := url.Values{}
 	if participant != "" {
 		q.Set("participant", participant)
 		name += "-" + participant
 	}
-	name += "." + r.Format
+	return downloadSegmentFile(t, name+"."+r.Format, s, client.Path("recordings", r.ID, "segments", s.ID, "audio"), q)
+}
+
+func downloadVideos(t task, name string, r v1.Recording, s v1.RecordingSegment) error {
+	list := client.Path("recordings", r.ID, "segments", s.ID, "videos")
+	videos, err := client.Get[v1.RecordedVideos](t, t.node, list, nil)
+	if err != nil {
+		return fmt.Errorf("list the videos of segment %d: %w", s.Number, err)
+	} else if len(videos.Items) == 0 {
+		return nil
+	}
+	for _, v := range videos.Items {
+		if err := downloadSegmentFile(t, name+"-"+filepath.Base(v.File), s, list+client.Path(v.File), nil); err != nil {
+			return err
+		}
+	}
+	return downloadSegmentFile(t, name+"-videos.json", s, list, nil)
+}
+
+// downloadSegmentFile writes one file, which must not exist yet. An incomplete one is removed.
+func downloadSegmentFile(t task, name string, s v1.RecordingSegment, path string, q url.Values) error {
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return fmt.Errorf("download segment %d: %w; choose another place with --dir", s.Number, err)
 	}
-	err = t.node.Stream(t, client.Path("recordings", r.ID, "segments", s.ID, "audio"), q, f)
+	err = t.node.Stream(t, path, q, f)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return errors.Join(fmt.Errorf("download segment %d: %w", s.Number, err), os.Remove(name))
 	}

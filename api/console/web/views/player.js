@@ -5,6 +5,7 @@ import { h, button, time } from '../dom.js';
 import { save } from '../parts.js';
 import { since, span } from '../words.js';
 import { ask, toast } from '../dialogs.js';
+import { addPictures, listVideos, titleOf } from './recordedvideo.js';
 
 const audio = (recording, segment) => path('recordings', recording.id, 'segments', segment.id, 'audio');
 
@@ -18,12 +19,20 @@ async function play(r, box) {
     h('audio', { controls: true, src: await source(audio(r, s)), 'aria-label': `Recording of ${r.roomName}` }))));
   box.replaceChildren(...players);
   players[0]?.querySelector('audio').play().catch(() => {}); // browsers may want another click
+  for (const [i, s] of segments.entries()) {
+    if (s.detail) players[i].append(h('p', { class: 'warn' }, `Recording problem: ${s.detail}.`));
+    addPictures(players[i].querySelector('audio'), await listVideos(r, s), source);
+  }
   return false;
 }
 
 async function download(r) {
   const { segments } = await get(path('recordings', r.id));
-  for (const s of segments) save(await (await request('GET', audio(r, s))).blob(), `${r.roomName} ${r.startedAt.slice(0, 16).replace(':', '.')}${segments.length > 1 ? ' ' + s.number : ''}.${r.format}`);
+  const name = s => `${r.roomName} ${r.startedAt.slice(0, 16).replace(':', '.')}${segments.length > 1 ? ' ' + s.number : ''}`;
+  for (const s of segments) save(await (await request('GET', audio(r, s))).blob(), `${name(s)}.${r.format}`);
+  for (const s of segments) {
+    for (const v of await listVideos(r, s)) save(await (await request('GET', v.url)).blob(), `${name(s)} ${titleOf(v)}.${v.file.split('.').pop()}`);
+  }
   return false;
 }
 

@@ -1,0 +1,86 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/conference/recording"
+	"github.com/conclave-voice/conclave/conference/recording/videofiles"
+	"github.com/conclave-voice/conclave/media/video"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// recordedVideos serves the video files of recordings.
+type recordedVideos struct{ s *server }
+
+var videoMediaTypes = map[video.Codec]string{video.VP8: "video/webm", video.H264: "video/x-matroska"}
+
+func (h recordedVideos) register() {
+	const path = "/recordings/{recording}/segments/{segment}/videos"
+	register(h.s, endpoint{method: http.MethodGet, path: path, id: "list-recorded-videos", tag: "Recordings", asks: true,
+		summary: "List the video files of a segment", doc: "One for each camera and each shared screen. They have no sound.",
+		access: auth.Manager, errors: []int{http.StatusNotFound}}, h.list)
+	register(h.s, endpoint{method: http.MethodGet, path: path + "/{video}", id: "download-recorded-video", tag: "Recordings",
+		streaming: true, asks: true, entered: true, summary: "Download a video file of a segment",
+		doc:    "Range requests (RFC 9110) are supported. A segment that is still being written returns its video so far.",
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, h.download)
+}
+
+func (h recordedVideos) open(ctx context.Context, g store.RecordingSegment, name string) (io.ReadSeekCloser, error) {
+	format, track := recording.SplitFileName(name)
+	return h.s.Files.Open(ctx, g, format, track)
+}
+
+func (h recordedVideos) list(ctx context.Context, in *InSegment) (*reply[v1.RecordedVideos], error) {
+	_, g, err := h.s.findSegment(ctx, *in)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := recording.Videos(g, func(name string) (io.ReadSeekCloser, error) { return h.open(ctx, g, name) })
+	if err != nil {
+		return nil, err
+	}
+	videos := make([]v1.RecordedVideo, len(entries))
+	for i, e := range entries {
+		videos[i] = recordedVideoView(e)
+	}
+	return &reply[v1.RecordedVideos]{v1.RecordedVideos{Items: videos}}, nil
+}
+
+func recordedVideoView(e videofiles.Entry) v1.RecordedVideo {
+	codec, _ := videofiles.CodecOf(e.File)
+	view := v1.RecordedVideo{File: e.File, ParticipantID: e.Source.Participant, Name: e.Name,
+		Kind: e.Source.Kind.String(), Codec: codec.String()}
+	for i, p := range e.Periods {
+		if i == 0 {
+			view.OffsetSeconds = p.Start.Seconds()
+		}
+		view.Periods = append(view.Periods, v1.VideoPeriod{StartSeconds: p.Start.Seconds(), EndSeconds: p.End.Seconds()})
+	}
+	return view
+}
+
+func (h recordedVideos) download(ctx context.Context, in *struct {
+	InSegment
+	Video string `path:"video" maxLength:"128" doc:"The file's name, as listed"`
+}) (*huma.StreamResponse, error) {
+	r, g, err := h.s.findSegment(ctx, in.InSegment)
+	if err != nil {
+		return nil, err
+	}
+	codec, ok := videofiles.CodecOf(in.Video)
+	if !ok {
+		return nil, fmt.Errorf("video %q of the segment: %w", in.Video, store.ErrNotFound)
+	}
+	file, err := h.open(ctx, g, in.Video)
+	if err != nil {
+		return nil, err
+	}
+	return serveSegmentFile(r, g, file, "-"+in.Video, videoMediaTypes[codec]), nil
+}
