@@ -8,6 +8,8 @@ media       ^(media|conference)(/|$)        .
 store       ^(store|billing)(/|$)           .
 release     ^cmd/node/acceptance$           ^TestRelease
 sdk         ^cmd/node/acceptance$           ^TestSDK
+video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
+meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Lobby|Firefox)
 timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]
 calls-2     ^cmd/node/acceptance$           ^Test[E-O]

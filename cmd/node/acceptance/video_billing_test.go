@@ -19,7 +19,7 @@ import (
 func TestVideoIsLimitedAndBilled(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 8*time.Minute)
-	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
+	c := startClusterOf(t, ctx, videoPorts, []string{"a1", "a2", "a3"})
 	n, ingress := c.nodes["a1"], c.nodes["a2"]
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.06", "--service", "video", "--first", "1", "--next", "1")
 	command(t, ctx, n, "accounts", "edit", "acme-1", "--video=false")

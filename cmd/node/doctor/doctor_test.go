@@ -56,6 +56,7 @@ func TestAlone(t *testing.T) {
 	}
 	expect(t, findings, "ports", OK, "--sip", "are free")
 	expect(t, findings, "ports", OK, "10 RTP ports are free")
+	expect(t, findings, "video", Warning, "only 10 ports")
 	expect(t, findings, "data", OK, "fsync")
 	expect(t, findings, "codecs", OK, "PCMU")
 	expect(t, findings, "setup", Warning, "All incoming calls are refused", "conclave rules add")

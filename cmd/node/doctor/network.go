@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/cmd/node/video"
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
@@ -70,6 +71,7 @@ type port struct {
 
 // ports looks at whether the node's are free. Those of a node that runs are not.
 func ports(_ context.Context, p *patient) {
+	p.videoPorts()
 	if p.running {
 		p.add("ports", OK, "", "the running node is using them")
 		return
@@ -111,6 +113,15 @@ func ports(_ context.Context, p *patient) {
 		p.add("ports", OK, "", "the ports of --sip, --http and --cluster are free")
 	}
 	p.audioPorts()
+}
+
+func (p *patient) videoPorts() {
+	switch n := int(p.places.RTPLast-p.places.RTPFirst) + 1 - int(p.places.RTPFirst%2); {
+	case p.config.MaxVideoRate == 0:
+		p.add("video", OK, "", "video is turned off")
+	case n < video.MinPorts:
+		p.add("video", Warning, video.PortsFix, "video is off, because --rtp has only %d ports", n)
+	}
 }
 
 // audioPorts looks at those for RTP, of which some may be in use for a while.

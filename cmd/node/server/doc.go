@@ -1,6 +1,6 @@
 // Package server wires a node together and runs it until it is told to stop.
 //
-//	node.go               New creates all parts and binds all ports; Run runs them
+//	node.go, run.go       New creates all parts and binds all ports; Run runs them
 //	parts.go              starts parts in order, and stops them in reverse
 //	config.go             the settings of a node and their validation
 //	database*.go          the database, its local replica and the journal; a distant database; database failover

@@ -21,6 +21,8 @@ import (
 const (
 	// MinPorts is the smallest RTP range that can spare a pair for video.
 	MinPorts = 16
+	// PortsFix is the advice for a smaller one.
+	PortsFix = "give --rtp at least 16 ports, or set --max-video-rate 0"
 	// maxBusy is the share of its time that a socket's goroutine may be busy before video is shed.
 	maxBusy = 0.8
 )
@@ -83,8 +85,7 @@ func (s *System) takePorts(c Config) error {
 	}
 	pairs := min(max(runtime.NumCPU()/2, 1), 2*c.Ports.Pairs()/MinPorts)
 	if pairs == 0 {
-		c.Logger.Warn("video is off because the RTP range is too small",
-			"fix", fmt.Sprintf("give --rtp at least %d ports, or set --max-video-rate 0", MinPorts))
+		c.Logger.Warn("video is off because the RTP range is too small", "fix", PortsFix)
 	}
 	for _, own := range c.Ports.Addrs() {
 		for range pairs {

@@ -21,7 +21,7 @@
 //	router.go, load.go      the rooms of a node and their timer; statistics and load shedding
 //	room.go, plan.go        members; the periodic decision about tracks and slots
 //	track.go, output.go     the layers of a source; switching between them at key frames
-//	peer.go                 an endpoint; uplink.go, downlink.go and feedback.go have its RTP and RTCP
+//	peer.go                 an endpoint; uplink.go, downlink.go, feedback.go and rtcpformat.go have its RTP and RTCP
 //	relay.go, message.go    the protocol between nodes; its format. route.go detects a congested link
 //	recorder.go             the tracks of a recording
 //
