@@ -109,7 +109,8 @@ func TestVideoCallBetweenUsers(t *testing.T) {
 	}
 	talk(ann, a, audio, hears)
 	for user, o := range map[string]baresip.Options{
-		"vp8": {Encryption: baresip.SDES}, "h264": {VideoCodecs: onlyH264}, "both": {VideoCodecs: []baresip.VideoCodec{baresip.H264, baresip.VP8}},
+		"vp8": {Encryption: baresip.SDES}, "h264": {VideoCodecs: onlyH264},
+		"both": {VideoCodecs: []baresip.VideoCodec{baresip.H264, baresip.VP8}},
 	} {
 		o.Camera = baresip.Blue
 		other := register(user, b, 1, o)
