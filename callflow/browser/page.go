@@ -65,6 +65,8 @@ type self struct {
 	ID        store.ParticipantID `json:"id,omitempty"` // empty outside the conference
 	Muted     bool                `json:"muted,omitempty"`
 	Silenced  bool                `json:"silenced,omitempty"` // it cannot unmute itself
+	Listener  bool                `json:"listener,omitempty"` // by its role, so it is not seen either
+	Whispers  bool                `json:"whispers,omitempty"` // to one participant
 	Asked     bool                `json:"asked,omitempty"`    // to unmute itself
 	Hand      bool                `json:"hand,omitempty"`
 	Waits     bool                `json:"waits,omitempty"` // for the moderator
@@ -197,7 +199,8 @@ func selfOf(c *call.Call, m *member.Member) self {
 	}
 	st := m.Latest()
 	s.Muted, s.Asked, s.Hand = st.Muted, st.UnmuteRequested, st.HandRaised
-	s.Silenced, s.Recording = st.MutedByModerator || st.Role == store.RoleListenOnly, st.Recording.On()
+	s.Listener, s.Whispers = st.Role == store.RoleListenOnly, st.Aside.To != ""
+	s.Silenced, s.Recording = st.MutedByModerator || s.Listener, st.Recording.On()
 	s.Moderator, s.Locked, s.AllMuted = st.Role == store.RoleModerator, st.Locked, st.AllMuted
 	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand

@@ -97,6 +97,8 @@ async function report(connections = []) {
     'packetsReceived', 'packetsLost', 'framesReceived', 'framesDecoded', 'keyFramesEncoded', 'keyFramesDecoded', 'nackCount', 'pliCount'];
   const stats = await Promise.all(connections.filter(c => c.connectionState === 'connected').map(c => c.getStats()));
   const lines = [`at ${Math.round(performance.now())}: ${JSON.stringify(pictures)}`];
-  for (const all of stats) all.forEach(s => s.kind === 'video' && s.mid && (s.packetsSent || s.packetsReceived) && lines.push(JSON.stringify(s, fields)));
+  for (const all of stats) {
+    all.forEach(s => s.kind === 'video' && s.mid && (s.packetsSent || s.packetsReceived) && lines.push(JSON.stringify(s, fields)));
+  }
   return lines.join('\n');
 }

@@ -5,7 +5,8 @@ import { silence } from './sound.js';
 import { Video } from './video.js';
 
 /**
- * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'} OwnFlag
+ * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'
+ *   | 'listener' | 'whispers'} OwnFlag
  * @typedef {'recording' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{call?: string, room?: string, id?: string} & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string, host?: boolean, muted?: boolean, silenced?: boolean, hand?: boolean, inLobby?: boolean}} Person
@@ -49,6 +50,8 @@ export class Meeting {
 
   /** Whether the node has accepted the call. The user may still have to wait in the lobby. */
   get entered() { return Boolean(this.self.call); }
+
+  get canSendVideo() { return Boolean(this.video?.available && !this.self.listener); }
 
   get muted() { return Boolean(this.#devices.muted || this.self.muted || this.self.silenced); }
 
@@ -128,6 +131,9 @@ export class Meeting {
       this.lobby = people?.filter(p => p.inLobby) ?? [];
     }
     if (this.#devices.muted && self.id && !self.muted) this.#line?.wish('mute');
+    for (const capture of [this.#devices.camera, this.#devices.screen]) {
+      if (self.listener && (capture.stream || capture.opening)) capture.close(); // else a promotion would show the user unasked
+    }
     for (const message of chat) this.#emit('message', message);
     for (const result of results) this.#emit('result', result);
     this.#emit('change');

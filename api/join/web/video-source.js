@@ -106,7 +106,9 @@ export class Source {
     if (!this.#track) return [];
     const { vp8, h264, h264Height } = budgets[this.#kind], { width, height } = this.#size();
     const sizes = vp8.filter((_, i) => width * height >= pixelsForSizes[i]);
-    const layers = sizes.map((budget, index) => ({ transceiver: this.#vp8, index, codec: 'VP8', scale: 2 ** (sizes.length - 1 - index), budget }));
+    const layers = sizes.map((budget, index) => ({
+      transceiver: this.#vp8, index, codec: 'VP8', scale: 2 ** (sizes.length - 1 - index), budget,
+    }));
     if (this.#h264) layers.push({ transceiver: this.#h264, index: 0, codec: 'H264', scale: Math.max(1, height / h264Height), budget: h264 });
     return layers;
   }

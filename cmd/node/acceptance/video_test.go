@@ -25,7 +25,8 @@ func joinWithCamera(
 	return b
 }
 
-// Two browsers see each other's cameras and a shared screen, but nothing while they talk in private.
+// Two browsers see each other's cameras and a shared screen, but nothing while they talk in private. A promoted listener is not
+// shown unasked.
 func TestVideoMeeting(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 5*time.Minute)
@@ -44,12 +45,16 @@ func TestVideoMeeting(t *testing.T) {
 	command(t, ctx, n, append(talk, "--to", "Ben (browser)", "--private")...)
 	ann.Sees()
 	ben.Sees()
+	ben.Shows("nobody sees you")
 	command(t, ctx, n, talk...)
 	ann.Sees(browser.Green)
 	ben.Sees(browser.Red)
 
-	ben.Click("main", "Leave")
+	command(t, ctx, n, "conferences", "role", "Demo room", "Ben (browser)", "listen-only")
 	ann.Sees()
+	ben.Hides("Stop video")
+	command(t, ctx, n, "conferences", "role", "Demo room", "Ben (browser)", "speaker")
+	ben.Shows("Start video")
 }
 
 func TestVideoBetweenFirefoxAndChromium(t *testing.T) {

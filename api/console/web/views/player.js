@@ -31,7 +31,9 @@ async function download(r) {
   const name = s => `${r.roomName} ${r.startedAt.slice(0, 16).replace(':', '.')}${segments.length > 1 ? ' ' + s.number : ''}`;
   for (const s of segments) save(await (await request('GET', audio(r, s))).blob(), `${name(s)}.${r.format}`);
   for (const s of segments) {
-    for (const v of await listVideos(r, s)) save(await (await request('GET', v.url)).blob(), `${name(s)} ${titleOf(v)}.${v.file.split('.').pop()}`);
+    for (const v of await listVideos(r, s)) {
+      save(await (await request('GET', v.url)).blob(), `${name(s)} ${titleOf(v)}.${v.file.split('.').pop()}`);
+    }
   }
   return false;
 }

@@ -44,6 +44,7 @@ export default {
   'status.waiting': 'Warten auf den Moderator.',
   'status.in': 'Sie nehmen teil.',
   'status.silenced': 'Sie können nur zuhören.',
+  'status.whispering': 'Nur eine Person hört Sie, und niemand sieht Sie.',
   'status.count': '{count} Personen',
   'status.count.one': '{count} Person',
   'status.recording': 'Aufnahme',
@@ -75,7 +76,8 @@ export default {
   'stage.paused': 'Video pausiert',
   'stage.unnamed': 'Teilnehmer',
 
-  'video.room-limit': 'Andere sehen Ihr Video nicht: Zu viele Personen senden Video.',
+  'video.unavailable': 'In dieser Konferenz ist kein Video verfügbar. Niemand sieht Ihre Kamera.',
+  'video.room-limit': 'Ihre zuletzt gestartete Kamera oder Freigabe wird nicht gezeigt: Der Raum hat sein Videolimit erreicht.',
   'video.account-limit': 'Video ist pausiert: Das Konto des Raums hat sein Videolimit erreicht.',
   'video.no-funds': 'Video ist pausiert: Das Guthaben des Raums reicht dafür nicht.',
   'video.overload': 'Video ist eingeschränkt, weil der Dienst ausgelastet ist.',

@@ -44,6 +44,7 @@ export default {
   'status.waiting': 'Waiting for the moderator.',
   'status.in': 'You are in.',
   'status.silenced': 'You can only listen.',
+  'status.whispering': 'Only one person hears you, and nobody sees you.',
   'status.count': '{count} people',
   'status.count.one': '{count} person',
   'status.recording': 'Recording',
@@ -75,7 +76,8 @@ export default {
   'stage.paused': 'Video paused',
   'stage.unnamed': 'Participant',
 
-  'video.room-limit': 'Others cannot see your video: too many people are sending video.',
+  'video.unavailable': 'Video is not available in this conference. Nobody sees your camera.',
+  'video.room-limit': 'The camera or screen that you started last is not shown: the room has reached its video limit.',
   'video.account-limit': 'Video is paused: the room’s account has reached its video limit.',
   'video.no-funds': 'Video is paused: the room’s account has no funds for it.',
   'video.overload': 'Video is limited because the service is busy.',

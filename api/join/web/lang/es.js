@@ -44,6 +44,7 @@ export default {
   'status.waiting': 'Esperando al moderador.',
   'status.in': 'Estás dentro.',
   'status.silenced': 'Solo puedes escuchar.',
+  'status.whispering': 'Solo te oye una persona y nadie te ve.',
   'status.count': '{count} personas',
   'status.count.one': '{count} persona',
   'status.recording': 'Grabando',
@@ -75,7 +76,8 @@ export default {
   'stage.paused': 'Vídeo en pausa',
   'stage.unnamed': 'Participante',
 
-  'video.room-limit': 'Los demás no ven tu vídeo: hay demasiadas personas enviando vídeo.',
+  'video.unavailable': 'El vídeo no está disponible en esta conferencia. Nadie ve tu cámara.',
+  'video.room-limit': 'La última cámara o pantalla que activaste no se muestra: la sala alcanzó su límite de vídeo.',
   'video.account-limit': 'Vídeo en pausa: la cuenta de la sala ha alcanzado su límite de vídeo.',
   'video.no-funds': 'Vídeo en pausa: la cuenta de la sala no tiene saldo suficiente.',
   'video.overload': 'El vídeo está limitado porque el servicio está saturado.',

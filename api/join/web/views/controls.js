@@ -18,14 +18,14 @@ export function controlsView({ meeting, devices, toolbar }) {
     id: 'camera', place: 'bar', key: 'v',
     state: () => camera.stream
       ? { icon: 'camera', label: t('toolbar.stop-camera') }
-      : { icon: 'cameraOff', label: t('toolbar.start-camera'), off: true, hidden: !meeting.video?.available },
+      : { icon: 'cameraOff', label: t('toolbar.start-camera'), off: true, hidden: !meeting.canSendVideo },
     run: () => camera.toggle(),
   });
   toolbar.add({
     id: 'screen', place: 'wide', key: 'd',
     state: () => screen.stream
       ? { icon: 'screen', label: t('toolbar.stop-sharing'), active: true }
-      : { icon: 'screen', label: t('toolbar.share'), hidden: !meeting.video?.available || !navigator.mediaDevices?.getDisplayMedia },
+      : { icon: 'screen', label: t('toolbar.share'), hidden: !meeting.canSendVideo || !navigator.mediaDevices?.getDisplayMedia },
     run: () => screen.toggle(),
   });
   toolbar.add({

@@ -30,7 +30,7 @@ export function statusView({ meeting, devices }) {
     setText(element('title'), document.title);
     setText(element('status'), statusText(meeting) + (self.silenced ? ` ${t('status.silenced')}` : ''));
     setText(element('count'), count ? t('status.count', { count }) : '');
-    setText(element('video-notice'), lookUp(`video.${meeting.video?.notice}`) ?? '');
+    setText(element('video-notice'), videoNotice(meeting, devices));
     element('recording').hidden = !self.recording;
     element('locked').hidden = !self.locked;
     setText(element('waiting'), self.inLobby || self.waits || !meeting.connected ? statusText(meeting) : '');
@@ -44,4 +44,14 @@ function statusText({ self, seated, connected }) {
   if (!connected) return t('status.connecting');
   if (self.inLobby) return t('status.lobby');
   return t(self.waits ? 'status.waiting' : 'status.in');
+}
+
+/**
+ * @param {import('../meeting.js').Meeting} meeting
+ * @param {import('../devices.js').Devices} devices
+ */
+function videoNotice({ self, video, connected }, { camera }) {
+  if (self.whispers) return t('status.whispering');
+  if (connected && camera.stream && !video?.available) return t('video.unavailable');
+  return lookUp(`video.${video?.notice}`) ?? '';
 }
