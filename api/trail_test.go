@@ -50,7 +50,10 @@ func TestEachChangeIsEntered(t *testing.T) {
 			continue
 		}
 		method, path, _ := strings.Cut(name, " ")
-		reads := op.OperationID == "try-prompt" || strings.Contains(queries(f.two)[op.OperationID], "dryRun") || method == http.MethodGet && !strings.Contains(path, "export") && !strings.HasSuffix(path, "corrections") && !strings.HasSuffix(path, "audio")
+		exports := strings.Contains(path, "export") || strings.HasSuffix(path, "corrections") || strings.HasSuffix(path, "audio") ||
+			strings.HasSuffix(path, "{video}")
+		reads := op.OperationID == "try-prompt" || strings.Contains(queries(f.two)[op.OperationID], "dryRun") ||
+			method == http.MethodGet && !exports
 		f.clock.Advance(2 * refusalTime / mostRefusals) // the trail takes only so many refusals
 		before := len(f.trail("operator", "limit=1000&operation="+op.OperationID))
 		status, text := f.ask("operator", method, fillIn(path, f.two)+queries(f.two)[op.OperationID], bodies(f.two)[op.OperationID])

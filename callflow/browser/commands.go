@@ -45,6 +45,7 @@ var wordCommands = map[string]conference.Command{
 var moderatorVerbs = map[string]conference.Verb{
 	"mute":     conference.Mute,
 	"mute-all": conference.MuteAll,
+	"listener": conference.SetRole,
 	"remove":   conference.Eject,
 	"lock":     conference.Lock,
 	"lobby":    conference.SetLobby,
@@ -85,6 +86,7 @@ func parseRequest(body string) (r request) {
 
 func (p *page) execute(r request) error {
 	verb, known := moderatorVerbs[r.Do]
+	var role store.Role
 	switch {
 	case r.Do == "chat":
 		return p.postChat(r)
@@ -96,12 +98,16 @@ func (p *page) execute(r request) error {
 		return roster.ErrForbidden
 	case verb == conference.Record && !r.On:
 		verb = conference.StopRecording
+	case verb == conference.SetRole && r.On:
+		role = store.RoleListenOnly
+	case verb == conference.SetRole:
+		role = store.RoleSpeaker
 	case verb == conference.SetLobby && r.On:
 		if err := p.service.config.Meetings(); err != nil {
 			return err
 		}
 	}
-	return p.enqueue(conference.Command{Verb: verb, Participant: r.ID, On: r.On}, func(err error) {
+	return p.enqueue(conference.Command{Verb: verb, Participant: r.ID, On: r.On, Role: role}, func(err error) {
 		if err != nil {
 			p.results.add(resultOf(r, err))
 		}

@@ -25,6 +25,7 @@ type person struct {
 	Muted    bool                `json:"muted,omitempty"`
 	Hand     bool                `json:"hand,omitempty"`
 	Silenced bool                `json:"silenced,omitempty"` // muted by a moderator
+	Listener bool                `json:"listener,omitempty"`
 	InLobby  bool                `json:"inLobby,omitempty"`
 }
 
@@ -39,7 +40,7 @@ func viewsOf(r *roster.Roster, speakers []conference.Speaker) map[roster.Visibil
 		if len(*list) < maxListed {
 			*list = append(*list, person{
 				ID: m.ID, Name: m.Caller, Host: m.Moderates(), Muted: m.Muted || m.MutedByModerator, Hand: m.HandRaised,
-				Silenced: m.MutedByModerator, InLobby: m.InLobby,
+				Silenced: m.MutedByModerator, Listener: m.Role == store.RoleListenOnly, InLobby: m.InLobby,
 			})
 		}
 	}

@@ -144,6 +144,8 @@ func (m *meter) refuse(err error) {
 	reason := sfu.AccountLimit
 	if errors.Is(err, store.ErrInsufficientFunds) {
 		reason = sfu.NoFunds
+	} else if errors.Is(err, billing.ErrExtraOff) {
+		reason = sfu.AccountOff
 	}
 	if reason != m.suspended { // retries would fill the trace
 		m.call.Step("video", call.Refused, err.Error())

@@ -9,7 +9,7 @@ import { Video } from './video.js';
  *   | 'listener' | 'whispers'} OwnFlag
  * @typedef {'recording' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{call?: string, room?: string, id?: string} & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
- * @typedef {{id: string, name: string, host?: boolean, muted?: boolean, silenced?: boolean, hand?: boolean, inLobby?: boolean}} Person
+ * @typedef {{id: string, name: string} & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string}} Message
  * @typedef {{do: string, number?: string, error?: string, text?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[]}} Update

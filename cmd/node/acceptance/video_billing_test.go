@@ -34,7 +34,7 @@ func TestVideoIsLimitedAndBilled(t *testing.T) {
 	door, _ := frontDoor(t, ingress.API(), c.nodes["a3"].API())
 	ann, ben := join(0, "Ann", "http://"+door), join(1, "Ben", n.API())
 	ann.Toggle("camera")
-	ann.Shows("reached its video limit")
+	ann.Shows("Video is turned off")
 
 	allowed := time.Now()
 	command(t, ctx, n, "accounts", "edit", "acme-1", "--video", "--max-video-participants", "1")

@@ -50,11 +50,23 @@ func TestVideoMeeting(t *testing.T) {
 	ann.Sees(browser.Green)
 	ben.Sees(browser.Red)
 
-	command(t, ctx, n, "conferences", "role", "Demo room", "Ben (browser)", "listen-only")
+	ann.Click("main", "People")
+	ann.Holds(`!document.querySelector('[aria-label^="Stop Ben"]').click()`)
 	ann.Sees()
 	ben.Hides("Stop video")
-	command(t, ctx, n, "conferences", "role", "Demo room", "Ben (browser)", "speaker")
+	ann.Holds(`!document.querySelector('[aria-label^="Allow Ben"]').click()`)
 	ben.Shows("Start video")
+}
+
+func TestVideoIsUnavailable(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 3*time.Minute)
+	n := startNode(t, ctx, "--max-video-rate", "0")
+	b := browser.Speaking(t, tone.Caller(0))
+	b.Open(linkTo(t, ctx, n, "Demo room", "--name", "Ann"))
+	b.Toggle("preview-camera")
+	b.Click("main", "Join")
+	b.Shows("You are in", "Nobody sees your camera")
 }
 
 func TestVideoBetweenFirefoxAndChromium(t *testing.T) {

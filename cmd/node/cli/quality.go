@@ -34,7 +34,7 @@ func qualityRow(p v1.Participant) []any {
 	row := append([]any{p.Caller, p.Media.Codec, p.Media.Way}, directionColumns(p.Media.Inbound)...)
 	row = append(row, directionColumns(p.Media.Outbound)...)
 	if v := p.Media.Video; v != nil {
-		return append(row, fmt.Sprintf("%d kbit/s, %d lost", v.BandwidthKbps, v.Lost))
+		return append(row, fmt.Sprintf("up to %d kbit/s, %d lost", v.BandwidthKbps, v.Lost))
 	}
 	return append(row, "")
 }

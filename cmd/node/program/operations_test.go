@@ -30,6 +30,7 @@ func TestCommandsForOperatorsExist(t *testing.T) {
 				t.Errorf("%s: conclave %s: %s does nothing by itself", file, match[1], command.CommandPath())
 			}
 			for _, word := range rest {
+				word, _, _ = strings.Cut(word, "=")
 				if name, isFlag := strings.CutPrefix(word, "--"); isFlag && command.Flags().Lookup(name) == nil {
 					t.Errorf("%s: conclave %s: there is no --%s", file, match[1], name)
 				}

@@ -70,6 +70,7 @@ type Notice string
 const (
 	RoomLimit    Notice = "room-limit"
 	AccountLimit Notice = "account-limit"
+	AccountOff   Notice = "account-off"
 	NoFunds      Notice = "no-funds"
 	Overload     Notice = "overload"
 	LowBandwidth Notice = "bandwidth"

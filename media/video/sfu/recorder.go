@@ -2,6 +2,7 @@ package sfu
 
 import (
 	"math"
+	"time"
 
 	"github.com/conclave-voice/conclave/media/video"
 	"github.com/conclave-voice/conclave/media/video/selection"
@@ -9,6 +10,9 @@ import (
 
 // recordedHeight is the size in which cameras are recorded. The first shared screen has its full size.
 const recordedHeight = 360
+
+// layerWait is how long a new track waits for its sender to start that size. Converters take a file's first size for all of it.
+const layerWait = 2 * time.Second
 
 // Recorder gets every source of a conference that may be seen. Its methods and those of its tracks are called with the room locked,
 // and must not block.
@@ -32,7 +36,8 @@ type recording struct {
 
 type recordedOutput struct {
 	output
-	to RecordedTrack
+	to      RecordedTrack
+	startBy time.Duration
 }
 
 // SetRecorder starts or, with nil, ends a recording.
@@ -64,14 +69,16 @@ func (rec *recording) plan(o offer) {
 			rec.end(t)
 		} else {
 			t.want(choice.Wanted)
-			rec.outputOf(t).aim(t.layers[choice.Layer])
+			if out := rec.outputOf(t); choice.Layer == choice.Wanted || t.room.now >= out.startBy {
+				out.aim(t.layers[choice.Layer])
+			}
 		}
 	}
 }
 
 func (rec *recording) outputOf(t *track) *recordedOutput {
 	if rec.outputs[t] == nil {
-		o := &recordedOutput{to: rec.recorder.StartTrack(t.source())}
+		o := &recordedOutput{to: rec.recorder.StartTrack(t.source()), startBy: t.room.now + layerWait}
 		o.write = func(p video.Packet) {
 			if o.to.Write(p) {
 				o.current.needsKeyFrame = true

@@ -131,7 +131,7 @@ func (t *track) subscribe() {
 			l.buffer = nil // the packets until the next subscription are no loss
 		}
 	}
-	if send != 0 {
+	if encode|send != 0 {
 		t.room.router.route(t.member.Node).send(append(t.begin(typeSubscribe, 0), byte(encode), byte(send)))
 	}
 }

@@ -2,6 +2,7 @@ package sfu
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -153,6 +154,28 @@ func TestSuspendedTimeIsNotActive(t *testing.T) {
 	}
 	a.Peer.Suspend("")
 	w.shows("b0", "a0")
+}
+
+// pictureLog is a Recorder that notes the source and layer of each packet.
+type pictureLog []string
+
+func (l *pictureLog) StartTrack(video.Source) RecordedTrack { return l }
+func (l *pictureLog) End()                                  { *l = append(*l, "end") }
+func (l *pictureLog) Write(p video.Packet) bool {
+	*l = append(*l, string(p.Payload[4:]))
+	return false
+}
+
+func TestRecordingBeginsWithItsOwnLayer(t *testing.T) {
+	w, log := newWorld(t, "x", "y"), &pictureLog{}
+	w.rooms["y"].SetRecorder(log)
+	a := w.join("a", "x").withCamera()
+	w.join("b", "y").Peer.SetView(selection.View{})
+	w.run(3 * time.Second)
+	a.Peer.Close()
+	if w.run(time.Second); !slices.Equal(slices.Compact(*log), pictureLog{"a1", "end"}) {
+		t.Errorf("recorded: %q", *log)
+	}
 }
 
 func TestLargestCustomerIsShedFirstAndAllForAudio(t *testing.T) {

@@ -45,7 +45,8 @@ function participantRow(meeting) {
   const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
   const name = create('bdi'), notes = create('span', { className: 'soft small' }), hand = create('span', { className: 'hand' });
   const mute = create('button', { className: 'icon' }), remove = create('button', { className: 'icon' });
-  const root = create('li', {}, avatar, create('span', { className: 'name' }, name, notes), hand, mute, remove);
+  const role = create('button', { className: 'icon' });
+  const root = create('li', {}, avatar, create('span', { className: 'name' }, name, notes), hand, mute, role, remove);
   setIcon(hand, 'hand');
 
   /** @param {Person} p */
@@ -62,6 +63,9 @@ function participantRow(meeting) {
     remove.hidden = !meeting.self.moderator || p.id === meeting.self.id;
     if (p.muted) setIcon(mute, 'microphoneOff', t(p.silenced ? 'people.allow' : 'people.ask', named));
     else setIcon(mute, 'microphone', t('people.mute', named));
+    role.hidden = !meeting.self.moderator || Boolean(p.host) || !meeting.video?.available;
+    setIcon(role, p.listener ? 'cameraOff' : 'camera', t(p.listener ? 'people.promote' : 'people.demote', named));
+    role.onclick = () => meeting.command('listener', { id: p.id, on: !p.listener });
     setIcon(remove, 'remove', t('people.remove', named));
     mute.onclick = () => meeting.command('mute', { id: p.id, on: !p.muted });
     remove.onclick = async () => {

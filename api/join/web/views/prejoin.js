@@ -17,7 +17,10 @@ export function prejoinView({ room, devices, meeting, redraw }) {
     room.code = field('code').value.normalize('NFKC').replace(/\D/g, '');
     if (!room.link || !room.details?.open) await room.load();
     if (room.refusal) return field('code').select();
-    if (room.details?.open === false) return;
+    if (room.details?.open === false) {
+      ending = { cause: 'closed' };
+      return;
+    }
     if (!withMicrophone) devices.muted = true;
     else if (!devices.microphone.stream) {
       const opened = devices.microphone.open();
@@ -53,6 +56,7 @@ export function prejoinView({ room, devices, meeting, redraw }) {
     element('join').focus();
   });
   room.addEventListener('change', () => room.details?.video === false && devices.camera.close());
+  room.addEventListener('change', () => { if (room.details?.open && ending?.cause === 'closed') ending = undefined; });
   element('preview-mute').addEventListener('click', () => { devices.muted = !devices.muted; });
   element('preview-camera').addEventListener('click', () => devices.camera.toggle());
   element('name').addEventListener('input', redraw);
