@@ -80,6 +80,7 @@ func (m *meter) tick(now time.Time) {
 			m.begin(now)
 		}
 		return
+	case period == nil && stats.PacketsOut == 0 && m.member.Policy().TwoParty: // the other party may have no video at all
 	case period == nil && flowed > 0:
 		m.begin(now.Add(-flowed))
 	case period != nil && !now.Before(m.checkAt):

@@ -49,7 +49,7 @@ func TestVideoIsLimitedAndBilled(t *testing.T) {
 
 	ingress.Kill9()
 	killed := time.Now()
-	ben.Sees()
+	ann.Holds(`connections.length >= 4 && connections.at(-1).getStats().then(s => [...s.values()].some(s => s.framesSent > 36))`)
 	ben.Sees(browser.Red)
 	ann.Click("main", "Leave")
 	ben.Click("main", "Leave")

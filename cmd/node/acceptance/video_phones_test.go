@@ -107,7 +107,10 @@ func TestVideoCallBetweenUsers(t *testing.T) {
 	if talk(audio, b, ann, hears); strings.Contains(ann.Log(), "m=video") {
 		t.Error("an audio call has offered video")
 	}
-	talk(ann, a, audio, hears)
+	talk(ann, a, audio, func() { must(t, ann.Hears(ctx, tone.Caller(1), 3*time.Second)) })
+	if c.balanced(); strings.Contains(command(t, ctx, a, "xdrs", "list"), "video") {
+		t.Error("video is charged although the callee has none")
+	}
 	for user, o := range map[string]baresip.Options{
 		"vp8": {Encryption: baresip.SDES}, "h264": {VideoCodecs: onlyH264},
 		"both": {VideoCodecs: []baresip.VideoCodec{baresip.H264, baresip.VP8}},

@@ -61,7 +61,8 @@ func TestVideoMeeting(t *testing.T) {
 func TestVideoIsUnavailable(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 3*time.Minute)
-	n := startNode(t, ctx, "--max-video-rate", "0")
+	n := node.Start(t, node.Options{RTPPorts: 8})
+	must(t, n.WaitReady(ctx))
 	b := browser.Speaking(t, tone.Caller(0))
 	b.Open(linkTo(t, ctx, n, "Demo room", "--name", "Ann"))
 	b.Toggle("preview-camera")

@@ -72,7 +72,7 @@ func (d *downlink) init(p *Peer) {
 }
 
 func (d *downlink) bandwidth() int {
-	return min(d.estimator.Rate(), cmp.Or(d.remb, math.MaxInt), cmp.Or(d.peer.config.MaxBitrate, math.MaxInt))
+	return min(d.estimator.Rate(), cmp.Or(d.remb, math.MaxInt))
 }
 
 // plan fills the slots.

@@ -43,8 +43,6 @@ type PeerConfig struct {
 	Extensions Extensions
 	Slots      []Slot
 	CNAME      string
-	// MaxBitrate is the most bit/s that the endpoint takes; 0 if it has not said.
-	MaxBitrate int
 	// InitialBandwidth replaces the cautious first estimate, in bit/s, unless it is 0.
 	InitialBandwidth int
 	// NACK is set if the endpoint retransmits on request. Otherwise a loss makes us ask for a key frame.
