@@ -103,8 +103,6 @@ type Cluster struct {
 	Modern func() error
 	// OlderNodes, LacksOffice and LacksCallControl are as in call.Config.
 	OlderNodes, LacksOffice, LacksCallControl func() bool
-	// Meetings returns an error until all nodes support video, the lobby and chat.
-	Meetings func() error
 }
 
 // Applications has the customer applications.

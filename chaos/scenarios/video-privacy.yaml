@@ -17,7 +17,7 @@ rooms:
     home: b
     callers: 2 speakers at b
     video: true
-    grace: 90s
+    grace: 1m30s
 lasts: 30s
 faults:
   - at 12s: kill focus of red

@@ -39,7 +39,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	}
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
-		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch, Meetings: n.cluster.Meetings,
+		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
 		CallsOut: n.cluster.CallsOut, Modern: n.cluster.Modern, OlderNodes: func() bool { return n.cluster.DialPlan() != nil },
 		LacksOffice:      func() bool { return n.cluster.OfficeFeatures() != nil },
 		LacksCallControl: func() bool { return n.cluster.CallControl() != nil },

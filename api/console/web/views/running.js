@@ -73,7 +73,8 @@ function lobbyActions(m) {
 
 async function aside(c, m) {
   const fields = [
-    h('label', null, 'Whisper to', h('select', { name: 'to' }, c.participants.filter(o => o.id !== m.id && !o.inLobby).map(o => h('option', { value: o.id }, name(o))))),
+    h('label', null, 'Whisper to', h('select', { name: 'to' },
+      c.participants.filter(o => o.id !== m.id && !o.inLobby).map(o => h('option', { value: o.id }, name(o))))),
     tick('In private', 'private', false, { says: 'The two hear nobody else.' })];
   return await dialog(`Whisper: ${name(m)}`, fields, 'Start whisper', false,
     data => edit(path('participants', m.id), { talksTo: data.get('to'), private: data.has('private') })) !== null;
