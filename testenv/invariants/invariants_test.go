@@ -21,7 +21,8 @@ func open(t *testing.T) *sql.DB {
 		CREATE TABLE node_run (node text, incarnation bigint);
 		INSERT INTO lease VALUES ('a', 'm1', 1, 0, 1, 0, 0);
 		CREATE TABLE ledger_entry (id text, account_id text, kind text, amount bigint, xdr_id text);
-		CREATE TABLE participant (id text, call_id text, account_id text, ingress_node text, joined_at bigint, left_at bigint, reserved bigint);
+		CREATE TABLE participant (id text, call_id text, account_id text, ingress_node text, joined_at bigint, left_at bigint, reserved bigint,
+			service text DEFAULT 'conferencing');
 		CREATE TABLE xdr (id text, amount bigint);
 		CREATE TABLE conference (id text, room_id text, kind text, site text, node text, epoch bigint, ended_at bigint);
 		CREATE TABLE call (id text, node text, from_user text, ended_at bigint);
@@ -69,6 +70,9 @@ func TestRulesFindWhatIsWrong(t *testing.T) {
 		{"INSERT INTO conference VALUES ('l', 'r', 'main', 's', 'm2', 7, 3)", "DELETE FROM conference WHERE id = 'l'", "epoch has one focus in a site: r (main at s, epoch 7: m1 and m2)"},
 		{"INSERT INTO conference VALUES ('l', 'r', 'main', 's', 'm1', 7, 3)", "DELETE FROM conference WHERE id = 'l'", "epoch is opened once: r (main at s/m1, epoch 7: opened 2 times)"},
 		{"INSERT INTO participant VALUES ('q', 'd', 'a', 'm1', 1, 0, 0), ('o', 'd', 'a', 'm1', 1, 0, 0)", "DELETE FROM participant WHERE call_id = 'd'", "one stay at a time: d (open stays: 2)"},
+		{"INSERT INTO participant VALUES ('q', 'd', 'a', 'm1', 1, 0, 0, 'video'), ('o', 'd', 'a', 'm1', 1, 0, 0, 'video'), " +
+			"('n', 'd', 'a', 'm1', 1, 0, 0, 'conferencing')",
+			"DELETE FROM participant WHERE call_id = 'd'", "one stay at a time: d (open stays: 2)"},
 		{"UPDATE call SET ended_at = 0", "UPDATE call SET ended_at = 2", "no call is open: c (at m1 from 100)"},
 	} {
 		do(t, db, wrong.does)

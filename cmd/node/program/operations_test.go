@@ -30,7 +30,6 @@ func TestCommandsForOperatorsExist(t *testing.T) {
 				t.Errorf("%s: conclave %s: %s does nothing by itself", file, match[1], command.CommandPath())
 			}
 			for _, word := range rest {
-				word, _, _ = strings.Cut(word, "=")
 				if name, isFlag := strings.CutPrefix(word, "--"); isFlag && command.Flags().Lookup(name) == nil {
 					t.Errorf("%s: conclave %s: there is no --%s", file, match[1], name)
 				}
@@ -67,6 +66,7 @@ func TestCommandsInExamplesExist(t *testing.T) {
 			}
 			found++
 			for _, word := range rest {
+				word, _, _ = strings.Cut(word, "=")
 				if name, isFlag := strings.CutPrefix(word, "--"); isFlag && command.Flag(name) == nil {
 					t.Errorf("%s: conclave %s: there is no --%s", page, line, name)
 				}

@@ -53,7 +53,7 @@ func Open(c Config) (*System, error) {
 	s := &System{cluster: c.Cluster, balancedAt: time.Now()}
 	if err := s.takePorts(c); err != nil {
 		s.Close()
-		return nil, fmt.Errorf("--rtp: open a port for video: %w", err)
+		return nil, fmt.Errorf("open a port of --rtp for video, at the address of --sip: %w", err)
 	}
 	config := sfu.Config{MaxBitrate: c.MaxRate * 1e6, Clock: clockwork.NewRealClock(), Logger: c.Logger}
 	if c.Cluster != nil && len(s.pairs) > 0 {
