@@ -69,9 +69,10 @@ func (c *Conn) receive(f frame) error {
 // Read waits for the client's next message, which is always text.
 func (c *Conn) Read() (message []byte, text bool, err error) {
 	clock := c.hub.clock
+	heard := clock.Now()
 	tick := clock.NewTicker(watchInterval)
 	defer tick.Stop()
-	for heard := clock.Now(); ; {
+	for {
 		select {
 		case f := <-c.frames:
 			if heard = clock.Now(); f.Close {
