@@ -102,7 +102,7 @@ func TestPickupByReplaces(t *testing.T) {
 		f := newFirm(t)
 		caller, bob, cat := f.line("ann"), f.line("bob"), f.line("cat")
 		answered := caller.rings(bob)
-		f.eventually("the 180 has given the dialog its second tag", func() bool { return f.onBoard("a", "bob", 1)[0].RemoteTag != "" })
+		f.eventually("the 180 has given the dialog its second tag", func() bool { return f.onBoard("a", "bob", 1)[0].LocalTag != "" })
 		d, calling := f.onBoard("a", "bob", 1)[0], f.onBoard("a", "ann", 1)[0]
 		if swapped {
 			d.LocalTag, d.RemoteTag = d.RemoteTag, d.LocalTag
