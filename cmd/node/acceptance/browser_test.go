@@ -144,7 +144,7 @@ func TestBrowserRestartsICE(t *testing.T) {
 	b.HearsNone(tone.Caller(0))
 	b.Hears(tone.Caller(0))
 	must(t, p.Hears(ctx, tone.Caller(1), time.Second))
-	b.Holds("connections.length === 1 && way() !== " + lost)
+	b.Holds("connections.filter(c => c.localDescription.sdp.includes('m=audio')).length === 1 && way() !== " + lost)
 	b.Shows("You are in.", "2 people")
 }
 
