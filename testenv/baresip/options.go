@@ -159,6 +159,8 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		fmt.Sprintf("rtp_ports\t%d-%d", p.rtp, p.rtp+rtpPorts-1),
 		"call_max_calls\t4",
 		"module_path\t/usr/lib/baresip/modules",
+		// It must be first: baresip 1.0 subscribes in an endless loop if it has registered within 1 ms of loading this module.
+		map[bool]string{true: "module\tmwi.so"}[o.MessageLamp],
 		"module\tg711.so",
 		"module\tg722.so",
 		"module\topus.so",
@@ -175,7 +177,6 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"module_tmp\taccount.so",
 		presence,
 		"module_app\tmenu.so",
-		map[bool]string{true: "module_app\tmwi.so"}[o.MessageLamp],
 		"module_app\tctrl_tcp.so",
 		"ctrl_tcp_listen\t127.0.0.1:" + strconv.Itoa(p.control),
 	}, "\n") + "\n"
