@@ -16,16 +16,24 @@ type Codec struct{ quantizer *quantizer }
 // New computes the tables.
 func New() *Codec { return &Codec{quantizer: newQuantizer()} }
 
+// state is the memory of an encoder or a decoder.
+type state struct {
+	low, high band
+	history   [taps]int16 // oldest first: an encoder's input, or a decoder's sums and differences of the bands
+}
+
+func resetState() state { return state{low: band{scale: 32}, high: band{scale: 8}} }
+
 // Encoder is the state of one stream, 64 kbit/s.
 type Encoder struct {
 	quantizer *quantizer
-	low, high band
-	history   [taps]int // input, oldest first
+	version   uint64 // counts the changes of state, so that a batch can tell that its copy is outdated
+	state
 }
 
 // NewEncoder starts a stream in the reset state of section 6.2.1.
 func (c *Codec) NewEncoder() *Encoder {
-	return &Encoder{quantizer: c.quantizer, low: band{scale: 32}, high: band{scale: 8}}
+	return &Encoder{quantizer: c.quantizer, state: resetState()}
 }
 
 // Encode writes one octet for each two samples of 16 kHz PCM.
@@ -37,16 +45,28 @@ func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 	if len(dst) < n {
 		return 0, errBuffer
 	}
-	for i := range n {
-		dst[i] = e.pair(int(pcm[2*i]), int(pcm[2*i+1]))
+	e.version++
+	done := 0
+	if Vectorized() {
+		done = e.encodeBlocks(dst[:n], pcm)
 	}
+	e.encodePlain(dst[done:n], pcm[2*done:])
 	return n, nil
 }
 
-// CopyState makes the encoder go on where from is.
-func (e *Encoder) CopyState(from *Encoder) { *e = *from }
+func (e *Encoder) encodePlain(payload []byte, pcm []int16) {
+	for i := range payload {
+		payload[i] = e.pair(pcm[2*i], pcm[2*i+1])
+	}
+}
 
-func (e *Encoder) pair(first, second int) byte {
+// CopyState makes the encoder go on where from is.
+func (e *Encoder) CopyState(from *Encoder) {
+	e.version++
+	e.state = from.state
+}
+
+func (e *Encoder) pair(first, second int16) byte {
 	low, high := e.split(first, second)
 
 	lowCode := e.quantizer.quantizeLow(saturate(low-e.low.estimate), e.low.scale)
@@ -64,13 +84,13 @@ func (e *Encoder) pair(first, second int) byte {
 
 // split is the transmit mirror filter: two samples in, one of each band out, at
 // 15 bits.
-func (e *Encoder) split(first, second int) (low, high int) {
+func (e *Encoder) split(first, second int16) (low, high int) {
 	copy(e.history[:], e.history[2:])
 	e.history[taps-2], e.history[taps-1] = first, second
 	even, odd := 0, 0
 	for i, c := range mirror {
-		odd += e.history[2*i] * c
-		even += e.history[2*i+1] * mirror[11-i]
+		odd += int(e.history[2*i]) * c
+		even += int(e.history[2*i+1]) * mirror[11-i]
 	}
 	return (even + odd) >> 14, (even - odd) >> 14
 }
@@ -78,13 +98,14 @@ func (e *Encoder) split(first, second int) (low, high int) {
 // Decoder is the state of one stream.
 type Decoder struct {
 	quantizer *quantizer
-	low, high band
-	history   [taps]int // sums and differences of the bands, oldest first
+	version   uint64 // as in Encoder
+	state
+	guess guess
 }
 
 // NewDecoder starts a stream in the reset state.
 func (c *Codec) NewDecoder() *Decoder {
-	return &Decoder{quantizer: c.quantizer, low: band{scale: 32}, high: band{scale: 8}}
+	return &Decoder{quantizer: c.quantizer, state: resetState()}
 }
 
 // Decode writes two samples for each octet. Every octet is valid.
@@ -92,11 +113,28 @@ func (d *Decoder) Decode(pcm []int16, payload []byte) (int, error) {
 	if len(pcm) < 2*len(payload) {
 		return 0, errBuffer
 	}
+	done := 0
+	switch {
+	case d.Prepared(payload):
+		copy(pcm, d.guess.pcm[:])
+		d.state, done = d.guess.after, len(payload)
+	case Vectorized():
+		done = d.decodeBlocks(pcm, payload)
+	}
+	d.decodePlain(pcm[2*done:], payload[done:])
+	d.version++
+	d.guess.valid = false
+	return 2 * len(payload), nil
+}
+
+// Samples returns the number of samples in a payload of so many octets.
+func (*Decoder) Samples(octets int) int { return 2 * octets }
+
+func (d *Decoder) decodePlain(pcm []int16, payload []byte) {
 	for i, code := range payload {
 		first, second := d.pair(code)
 		pcm[2*i], pcm[2*i+1] = int16(saturate(first)), int16(saturate(second))
 	}
-	return 2 * len(payload), nil
 }
 
 func (d *Decoder) pair(code byte) (first, second int) {
@@ -118,10 +156,10 @@ func (d *Decoder) pair(code byte) (first, second int) {
 // join is the receive mirror filter.
 func (d *Decoder) join(low, high int) (first, second int) {
 	copy(d.history[:], d.history[2:])
-	d.history[taps-2], d.history[taps-1] = low+high, low-high
+	d.history[taps-2], d.history[taps-1] = int16(low+high), int16(low-high)
 	for i, c := range mirror {
-		second += d.history[2*i] * c
-		first += d.history[2*i+1] * mirror[11-i]
+		second += int(d.history[2*i]) * c
+		first += int(d.history[2*i+1]) * mirror[11-i]
 	}
 	return first >> 11, second >> 11
 }
