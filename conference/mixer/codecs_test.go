@@ -55,6 +55,7 @@ func TestEveryCodec(t *testing.T) {
 				a.speak(now)
 				b.speak(now)
 				m.Tick(now, by)
+				by.Flush()
 				a.listen()
 				b.listen()
 			}

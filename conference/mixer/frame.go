@@ -87,14 +87,14 @@ func (f *frame) version(rate int) *version {
 
 // send sends the frame to a port, encoded once for all who can share that.
 func (f *frame) send(p *Port, by *session.Traffic) {
-	e := f.encoding(p)
+	e := f.encoding(p, by)
 	if e == nil || !by.SendShared(p.media, e.Shared) {
 		by.Send(p.media, f.at(p.rate))
 	}
 }
 
 // encoding finds the encoding of this tick for a port, or makes it; nil: there is none.
-func (f *frame) encoding(p *Port) *encoding {
+func (f *frame) encoding(p *Port, by *session.Traffic) *encoding {
 	kind, waiting, _ := p.media.Sharing()
 	for i := range f.shared {
 		e := &f.shared[i]
@@ -103,7 +103,7 @@ func (f *frame) encoding(p *Port) *encoding {
 		}
 		// One that has missed a tick goes on if no packet of it is half made.
 		if e.made != f.tick && e.Fits(kind, waiting) && (e.made+1 == f.tick || waiting == 0) {
-			return f.encode(e, p.rate)
+			return f.encode(e, p.rate, by)
 		}
 	}
 	if len(f.shared) == maxShared {
@@ -114,12 +114,12 @@ func (f *frame) encoding(p *Port) *encoding {
 		return nil
 	}
 	f.shared = append(f.shared, encoding{Shared: sh, made: f.tick})
-	return f.encode(&f.shared[len(f.shared)-1], p.rate)
+	return f.encode(&f.shared[len(f.shared)-1], p.rate, by)
 }
 
-func (f *frame) encode(e *encoding, rate int) *encoding {
+func (f *frame) encode(e *encoding, rate int, by *session.Traffic) *encoding {
 	e.made = f.tick
-	if e.Encode(f.at(rate)) != nil {
+	if by.Encode(e.Shared, f.at(rate)) != nil {
 		return nil // counted by the session when it encodes for itself
 	}
 	return e

@@ -201,7 +201,7 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 				p.speaker.Miss(missed)
 			}
 			line := by.Receive(p.media, now)
-			p.take(line, m.scratch, m.config.AutoGain)
+			p.take(by, line, m.scratch, m.config.AutoGain)
 		}
 		p.input.may = !p.redirect() && p.input.may
 		p.turn.sound = p.input.may && p.input.activity.Sound

@@ -9,7 +9,7 @@ import (
 
 // take takes one frame of what has arrived, through the tone filter, into in. Where nobody
 // has a use for it, it is not decoded.
-func (p *Port) take(line session.Line, scratch *session.Scratch, autoGain bool) {
+func (p *Port) take(by *session.Traffic, line session.Line, scratch *session.Scratch, autoGain bool) {
 	if line.Digits {
 		for d, ok := p.media.Digit(); ok; d, ok = p.media.Digit() {
 			p.tones.keyed()
@@ -24,7 +24,7 @@ func (p *Port) take(line session.Line, scratch *session.Scratch, autoGain bool) 
 		return
 	}
 	p.in = scratch.Narrow(line.Rate / 50)
-	n, status := p.media.Read(p.in)
+	n, status := by.Read(p.media, p.in)
 	p.rate = n * 50
 	if n == 0 {
 		p.input.may = false

@@ -61,6 +61,12 @@ func (e g722Encoder) CopyState(from Encoder) bool {
 	return ok
 }
 
+// AsG722 returns the G.722 encoder behind e, for use in a batch, or nil if e is of another codec.
+func AsG722(e Encoder) *g722.Encoder {
+	wrapper, _ := e.(g722Encoder)
+	return wrapper.Encoder
+}
+
 // sweep is golden audio of n samples: a wave whose loudness and pitch both grow,
 // in whole numbers so that it is the same everywhere.
 func sweep(n int) []int16 {

@@ -41,6 +41,14 @@ func (b *Buffer) Read(pcm []int16) Status {
 	return status
 }
 
+// Peek returns the payload that is first in line for decoding, or nil. It is valid until the next call of another method.
+func (b *Buffer) Peek() []byte {
+	if front := b.queue.front(); front != nil {
+		return b.queue.payload(front)
+	}
+	return nil
+}
+
 // latency is the delay: how long a packet of the base transit waits.
 func (b *Buffer) latency() int64 {
 	if !b.started || !b.delay.based {

@@ -2,7 +2,8 @@
 // are accepted.
 //
 // A [Session] has no goroutine. Its owner calls Receive, Read and Send in each 20 ms tick, with the [Traffic] that all
-// sessions of its goroutine share. It uses a port that other sessions may share (place.go, package sockets).
+// sessions of its goroutine share. It uses a port that other sessions may share (place.go, package sockets). The Traffic
+// encodes and decodes G.722 for 16 sessions at once (batch.go).
 //
 // # Source latching
 //

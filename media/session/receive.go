@@ -159,7 +159,9 @@ func (s *Session) takeEvent(packet *rtp.Packet) {
 // samples there are (0 before the first Apply, or if pcm is too short for the
 // rate) and whether they are voice, a concealed loss, or silence,
 // in which the peer's comfort noise may be.
-func (s *Session) Read(pcm []int16) (n int, status playout.Status) {
+func (s *Session) Read(pcm []int16) (n int, status playout.Status) { return s.readFrame(pcm, nil) }
+
+func (s *Session) readFrame(pcm []int16, next *decodeBatch) (n int, status playout.Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n = s.decode.rate / 50
@@ -168,6 +170,7 @@ func (s *Session) Read(pcm []int16) (n int, status playout.Status) {
 	}
 	status = s.decode.buffer.Read(pcm[:n])
 	s.decode.comfort.fill(pcm[:n], status)
+	next.add(s)
 	return n, status
 }
 

@@ -29,6 +29,9 @@ func (s *Session) send(pcm []int16, by *Traffic) {
 		e.shared.handBack(&e.pack)
 		e.shared = nil
 	}
+	if by.encodes.add(encodeLane{session: s, sequence: e.header.SequenceNumber}, &e.pack, pcm) {
+		return
+	}
 	if e.pack.pending == 0 && e.pack.perPacket == len(pcm) { // nothing has to wait
 		n, err := e.pack.encoder.Encode(by.room(), pcm)
 		s.encoded(n, err, by)

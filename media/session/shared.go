@@ -29,9 +29,10 @@ type Shared struct {
 	packets [maxShared]struct {
 		at, n int // of out
 	}
-	made int
-	loss lossMean
-	out  [maxPayload]byte
+	made    int
+	batched bool // the last frame waits in an encodeBatch
+	loss    lossMean
+	out     [maxPayload]byte
 
 	mu     sync.Mutex // a session that was moved may take its state over
 	pack   packer
@@ -92,12 +93,17 @@ func (sh *Shared) Served(kind Kind, waiting int) bool {
 }
 
 // Encode takes the next frame of 20 ms.
-func (sh *Shared) Encode(pcm []int16) error {
+func (sh *Shared) Encode(pcm []int16) error { return sh.encode(pcm, nil) }
+
+func (sh *Shared) encode(pcm []int16, batch *encodeBatch) error {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	sh.before, sh.made = sh.pack.pending, 0
 	if loss, due := sh.loss.frame(); due {
 		sh.pack.protect(loss)
+	}
+	if sh.batched = batch.add(encodeLane{shared: sh}, &sh.pack, pcm); sh.batched {
+		return nil
 	}
 	sh.pack.add(pcm)
 	used := 0

@@ -5,6 +5,8 @@ import (
 
 	"github.com/pion/rtp"
 
+	"github.com/conclave-voice/conclave/media/codec/g722"
+	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/media/warm"
 )
@@ -19,6 +21,8 @@ type Traffic struct {
 	plain   [sockets.MaxSent]byte // the one that was decrypted last
 	report  [maxReport]byte       // the RTCP packet that is being written
 	writer  *sockets.Writer
+	encodes *encodeBatch // both nil if the CPU cannot run batches
+	decodes *decodeBatch
 	scratch Scratch
 	trail   warm.Trail
 	missed  int // ticks that were left out before this one
@@ -28,6 +32,9 @@ type Traffic struct {
 func NewTraffic(m sockets.Method) *Traffic {
 	t := &Traffic{in: sockets.NewReader(), writer: sockets.NewWriter(m)}
 	t.in.Trail = &t.trail
+	if g722.Vectorized() {
+		t.encodes, t.decodes = newEncodeBatch(), newDecodeBatch()
+	}
 	return t
 }
 
@@ -50,11 +57,38 @@ func (t *Traffic) Skipped() int { return t.missed }
 // Receive is [Session.Receive].
 func (t *Traffic) Receive(s *Session, now time.Duration) Line { return s.receive(now, t) }
 
-// Send is [Session.Send] by this Traffic.
-func (t *Traffic) Send(s *Session, pcm []int16) { s.send(pcm, t) }
+// Read is [Session.Read]. It may also decode the session's next packet ahead of time.
+func (t *Traffic) Read(s *Session, pcm []int16) (n int, status playout.Status) {
+	n, status = s.readFrame(pcm, t.decodes)
+	t.decodes.runIfFull()
+	return n, status
+}
+
+// Send is [Session.Send], for one frame per session and tick. It may copy the frame, and encode it as late as in Flush.
+func (t *Traffic) Send(s *Session, pcm []int16) {
+	s.send(pcm, t)
+	t.encodes.runIfFull(t)
+}
+
+// Encode is [Shared.Encode], and may be deferred like Send. Only this Traffic may send the frame.
+func (t *Traffic) Encode(sh *Shared, pcm []int16) error {
+	err := sh.encode(pcm, t.encodes)
+	t.encodes.runIfFull(t)
+	return err
+}
 
 // SendShared is [Session.SendShared] by this Traffic.
-func (t *Traffic) SendShared(s *Session, sh *Shared) bool { return s.sendShared(sh, t) }
+func (t *Traffic) SendShared(s *Session, sh *Shared) bool {
+	if !sh.batched {
+		return s.sendShared(sh, t)
+	}
+	if kind, waiting, _ := s.Sharing(); !sh.Served(kind, waiting) {
+		return false
+	}
+	t.encodes.listeners = append(t.encodes.listeners, listener{s, sh})
+	t.encodes.runIfFull(t)
+	return true
+}
 
 // Trail is the memory that the worker's ticks use.
 func (t *Traffic) Trail() *warm.Trail { return &t.trail }
@@ -82,10 +116,15 @@ func (t *Traffic) limit() int {
 
 // Flush sends what waits, and ends the tick.
 func (t *Traffic) Flush() {
+	t.encodes.run(t)
 	t.writer.Flush()
+	t.decodes.run()
 	t.trail.End()
 	t.now = -1
 }
 
 // Close flushes, and gives back what it has of the kernel.
-func (t *Traffic) Close() error { return t.writer.Close() }
+func (t *Traffic) Close() error {
+	t.encodes.run(t)
+	return t.writer.Close()
+}
