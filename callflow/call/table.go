@@ -98,11 +98,17 @@ func (t *Table) Matching(f control.Filter) (list []*Call) {
 
 // Live returns the views of the calls that pass a filter, ordered by id and at most control.MaxListed.
 func (t *Table) Live(f control.Filter) (list []control.Call) {
+	var views []*control.Call // a view is large, so only those that are returned are copied
 	for _, c := range t.Matching(f) {
-		list = append(list, *c.Live())
+		views = append(views, c.Live())
 	}
-	slices.SortFunc(list, func(a, b control.Call) int { return cmp.Compare(a.ID, b.ID) })
-	return list[:min(len(list), control.MaxListed)]
+	slices.SortFunc(views, func(a, b *control.Call) int { return cmp.Compare(a.ID, b.ID) })
+	views = views[:min(len(views), control.MaxListed)]
+	list = slices.Grow(list, len(views))
+	for _, v := range views {
+		list = append(list, *v)
+	}
+	return list
 }
 
 func passes(f control.Filter, c *control.Call) bool {

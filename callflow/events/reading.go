@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/quota"
@@ -45,7 +46,7 @@ type reader struct {
 // Ear is where a reader's messages go.
 type Ear interface {
 	// WriteText may take its time, until Abandon.
-	WriteText(messages ...[]byte) error
+	WriteText(messages ...[]byte) error // must not keep the messages
 	Abandon(why string)
 }
 
@@ -182,6 +183,15 @@ func (r *reader) seek(site string, ask Ask, have Page) (Page, bool) {
 	return page, true
 }
 
+// messageBatch has the messages of one page.
+type messageBatch struct {
+	text     []byte
+	messages [][]byte // parts of text
+}
+
+// batches are reused, because each reader formats each event, and every garbage collection can delay audio.
+var batches = sync.Pool{New: func() any { return new(messageBatch) }}
+
 func (r *reader) tellPage(site string, page Page) error {
 	if r.cursor.places[site] = page.Place; !page.Gap.IsZero() {
 		if err := r.say(TypeLost, Lost{Site: site, Until: page.Gap.UTC()}); err != nil {
@@ -189,7 +199,9 @@ func (r *reader) tellPage(site string, page Page) error {
 		}
 	}
 	r.cursor.places[site] = page.end()
-	var messages [][]byte
+	out := batches.Get().(*messageBatch)
+	defer batches.Put(out)
+	out.text, out.messages = out.text[:0], out.messages[:0]
 	var name []byte
 	var cursor string
 	for i, e := range page.Events {
@@ -200,14 +212,16 @@ func (r *reader) tellPage(site string, page Page) error {
 			name, _ = json.Marshal(site) // text cannot fail
 			cursor = r.cursor.without(site) + lead(site, page.Era)
 		}
-		messages = append(messages, e.message(name, page.number(i), cursor))
+		start := len(out.text)
+		out.text = e.appendMessage(out.text, name, page.number(i), cursor)
+		out.messages = append(out.messages, out.text[start:])
 	}
-	if len(messages) == 0 {
+	if len(out.messages) == 0 {
 		return nil
 	}
 	defer time.AfterFunc(time.Millisecond, r.endTurn).Stop() // a socket that takes nothing keeps no other reader waiting
 	r.told = r.hub.config.Clock.Now()
-	return r.ear.WriteText(messages...)
+	return r.ear.WriteText(out.messages...)
 }
 
 // Message is what a reader gets.
@@ -221,9 +235,8 @@ type Message struct {
 	Data      json.RawMessage `json:"data,omitempty"`
 }
 
-// message is a Message. It is put together by hand, for each reader has its own cursor, and there may be a thousand.
-func (e *Event) message(site []byte, number uint64, cursor string) []byte {
-	b := make([]byte, 0, 200+len(site)+len(cursor)+len(e.Data))
+// appendMessage appends a Message. It is put together by hand, for each reader has its own cursor, and there may be a thousand.
+func (e *Event) appendMessage(b, site []byte, number uint64, cursor string) []byte {
 	b = append(append(append(append(b, `{"id":"`...), e.ID...), `","type":"`...), e.Type...)
 	b = e.At.AppendFormat(append(b, `","timestamp":"`...), time.RFC3339Nano)
 	b = strconv.AppendUint(append(append(append(b, `","site":`...), site...), `,"sequence":`...), number, 10)

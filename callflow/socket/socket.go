@@ -168,8 +168,14 @@ func (c *Conn) WriteText(messages ...[]byte) error { return c.send(ws.OpText, me
 // WriteBinary sends a message.
 func (c *Conn) WriteBinary(message []byte) error { return c.send(ws.OpBinary, message) }
 
+// sendBuffers are reused, because every garbage collection can delay audio.
+var sendBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
 func (c *Conn) send(op ws.OpCode, payloads ...[]byte) error {
-	wire := c.framed(op, payloads...)
+	buffer := sendBuffers.Get().(*bytes.Buffer)
+	defer sendBuffers.Put(buffer)
+	buffer.Reset()
+	wire := c.framed(buffer, op, payloads...)
 	c.sends.Lock()
 	defer c.sends.Unlock()
 	_ = c.conn.SetWriteDeadline(time.Now().Add(writeTime)) // Write tells of a connection that is closed
@@ -180,19 +186,18 @@ func (c *Conn) send(op ws.OpCode, payloads ...[]byte) error {
 	return err
 }
 
-func (c *Conn) framed(op ws.OpCode, payloads ...[]byte) []byte {
-	var wire bytes.Buffer
-	size := 0
+// framed appends a frame for each payload to wire, and returns its content.
+func (c *Conn) framed(wire *bytes.Buffer, op ws.OpCode, payloads ...[]byte) []byte {
 	for _, p := range payloads {
-		size += ws.MaxHeaderSize + len(p)
-	}
-	wire.Grow(size)
-	for _, p := range payloads {
-		frame := ws.NewFrame(op, true, p)
-		if c.side.ClientSide() {
-			frame = ws.MaskFrame(frame)
+		header := ws.Header{Fin: true, OpCode: op, Length: int64(len(p)), Masked: c.side.ClientSide()}
+		if header.Masked {
+			header.Mask = ws.NewMask()
 		}
-		_ = ws.WriteFrame(&wire, frame) // memory takes all
+		_ = ws.WriteHeader(wire, header) // a buffer does not fail
+		wire.Write(p)
+		if header.Masked {
+			ws.Cipher(wire.Bytes()[wire.Len()-len(p):], header.Mask, 0)
+		}
 	}
 	return wire.Bytes()
 }
@@ -212,6 +217,6 @@ func (c *Conn) close(code ws.StatusCode, why string) {
 		defer c.sends.Unlock()
 		c.pinger.Stop()
 		_ = c.conn.SetWriteDeadline(time.Now().Add(closeTime))
-		_, _ = c.conn.Write(c.framed(ws.OpClose, ws.NewCloseFrameBody(code, why))) // it may have gone
+		_, _ = c.conn.Write(c.framed(new(bytes.Buffer), ws.OpClose, ws.NewCloseFrameBody(code, why))) // it may have gone
 	})
 }

@@ -29,8 +29,8 @@ const (
 	maxInbox = 64 << 10
 	// firstInbox holds two packets of G.711, so that jitter does not make a tick allocate, and then wait for the garbage collector.
 	firstInbox = 2 * (envelope + 12 + 160)
-	// keptInbox is how large one may stay when it is empty.
-	keptInbox = 1 << 10
+	// keptInbox is how large one may stay when it is empty. It holds the backlog of a late tick, so that the next one does not allocate.
+	keptInbox = 2 << 10
 )
 
 func (in *inbox) put(b []byte, from netip.AddrPort, arrival int64) {
