@@ -15,7 +15,7 @@ import (
 
 // Cluster is the other nodes.
 type Cluster interface {
-	// Others are those that live, and are in reach. One that does not answer gives ErrUnsure.
+	// Others are those that live, and are in reach. One that does not answer gives ErrUnsure. The values for one node are equal.
 	Others() []Node
 	// Kept says whether the site has a call that some node has, or is about to take over.
 	Kept(call store.CallID) bool
@@ -34,6 +34,7 @@ type Board struct {
 	cluster Cluster // nil: there is none
 	clock   clockwork.Clock
 	glances glances
+	owners  owners
 }
 
 // NewBoard makes one.
@@ -120,7 +121,7 @@ func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
 		return o, err
 	}
 	sure := true
-	for o, err := range askOthers(ctx, b, commandTime, func(ctx context.Context, n Node) (Outcome, error) { return n.Control(ctx, k) }) {
+	for o, err := range askOthers(ctx, b, commandTime, b.ownerFirst(k)) {
 		if !errors.Is(err, ErrNoCall) && !errors.Is(err, ErrUnsure) {
 			return o, err
 		}

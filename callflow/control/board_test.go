@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -127,4 +128,39 @@ func TestQueueIsInOrderAcrossNodes(t *testing.T) {
 	if o, err := b.Next(t.Context(), Command{Text: "help"}); o.Call != "first" || err != nil {
 		t.Errorf("the next one is %+v: %v", o, err)
 	}
+}
+
+// counted is a node that counts its commands.
+type counted struct {
+	*node
+	commands *atomic.Int32
+}
+
+func (c counted) Control(ctx context.Context, k Command) (Outcome, error) {
+	c.commands.Add(1)
+	return c.node.Control(ctx, k)
+}
+
+func TestCommandGoesToTheLastOwnerFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var commands atomic.Int32
+		ann := []Place{{Call: "ann"}}
+		first, second, third := &node{places: ann}, &node{}, &node{}
+		b := board(&node{}, counted{first, &commands}, counted{second, &commands}, counted{third, &commands})
+		expect := func(when string, most int32, takes time.Duration) {
+			t.Helper()
+			began := time.Now()
+			_, err := b.Do(t.Context(), Command{Call: "ann"})
+			if asked := commands.Swap(0); err != nil || asked > most || time.Since(began) != takes {
+				t.Errorf("%s: %d nodes were asked in %v: %v", when, asked, time.Since(began), err)
+			}
+		}
+		expect("the first command", 3, 0)
+		expect("the second", 1, 0)
+		first.places, second.places = nil, ann
+		expect("the call has moved", 3, 0)
+		second.silent, third.places = true, ann
+		expect("its node is frozen", 3, headStart)
+		expect("after the failover", 1, 0)
+	})
 }

@@ -2,6 +2,7 @@ package subscription
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/conferenceinfo"
@@ -108,8 +109,15 @@ func (s *Service) find(ctx context.Context, r *roomSubscription) *conferenceinfo
 		}
 		r.conference = "" // it has ended or moved
 	}
-	for _, node := range s.focus.Nodes() {
-		for _, c := range s.focus.Running(ctx, node, conference.Question{Room: r.room}) {
+	nodes := s.focus.Nodes()
+	running := make([][]conference.Running, len(nodes))
+	var asking sync.WaitGroup // in parallel, because the round trips would add up
+	for i, node := range nodes {
+		asking.Go(func() { running[i] = s.focus.Running(ctx, node, conference.Question{Room: r.room}) })
+	}
+	asking.Wait()
+	for i, node := range nodes {
+		for _, c := range running[i] {
 			if c.Row.Kind == store.KindMain || r.conference == "" {
 				r.node, r.conference = node, c.Row.ID
 			}

@@ -2,7 +2,8 @@ package transfer
 
 import (
 	"context"
-	"slices"
+	"sync"
+	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/focus"
@@ -53,14 +54,25 @@ func (t *transferor) leaveAtOnce(ctx context.Context, a conference.Attempt) *Ref
 	return refusalOf(err)
 }
 
-// attendAnywhere runs Attend at the node that has the call.
+// attendAnywhere runs Attend at the node that has the call. It asks the others in parallel, because their round trips would add up.
 func (s *Service) attendAnywhere(a Attended) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), focus.RPCTimeout)
 	defer cancel()
-	return s.Attend(ctx, a) || s.peers != nil && slices.ContainsFunc(s.peers.Others(), func(node store.Place) bool {
-		done, err := s.peers.Attend(ctx, node, a)
-		return err == nil && done
-	})
+	if done := s.Attend(ctx, a); done || s.peers == nil {
+		return done
+	}
+	var asking sync.WaitGroup
+	var found atomic.Bool
+	for _, node := range s.peers.Others() {
+		asking.Go(func() {
+			if done, err := s.peers.Attend(ctx, node, a); err == nil && done {
+				found.Store(true)
+				cancel()
+			}
+		})
+	}
+	asking.Wait()
+	return found.Load()
 }
 
 // Attend sends the other party of a call of this node to a bridge of the same account. It returns false if there is no such call, or
