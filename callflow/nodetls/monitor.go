@@ -25,6 +25,8 @@ const (
 	checkEvery   = time.Second
 	probeTimeout = 2 * time.Second // of each step
 	probesAtOnce = 32
+	// healthyPerCheck peers without a problem are probed each time, in turn. So a node's work does not grow with the cluster.
+	healthyPerCheck = 8
 	// brokenAfter is how long probes must go on failing before the alarm. A busy, starting or stopping peer fails some.
 	brokenAfter = 4 * time.Second
 )
@@ -80,6 +82,7 @@ type Config struct {
 type Monitor struct {
 	config Config
 	saved  Pins // owned by Run
+	turn   int  // likewise: the index of the healthy peer that was probed last
 
 	mu       sync.Mutex
 	pins     Pins
@@ -138,10 +141,12 @@ func (m *Monitor) checkAll(ctx context.Context, sip Endpoint) {
 	var probes errgroup.Group
 	probes.SetLimit(probesAtOnce)
 	alive := map[store.Place]bool{}
-	for _, p := range m.config.Peers() {
-		if alive[p.Place] = p.Alive; p.Alive {
-			probes.Go(func() error { m.check(ctx, sip, p); return nil })
-		}
+	peers := m.config.Peers()
+	for _, p := range peers {
+		alive[p.Place] = p.Alive
+	}
+	for _, p := range m.due(peers) {
+		probes.Go(func() error { m.check(ctx, sip, p); return nil })
 	}
 	_ = probes.Wait()
 	m.mu.Lock()
@@ -156,6 +161,28 @@ func (m *Monitor) checkAll(ctx context.Context, sip Endpoint) {
 	if err := m.config.Save(pins); err != nil {
 		m.config.Logger.Error("cannot save the list of nodes that must be called over TLS", "error", err)
 	}
+}
+
+// due returns the live peers that are new, have restarted or have a problem, and the next few of the others.
+func (m *Monitor) due(peers []Peer) (due []Peer) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var healthy []Peer
+	for _, p := range peers {
+		_, failing := m.failing[p.Place]
+		switch {
+		case !p.Alive:
+		case failing || m.problems[p.Place].Cause != "" || m.pins[callflow.NodeName(p.Place)] != p.Incarnation:
+			due = append(due, p)
+		default:
+			healthy = append(healthy, p)
+		}
+	}
+	for range min(healthyPerCheck, len(healthy)) {
+		m.turn = (m.turn + 1) % len(healthy)
+		due = append(due, healthy[m.turn])
+	}
+	return due
 }
 
 func (m *Monitor) check(ctx context.Context, sip Endpoint, p Peer) {

@@ -349,3 +349,25 @@ func TestUpgradeAndDowngrade(t *testing.T) {
 	w.peer.Incarnation = 7
 	w.expect("after a downgrade", false, Downgraded)
 }
+
+func TestHealthyPeersAreProbedInTurn(t *testing.T) {
+	m := New(Config{Clock: clockwork.NewFakeClock(), Logger: hclog.NewNullLogger()})
+	peers := make([]Peer, 2+3*healthyPerCheck)
+	for i := range peers {
+		peers[i] = Peer{Place: store.Place{Site: "here", Node: string(rune('a' + i))}, Incarnation: 1, Alive: true, SpeaksTLS: true}
+		m.pin(peers[i])
+	}
+	peers[0].Incarnation++
+	m.noteFailure(peers[1], true)
+	probes := map[Peer]int{}
+	for range 3 {
+		for _, p := range m.due(peers) {
+			probes[p]++
+		}
+	}
+	for i, p := range peers {
+		if suspect := i < 2; suspect && probes[p] != 3 || !suspect && probes[p] != 1 {
+			t.Errorf("peer %d was probed %d times in three checks", i, probes[p])
+		}
+	}
+}
