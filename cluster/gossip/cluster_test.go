@@ -62,7 +62,7 @@ func config(site string, n byte, network *cuts) Config {
 	return Config{Cluster: "test", Site: site, Node: fmt.Sprint(site, n), Incarnation: runs.Add(1),
 		Keys:  [][]byte{firstKey},
 		Local: PoolConfig{Bind: bind, Timing: timing}, Wide: PoolConfig{Bind: bind, Timing: timing},
-		Logger: hclog.NewNullLogger(), network: network.listen}
+		Logger: hclog.NewNullLogger(), Network: network.listen}
 }
 
 func start(t *testing.T, c Config) *Gossip {

@@ -38,10 +38,12 @@ type Config struct {
 
 	Logger hclog.Logger
 
-	// network opens a pool's sockets; nil: UDP and TCP. Tests put a network there that
-	// they can cut.
-	network func(context.Context, netip.AddrPort, *log.Logger) (memberlist.NodeAwareTransport, netip.AddrPort, error)
+	// Network is nil for UDP and TCP.
+	Network Network
 }
+
+// Network opens a pool's sockets, and returns the address to which they are bound.
+type Network func(context.Context, netip.AddrPort, *log.Logger) (memberlist.NodeAwareTransport, netip.AddrPort, error)
 
 // PoolConfig holds one pool's socket and its seeds.
 type PoolConfig struct {
@@ -70,7 +72,7 @@ type Timing struct {
 	SyncInterval            time.Duration // between full state exchanges with one member
 	StreamTimeout           time.Duration // for connecting, and for a full state exchange
 	RejoinInterval          time.Duration // between attempts to rejoin missing nodes
-	LoadInterval            time.Duration // minimum time between two load updates
+	LoadInterval            time.Duration // minimum time between two load updates; it grows in proportion above 10 members
 }
 
 // LocalTiming returns the timing within a site. It detects a dead node within a second, 0.9 s at most in sites of up to 40 nodes:

@@ -5,10 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -27,6 +28,7 @@ type Gossip struct {
 	cancel  context.CancelFunc
 	loops   sync.WaitGroup // rejoining and publishing
 	notes   *notes
+	latest  atomic.Pointer[snapshot]
 
 	ending sync.Mutex // Leave and Close, one at a time
 	closed bool
@@ -42,8 +44,8 @@ func Start(c Config) (*Gossip, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
-	if c.network == nil {
-		c.network = listen
+	if c.Network == nil {
+		c.Network = listen
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	g := &Gossip{self: &self{member: c.member()}, book: newBook(c.SeedFile), keys: keys,
@@ -68,7 +70,7 @@ func (g *Gossip) open(ctx context.Context, c Config) error {
 	var addrs [2]netip.AddrPort
 	logger := log.New(&memberlistLog{g.notes}, "", 0)
 	for i, pc := range []PoolConfig{c.Local, c.Wide} {
-		t, bound, err := c.network(ctx, pc.Bind, logger)
+		t, bound, err := c.Network(ctx, pc.Bind, logger)
 		if err != nil {
 			return errors.Join(fmt.Errorf("open the %s pool at %s: %w", kind(i), pc.Bind, err),
 				shutdown(transports[:i]))
@@ -119,7 +121,29 @@ func advertised(pc PoolConfig, bound netip.AddrPort) netip.AddrPort {
 //
 // For nodes of this site the local pool is authoritative. The wide pool is used only if it knows a newer run, or if the local pool
 // does not know the node.
+//
+// Each call to the node reads the list several times, so it is shared, and must not be modified.
 func (g *Gossip) Members() []Member {
+	s, changes := g.latest.Load(), g.changed.Count()
+	if s == nil || s.changes != changes || time.Since(s.taken) > snapshotLifetime {
+		s = &snapshot{g.merge(), changes, time.Now()}
+		g.latest.Store(s)
+	}
+	return s.members
+}
+
+// snapshot is the result of Members after a number of changes.
+type snapshot struct {
+	members []Member
+	changes uint64
+	taken   time.Time
+}
+
+// snapshotLifetime lets dead members expire while nothing changes.
+const snapshotLifetime = time.Second
+
+// merge combines the members of both pools.
+func (g *Gossip) merge() []Member {
 	byID := map[string]Member{}
 	for _, m := range g.wide.members.list() {
 		byID[m.ID()] = m
@@ -132,11 +156,9 @@ func (g *Gossip) Members() []Member {
 	own := g.self.get()
 	byID[own.ID()] = own
 	members := make([]Member, 0, len(byID))
-	for _, m := range byID {
-		m.Raft = slices.Clone(m.Raft)
-		members = append(members, m)
+	for _, id := range slices.Sorted(maps.Keys(byID)) {
+		members = append(members, byID[id])
 	}
-	slices.SortFunc(members, func(a, b Member) int { return strings.Compare(a.ID(), b.ID()) })
 	return members
 }
 
@@ -219,6 +241,7 @@ func (g *Gossip) Leave(ctx context.Context) error {
 		return errors.New("leave the cluster: gossip is closed already")
 	}
 	g.self.change(func(m *Member) { m.Left = true })
+	g.changed.Signal()
 	var both sync.WaitGroup
 	errs := make([]error, 2)
 	for i, p := range []*pool{g.local, g.wide} {

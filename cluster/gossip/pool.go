@@ -25,6 +25,9 @@ func (k kind) String() string { return [...]string{"local", "wide"}[k] }
 // memberlist would never let it.
 const reclaimAfter = time.Millisecond
 
+// smallPool is the number of members up to which Timing.LoadInterval applies as it is.
+const smallPool = 10
+
 // pool is one memberlist with its loops.
 type pool struct {
 	kind    kind
@@ -90,7 +93,7 @@ func (p *pool) publish(ctx context.Context) {
 			return
 		case <-p.urgent:
 		case <-p.relaxed:
-			if !pause(ctx, p.timing.LoadInterval-time.Since(last), p.urgent) {
+			if !pause(ctx, p.loadInterval()-time.Since(last), p.urgent) {
 				return
 			}
 		}
@@ -101,6 +104,12 @@ func (p *pool) publish(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// loadInterval grows with the pool. Every member passes each update on several times, so frequent updates from many members would
+// fill all gossip packets, and crowd out the news of failures.
+func (p *pool) loadInterval() time.Duration {
+	return p.timing.LoadInterval * time.Duration(max(p.list.NumMembers(), smallPool)) / smallPool
 }
 
 // leave tells why first: memberlist does not say whether a member left or failed. When

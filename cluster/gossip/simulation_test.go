@@ -35,7 +35,7 @@ func (m *memory) cluster(t *testing.T, sites string, perSite int) []*Gossip {
 			bind := netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, byte(site), 0, byte(i)}), 0)
 			c := Config{Cluster: "test", Site: string(site), Node: fmt.Sprint(string(site), i),
 				Incarnation: runs.Add(1), Keys: [][]byte{firstKey}, Local: PoolConfig{Bind: bind},
-				Wide: PoolConfig{Bind: bind}, Logger: hclog.NewNullLogger(), network: m.listen}
+				Wide: PoolConfig{Bind: bind}, Logger: hclog.NewNullLogger(), Network: m.listen}
 			if len(nodes) > 0 {
 				c.Wide.Seeds = []string{wideSeed(nodes[0])}
 			}
@@ -200,7 +200,7 @@ func TestACrashedNodeIsSoonBackElsewhere(t *testing.T) {
 		bind := netip.MustParseAddrPort("10.0.0.99:0")
 		start(t, Config{Cluster: "test", Site: crashed.Site, Node: crashed.Node, Incarnation: runs.Add(1),
 			Keys: [][]byte{firstKey}, Local: PoolConfig{Bind: bind, Seeds: []string{localSeed(nodes[0])}},
-			Wide: PoolConfig{Bind: bind}, Logger: hclog.NewNullLogger(), network: m.listen})
+			Wide: PoolConfig{Bind: bind}, Logger: hclog.NewNullLogger(), Network: m.listen})
 		back := time.Now()
 		for _, g := range nodes[:2] {
 			for g.local.members.incarnation(crashed.ID()) == crashed.Incarnation {

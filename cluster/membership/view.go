@@ -3,6 +3,7 @@ package membership
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
@@ -15,7 +16,10 @@ var ErrNotNow = errors.New("this cannot be done now")
 // FanOut is how many nodes are contacted at once when a request goes to all of them.
 const FanOut = 32
 
-// Source reports the members of the cluster; a gossip.Gossip.
+// typicalSite is the number of nodes for which LiveAt allocates at first.
+const typicalSite = 10
+
+// Source reports the members of the cluster; a gossip.Gossip. The list must not be modified.
 type Source interface {
 	Members() []gossip.Member
 }
@@ -42,12 +46,12 @@ func (v *View) Identity(site, node string) certs.Identity {
 	return certs.Identity{Cluster: v.self.Cluster, Site: site, Node: node}
 }
 
-// Reported lists the members as gossip reports them, so a revoked node may be alive.
+// Reported lists the members as gossip reports them, so a revoked node may be alive. The list must not be modified.
 func (v *View) Reported() []gossip.Member { return v.source.Members() }
 
 // Members lists all known nodes, including this one. A revoked node is not alive.
 func (v *View) Members() []gossip.Member {
-	list := v.source.Members()
+	list := slices.Clone(v.source.Members())
 	for i, m := range list {
 		list[i].Alive = m.Alive && !v.Revoked(m)
 	}
@@ -55,19 +59,28 @@ func (v *View) Members() []gossip.Member {
 }
 
 // Live lists the members that are alive and have not left, including this one.
-func (v *View) Live() (list []gossip.Member) {
-	for _, m := range v.Members() {
-		if m.Alive && !m.Left {
-			list = append(list, m)
+func (v *View) Live() []gossip.Member {
+	return slices.DeleteFunc(slices.Clone(v.Reported()), func(m gossip.Member) bool { return !v.isLive(m) })
+}
+
+// LiveAt is Live for one site. Its cost hardly depends on the other sites, which matters because Raft needs it for each message.
+func (v *View) LiveAt(site string) []gossip.Member {
+	all := v.Reported()
+	list := make([]gossip.Member, 0, min(len(all), typicalSite))
+	for i := range all {
+		if all[i].Site == site && v.isLive(all[i]) {
+			list = append(list, all[i])
 		}
 	}
 	return list
 }
 
+func (v *View) isLive(m gossip.Member) bool { return m.Alive && !m.Left && !v.Revoked(m) }
+
 // Peers lists the other live nodes.
 func (v *View) Peers() (list []certs.Identity) {
-	for _, m := range v.Live() {
-		if id := v.Identity(m.Site, m.Node); id != v.self {
+	for _, m := range v.Reported() {
+		if id := v.Identity(m.Site, m.Node); id != v.self && v.isLive(m) {
 			list = append(list, id)
 		}
 	}
@@ -76,9 +89,9 @@ func (v *View) Peers() (list []certs.Identity) {
 
 // SitePeers lists the other live nodes of this site.
 func (v *View) SitePeers() (list []certs.Identity) {
-	for _, id := range v.Peers() {
-		if id.Site == v.self.Site {
-			list = append(list, id)
+	for _, m := range v.LiveAt(v.self.Site) {
+		if m.Node != v.self.Node {
+			list = append(list, v.Identity(m.Site, m.Node))
 		}
 	}
 	return list
@@ -97,8 +110,9 @@ func (v *View) OtherSites() map[string][]gossip.Member {
 
 // Find looks a member up, alive or not.
 func (v *View) Find(site, node string) (gossip.Member, bool) {
-	for _, m := range v.Members() {
+	for _, m := range v.Reported() {
 		if m.Site == site && m.Node == node {
+			m.Alive = m.Alive && !v.Revoked(m)
 			return m, true
 		}
 	}
@@ -125,6 +139,9 @@ func (v *View) Supports(level uint64) error {
 func (v *View) Revoked(m gossip.Member) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if len(v.revoked) == 0 {
+		return false
+	}
 	incarnation, found := v.revoked[m.ID()]
 	return found && incarnation == m.Incarnation
 }

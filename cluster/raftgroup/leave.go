@@ -153,13 +153,15 @@ type Status struct {
 	Spares  []string // non-voters
 	// DialogsWaiting is the number of dialog changes queued at this node.
 	DialogsWaiting int
+	// AppliedBytes is the size of the log entries that this run of the node has applied.
+	AppliedBytes uint64
 }
 
 // Status returns the state of the group as this node sees it.
 func (g *Group) Status() Status {
 	leader, _, _ := g.leadership.now()
 	status := Status{Leader: nodeOf(leader), Leading: leader == g.self, Term: g.raft.CurrentTerm(),
-		Commit: g.raft.CommitIndex(), DialogsWaiting: len(g.dialogs.queue)}
+		Commit: g.raft.CommitIndex(), DialogsWaiting: len(g.dialogs.queue), AppliedBytes: g.machine.bytes.Load()}
 	_ = g.View(func(s *registry.State) { status.Group = s.Group() })
 	for _, s := range g.raft.GetConfiguration().Configuration().Servers {
 		if isVoter(s) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -17,6 +18,7 @@ type machine struct {
 	logger hclog.Logger
 	events Events // nil: nobody wants them
 	ended  RunEnded
+	bytes  atomic.Uint64 // of the applied entries
 
 	mu     sync.RWMutex
 	state  *registry.State
@@ -48,6 +50,7 @@ func newMachine(logger hclog.Logger) *machine {
 // out would make this node's registry differ from the others', so the state machine stops
 // until the node is upgraded.
 func (m *machine) Apply(entry *raft.Log) any {
+	m.bytes.Add(uint64(len(entry.Data)))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.broken != nil {

@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/conclave-voice/conclave/cluster/dial"
 )
 
 // protocol is the ALPN name of a connection to a Raft server, with its id behind it.
@@ -28,7 +30,7 @@ type streams struct {
 	listener net.Listener
 	server   *tls.Config
 	client   *tls.Config
-	dialer   *net.Dialer
+	dialer   dial.Dialer
 	logger   hclog.Logger
 
 	accepted chan net.Conn
@@ -76,12 +78,9 @@ func (s *streams) Dial(address raft.ServerAddress, timeout time.Duration) (net.C
 	id, hostPort := splitAddress(address)
 	config := s.client.Clone()
 	config.NextProtos = []string{protocol + string(id)}
-	if config.ServerName == "" {
-		config.ServerName, _, _ = net.SplitHostPort(hostPort)
-	}
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
-	conn, err := (&tls.Dialer{NetDialer: s.dialer, Config: config}).DialContext(ctx, "tcp", hostPort)
+	conn, err := dial.TLS(ctx, s.dialer, hostPort, config)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to Raft server %s: %w", address, err)
 	}

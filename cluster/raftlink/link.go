@@ -25,9 +25,11 @@ type Link struct {
 }
 
 // Live lists the live nodes of this site that have announced a Raft server.
-func (l Link) Live() (list []raftgroup.Member) {
-	for _, m := range l.View.Live() {
-		if member, err := decodeMember(m); err == nil && m.Site == l.View.Self().Site {
+func (l Link) Live() []raftgroup.Member {
+	live := l.View.LiveAt(l.View.Self().Site)
+	list := make([]raftgroup.Member, 0, len(live))
+	for _, m := range live {
+		if member, err := decodeMember(m); err == nil {
 			list = append(list, member)
 		}
 	}

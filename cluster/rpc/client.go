@@ -3,7 +3,6 @@ package rpc
 import (
 	"bytes"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/dial"
 )
 
 const (
@@ -41,7 +41,7 @@ type Client struct {
 }
 
 // NewClient returns a client with the identity of bundle. dialer may have a local address.
-func NewClient(bundle *certs.Bundle, addresses Addresses, codes Codes, dialer *net.Dialer) *Client {
+func NewClient(bundle *certs.Bundle, addresses Addresses, codes Codes, dialer dial.Dialer) *Client {
 	c := &Client{self: bundle.Identity(), bundle: bundle, addresses: addresses, codes: codes}
 	protocols := new(http.Protocols)
 	protocols.SetHTTP2(true)
@@ -63,7 +63,7 @@ func (c *Client) Close() { c.transport.CloseIdleConnections() }
 func host(node certs.Identity) string { return node.Node + "." + node.Site }
 
 // dial connects to the node that a URL's host names.
-func (c *Client) dial(ctx context.Context, hostPort string, dialer *net.Dialer) (net.Conn, error) {
+func (c *Client) dial(ctx context.Context, hostPort string, dialer dial.Dialer) (net.Conn, error) {
 	name, _, err := net.SplitHostPort(hostPort)
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (c *Client) dial(ctx context.Context, hostPort string, dialer *net.Dialer) 
 	config.ServerName = name
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
-	return (&tls.Dialer{NetDialer: dialer, Config: config}).DialContext(ctx, "tcp", addr)
+	return dial.TLS(ctx, dialer, addr, config)
 }
 
 // Ping checks that a node responds. It retries as Ask does.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/dial"
 )
 
 // Greeting holds the identity, certificate expiry and clock that a node reveals to a connecting peer.
@@ -23,11 +24,11 @@ type Greeting struct {
 }
 
 // Greet connects to whichever node of the cluster is at HOST:PORT, without knowing its identity in advance.
-func Greet(ctx context.Context, bundle *certs.Bundle, address string, dialer *net.Dialer) (Greeting, error) {
+func Greet(ctx context.Context, bundle *certs.Bundle, address string, dialer dial.Dialer) (Greeting, error) {
 	var g Greeting
 	config := bundle.ClientTLS(bundle.AnyNode())
 	config.NextProtos = []string{"h2"}
-	conn, err := (&tls.Dialer{NetDialer: dialer, Config: config}).DialContext(ctx, "tcp", address)
+	conn, err := dial.TLS(ctx, dialer, address, config)
 	if err != nil {
 		return g, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}

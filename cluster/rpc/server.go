@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -40,6 +41,7 @@ type Server struct {
 	logger  hclog.Logger
 	methods map[string]method
 	bundle  *certs.Bundle // while it runs
+	served  atomic.Uint64
 
 	mu    sync.Mutex
 	calls map[certs.Identity]int // being served
@@ -113,8 +115,12 @@ func (s *Server) Run(ctx context.Context, l net.Listener, bundle *certs.Bundle) 
 	return <-stopped
 }
 
+// Served returns the number of requests so far, including pings.
+func (s *Server) Served() uint64 { return s.served.Load() }
+
 // ServeHTTP serves one RPC.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.served.Add(1)
 	peer, err := certs.PeerOf(*r.TLS)
 	if err != nil { // the TLS configuration lets in nobody like that
 		s.fail(w, err)

@@ -3,7 +3,6 @@ package trust
 import (
 	"context"
 	"errors"
-	"net"
 	"net/netip"
 	"sync"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 )
 
@@ -26,7 +26,7 @@ type catchUp struct {
 	keyring     *keyring
 	revocations *revocations
 	missing     func(context.Context) []netip.AddrPort
-	dialer      *net.Dialer
+	dialer      dial.Dialer
 	clock       clockwork.Clock
 	logger      hclog.Logger
 }

@@ -121,9 +121,9 @@ func (t Map) Candidates() (list []sites.Node) {
 // FailoverTargets lists the nodes of this site that can take over calls. Draining nodes count only if all are draining.
 func (t Map) FailoverTargets() []string {
 	var active, draining []string
-	for _, m := range t.View.Live() {
+	for _, m := range t.View.LiveAt(t.View.Self().Site) {
 		switch {
-		case m.Site != t.View.Self().Site || m.Role == gossip.RoleProcessing:
+		case m.Role == gossip.RoleProcessing:
 		case m.Draining:
 			draining = append(draining, m.Node)
 		default:
@@ -141,8 +141,8 @@ func (t Map) Edges(site string, role gossip.Role) (edges []string) {
 	if role != gossip.RoleProcessing || t.View.Supports(edgeLevel) != nil {
 		return nil
 	}
-	for _, m := range t.View.Live() {
-		if m.Site == site && m.Role == gossip.RoleEdge && !m.Draining {
+	for _, m := range t.View.LiveAt(site) {
+		if m.Role == gossip.RoleEdge && !m.Draining {
 			edges = append(edges, m.Node)
 		}
 	}

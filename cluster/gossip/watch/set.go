@@ -3,10 +3,13 @@ package watch
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 )
 
 // Set holds the watchers of one piece of state. Its zero value is ready to use. It is safe for concurrent use.
 type Set struct {
+	signals atomic.Uint64
+
 	mu      sync.Mutex
 	readers map[chan struct{}]struct{}
 }
@@ -32,6 +35,7 @@ func (s *Set) Watch(ctx context.Context) <-chan struct{} {
 
 // Signal notifies every watcher. Call it after the change is visible. It never blocks.
 func (s *Set) Signal() {
+	s.signals.Add(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for reader := range s.readers {
@@ -41,3 +45,6 @@ func (s *Set) Signal() {
 		}
 	}
 }
+
+// Count returns the number of signals so far.
+func (s *Set) Count() uint64 { return s.signals.Load() }

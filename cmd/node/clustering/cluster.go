@@ -87,6 +87,9 @@ func (c *Cluster) Began(node store.Place, incarnation int64) (time.Time, bool) {
 // Raft is the state of the site's Raft group as this node sees it.
 func (c *Cluster) Raft() raftgroup.Status { return c.group.Status() }
 
+// RPCsServed is the number of requests from other nodes so far.
+func (c *Cluster) RPCsServed() uint64 { return c.server.Served() }
+
 // Moves is the liveness check of gossip and Raft. It returns at once unless one of them is deadlocked.
 func (c *Cluster) Moves() bool {
 	c.gossip.Members()

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/sites/admin"
@@ -48,6 +49,15 @@ type Config struct {
 	RunEnded raftgroup.RunEnded
 	// Directory finds other nodes in addition to Join. It may be nil.
 	Directory Directory
+	// Network is nil for the machine's own.
+	Network *Network
+}
+
+// Network carries RPC, Raft and gossip. A simulation replaces it.
+type Network struct {
+	Dialer dial.Dialer
+	Listen func(network, address string) (net.Listener, error)
+	Gossip gossip.Network
 }
 
 // A node's ports, as offsets from that of Config.Address.
@@ -77,6 +87,9 @@ func (c Config) check(node string) (checkedConfig, error) {
 	if r.address, err = netip.ParseAddrPort(c.Address); err != nil || r.address.Addr().IsUnspecified() || r.address.Port() > 65535-Ports {
 		return r, fmt.Errorf("--cluster %q: write ADDRESS:PORT, such as 192.0.2.10:7940: "+
 			"an address of this machine that other nodes can reach, and the first of %d ports", c.Address, Ports)
+	}
+	if r.Network == nil {
+		r.Network = &Network{Dialer: dialerAt(r.address), Listen: net.Listen}
 	}
 	for _, seed := range list(c.Join) {
 		host, port, err := net.SplitHostPort(seed)
@@ -115,7 +128,7 @@ func otherPort(a netip.AddrPort, from, to uint16) netip.AddrPort {
 }
 
 func (c checkedConfig) listen(purpose string, port uint16) (net.Listener, error) {
-	l, err := net.Listen("tcp", c.at(port).String())
+	l, err := c.Network.Listen("tcp", c.at(port).String())
 	if err != nil {
 		return nil, fmt.Errorf("--cluster %s: cannot listen for %s at %s: %w; free that port, or choose the first of %d free ports",
 			c.Address, purpose, c.at(port), err, Ports)

@@ -41,7 +41,7 @@ func (b builder) newEncryption() Encryption {
 
 // siteReadsEnvelopes reports whether every live node of the site could take over a call whose state is encrypted.
 func siteReadsEnvelopes(view *membership.View) bool {
-	return !slices.ContainsFunc(view.Live(), func(m gossip.Member) bool { return m.Site == view.Self().Site && m.Level < levelNodeTLS })
+	return !slices.ContainsFunc(view.LiveAt(view.Self().Site), func(m gossip.Member) bool { return m.Level < levelNodeTLS })
 }
 
 func sipPeers(view *membership.View) (peers []nodetls.Peer) {

@@ -82,14 +82,14 @@ func (b builder) openNetwork() (err error) {
 		Addresses: gossip.Addresses{SIP: config.SIP, RPC: config.at(portRPC).String(), HTTP: config.HTTP},
 		Local:     gossip.PoolConfig{Bind: config.at(portLocalGossip), Timing: config.Timing.localGossip()},
 		Wide:      gossip.PoolConfig{Bind: config.at(portWideGossip), Seeds: config.seeds, Timing: config.Timing.wideGossip()},
-		Keys:      b.bundle.GossipKeys(), SeedFile: filepath.Join(config.DataDir, "seeds"), Logger: b.logger})
+		Keys:      b.bundle.GossipKeys(), SeedFile: filepath.Join(config.DataDir, "seeds"), Network: config.Network.Gossip, Logger: b.logger})
 	if err != nil {
 		return fmt.Errorf("--cluster %s, --join %q: %w", config.Address, config.Join, err)
 	}
 	b.View = membership.New(self, b.gossip)
 	b.Features = Features{b.View}
-	b.client = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), dialerAt(config.address))
-	b.bulk = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), dialerAt(config.address))
+	b.client = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), config.Network.Dialer)
+	b.bulk = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), config.Network.Dialer)
 	b.server = rpc.NewServer(codes(), b.logger.Named("rpc"))
 	return nil
 }
@@ -116,7 +116,7 @@ func (b builder) openRaft() error {
 	link := b.raftLink()
 	b.group, err = raftgroup.Start(raftgroup.Config{
 		Node: b.View.Self().Node, Incarnation: b.incarnation, Addresses: []string{b.config.at(portRPC).String()},
-		Dir: b.config.raftDir(), Listener: listener, Dialer: dialerAt(b.config.address), Seeds: b.config.founders,
+		Dir: b.config.raftDir(), Listener: listener, Dialer: b.config.Network.Dialer, Seeds: b.config.founders,
 		ServerTLS: b.bundle.ServerTLS(b.bundle.SameSite()), ClientTLS: b.bundle.ClientTLS(b.bundle.SameSite()),
 		Forwarder: link, Live: link.Live, Announce: link.Announce,
 		Events: peers.DecryptEvents(b.encryption.Sealer, b.config.Events, b.logger), RunEnded: b.config.RunEnded,
@@ -150,7 +150,7 @@ func (b builder) newTrust() *trust.Manager {
 		return list
 	}
 	return trust.New(trust.Config{Bundle: b.bundle, View: b.View, Client: b.client, Gossip: b.gossip, Missing: missing,
-		Dialer: dialerAt(b.config.address), Disconnect: b.group.CutOff, ListsChanged: b.Admin.Apply, Clock: b.clock, Logger: b.logger,
+		Dialer: b.config.Network.Dialer, Disconnect: b.group.CutOff, ListsChanged: b.Admin.Apply, Clock: b.clock, Logger: b.logger,
 		TokenSenders: senders, SaveTokenSenders: func(s trust.TokenSenders) error { return durable.WriteJSON(file, s) }})
 }
 
