@@ -30,6 +30,7 @@ type Board struct {
 	calls    map[store.CallID]Dialog
 	parties  map[store.CustomerID]map[string][]store.CallID
 	nodes    map[store.Place]*source
+	relays   map[string]*feed.Log[report] // by the sites for which this node has been asked to relay
 	watchers []func(Party)
 }
 
@@ -38,13 +39,24 @@ type source struct {
 	dialogs map[store.CallID]Dialog
 	heard   time.Time
 	stale   map[store.CallID]bool // from before a snapshot that is still being read
+	route   route
 }
+
+// route is the way by which a node's changes arrive. A new one must begin with a snapshot.
+type route uint8
+
+const (
+	direct route = iota
+	viaRelay
+	interrupted // the relay has stopped covering the node
+)
 
 // NewBoard returns the board of a node. In a cluster, call Expire about once a second.
 func NewBoard(node store.Place, clock clockwork.Clock) *Board {
 	b := &Board{
 		place: node, clock: clock, own: feed.NewLog[store.CallID](clock), calls: map[store.CallID]Dialog{},
 		parties: map[store.CustomerID]map[string][]store.CallID{}, nodes: map[store.Place]*source{},
+		relays: map[string]*feed.Log[report]{},
 	}
 	b.sourceOf(node)
 	return b
@@ -122,36 +134,41 @@ func (b *Board) Changes(ctx context.Context, after feed.Cursor) feed.Page[Dialog
 	})
 }
 
-// Learn applies a page of another node's Changes, and renews that node's lease. It returns false if the lease has ended; the node must
-// then be followed from the beginning.
+// Learn applies a page of another node's Changes, and renews that node's lease. It returns false if the lease has ended, or if the
+// last page came from a relay; the node must then be followed from the beginning.
 func (b *Board) Learn(node store.Place, page feed.Page[Dialog]) (applied bool) {
 	b.change(func(c *changes) {
-		if applied = page.Restart || b.nodes[node] != nil; !applied {
-			return
-		}
-		s := b.sourceOf(node)
-		if s.heard = b.clock.Now(); page.Restart {
-			s.stale = map[store.CallID]bool{}
-			for id := range s.dialogs {
-				s.stale[id] = true
-			}
-		}
-		for _, d := range page.Items {
-			delete(s.stale, d.Call)
-			if d.Node = node; d.Party == (Party{}) {
-				b.drop(s, d.Call, c)
-			} else {
-				b.put(s, d, c)
-			}
-		}
-		if !page.More {
-			for id := range s.stale {
-				b.drop(s, id, c)
-			}
-			s.stale = nil
+		if applied = page.Restart || b.nodes[node] != nil && b.nodes[node].route == direct; applied {
+			s := b.sourceOf(node)
+			s.heard, s.route = b.clock.Now(), direct
+			b.apply(node, page, c)
 		}
 	})
 	return applied
+}
+
+func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
+	s := b.nodes[node]
+	if page.Restart {
+		s.stale = map[store.CallID]bool{}
+		for id := range s.dialogs {
+			s.stale[id] = true
+		}
+	}
+	for _, d := range page.Items {
+		delete(s.stale, d.Call)
+		if d.Node = node; d.Party == (Party{}) {
+			b.drop(s, d.Call, c)
+		} else {
+			b.put(s, d, c)
+		}
+	}
+	if !page.More {
+		for id := range s.stale {
+			b.drop(s, id, c)
+		}
+		s.stale = nil
+	}
 }
 
 // Expire drops the dialogs of the nodes whose lease has ended.
@@ -195,6 +212,9 @@ func (b *Board) sourceOf(node store.Place) *source {
 
 // put shows a dialog. After a failover two nodes have published it, and the later report counts.
 func (b *Board) put(s *source, d Dialog, c *changes) {
+	if log := b.relays[d.Node.Site]; log != nil && s.dialogs[d.Call] != d {
+		log.Touch(report{d.Node, d.Call})
+	}
 	if s.dialogs[d.Call] = d; b.calls[d.Call] == d {
 		return
 	}
@@ -210,6 +230,9 @@ func (b *Board) put(s *source, d Dialog, c *changes) {
 // drop removes a node's report of a dialog. The report of another node that still answers takes its place.
 func (b *Board) drop(s *source, id store.CallID, c *changes) {
 	d, had := s.dialogs[id]
+	if log := b.relays[d.Node.Site]; log != nil && had {
+		log.Delete(report{d.Node, id})
+	}
 	if delete(s.dialogs, id); !had || b.calls[id].Node != d.Node {
 		return
 	}

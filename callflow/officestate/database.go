@@ -123,7 +123,8 @@ func (d *database) reconcile(ctx context.Context) error {
 		}
 		var records []Record
 		for _, row := range rows {
-			records, versions[row.OfficeKey], after = append(records, Record{row, Durable}), row.Version, row.OfficeKey
+			records = append(records, Record{OfficeRecord: row, Reach: Durable})
+			versions[row.OfficeKey], after = row.Version, row.OfficeKey
 		}
 		if d.state.Learn(records); len(rows) < recordsPerQuery {
 			break
@@ -154,7 +155,7 @@ func (s *State) newerThan(versions map[store.OfficeKey]int64) (newer []Record) {
 		for _, records := range owners {
 			for _, r := range records {
 				if r.Reach == Durable && r.Version > versions[r.OfficeKey] {
-					newer = append(newer, r)
+					newer = append(newer, *r)
 				}
 			}
 		}

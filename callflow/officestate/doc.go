@@ -1,8 +1,8 @@
 // Package officestate holds the state that phones change: forwarding, mailboxes, agents' logins, stored messages and subscriptions.
 //
 // That state must be readable and writable at a site that is cut off from the others and from the database. So each node has all of it
-// in memory, a write goes to the local node only, and nodes follow one another's changes (package feed). Of two writes to one record
-// the later wins, so facts that change independently belong in separate records.
+// in memory, a write goes to the local node only, and nodes follow one another's changes (package officesync). Of two writes to one
+// record the later wins, so facts that change independently belong in separate records.
 //
 // A [Table] is a typed view of one kind of record. Its [Reach] says how far the records travel. Durable ones are also on each node's
 // disk, and are saved to the database in the background, from where a cluster that has lost all its disks reads them again.

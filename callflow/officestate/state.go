@@ -19,7 +19,7 @@ import (
 const (
 	// MaxValue is the limit of a record's JSON in bytes.
 	MaxValue = 8 << 10
-	// MaxCustomerBytes and MaxBytes limit the memory of one customer's records and of all.
+	// MaxCustomerBytes and MaxBytes limit the memory of one customer's records and, by default, of all.
 	MaxCustomerBytes = 64 << 20
 	MaxBytes         = 1 << 30
 	// recordOverhead estimates the memory of a record besides its texts.
@@ -43,6 +43,8 @@ var (
 type Record struct {
 	store.OfficeRecord
 	Reach Reach
+	// Source identifies the run of the node from which this one has learned the record, and to which it need not be sent. It may be 0.
+	Source uint64 `json:"-"`
 }
 
 func (r Record) deleted() bool { return r.Value == "" }
@@ -77,6 +79,8 @@ type Config struct {
 	Database store.OfficeRecords
 	Clock    clockwork.Clock
 	Logger   hclog.Logger
+	// MaxBytes limits the memory of all records. 0 selects the default.
+	MaxBytes int
 }
 
 // State is a node's copy of all records. Any goroutine may use it.
@@ -86,9 +90,10 @@ type State struct {
 	log      *feed.Log[store.OfficeKey]
 	file     *file
 	database *database
+	maxBytes int
 
 	mu       sync.RWMutex
-	shelves  map[shelf]map[string]map[string]Record // by owner and id
+	shelves  map[shelf]map[string]map[string]*Record // by owner and id; pointers, because the smallest map has 8 slots
 	expiries expiries
 	bytes    map[budget]int
 	allBytes int
@@ -104,8 +109,8 @@ type shelf struct {
 // Open reads the node's file. Call Run, and Close in the end.
 func Open(c Config) (*State, error) {
 	s := &State{
-		clock: c.Clock, logger: c.Logger, log: feed.NewLog[store.OfficeKey](c.Clock),
-		shelves: map[shelf]map[string]map[string]Record{}, bytes: map[budget]int{}, watchers: map[string][]func(Key){},
+		clock: c.Clock, logger: c.Logger, log: feed.NewLog[store.OfficeKey](c.Clock), maxBytes: cmp.Or(c.MaxBytes, MaxBytes),
+		shelves: map[shelf]map[string]map[string]*Record{}, bytes: map[budget]int{}, watchers: map[string][]func(Key){},
 	}
 	s.database = newDatabase(s, c.Database)
 	var records []Record
@@ -144,7 +149,10 @@ func (s *State) Run(ctx context.Context) error {
 
 // stored returns a record even if it is deleted or has expired, or the zero value. The lock is held.
 func (s *State) stored(k store.OfficeKey) Record {
-	return s.shelves[shelf{k.Kind, k.Customer}][k.Owner][k.ID]
+	if r := s.shelves[shelf{k.Kind, k.Customer}][k.Owner][k.ID]; r != nil {
+		return *r
+	}
+	return Record{}
 }
 
 func (s *State) get(k store.OfficeKey) (Record, bool) {
@@ -156,14 +164,14 @@ func (s *State) get(k store.OfficeKey) (Record, bool) {
 
 func (s *State) list(kind string, customer store.CustomerID, owner string) (list []Record) {
 	now := s.clock.Now()
-	add := func(records map[string]Record) {
+	add := func(records map[string]*Record) {
 		for _, r := range records {
 			if !r.deleted() && !r.expired(now) {
-				list = append(list, r)
+				list = append(list, *r)
 			}
 		}
 	}
-	addShelf := func(owners map[string]map[string]Record) {
+	addShelf := func(owners map[string]map[string]*Record) {
 		for _, records := range owners {
 			add(records)
 		}
@@ -201,8 +209,9 @@ func (s *State) DeleteOwner(customer store.CustomerID, owner string) error {
 	for sh, owners := range s.shelves {
 		for _, r := range owners[owner] {
 			if sh.customer == customer && !r.deleted() {
-				r.Value = ""
-				records = append(records, r)
+				deletion := *r
+				deletion.Value = ""
+				records = append(records, deletion)
 			}
 		}
 	}
@@ -230,7 +239,7 @@ func (s *State) write(records ...Record) error {
 // stamp checks a change of this node, and makes it win over the stored record. The lock is held.
 func (s *State) stamp(r *Record) error {
 	now, old := s.clock.Now(), s.stored(r.OfficeKey)
-	r.Version = max(now.UnixMicro(), old.Version+1)
+	r.Version, r.Source = max(now.UnixMicro(), old.Version+1), 0
 	growth := r.size() - old.size()
 	switch {
 	case r.deleted() && r.Reach == Durable:
@@ -241,7 +250,7 @@ func (s *State) stamp(r *Record) error {
 		}
 	case len(r.Owner)+len(r.ID)+len(r.Value) > MaxValue:
 		return ErrTooLarge
-	case growth > 0 && (s.bytes[r.budget()]+growth > MaxCustomerBytes || s.allBytes+growth > MaxBytes):
+	case growth > 0 && (s.bytes[r.budget()]+growth > MaxCustomerBytes || s.allBytes+growth > s.maxBytes):
 		return ErrFull
 	}
 	return nil
@@ -292,13 +301,13 @@ func (s *State) apply(records []Record) (newer []Record) {
 func (s *State) put(r Record) {
 	sh := shelf{r.Kind, r.Customer}
 	if s.shelves[sh] == nil {
-		s.shelves[sh] = map[string]map[string]Record{}
+		s.shelves[sh] = map[string]map[string]*Record{}
 	}
 	if s.shelves[sh][r.Owner] == nil {
-		s.shelves[sh][r.Owner] = map[string]Record{}
+		s.shelves[sh][r.Owner] = map[string]*Record{}
 	}
 	s.account(r.budget(), r.size()-s.stored(r.OfficeKey).size())
-	s.shelves[sh][r.Owner][r.ID] = r
+	s.shelves[sh][r.Owner][r.ID] = &r
 	s.expiries.set(r.OfficeKey, r.Expires)
 	s.log.Touch(r.OfficeKey)
 }

@@ -83,7 +83,8 @@ func (t Table[T]) decode(r Record, into *T) bool {
 func (t Table[T]) Put(k Key, value T, expires time.Time) error {
 	text, err := json.Marshal(value)
 	if err == nil {
-		err = t.state.write(Record{store.OfficeRecord{OfficeKey: t.key(k), Value: string(text), Expires: expires.UTC()}, t.reach})
+		r := store.OfficeRecord{OfficeKey: t.key(k), Value: string(text), Expires: expires.UTC()}
+		err = t.state.write(Record{OfficeRecord: r, Reach: t.reach})
 	}
 	if err != nil {
 		return fmt.Errorf("save %s: %w", t.kind, err)
@@ -96,7 +97,7 @@ func (t Table[T]) Delete(k Key) error {
 	if _, found := t.state.get(t.key(k)); !found {
 		return nil
 	}
-	if err := t.state.write(Record{store.OfficeRecord{OfficeKey: t.key(k)}, t.reach}); err != nil {
+	if err := t.state.write(Record{OfficeRecord: store.OfficeRecord{OfficeKey: t.key(k)}, Reach: t.reach}); err != nil {
 		return fmt.Errorf("delete %s: %w", t.kind, err)
 	}
 	return nil

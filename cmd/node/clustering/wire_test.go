@@ -57,7 +57,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
 	c.CallUsage().Serve(nil)
-	c.Office().ServeFeeds(nil, nil)
+	c.Office().Replicator(nil, nil)
 	c.Office().ServePhones(nil)
 	new(park.Application).Join(park.Cluster{}, c.server)
 	new(pickup.Application).Join(pickup.Cluster{}, c.server)

@@ -29,6 +29,8 @@ type Config struct {
 	Reader  *replica.Reader
 	Store   *sqlstore.Store
 	DataDir string
+	// StateBytes limits the memory of the office state.
+	StateBytes int
 	// Peers is nil outside a cluster.
 	Peers *peers.Office
 
@@ -56,6 +58,7 @@ func New(c Config) (*System, error) {
 	node := c.Core.Node
 	state, err := officestate.Open(officestate.Config{
 		File: filepath.Join(c.DataDir, stateFile), Database: c.Store, Clock: node.Clock, Logger: node.Logger.ResetNamed("office"),
+		MaxBytes: c.StateBytes,
 	})
 	if err != nil {
 		return nil, err
@@ -67,8 +70,7 @@ func New(c Config) (*System, error) {
 	s.addVoiceMail()
 	s.background(state.Run)
 	if c.Peers != nil {
-		c.Peers.ServeFeeds(s.Activity, state)
-		s.background(func(ctx context.Context) error { return c.Peers.FollowFeeds(ctx, s.Activity, state) })
+		s.background(c.Peers.Replicator(s.Activity, state).Run)
 	}
 	s.addPresence()
 	s.addMessages()

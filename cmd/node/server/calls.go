@@ -77,7 +77,7 @@ func (n *Node) registerApplications(s settings) {
 
 // openOffice gives the call core the office phone system.
 func (n *Node) openOffice() (err error) {
-	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, DataDir: n.config.DataDir}
+	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, DataDir: n.config.DataDir, StateBytes: n.config.OfficeMemory << 20}
 	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.RecordingMinFree) << 20}
 	if n.mail.Sends() {
 		c.VoiceMail.Email = n.emailMessage

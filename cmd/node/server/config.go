@@ -90,6 +90,7 @@ type Config struct {
 
 	PhoneServer      string // HOST or HOST:PORT that phones register with; empty: the node's SIP address
 	CustomerSIPUsers int    // up to which a customer adds its own
+	OfficeMemory     int    // MiB
 
 	Speech, SpeechKeyFile string // how programs have texts spoken; empty: not at all
 	EventsKept            int
@@ -165,7 +166,7 @@ func DevConfig() Config {
 		journalGather:    50 * time.Millisecond,
 		MailPerDay:       mail.DefaultPerDay,
 		CustomerCPU:      6,
-		CustomerSIPUsers: 100,
+		CustomerSIPUsers: 100, OfficeMemory: 1024,
 		JournalRetention: 48 * time.Hour,
 		RecordingCopies:  2, RecordingCopyRate: 50,
 		RecordingMinFree: 512, FundsWarnings: "1m,10s", RadiusIdentifier: "conclave", RadiusUnanswered: 10 * time.Minute,
@@ -258,6 +259,9 @@ func (c Config) check() (settings, error) {
 	}
 	if err = c.checkPhones(); err != nil {
 		return s, err
+	}
+	if c.OfficeMemory < 256 || c.OfficeMemory > 65536 {
+		return s, fmt.Errorf("--office-memory %d: write 256 to 65536 MiB", c.OfficeMemory)
 	}
 	if c.EventsKept < 1000 || c.EventsKept > 10_000_000 {
 		return s, fmt.Errorf("--events-kept %d: write 1000 to 10000000; each event takes about 500 bytes of memory", c.EventsKept)

@@ -191,6 +191,8 @@ func keys() []key {
 		number(sectionCalls, "customer-sip-users", "`NUMBER` of SIP users up to which a customer may add its own, at most 1000. "+
 			"0: only operators and resellers add and remove SIP users, and reset their passwords",
 			func(c *server.Config) *int { return &c.CustomerSIPUsers }),
+		number(sectionCalls, "office-memory", "`MEBIBYTES` for the presence, forwarding, mailboxes and subscriptions of all SIP users of "+
+			"the cluster, the same on every node; allow 4 for 1,000 users", func(c *server.Config) *int { return &c.OfficeMemory }),
 		text(sectionCalls, "digest", "`ALGORITHM,...` for digest authentication of SIP users, in the order offered: MD5, SHA-256 or "+
 			"SHA-256,MD5. Some phones fail when they are offered SHA-256, and others support only MD5: test yours first",
 			func(c *server.Config) *string { return &c.Digest }),

@@ -1,0 +1,75 @@
+package officesync
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/feed"
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+)
+
+const (
+	// pollTimeout leaves a distant node time to answer a poll that has waited in vain.
+	pollTimeout = feed.Wait + 2*time.Second
+	retryPause  = 500 * time.Millisecond
+	// planInterval is how often a node decides whom to follow.
+	planInterval = 250 * time.Millisecond
+	// A pause follows each poll that has brought changes. It grows with the cluster, and so bounds a node's RPCs.
+	minBatchPause, batchPausePerNode, maxBatchPause = 20 * time.Millisecond, time.Millisecond, 200 * time.Millisecond
+)
+
+// Config is what a Replicator depends on.
+type Config struct {
+	Board  *activity.Board
+	State  *officestate.State
+	View   *membership.View
+	Client *rpc.Client
+	Server *rpc.Server
+	Clock  clockwork.Clock
+}
+
+// Replicator is a node's part in the replication.
+type Replicator struct {
+	dialogs *dialogs
+	records *records
+}
+
+// New registers the RPC methods. Call Run.
+func New(c Config) *Replicator { return &Replicator{newDialogs(c), newRecords(c)} }
+
+// Run follows other nodes until ctx is done.
+func (r *Replicator) Run(ctx context.Context) error {
+	var both sync.WaitGroup
+	both.Go(func() { runFollowers(ctx, r.dialogs.Clock, r.dialogs.plan, r.dialogs.follow) })
+	both.Go(func() { runFollowers(ctx, r.records.Clock, r.records.plan, r.records.follow) })
+	both.Wait()
+	return nil
+}
+
+func poll[Req, Resp any](ctx context.Context, c Config, node certs.Identity, method string, request Req) (Resp, error) {
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	defer cancel()
+	return rpc.Call[Req, Resp](ctx, c.Client, node, method, request)
+}
+
+// pace waits before the next poll. after is the cursor of the last one, and page and err are its result.
+func pace[T any](ctx context.Context, c Config, after feed.Cursor, page feed.Page[T], err error) {
+	pause := retryPause
+	if err == nil {
+		if page.More || page.Next == after {
+			return
+		}
+		pause = min(max(minBatchPause, time.Duration(len(c.View.Reported()))*batchPausePerNode), maxBatchPause)
+	}
+	select {
+	case <-c.Clock.After(pause):
+	case <-ctx.Done():
+	}
+}
