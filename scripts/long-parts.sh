@@ -10,7 +10,7 @@ release     ^cmd/node/acceptance$           ^TestRelease
 sdk         ^cmd/node/acceptance$           ^TestSDK
 video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
 meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Lobby|Firefox)
-timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad
+timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|CostOf
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]
 calls-2     ^cmd/node/acceptance$           ^Test[E-O]
 calls-3     ^cmd/node/acceptance$           .
@@ -27,7 +27,7 @@ packages    .                               .
 
 # A part runs the tests of its rules, and then its function step_PART if there is one.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
-long_parts+=(fuzz-media fuzz benchmarks chaos)
+long_parts+=(fuzz-media fuzz benchmarks chaos simulation)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
@@ -60,6 +60,11 @@ step_benchmarks() {
 	local dirs
 	dirs=$(git grep -l '^func Benchmark' -- '*_test.go' | xargs dirname | sort -u | sed 's,^,./,')
 	go test -vet=off -p 1 -run='^$' -bench=. -benchtime=1x $dirs | grep -vE '^(Benchmark|goos:|goarch:|pkg:|cpu:|PASS$)'
+}
+
+step_simulation() {
+	say "100 nodes in one process, which is too much for the race detector"
+	run -vet=off -count=1 -timeout 30m ./cmd/node/simulation
 }
 
 step_chaos() {

@@ -25,6 +25,7 @@ type cluster struct {
 	*testing.T
 	ctx   context.Context
 	nodes map[string]*node.Node
+	dsn   string
 }
 
 // flags are added to those of every node.
@@ -49,6 +50,7 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 	more := o.Flags
 	c := &cluster{T: t, ctx: ctx, nodes: map[string]*node.Node{}}
 	dsn, authority := postgres.Start(t), filepath.Join(t.TempDir(), "authority")
+	c.dsn = dsn
 	run := func(args ...string) string {
 		t.Helper()
 		out, err := exec.CommandContext(ctx, cmp.Or(o.Path, node.Several(t)), args...).CombinedOutput()
