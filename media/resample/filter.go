@@ -1,6 +1,10 @@
 package resample
 
-import "math"
+import (
+	"math"
+
+	"github.com/conclave-voice/conclave/media/vector"
+)
 
 const (
 	reach   = 15  // samples of the lower rate on either side of the middle
@@ -13,9 +17,8 @@ const (
 type filter struct {
 	up, down int // samples out and in of the smallest piece
 	taps     int // in a phase
-	phases   [][]int32
-	// through: a sample that goes out at the place of one that came in is that one.
-	through bool
+	// phases are padded for vector.Convolve. When upsampling, the first is nil: there the input passes unchanged.
+	phases [][]int16
 }
 
 // ratio is a conversion in lowest terms: samples out and in.
@@ -26,8 +29,12 @@ type ratio struct{ up, down int }
 // constant passes exactly.
 func design(r ratio) *filter {
 	wide := max(r.up, r.down) // of that rate's samples in one of the lower rate
-	f := &filter{up: r.up, down: r.down, taps: 2 * reach * wide / r.up, through: r.up > r.down && r.down == 1}
+	f := &filter{up: r.up, down: r.down, taps: 2 * reach * wide / r.up}
 	for phase := range r.up {
+		if phase == 0 && r.up > r.down {
+			f.phases = append(f.phases, nil)
+			continue
+		}
 		ideal := make([]float64, f.taps)
 		sum := 0.0
 		for i := range ideal {
@@ -41,17 +48,17 @@ func design(r ratio) *filter {
 }
 
 // quantized rounds taps so that they add up to one; the middle takes what is left over.
-func quantized(ideal []float64, sum float64) []int32 {
-	taps := make([]int32, len(ideal))
-	left, middle := int32(1<<tapBits), 0
+func quantized(ideal []float64, sum float64) []int16 {
+	taps := make([]int16, (len(ideal)+vector.TapBlock-1)/vector.TapBlock*vector.TapBlock)
+	left, middle := 1<<tapBits, 0
 	for i, v := range ideal {
-		taps[i] = int32(math.Round(v / sum * (1 << tapBits)))
-		left -= taps[i]
+		taps[i] = int16(math.Round(v / sum * (1 << tapBits)))
+		left -= int(taps[i])
 		if taps[i] > taps[middle] {
 			middle = i
 		}
 	}
-	taps[middle] += left
+	taps[middle] += int16(left)
 	return taps
 }
 

@@ -3,6 +3,8 @@ package resample
 import (
 	"fmt"
 	"slices"
+
+	"github.com/conclave-voice/conclave/media/vector"
 )
 
 var rates = []int{8000, 12000, 16000, 24000, 32000, 48000}
@@ -30,7 +32,7 @@ func designAll() map[ratio]*filter {
 type Resampler struct {
 	filter *filter // nil: the rates are equal
 	chunk  int     // samples that are worked on at a time, a multiple of filter.down
-	work   []int16 // the last samples of the past, as many as a phase has taps, then the present
+	work   []int16 // the last samples of the past, as many as a phase has taps, then the present, then room for padded taps
 }
 
 // New makes a resampler between two rates in Hz, which must be Known, or equal, which
@@ -44,7 +46,7 @@ func New(from, to int) (*Resampler, error) {
 	}
 	f := filters[ratioOf(from, to)]
 	chunk := from / 50 / f.down * f.down
-	return &Resampler{filter: f, chunk: chunk, work: make([]int16, f.taps+chunk)}, nil
+	return &Resampler{filter: f, chunk: chunk, work: make([]int16, f.taps+chunk+vector.TapBlock)}, nil
 }
 
 func ratioOf(from, to int) ratio {
@@ -74,7 +76,7 @@ func (r *Resampler) Process(dst, src []int16) int {
 	for len(src) > 0 {
 		n := copy(r.work[f.taps:], src[:min(len(src), r.chunk)])
 		src = src[n:]
-		written += f.run(dst[written:], r.work[:f.taps+n], n)
+		written += f.run(dst[written:], r.work, n)
 		copy(r.work, r.work[n:n+f.taps])
 	}
 	return written
@@ -83,30 +85,18 @@ func (r *Resampler) Process(dst, src []int16) int {
 // Reset forgets the past, for another stream.
 func (r *Resampler) Reset() { clear(r.work) }
 
-// run filters the n samples at the end of work, which has as many before them as there
-// are taps.
+// run filters the n samples of work that follow the past.
 func (f *filter) run(dst, work []int16, n int) int {
 	count := n / f.down * f.up
-	dst = dst[:count]
-	at, phase := 0, 0
-	for j := range dst {
-		if phase == 0 && f.through {
-			dst[j] = work[at+f.taps/2]
-		} else {
-			dst[j] = dot(f.phases[phase], work[at+1:])
+	for first := range f.up { // output samples that are f.up apart have the same phase
+		at, taps := first*f.down/f.up, f.phases[first*f.down%f.up]
+		if taps != nil {
+			vector.Convolve(dst[first:count], f.up, work[at+1:], f.down, taps)
+			continue
 		}
-		for phase += f.down; phase >= f.up; phase -= f.up {
-			at++
+		for i := range n / f.down {
+			dst[i*f.up] = work[i*f.down+f.taps/2]
 		}
 	}
 	return count
-}
-
-func dot(taps []int32, samples []int16) int16 {
-	samples = samples[:len(taps)]
-	sum := 1 << (tapBits - 1)
-	for i, tap := range taps {
-		sum += int(tap) * int(samples[i])
-	}
-	return int16(max(-32768, min(sum>>tapBits, 32767)))
 }

@@ -33,3 +33,6 @@ func productBlocks(x, y *float32, n int) float32
 
 //go:noescape
 func highPassBlocks(f *HighPass, out, in *float32, n int)
+
+//go:noescape
+func convolveBlocks(out *int16, outStep int, in *int16, inStep int, taps *int16, length, n int)

@@ -212,3 +212,46 @@ loop:
 	JB         loop
 	VZEROUPPER
 	RET
+
+TEXT ·convolveBlocks(SB), NOSPLIT, $0-56
+	MOVQ  out+0(FP), DI
+	MOVQ  outStep+8(FP), R8
+	MOVQ  in+16(FP), SI
+	MOVQ  inStep+24(FP), R9
+	MOVQ  taps+32(FP), BX
+	MOVQ  length+40(FP), CX
+	MOVQ  n+48(FP), DX
+	MOVQ  $(1<<14), AX
+	VMOVQ AX, X7                // for rounding
+
+sample:
+	VPXOR Y0, Y0, Y0
+	XORQ  AX, AX
+
+loop:
+	VMOVDQU  (SI)(AX*2), Y1
+	VPMADDWD (BX)(AX*2), Y1, Y1
+	VPADDD   Y1, Y0, Y0
+	ADDQ     $const_TapBlock, AX
+	CMPQ     AX, CX
+	JB       loop
+
+	// The total of the eight sums may need more than 32 bits.
+	VEXTRACTI128 $1, Y0, X1
+	VPMOVSXDQ    X0, Y0
+	VPMOVSXDQ    X1, Y1
+	VPADDQ       Y1, Y0, Y0
+	VEXTRACTI128 $1, Y0, X1
+	VPADDQ       X1, X0, X0
+	VPSRLDQ      $8, X0, X1
+	VPADDQ       X1, X0, X0
+	VPADDQ       X7, X0, X0
+	VPSRLQ       $15, X0, X0    // the low 32 bits keep the sign
+	VPACKSSDW    X0, X0, X0     // saturate
+	VPEXTRW      $0, X0, (DI)
+	LEAQ         (DI)(R8*2), DI
+	LEAQ         (SI)(R9*2), SI
+	DECQ         DX
+	JNZ          sample
+	VZEROUPPER
+	RET

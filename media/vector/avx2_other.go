@@ -14,3 +14,5 @@ func widenBlocks(out *float32, pcm *int16, n int)            { panic("unreachabl
 func halveBlocks(out, in *float32, n int)                    { panic("unreachable") }
 func productBlocks(x, y *float32, n int) float32             { panic("unreachable") }
 func highPassBlocks(f *HighPass, out, in *float32, n int)    { panic("unreachable") }
+
+func convolveBlocks(*int16, int, *int16, int, *int16, int, int) { panic("unreachable") }

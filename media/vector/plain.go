@@ -81,3 +81,14 @@ func highPass(f *HighPass, out, in []float32) {
 		put(7, by(b0, 7)+by(b1, 6)+by(b2, 5)+by(b3, 4)+by(b4, 3)+by(b5, 2)+by(b6, 1)+by(b7, 0))
 	}
 }
+
+func convolve(out []int16, outStep int, in []int16, inStep int, taps []int16) {
+	for i := 0; i*outStep < len(out); i++ {
+		samples := in[i*inStep:][:len(taps)]
+		sum := int64(1 << 14)
+		for j, tap := range taps {
+			sum += int64(tap) * int64(samples[j])
+		}
+		out[i*outStep] = int16(max(-32768, min(sum>>15, 32767)))
+	}
+}

@@ -37,9 +37,12 @@ func (a *analysis) take(pcm []int16, v *view) (level float32, hum bool) {
 	var in, out [vector.Memory + frame]float32
 	line, filtered := in[vector.Memory:], out[vector.Memory:]
 	var wide float32 // the power of the line, with what is above 4 kHz
-	if a.each == 1 {
+	switch a.each {
+	case 1:
 		vector.Widen(line, pcm)
-	} else {
+	case 2:
+		wide = halve(line, pcm)
+	default:
 		wide = narrow(line, pcm, a.each)
 	}
 	copy(in[:], a.in[:])
@@ -73,6 +76,14 @@ func narrow(line []float32, pcm []int16, each int) (power float32) {
 		line[i] = x * scale
 	}
 	return power * scale
+}
+
+// halve is narrow for 16 kHz, by vector instructions.
+func halve(line []float32, pcm []int16) (power float32) {
+	var samples [2 * frame]float32
+	vector.Widen(samples[:], pcm[:len(samples)])
+	vector.Halve(line, samples[:])
+	return vector.Product(samples[:], samples[:]) / 2
 }
 
 // pitched says whether a frame repeats itself, as voiced speech, tones and
