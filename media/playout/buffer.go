@@ -94,6 +94,7 @@ type Buffer struct {
 	starved int64   // samples made up since the queue ran dry, while play stood still
 	silent  bool    // the last frame was silence
 	pausing bool    // nothing is to come after what waits
+	dtx     dtx
 
 	late  int  // packets in a row that came too late
 	slow  int  // packets in a row that came half the bound or more after the base

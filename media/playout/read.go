@@ -37,6 +37,7 @@ func (b *Buffer) Read(pcm []int16) Status {
 		b.stats.Concealed++
 	default:
 		b.stats.Silent++
+		b.dtx.silence()
 	}
 	return status
 }
@@ -130,6 +131,9 @@ func (b *Buffer) piece(pcm []int16) (int, Status) {
 	front := b.queue.front()
 	if front == nil { // nothing yet: late, lost, or not sent
 		b.starved += int64(len(pcm))
+		if b.dtx.paused {
+			b.conceal.forget()
+		}
 		if b.pausing {
 			b.conceal.fadeOut(pcm)
 			return len(pcm), Silence
@@ -166,6 +170,7 @@ func (b *Buffer) heard(pcm []int16) {
 	b.end = b.play
 	b.conceal.join(pcm)
 	b.conceal.record(pcm)
+	b.dtx.played(pcm)
 }
 
 // hide conceals a loss.

@@ -55,6 +55,7 @@ func (b *Buffer) stretch(pcm []int16) bool {
 	b.use(used)
 	b.end = b.play
 	b.conceal.record(pcm)
+	b.dtx.played(pcm)
 	return true
 }
 

@@ -182,7 +182,9 @@ func (s *Session) changeFormat(m offeranswer.Media) error {
 	s.decode.known, s.decode.comfort = false, comfort{}
 	s.metering.codec, s.metering.begin = quality.CodecNamed(m.Format.Name, m.Format.SampleRate), quality.Counts{}
 	s.encode.memory, s.encode.shared = !c.Stateless, nil
-	s.encode.pauses = m.Format.Pauses()
+	if s.encode.pauses = m.Format.Pauses(); s.encode.pauses {
+		s.decode.buffer.ExpectDTX()
+	}
 	s.encode.pack = packer{encoder: encoder}
 	s.encode.header.PayloadType = uint8(m.Format.PayloadType)
 	s.encode.marker = true
