@@ -16,6 +16,8 @@
 // written since the last refresh, for a room, account, application or token that the replica lacks, and to confirm a
 // refusal (store.Confirm). Other changes reach calls with the next refresh.
 //
+// Registrations read [Logins], which has the SIP users and call rules in memory.
+//
 // Like the store, the replica holds password hashes, access codes and the passwords of carriers. Only the node's user
 // may read the file.
 package replica

@@ -73,6 +73,7 @@ type Replica struct {
 	copy   *sqlstore.Store
 	copier *sqlstore.Copier // Run's, once it runs
 	whole  bool             // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
+	logins *Logins
 	clock  clockwork.Clock
 	logger hclog.Logger
 
@@ -99,6 +100,7 @@ func Open(ctx context.Context, c Config, source *sqlstore.Store, clock clockwork
 		return nil, err
 	}
 	r := &Replica{config: c, source: source, clock: clock, logger: logger}
+	r.logins = newLogins(r)
 	if err := r.open(ctx); err != nil {
 		aside := fmt.Sprintf("%s.unusable-%d", c.Path, clock.Now().Unix())
 		logger.Error("failed to open the local replica; creating a new one", "error", err, "kept", aside)
@@ -120,6 +122,9 @@ func (r *Replica) open(ctx context.Context) error {
 	if err = r.copy.Migrate(ctx); err == nil {
 		r.copier = sqlstore.NewCopier(r.source, r.copy, r.config.Overlap, r.config.Silence)
 		r.stats.CopyTimes, err = r.copier.Times(ctx)
+	}
+	if err == nil {
+		err = r.logins.loadAll(context.WithoutCancel(ctx)) // an interrupted start must not discard the file
 	}
 	if err != nil {
 		return errors.Join(err, r.copy.Close())
@@ -184,6 +189,11 @@ func (r *Replica) current() (edits uint64, ok bool) {
 
 // Run refreshes the copy until ctx is done.
 func (r *Replica) Run(ctx context.Context) error {
+	var catchingUp sync.WaitGroup
+	defer catchingUp.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	catchingUp.Go(func() { r.logins.run(ctx) })
 	for {
 		if !r.held.Load() {
 			err := r.refresh(ctx)
@@ -220,6 +230,7 @@ func (r *Replica) Refresh(ctx context.Context) error {
 
 // refresh does what is due.
 func (r *Replica) refresh(ctx context.Context) error {
+	r.logins.refreshes.Add(1)
 	have, now := r.Stats().CopyTimes, r.clock.Now()
 	if r.restarted.Swap(false) {
 		r.whole = false
@@ -236,6 +247,10 @@ func (r *Replica) refresh(ctx context.Context) error {
 		return r.all(ctx, now)
 	}
 	if err != nil {
+		return err
+	}
+	if err := r.logins.loadChanges(ctx); err != nil {
+		r.whole = false // the copier will not report these changes again
 		return err
 	}
 	balances := have.Balances
@@ -272,6 +287,10 @@ func (r *Replica) all(ctx context.Context, now time.Time) error {
 	slow, cancel := context.WithTimeout(ctx, r.config.Patience)
 	defer cancel()
 	if err := r.copier.All(slow, now); err != nil {
+		return err
+	}
+	if err := r.logins.loadAll(slow); err != nil {
+		r.whole = false
 		return err
 	}
 	r.whole = true

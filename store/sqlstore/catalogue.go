@@ -231,9 +231,13 @@ const userColumns = "realm, username, account_id, ha1_md5, ha1_sha256, calls_out
 	"id, extension, extension_owner, pickup_group, voice_mail, email"
 
 func scanUser(r scanner) (u store.SIPUser, err error) {
-	err = r.Scan(&u.Realm, &u.Username, &u.AccountID, &u.HA1MD5, &u.HA1SHA256, &u.CallsOut, &u.Name, &u.Number,
-		&u.ID, &u.Extension, &u.ExtensionOwner, &u.PickupGroup, &u.VoiceMail, &u.Email)
+	err = r.Scan(userTargets(&u)...)
 	return u, err
+}
+
+func userTargets(u *store.SIPUser) []any {
+	return []any{&u.Realm, &u.Username, &u.AccountID, &u.HA1MD5, &u.HA1SHA256, &u.CallsOut, &u.Name, &u.Number,
+		&u.ID, &u.Extension, &u.ExtensionOwner, &u.PickupGroup, &u.VoiceMail, &u.Email}
 }
 
 func (s *Store) PutSIPUser(ctx context.Context, u store.SIPUser) error {

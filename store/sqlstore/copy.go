@@ -30,6 +30,7 @@ type Copier struct {
 	tellEvery time.Duration
 	applied   map[string]int64 // notes that the copy has, with their times
 	paying    []string         // accounts that had open stays when their balances were copied
+	followed  []note           // by the last call of Changes
 	census    census
 	edits     uint64
 }

@@ -10,6 +10,7 @@ import (
 // Changes copies what has changed since the time that Times gives for changes, and
 // returns how many things did. ErrTooMany asks for All.
 func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int, err error) {
+	c.followed = nil
 	from := since.Add(-c.overlap)
 	edits, counted := c.from.Edits(), c.census
 	if c.from.nearby.Load() && edits == c.edits && !counted.due(now) {
@@ -19,15 +20,9 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 	}
 	var found []note
 	err = c.transfer(ctx, "replicate changes", func(ctx context.Context, source, to querier) error {
-		list, err := notes(ctx, source, from, mostChanges+1+len(c.applied))
-		if err != nil {
+		var err error
+		if found, err = c.unapplied(ctx, source, since); err != nil {
 			return err
-		}
-		found = found[:0]
-		for _, n := range list {
-			if _, known := c.applied[n.id]; !known {
-				found = append(found, n)
-			}
 		}
 		if len(found) > mostChanges {
 			return ErrTooMany
@@ -53,7 +48,7 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 	if err != nil {
 		return 0, err
 	}
-	c.edits, c.census = edits, counted
+	c.edits, c.census, c.followed = edits, counted, found
 	for _, n := range found {
 		c.applied[n.id] = n.at
 	}
@@ -63,6 +58,34 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 		}
 	}
 	return len(found), nil
+}
+
+// unapplied returns the notes that the copy lacks; more than mostChanges may not be all. After an import the overlap has thousands of
+// known notes. They are not read every second if a count shows that the latest notes have all the news.
+func (c *Copier) unapplied(ctx context.Context, source querier, since time.Time) ([]note, error) {
+	read := func(from time.Time) ([]note, error) {
+		list, err := notes(ctx, source, from, mostChanges+1+len(c.applied))
+		return slices.DeleteFunc(list, func(n note) bool { _, known := c.applied[n.id]; return known }), err
+	}
+	const worthCounting = 200
+	from := since.Add(-c.overlap)
+	if len(c.applied) < worthCounting {
+		return read(from)
+	}
+	lacking, err := census{from: from}.count(ctx, source)
+	first := micros(from)
+	for _, at := range c.applied {
+		if at >= first {
+			lacking--
+		}
+	}
+	if err != nil || lacking == 0 {
+		return nil, err
+	}
+	if latest, err := read(since.Add(-min(time.Second, c.overlap))); err != nil || int64(len(latest)) == lacking {
+		return latest, err
+	}
+	return read(from)
 }
 
 // note says that something changed.
