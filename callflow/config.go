@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/ims"
@@ -70,6 +71,8 @@ type Admission struct {
 	Challenger   *screening.Challenger
 	Guard        *screening.Guard
 	Applications Applications
+	// Logins spares REGISTER the queries of the Catalogue. It may be nil.
+	Logins directory.Logins
 	// LinkKeys verify the links to rooms.
 	LinkKeys joinlink.Keys
 	// Country is used for numbers without a country code. It may be the zero value.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/netip"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -23,7 +24,6 @@ type digestResult struct {
 	challenge []signaling.Header
 }
 
-// checkDigest treats all credentials of a user who is locked out as wrong.
 func (e *Engine) checkDigest(ctx context.Context, r screening.Request, fromTrusted bool) (digestResult, error) {
 	a := &e.admission
 	var verdict screening.Verdict
@@ -35,7 +35,12 @@ func (e *Engine) checkDigest(ctx context.Context, r screening.Request, fromTrust
 	if err != nil {
 		return digestResult{}, err
 	}
-	login := screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted)
+	return e.judgeDigest(verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
+}
+
+// judgeDigest treats all credentials of a user who is locked out as wrong.
+func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser, source netip.Addr) digestResult {
+	a := &e.admission
 	d, stale := digestResult{username: verdict.Username, detail: verdict.Outcome.String()}, false
 	switch verdict.Outcome {
 	case screening.Stale:
@@ -44,19 +49,19 @@ func (e *Engine) checkDigest(ctx context.Context, r screening.Request, fromTrust
 	case screening.Accepted, screening.Wrong:
 		if d.ruling = a.Guard.Judge(login, verdict.Outcome == screening.Accepted); d.ruling.Accepted {
 			d.accepted, d.user = true, verdict.User
-			return d, nil
+			return d
 		}
 		if d.ruling.Ignored {
 			d.detail = "too many wrong passwords"
 		}
 	case screening.Malformed:
 		d.malformed = true
-		return d, nil
+		return d
 	}
-	for _, value := range a.Challenger.Challenges(r.Source, stale) {
+	for _, value := range a.Challenger.Challenges(source, stale) {
 		d.challenge = append(d.challenge, signaling.Header{Name: "WWW-Authenticate", Value: value})
 	}
-	return d, nil
+	return d
 }
 
 // authenticate sets the call's user, or challenges the caller.
@@ -88,41 +93,30 @@ func (e *Engine) Login(ctx context.Context, from signaling.Origin, method, calle
 	if action, _ := screening.Decide(rules, caller); !admits(action) {
 		return store.SIPUser{}, &signaling.Rejection{Status: 403}
 	}
-	r := screening.Request{Authorization: from.Authorization(), Method: method, URI: from.URI(), Source: from.Source().Addr()}
+	r := digestRequest(from, method)
 	d, err := e.checkDigest(ctx, r, screening.FromTrusted(rules, caller))
-	switch {
-	case err != nil:
+	if err != nil {
 		return store.SIPUser{}, unavailable
-	case d.accepted:
-		return d.user, nil
-	case d.malformed:
-		return store.SIPUser{}, &signaling.Rejection{Status: 400}
-	case d.ruling.Locked > 0:
-		e.Node.Logger.Warn("too many wrong passwords: the user is locked out",
-			"user", call.Readable(d.username), "source", r.Source, "for", d.ruling.Locked)
 	}
-	return store.SIPUser{}, &signaling.Rejection{Status: 401, Headers: d.challenge}
+	return d.user, e.rejectionOf(d, r.Source)
 }
 
-// ServeRegister authenticates a REGISTER, and gives it to the registrar.
-func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
-	ctx, cancel := e.Node.StoreContext(ctx)
-	defer cancel()
-	user, rejection := e.Login(ctx, r.Origin, "REGISTER", r.User)
+func digestRequest(from signaling.Origin, method string) screening.Request {
+	return screening.Request{Authorization: from.Authorization(), Method: method, URI: from.URI(), Source: from.Source().Addr()}
+}
+
+// rejectionOf returns nil if the credentials were accepted.
+func (e *Engine) rejectionOf(d digestResult, source netip.Addr) *signaling.Rejection {
 	switch {
-	case rejection != nil:
-		return nil, rejection
-	case user.Username != r.User:
-		warning := "the registered address must match the authenticated user: use sip:" + user.Username + "@HOST"
-		return nil, &signaling.Rejection{Status: 403, Warning: warning}
-	case e.modern() != nil:
-		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute, Warning: "registration needs all nodes upgraded"}
+	case d.accepted:
+		return nil
+	case d.malformed:
+		return &signaling.Rejection{Status: 400}
+	case d.ruling.Locked > 0:
+		e.Node.Logger.Warn("too many wrong passwords: the user is locked out",
+			"user", call.Readable(d.username), "source", source, "for", d.ruling.Locked)
 	}
-	account, err := e.accountOf(ctx, user)
-	if err != nil {
-		return nil, &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter}
-	}
-	return e.Registrar.Register(r, user, account.CustomerID)
+	return &signaling.Rejection{Status: 401, Headers: d.challenge}
 }
 
 // accountOf reads a user's account, which may be newer than the replica.

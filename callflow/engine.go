@@ -2,6 +2,7 @@ package callflow
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/accesscode"
@@ -47,6 +48,7 @@ type Engine struct {
 
 	admission     Admission
 	modern        func() error
+	modernAt      atomic.Int64 // see mayRegister
 	subscriptions *subscription.Service
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
@@ -58,6 +60,7 @@ type Engine struct {
 var (
 	_ signaling.Handler        = (*Engine)(nil)
 	_ signaling.Registrar      = (*Engine)(nil)
+	_ signaling.QuickRegistrar = (*Engine)(nil)
 	_ signaling.Usher          = (*Engine)(nil)
 	_ signaling.RequestHandler = (*Engine)(nil)
 	_ signaling.Replacer       = (*Engine)(nil)
@@ -67,7 +70,7 @@ var (
 // New returns an engine without applications. Register them, and then call Run.
 func New(c Config) *Engine {
 	e := &Engine{
-		Directory: directory.Directory{Catalogue: directory.NewCache(c.Catalogue, c.Clock), Realm: c.Admission.Realm},
+		Directory: directory.Directory{Catalogue: directory.NewCache(c.Catalogue, c.Clock), Realm: c.Admission.Realm, Logins: c.Admission.Logins},
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
 		TURN:      c.TURN,
 		admission: c.Admission,

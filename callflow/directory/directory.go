@@ -22,10 +22,15 @@ type Catalogue interface {
 type Directory struct {
 	Catalogue
 	Realm string
+	// Logins may be nil.
+	Logins Logins
 }
 
 // User returns a SIP user and its customer. The customer is empty if there is no such user.
 func (d Directory) User(ctx context.Context, name string) (store.SIPUser, store.CustomerID) {
+	if d.isLocal(ctx) {
+		return d.Logins.User(d.Realm, name)
+	}
 	user, err := d.SIPUser(ctx, d.Realm, name)
 	if err != nil {
 		return user, ""

@@ -16,7 +16,11 @@ type Offices interface {
 
 // Settings returns a customer's office settings, or the defaults if it has none or they cannot be read.
 func (d Directory) Settings(ctx context.Context, c store.CustomerID) store.Office {
-	o, err := d.Office(ctx, c)
+	read := d.Office
+	if d.isLocal(ctx) {
+		read = d.Logins.Office
+	}
+	o, err := read(ctx, c)
 	if err != nil {
 		return store.Office{CustomerID: c}
 	}

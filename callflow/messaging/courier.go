@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/contain"
@@ -107,7 +108,7 @@ func (c *courier) finish(r recipient) {
 // so two phones that register at the same time do not each get half of a conversation.
 func (c *courier) deliver(ctx context.Context, r recipient) {
 	s := c.service
-	lookup, cancel := s.config.Node.StoreContext(ctx)
+	lookup, cancel := s.config.Node.StoreContext(directory.Local(ctx))
 	user, customer := s.config.Directory.User(lookup, r.name)
 	if cancel(); customer != r.Customer || user.Key() != r.Owner {
 		return

@@ -34,10 +34,9 @@ const (
 const (
 	// replicateInterval is also the span of registrations that are lost when a node dies.
 	replicateInterval = 500 * time.Millisecond
-	// bindingsPerPage and usersPerLookup keep a response within the size limit of an RPC.
-	bindingsPerPage = 250
-	usersPerLookup  = 50
-	lookupTimeout   = time.Second
+	// usersPerLookup keeps a response within the size limit of an RPC.
+	usersPerLookup = 50
+	lookupTimeout  = time.Second
 )
 
 // Phones is a node's side of calls to registered phones. PhonesOf returns that of an engine.
@@ -62,20 +61,9 @@ type enginePhones struct {
 
 func (p enginePhones) Bindings() *registrar.Table { return &p.registrar.Bindings }
 
-// bindingCursor is a position in the changes of one incarnation of a node.
-type bindingCursor struct {
-	Incarnation uint64 `json:"Run"`
-	Position    uint64 `json:"Place"`
-}
-
 type unringRequest struct {
 	Call   store.CallID
 	Reason signaling.Reason
-}
-
-type bindingChanges struct {
-	Bindings []registrar.Binding
-	Next     bindingCursor
 }
 
 // Registrars implements callflow.Registrars. Other sites are queried when a user is called.
@@ -129,6 +117,7 @@ func (r Registrars) Elsewhere(ctx context.Context, users []string) (all []regist
 	var mu sync.Mutex
 	var lookups sync.WaitGroup
 	for _, nodes := range sites {
+		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] }) // spreads the load
 		lookups.Go(func() {
 			for batch := range slices.Chunk(users, usersPerLookup) {
 				bindings, ok := r.lookUp(ctx, nodes, batch)
@@ -219,44 +208,27 @@ type BindingReplicator struct {
 
 // Serve lets the nodes of the bundle's site poll this one.
 func (b BindingReplicator) Serve(s *rpc.Server, bundle *certs.Bundle) {
-	rpc.Handle(s, methodChanges, func(_ context.Context, peer certs.Identity, since bindingCursor) (page bindingChanges, err error) {
-		if page.Next.Incarnation = b.Incarnation; since.Incarnation != b.Incarnation {
-			since.Position = 0
-		}
-		page.Bindings, page.Next.Position = b.Table.Since(since.Position, bindingsPerPage)
-		return page, bundle.SameSite()(peer)
+	rpc.Handle(s, methodChanges, func(_ context.Context, peer certs.Identity, p registrar.Poll) (registrar.Page, error) {
+		return b.Table.Answer(p, b.Incarnation), bundle.SameSite()(peer)
 	})
 }
 
 // Run polls until ctx is done.
 func (b BindingReplicator) Run(ctx context.Context) error {
-	cursors := map[certs.Identity]bindingCursor{}
+	follower := registrar.Follower[certs.Identity]{Table: b.Table, Incarnation: b.Incarnation}
+	follower.Ask = func(node certs.Identity, p registrar.Poll) (registrar.Page, error) {
+		attempt, cancel := context.WithTimeout(ctx, lookupTimeout)
+		defer cancel()
+		return rpc.Call[registrar.Poll, registrar.Page](attempt, b.Client, node, methodChanges, p)
+	}
 	tick := b.Clock.NewTicker(replicateInterval)
 	defer tick.Stop()
 	for {
-		for _, node := range b.Topology.View.SitePeers() {
-			cursors[node] = b.pull(ctx, node, cursors[node])
-		}
+		follower.Round(b.Topology.View.SitePeers(), b.Clock.Now())
 		select {
 		case <-tick.Chan():
 		case <-ctx.Done():
 			return nil
-		}
-	}
-}
-
-// pull fetches a node's changes and returns the new cursor. After an error, the next poll continues from there.
-func (b BindingReplicator) pull(ctx context.Context, node certs.Identity, since bindingCursor) bindingCursor {
-	for {
-		attempt, cancel := context.WithTimeout(ctx, lookupTimeout)
-		page, err := rpc.Call[bindingCursor, bindingChanges](attempt, b.Client, node, methodChanges, since)
-		cancel()
-		if err != nil {
-			return since
-		}
-		b.Table.Learn(page.Bindings, b.Clock.Now())
-		if since = page.Next; len(page.Bindings) < bindingsPerPage {
-			return since
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -137,7 +138,7 @@ func (a *announcer) siteOf(user activity.Party, last announcement) string {
 
 func (a *announcer) emitEvent(ctx context.Context, user activity.Party, p Presence) {
 	c := a.service.config
-	ctx, cancel := c.Node.StoreContext(ctx)
+	ctx, cancel := c.Node.StoreContext(directory.Local(ctx))
 	defer cancel()
 	data := events.Presence{CustomerID: user.Customer, Username: user.Name, Status: string(p.Status), Note: p.Note}
 	if u, customer := c.Directory.User(ctx, user.Name); customer == user.Customer { // unless it has been removed

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/store"
@@ -123,19 +124,21 @@ func (r *registrations) record(customer store.CustomerID, u store.SIPUser) {
 	want := registration{Username: u.Username, UserID: u.ID, Proof: registrar.ProofOf(u)}
 	if r.until(want).IsZero() {
 		r.log(r.table.Delete(key))
-	} else if have, _ := r.table.Get(key); have != want {
+	} else if !r.has(key, want) {
 		r.log(r.table.Put(key, want, r.now().Add(lease)))
 	}
 }
 
+// has reads the index, which spares each refresh the decoding of its record.
+func (r *registrations) has(key officestate.Key, want registration) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.ContainsFunc(r.byName[want.Username], func(e registered) bool { return e.Key == key && e.Value == want })
+}
+
 // until returns when the last binding of a registration expires, or the zero time if there is none.
-func (r *registrations) until(reg registration) (last time.Time) {
-	for _, b := range r.config.Registrar.Bindings.Of(reg.Username, r.now()) {
-		if b.Proof == reg.Proof && b.Until.After(last) {
-			last = b.Until
-		}
-	}
-	return last
+func (r *registrations) until(reg registration) time.Time {
+	return r.config.Registrar.Bindings.Until(reg.Username, reg.Proof, r.now())
 }
 
 func (r *registrations) log(err error) {
@@ -207,7 +210,7 @@ func (r *registrations) check(ctx context.Context, name string) {
 	if recorded || len(r.config.Registrar.Bindings.Of(name, r.now())) == 0 {
 		return
 	}
-	ctx, cancel := r.config.Node.StoreContext(ctx)
+	ctx, cancel := r.config.Node.StoreContext(directory.Local(ctx))
 	defer cancel()
 	if user, customer := r.config.Directory.User(ctx, name); customer != "" {
 		r.record(customer, user)

@@ -3,7 +3,6 @@ package registrar
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"slices"
 	"time"
 
@@ -32,16 +31,22 @@ type Binding struct {
 }
 
 // key tells a user's bindings apart. A telephone that names itself replaces its binding, whatever its address is now.
-func (b *Binding) key() string {
+func (b *Binding) key() bindingKey {
 	if b.Instance != "" {
-		return fmt.Sprint(b.RegID, b.Instance)
+		return bindingKey{instance: b.Instance, regID: b.RegID}
 	}
-	return b.URI
+	return bindingKey{uri: b.URI}
+}
+
+type bindingKey struct {
+	uri, instance string
+	regID         int
 }
 
 // ProofOf changes with a user's password or account, and tells nothing of them.
 func ProofOf(u store.SIPUser) string {
-	sum := sha256.Sum256([]byte(u.HA1MD5 + u.HA1SHA256 + string(u.AccountID)))
+	text := append(make([]byte, 0, 192), u.HA1MD5...)
+	sum := sha256.Sum256(append(append(text, u.HA1SHA256...), u.AccountID...))
 	return hex.EncodeToString(sum[:8])
 }
 

@@ -51,11 +51,14 @@ func (s *Service) Register(
 		s.node.Logger.Error("registration failed", "user", user.Username, "error", err)
 		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute}
 	}
-	s.node.Logger.Debug("registered", "user", user.Username, "source", r.Source(), "transport", r.Transport())
+	if s.node.Logger.IsDebug() {
+		s.node.Logger.Debug("registered", "user", user.Username, "source", r.Source(), "transport", r.Transport())
+	}
 	after := s.Bindings.Of(user.Username, now)
 	r.Answered = func() {
+		registration := registrationOf(user, customer, before, after)
 		for _, watch := range s.watchers {
-			watch(registrationOf(user, customer, before, after))
+			watch(registration)
 		}
 	}
 	var all []signaling.Registered

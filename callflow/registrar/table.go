@@ -1,7 +1,7 @@
 package registrar
 
 import (
-	"container/list"
+	"cmp"
 	"errors"
 	"slices"
 	"sync"
@@ -31,25 +31,33 @@ var (
 
 // Table has the bindings of a site. The zero value is empty. It is safe for concurrent use.
 type Table struct {
-	mu      sync.Mutex
-	users   map[string][]*list.Element
-	changes list.List // of *entry, in the order in which they changed here
-	last    uint64
+	mu    sync.Mutex
+	users map[string][]*entry // the latest change last
+	size  int
+	log   []logged // in the order of the changes here
+	last  uint64
 }
 
 type entry struct {
 	Binding
-	change uint64
+	change uint64 // 0 once it is removed
+	source uint64 // the incarnation of the node that it was copied from, or 0
 }
 
-func entryOf(e *list.Element) *entry { return e.Value.(*entry) }
+// logged is a change. It is obsolete once its entry has changed again.
+type logged struct {
+	change uint64
+	entry  *entry
+}
+
+func (l logged) obsolete() bool { return l.change != l.entry.change }
 
 // Register applies a REGISTER request that a node received from a user's phone.
 func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIPUser, node store.Place, now time.Time) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.forget(now)
-	var next []Binding
+	next := make([]Binding, 0, 1)
 	if r.All {
 		for _, b := range t.of(u.Username, now) {
 			b.Until = time.Time{}
@@ -62,15 +70,18 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 		if c.Lasts > 0 {
 			b.Until = now.Add(c.Lasts)
 		}
-		if old := t.find(&b); old == nil && t.changes.Len() >= maxAll {
+		if old := t.find(&b); old == nil && t.size >= maxAll {
 			return ErrFull
-		} else if old != nil && entryOf(old).CallID == b.CallID && entryOf(old).CSeq > b.CSeq {
+		} else if old != nil && old.CallID == b.CallID && old.CSeq > b.CSeq {
 			return ErrOvertaken
 		}
 		next = append(next, b)
 	}
 	for _, b := range next {
 		t.change(b, now)
+	}
+	if len(t.users[u.Username]) <= MaxPhones {
+		return nil
 	}
 	all := t.of(u.Username, now)
 	for _, b := range all[min(len(all), MaxPhones):] {
@@ -83,46 +94,69 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 // change makes a new version, which is later than the last one also if that is of a node whose clock is ahead.
 func (t *Table) change(b Binding, now time.Time) {
 	b.Changed = now
-	if old := t.find(&b); old != nil && !now.After(entryOf(old).Changed) {
-		b.Changed = entryOf(old).Changed.Add(time.Nanosecond)
+	if old := t.find(&b); old != nil && !now.After(old.Changed) {
+		b.Changed = old.Changed.Add(time.Nanosecond)
 	}
-	t.put(b)
+	t.put(b, 0)
 }
 
-func (t *Table) find(b *Binding) *list.Element {
+func (t *Table) find(b *Binding) *entry {
 	for _, e := range t.users[b.User] {
-		if entryOf(e).key() == b.key() {
+		if e.key() == b.key() {
 			return e
 		}
 	}
 	return nil
 }
 
-func (t *Table) put(b Binding) {
-	if old := t.find(&b); old != nil {
-		t.remove(old)
-	}
-	if all := t.users[b.User]; len(all) >= maxEntries {
-		t.remove(slices.MinFunc(all, func(a, b *list.Element) int { return entryOf(a).Until.Compare(entryOf(b).Until) }))
-	}
-	if t.users == nil {
-		t.users = map[string][]*list.Element{}
+func (t *Table) put(b Binding, source uint64) {
+	e, all := t.find(&b), t.users[b.User]
+	if e == nil {
+		e = t.add(b.User)
+	} else {
+		i := slices.Index(all, e)
+		copy(all[i:], all[i+1:])
+		all[len(all)-1] = e
 	}
 	t.last++
-	t.users[b.User] = append(t.users[b.User], t.changes.PushBack(&entry{b, t.last}))
+	*e = entry{b, t.last, source}
+	if t.log = append(t.log, logged{t.last, e}); len(t.log) > 2*t.size {
+		t.log = slices.DeleteFunc(t.log, logged.obsolete)
+	}
 }
 
-func (t *Table) remove(e *list.Element) {
-	user := t.changes.Remove(e).(*entry).User
-	if t.users[user] = slices.DeleteFunc(t.users[user], func(o *list.Element) bool { return o == e }); len(t.users[user]) == 0 {
-		delete(t.users, user)
+func (t *Table) add(user string) *entry {
+	if all := t.users[user]; len(all) >= maxEntries {
+		t.remove(slices.MinFunc(all, func(a, b *entry) int { return a.Until.Compare(b.Until) }))
 	}
+	if t.users == nil {
+		t.users = map[string][]*entry{}
+	}
+	e := &entry{}
+	t.users[user] = append(t.users[user], e)
+	t.size++
+	return e
+}
+
+func (t *Table) remove(e *entry) {
+	if t.users[e.User] = slices.DeleteFunc(t.users[e.User], func(o *entry) bool { return o == e }); len(t.users[e.User]) == 0 {
+		delete(t.users, e.User)
+	}
+	e.change = 0
+	t.size--
 }
 
 // forget drops what has not changed for long.
 func (t *Table) forget(now time.Time) {
-	for e := t.changes.Front(); e != nil && now.Sub(entryOf(e).Changed) > keepTime; e = t.changes.Front() {
-		t.remove(e)
+	for len(t.log) > 0 {
+		if first := t.log[0]; !first.obsolete() {
+			if now.Sub(first.entry.Changed) <= keepTime {
+				return
+			}
+			t.remove(first.entry)
+		}
+		t.log[0] = logged{}
+		t.log = t.log[1:]
 	}
 }
 
@@ -135,7 +169,7 @@ func (t *Table) Of(user string, now time.Time) []Binding {
 
 func (t *Table) of(user string, now time.Time) (all []Binding) {
 	for _, e := range slices.Backward(t.users[user]) {
-		if b := entryOf(e).Binding; now.Before(b.Until) {
+		if b := e.Binding; now.Before(b.Until) {
 			all = append(all, b)
 		}
 	}
@@ -147,37 +181,59 @@ func (t *Table) of(user string, now time.Time) (all []Binding) {
 func (t *Table) Count(now time.Time) (n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for e := t.changes.Front(); e != nil; e = e.Next() {
-		if now.Before(entryOf(e).Until) {
+	for _, l := range t.log {
+		if !l.obsolete() && now.Before(l.entry.Until) {
 			n++
 		}
 	}
 	return n
 }
 
-// Since returns a limited number of changes after a cursor, and the next cursor. The first cursor is 0.
-func (t *Table) Since(place uint64, most int) (changed []Binding, next uint64) {
+// Until returns when the last of a user's bindings with a proof expires, or the zero time if there is none.
+func (t *Table) Until(user, proof string, now time.Time) (last time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var first *list.Element
-	for e := t.changes.Back(); e != nil && entryOf(e).change > place; e = e.Prev() {
-		first = e
+	for _, e := range t.users[user] {
+		if e.Proof == proof && now.Before(e.Until) && e.Until.After(last) {
+			last = e.Until
+		}
 	}
-	for e := first; e != nil && len(changed) < most; e = e.Next() {
-		changed, place = append(changed, entryOf(e).Binding), entryOf(e).change
+	return last
+}
+
+// Since returns a limited number of changes after a cursor, and the next cursor. The first cursor is 0.
+func (t *Table) Since(place uint64, most int) (changed []Binding, next uint64) {
+	return t.since(place, most, nil)
+}
+
+// since leaves out what was copied from some sources.
+func (t *Table) since(place uint64, most int, except []uint64) (changed []Binding, next uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	first, _ := slices.BinarySearchFunc(t.log, place+1, func(l logged, change uint64) int { return cmp.Compare(l.change, change) })
+	changed = slices.Grow(changed, min(most, len(t.log)-first))
+	for _, l := range t.log[first:] {
+		if len(changed) == most {
+			break
+		}
+		if place = l.change; !l.obsolete() && !slices.Contains(except, l.entry.source) {
+			changed = append(changed, l.entry.Binding)
+		}
 	}
 	return changed, place
 }
 
 // Learn merges bindings from another node.
-func (t *Table) Learn(told []Binding, now time.Time) {
+func (t *Table) Learn(told []Binding, now time.Time) { t.learn(told, 0, now) }
+
+func (t *Table) learn(told []Binding, source uint64, now time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.forget(now)
 	for _, b := range told {
 		old := t.find(&b)
-		if news := old == nil && t.changes.Len() < maxAll || old != nil && b.Changed.After(entryOf(old).Changed); news && now.Sub(b.Changed) <= keepTime {
-			t.put(b)
+		if news := old == nil && t.size < maxAll || old != nil && b.Changed.After(old.Changed); news && now.Sub(b.Changed) <= keepTime {
+			t.put(b, source)
 		}
 	}
 }

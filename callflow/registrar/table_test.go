@@ -74,11 +74,11 @@ func TestAUserTakesLittleRoom(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if all := uris(table.Of("bob", now)); len(all) != MaxPhones || all[0] != "999" || table.changes.Len() > maxEntries {
-		t.Errorf("%v in %d entries", all, table.changes.Len())
+	if all := uris(table.Of("bob", now)); len(all) != MaxPhones || all[0] != "999" || table.size > maxEntries || len(table.log) > 2*maxEntries {
+		t.Errorf("%v in %d entries", all, table.size)
 	}
-	if table.Learn(nil, now.Add(2*time.Hour)); table.changes.Len()+len(table.users) != 0 {
-		t.Errorf("%d entries are left", table.changes.Len())
+	if table.Learn(nil, now.Add(2*time.Hour)); len(table.log)+len(table.users) != 0 {
+		t.Errorf("%d entries are left", len(table.log))
 	}
 }
 

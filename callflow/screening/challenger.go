@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/icholy/digest"
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/store"
@@ -52,7 +51,7 @@ func DefaultChallengerConfig(realm string) ChallengerConfig {
 // notice.
 type Challenger struct {
 	config ChallengerConfig
-	key    nonceKey
+	key    *nonceKey
 	counts *counts
 	clock  clockwork.Clock
 	start  time.Time // nonce times count from here, by the monotonic clock
@@ -83,10 +82,13 @@ func NewChallenger(c ChallengerConfig, clock clockwork.Clock) (*Challenger, erro
 // first that it understands (RFC 8760 section 2.4).
 func (c *Challenger) Challenges(source netip.Addr, stale bool) []string {
 	nonce := c.key.issue(source, c.clock.Since(c.start))
+	staleParam := ""
+	if stale {
+		staleParam = "stale=true, "
+	}
 	values := make([]string, 0, len(c.config.Algorithms))
 	for _, name := range c.config.Algorithms {
-		challenge := digest.Challenge{Realm: c.config.Realm, Nonce: nonce, Stale: stale, Algorithm: name, QOP: []string{"auth"}}
-		values = append(values, challenge.String())
+		values = append(values, `Digest realm="`+c.config.Realm+`", nonce="`+nonce+`", `+staleParam+"algorithm="+name+`, qop="auth"`)
 	}
 	return values
 }
@@ -148,7 +150,7 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return Verdict{}, fmt.Errorf("digest: look up the user: %w", err)
 	}
-	verdict := Verdict{Outcome: Wrong, Username: given.Username}
+	verdict := Verdict{Outcome: Wrong, Username: strings.Clone(given.Username)}
 	ha1 := given.algorithm.ha1(user)
 	if len(ha1) != given.algorithm.hexSize { // unknown, or a user without such a hash
 		known, ha1 = false, strings.Repeat("0", given.algorithm.hexSize)

@@ -3,9 +3,9 @@ package screening
 import (
 	"crypto/md5"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/hex"
-	"fmt"
-	"hash"
+	"strconv"
 	"strings"
 
 	"github.com/icholy/digest"
@@ -23,29 +23,42 @@ const (
 type algorithm struct {
 	name    string
 	hexSize int
-	new     func() hash.Hash
 	ha1     func(store.SIPUser) string
 }
 
 // algorithms are those offered, the best first (RFC 8760 section 2.3). They are
 // constants in all but syntax.
 var algorithms = [...]algorithm{
-	{"SHA-256", 2 * sha256.Size, sha256.New, func(u store.SIPUser) string { return u.HA1SHA256 }},
-	{"MD5", 2 * md5.Size, md5.New, func(u store.SIPUser) string { return u.HA1MD5 }},
+	{"SHA-256", 2 * sha256.Size, func(u store.SIPUser) string { return u.HA1SHA256 }},
+	{"MD5", 2 * md5.Size, func(u store.SIPUser) string { return u.HA1MD5 }},
 }
 
 // HA1 is what is kept of a password: the hex MD5 and SHA-256 of
 // username:realm:password (RFC 7616 section 3.4.2). Who has one can log in with it
 // in this realm: it is a secret like the password.
 func HA1(username, realm, password string) (md5Hex, sha256Hex string) {
-	return join(md5.New, username, realm, password), join(sha256.New, username, realm, password)
+	return algorithms[1].hash(username, realm, password), algorithms[0].hash(username, realm, password)
 }
 
-// join is the hex hash of parts with colons between them.
-func join(new func() hash.Hash, parts ...string) string {
-	h := new()
-	h.Write([]byte(strings.Join(parts, ":")))
-	return hex.EncodeToString(h.Sum(nil))
+// hash is the hex hash of parts with colons between them.
+func (a algorithm) hash(parts ...string) string {
+	text, digits := appendJoined(make([]byte, 0, 256), ':', parts), make([]byte, 0, 2*sha256.Size)
+	if a.name == "MD5" {
+		sum := md5.Sum(text)
+		return string(hex.AppendEncode(digits, sum[:]))
+	}
+	sum := sha256.Sum256(text)
+	return string(hex.AppendEncode(digits, sum[:]))
+}
+
+func appendJoined(b []byte, separator byte, parts []string) []byte {
+	for i, part := range parts {
+		if i > 0 {
+			b = append(b, separator)
+		}
+		b = append(b, part...)
+	}
+	return b
 }
 
 // credentials are such as can be checked.
@@ -58,9 +71,10 @@ type credentials struct {
 // response is what the right answer would be (RFC 7616 section 3.4.1; without qop RFC 2617 section 3.2.2.1).
 func (a algorithm) response(ha1, method string, c *credentials) string {
 	if c.count == uncounted {
-		return join(a.new, strings.ToLower(ha1), c.Nonce, join(a.new, method, c.URI))
+		return a.hash(strings.ToLower(ha1), c.Nonce, a.hash(method, c.URI))
 	}
-	return join(a.new, strings.ToLower(ha1), c.Nonce, fmt.Sprintf("%08x", c.count), c.Cnonce, "auth", join(a.new, method, c.URI))
+	count := hex.EncodeToString(binary.BigEndian.AppendUint32(nil, c.count))
+	return a.hash(strings.ToLower(ha1), c.Nonce, count, c.Cnonce, "auth", a.hash(method, c.URI))
 }
 
 // parseCredentials finds the credentials for realm among the header values. Without
@@ -72,23 +86,85 @@ func parseCredentials(values []string, realm string) (*credentials, Outcome) {
 		if len(value) > maxHeader {
 			return nil, Malformed
 		}
-		if !digest.IsDigest(value) {
+		params, isDigest := digest.CutPrefix(value)
+		if !isDigest {
 			continue
 		}
-		given, err := digest.ParseCredentials(value)
-		if err != nil {
+		given, ok := parseParams(params)
+		if !ok {
 			outcome = Malformed
 			continue
 		}
 		if given.Realm != realm {
 			continue
 		}
-		if c := checkable(given); c != nil {
+		if c := checkable(&given); c != nil {
 			return c, Accepted
 		}
 		outcome = Malformed
 	}
 	return nil, outcome
+}
+
+// parseParams reads the parameters of credentials (RFC 7616 section 3.4). digest.ParseCredentials would allocate 6 kB for that.
+func parseParams(s string) (c digest.Credentials, ok bool) {
+	for more := true; more; {
+		name, rest, found := strings.Cut(s, "=")
+		value, rest, closed := cutParamValue(strings.TrimSpace(rest))
+		if s, more = strings.CutPrefix(strings.TrimSpace(rest), ","); !found || !closed || !more && s != "" {
+			return c, false
+		}
+		switch strings.TrimSpace(name) {
+		case "username":
+			c.Username = value
+		case "realm":
+			c.Realm = value
+		case "nonce":
+			c.Nonce = value
+		case "uri":
+			c.URI = value
+		case "response":
+			c.Response = value
+		case "algorithm":
+			c.Algorithm = value
+		case "cnonce":
+			c.Cnonce = value
+		case "qop":
+			c.QOP = value
+		case "userhash":
+			c.Userhash = strings.EqualFold(value, "true")
+		case "nc":
+			count, err := strconv.ParseInt(value, 16, 32)
+			if err != nil {
+				return c, false
+			}
+			c.Nc = int(count)
+		}
+	}
+	return c, true
+}
+
+// cutParamValue splits off a token or a quoted string. closed is false if the closing quote is missing.
+func cutParamValue(s string) (value, rest string, closed bool) {
+	rest, quoted := strings.CutPrefix(s, `"`)
+	if !quoted {
+		value, _, _ = strings.Cut(s, ",")
+		return strings.TrimSpace(value), s[len(value):], true
+	}
+	if value, rest, closed = strings.Cut(rest, `"`); !strings.Contains(value, `\`) {
+		return value, rest, closed
+	}
+	var unescaped []byte
+	for i := 1; i < len(s); i++ {
+		if s[i] == '"' {
+			return string(unescaped), s[i+1:], true
+		}
+		if s[i] == '\\' && i+1 < len(s) {
+			i++
+		}
+		unescaped = append(unescaped, s[i])
+	}
+	return "", "", false
 }
 
 // checkable returns credentials that answer a challenge of ours, or nil. A server must take those without qop too (RFC 3261

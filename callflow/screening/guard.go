@@ -23,12 +23,13 @@ type Guard struct {
 	config GuardConfig
 	clock  clockwork.Clock
 
-	mu      sync.Mutex
-	keys    map[Key]*list.Element // of *counter
-	order   *list.List            // by last wrong guess, the oldest first
-	news    news
-	wrong   uint64
-	evicted uint64
+	mu       sync.Mutex
+	keys     map[Key]*list.Element // of *counter
+	order    *list.List            // by last wrong guess, the oldest first
+	deferred map[Key]int           // guesses that wait to be judged
+	news     news
+	wrong    uint64
+	evicted  uint64
 }
 
 const (
@@ -59,7 +60,7 @@ func NewGuard(c GuardConfig, clock clockwork.Clock) (*Guard, error) {
 				l, maxLockout)
 		}
 	}
-	return &Guard{config: c, clock: clock, keys: map[Key]*list.Element{}, order: list.New(), news: newNews()}, nil
+	return &Guard{config: c, clock: clock, keys: map[Key]*list.Element{}, order: list.New(), deferred: map[Key]int{}, news: newNews()}, nil
 }
 
 // Ruling is what comes of a guess.
@@ -132,7 +133,7 @@ func (g Guesser) keys() []Key {
 	if g.Self == nil {
 		return g.Shared
 	}
-	return append([]Key{*g.Self}, g.Shared...)
+	return append(append(make([]Key, 0, 4), *g.Self), g.Shared...) // on the stack, once inlined
 }
 
 func (g *Guard) fail(who Guesser, now time.Time) (r Ruling) {

@@ -22,7 +22,7 @@ type Key struct {
 const idBytes, idLength = 15, 20
 
 func newKey(kind Kind, parts ...string) Key {
-	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
+	sum := sha256.Sum256(appendJoined(make([]byte, 0, 128), 0, parts))
 	return Key{kind, base64.RawURLEncoding.EncodeToString(sum[:idBytes])}
 }
 
@@ -66,10 +66,14 @@ func ByAccount(account string, claimed telephone.Number) Guesser {
 // Login is who tries a password of a user. Behind a trusted network there are many callers: it is
 // not locked out for one of them.
 func Login(realm, username string, from netip.Addr, trusted bool) Guesser {
-	user := []string{"password", fold(realm), fold(username)}
-	g := guesser(newKey(KindCaller, append(user, network(from))...), newKey(KindAccount, user...))
-	if !trusted {
-		g.Shared = append(g.Shared, newKey(KindNetwork, "password", network(from)))
+	realm, username, source := fold(realm), fold(username), network(from)
+	keys := []Key{
+		newKey(KindCaller, "password", realm, username, source), newKey(KindAccount, "password", realm, username),
+		newKey(KindNetwork, "password", source),
+	}
+	g := Guesser{&keys[0], keys[1:]}
+	if trusted {
+		g.Shared = g.Shared[:1]
 	}
 	return g
 }

@@ -6,7 +6,9 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"hash"
 	"net/netip"
+	"sync"
 	"time"
 )
 
@@ -23,13 +25,21 @@ const (
 	nonceSize = idSize + macSize
 )
 
+// Two spellings of one nonce would be two counts.
+var strictBase64 = base64.RawURLEncoding.Strict()
+
 // nonceKey signs nonces. It lives and dies with the process, so no nonce outlives
 // the memory of how often it was used.
-type nonceKey [32]byte
+type nonceKey struct {
+	mu      sync.Mutex
+	mac     hash.Hash
+	scratch [sha256.Size]byte // arguments of mac would escape to the heap
+}
 
-func newNonceKey() (k nonceKey) {
-	rand.Read(k[:]) // never fails: it ends the program rather than be predictable
-	return k
+func newNonceKey() *nonceKey {
+	key := make([]byte, sha256.Size)
+	rand.Read(key) // never fails: it ends the program rather than be predictable
+	return &nonceKey{mac: hmac.New(sha256.New, key)}
 }
 
 // issue makes the nonce for a caller at addr.
@@ -39,7 +49,8 @@ func (k *nonceKey) issue(addr netip.Addr, issued time.Duration) string {
 	var b [nonceSize]byte
 	binary.BigEndian.PutUint64(b[:8], uint64(id.issued))
 	copy(b[8:idSize], id.salt[:])
-	copy(b[idSize:], k.sign(b[:idSize], addr))
+	mac := k.sign(b[:idSize], addr)
+	copy(b[idSize:], mac[:])
 	return base64.RawURLEncoding.EncodeToString(b[:])
 }
 
@@ -48,9 +59,11 @@ func (k *nonceKey) open(nonce string, addr netip.Addr) (id nonceID, ok bool) {
 	if len(nonce) != base64.RawURLEncoding.EncodedLen(nonceSize) {
 		return id, false
 	}
-	// Strict: two spellings of one nonce would be two counts.
-	b, err := base64.RawURLEncoding.Strict().DecodeString(nonce)
-	if err != nil || len(b) != nonceSize || !hmac.Equal(b[idSize:], k.sign(b[:idSize], addr)) {
+	b, err := strictBase64.DecodeString(nonce)
+	if err != nil || len(b) != nonceSize {
+		return id, false
+	}
+	if mac := k.sign(b[:idSize], addr); !hmac.Equal(b[idSize:], mac[:]) {
 		return id, false
 	}
 	id.issued = int64(binary.BigEndian.Uint64(b[:8]))
@@ -60,10 +73,11 @@ func (k *nonceKey) open(nonce string, addr netip.Addr) (id nonceID, ok bool) {
 
 // sign binds an id to an address. The port is left out: a caller behind a NAT may
 // come back from another.
-func (k *nonceKey) sign(id []byte, addr netip.Addr) []byte {
-	mac := hmac.New(sha256.New, k[:])
-	mac.Write(id)
+func (k *nonceKey) sign(id []byte, addr netip.Addr) [macSize]byte {
 	a := addr.Unmap().WithZone("").As16()
-	mac.Write(a[:])
-	return mac.Sum(nil)[:macSize]
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.mac.Reset()
+	k.mac.Write(append(append(k.scratch[:0], id...), a[:]...))
+	return [macSize]byte(k.mac.Sum(k.scratch[:0]))
 }

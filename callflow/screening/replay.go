@@ -17,7 +17,7 @@ type counts struct {
 	capacity int
 
 	mu    sync.Mutex
-	seen  map[nonceID]*window
+	seen  map[nonceID]window
 	order []nonceID // a ring, by first use
 	head  int       // the oldest, once the ring is full
 	floor int64     // nonces issued at or before are stale, in µs
@@ -30,7 +30,7 @@ type window struct {
 }
 
 func newCounts(capacity int) *counts {
-	return &counts{capacity: capacity, seen: map[nonceID]*window{}, floor: -1}
+	return &counts{capacity: capacity, seen: map[nonceID]window{}, floor: -1}
 }
 
 // use says whether count of the nonce is used for the first time, and marks it.
@@ -42,14 +42,15 @@ func (c *counts) use(id nonceID, count uint32) bool {
 	}
 	w, ok := c.seen[id]
 	if !ok {
-		w = &window{}
-		c.keep(id, w)
+		c.keep(id)
 	}
-	return w.use(count)
+	first := w.use(count)
+	c.seen[id] = w
+	return first
 }
 
 // keep adds a nonce, in place of the oldest if there is no room.
-func (c *counts) keep(id nonceID, w *window) {
+func (c *counts) keep(id nonceID) {
 	if len(c.order) < c.capacity {
 		c.order = append(c.order, id)
 	} else {
@@ -59,7 +60,6 @@ func (c *counts) keep(id nonceID, w *window) {
 		c.order[c.head] = id
 		c.head = (c.head + 1) % c.capacity
 	}
-	c.seen[id] = w
 }
 
 func (w *window) use(count uint32) bool {

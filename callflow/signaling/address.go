@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -58,10 +59,9 @@ func uriUser(u *sip.Uri) string {
 	return u.User
 }
 
-func quote(s string) string {
-	s = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\r", " ", "\n", " ").Replace(s)
-	return `"` + s + `"`
-}
+func quote(s string) string { return `"` + quoter.Replace(s) + `"` }
+
+var quoter = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\r", " ", "\n", " ")
 
 // parseAddress reads what sipgo's parser takes too generously: it keeps unbalanced
 // quotes and spaces inside the URI (RFC 4475 section 3.1.2). The URI itself is parsed
@@ -126,9 +126,34 @@ func bracket(s string) int {
 	return -1
 }
 
-// parseURI parses with sipgo, which panics for none of 3 million mutations, but
-// the check is cheap.
 func parseURI(s string, uri *sip.Uri) (err error) {
+	if !parsePlainURI(s, uri) {
+		parsed := new(sip.Uri) // it escapes to the heap, which uri need not
+		err = parseAnyURI(s, parsed)
+		*uri = *parsed
+	}
+	return err
+}
+
+// parsePlainURI parses the usual form sip:[user@]host[:port] without allocating. It returns false for all others.
+func parsePlainURI(s string, uri *sip.Uri) bool {
+	rest, isSIP := strings.CutPrefix(s, "sip:")
+	user, hostPort, hasUser := strings.Cut(rest, "@")
+	if !hasUser {
+		user, hostPort = "", rest
+	}
+	host, digits, hasPort := strings.Cut(hostPort, ":")
+	if !isSIP || hasUser && !isToken(user) || !isToken(host) || host == "*" || hasPort && !isToken(digits) {
+		return false
+	}
+	port, err := strconv.ParseUint(cmp.Or(digits, "0"), 10, 16)
+	*uri = sip.Uri{Scheme: "sip", User: user, Host: host, Port: int(port)}
+	return err == nil
+}
+
+// parseAnyURI parses with sipgo, which panics for none of 3 million mutations, but
+// the check is cheap.
+func parseAnyURI(s string, uri *sip.Uri) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("parse URI: %v", r)
@@ -170,8 +195,9 @@ func parseParams(s string) ([]param, error) {
 	if strings.TrimSpace(s) == "" {
 		return nil, nil
 	}
-	var params []param
-	for _, p := range split(s, ';') {
+	params := make([]param, 0, min(strings.Count(s, ";")+1, 8))
+	for p, more := "", true; more; {
+		p, s, more = cutValue(s, ';')
 		name, value, _ := strings.Cut(p, "=")
 		name, value = strings.ToLower(strings.TrimSpace(name)), strings.TrimSpace(value)
 		if !isToken(name) {
@@ -198,12 +224,13 @@ type via struct {
 
 func parseVia(s string) (via, error) {
 	var v via
-	parts := strings.SplitN(s, "/", 3)
-	if len(parts) != 3 || !strings.EqualFold(strings.TrimSpace(parts[0]), "SIP") {
+	protocol, rest, _ := strings.Cut(s, "/")
+	version, rest, found := strings.Cut(rest, "/")
+	if !found || !strings.EqualFold(strings.TrimSpace(protocol), "SIP") {
 		return v, errors.New("a Via without SIP/2.0/transport")
 	}
-	v.version = strings.TrimSpace(parts[1])
-	hop, params, found := strings.Cut(strings.TrimSpace(parts[2]), ";")
+	v.version = strings.TrimSpace(version)
+	hop, params, found := strings.Cut(strings.TrimSpace(rest), ";")
 	words := strings.Fields(hop)
 	if len(words) < 2 || !isToken(words[0]) {
 		return v, errors.New("a Via without transport and host")
@@ -251,26 +278,26 @@ func (v *via) branch() string {
 	return b
 }
 
-// annotate is the value for our responses: with received, where sent-by does not
+// appendAnnotated appends the Via for our responses: with received, where sent-by does not
 // name the source (RFC 3261 section 18.2.1), and with rport filled in (RFC 3581
 // section 4). The rest stays as it came.
-func annotate(value string, v via, source netip.AddrPort) string {
-	_, wantsPort := v.param("rport")
-	host, err := netip.ParseAddr(v.host)
-	if !wantsPort && err == nil && host.Unmap() == source.Addr() {
-		return value
+func appendAnnotated(b []byte, value string, v via, source netip.AddrPort) []byte {
+	if _, wantsPort := v.param("rport"); !wantsPort {
+		if host, err := netip.ParseAddr(v.host); err == nil && host.Unmap() == source.Addr() {
+			return append(b, value...)
+		}
 	}
-	parts := split(value, ';')
-	out := parts[:1:1]
-	for _, p := range parts[1:] {
+	p, rest, more := cutValue(value, ';')
+	for b = append(b, p...); more; {
+		p, rest, more = cutValue(rest, ';')
 		name, _, _ := strings.Cut(p, "=")
 		switch strings.ToLower(strings.TrimSpace(name)) {
 		case "received":
 		case "rport":
-			out = append(out, "rport="+strconv.Itoa(int(source.Port())))
+			b = strconv.AppendInt(append(b, ";rport="...), int64(source.Port()), 10)
 		default:
-			out = append(out, p)
+			b = append(append(b, ';'), p...)
 		}
 	}
-	return strings.Join(append(out, "received="+source.Addr().WithZone("").String()), ";")
+	return source.Addr().WithZone("").AppendTo(append(b, ";received="...))
 }

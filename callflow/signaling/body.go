@@ -50,7 +50,7 @@ func (m *message) findSDP(nesting int) []byte {
 func parts(body []byte, boundary string) []*message {
 	var list []*message
 	add := func(part []byte) {
-		head, content, _ := cutHead(part)
+		head, content, _ := cutHead(nil, part)
 		m := &message{body: content}
 		m.scanFields(head)
 		list = append(list, m)

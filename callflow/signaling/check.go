@@ -70,7 +70,7 @@ func checkVersion(r *request) *refusal {
 // checkSingles: fields that may stand once (RFC 4475 section 3.3.8).
 func checkSingles(r *request) *refusal {
 	for _, key := range []string{"from", "to", "call-id", "cseq", "max-forwards", "content-length", "content-type"} {
-		if len(r.all(key)) > 1 {
+		if r.count(key) > 1 {
 			return badRequest("Multiple " + key + " Values")
 		}
 	}
@@ -84,12 +84,15 @@ func checkMandatory(r *request) *refusal {
 		}
 	}
 	var err error
-	for _, v := range r.all("via") {
-		if slices.Contains(split(v, ','), "") {
-			return badRequest("Malformed Via") // an empty list element
+	for _, f := range r.fields {
+		for v, rest, more := "", f.value, f.key == "via"; more; {
+			if v, rest, more = cutValue(rest, ','); v == "" {
+				return badRequest("Malformed Via") // an empty list element
+			}
 		}
 	}
-	if r.via, err = parseVia(r.list("via")[0]); err != nil {
+	top, _, _ := cutValue(r.get("via"), ',')
+	if r.via, err = parseVia(top); err != nil {
 		return badRequest("Malformed Via")
 	}
 	if r.from, err = parseAddress(r.get("from")); err != nil {

@@ -86,6 +86,9 @@ func (e *Endpoint) onRequest(r *request) {
 		e.stats.dropped("scanner")
 		return
 	}
+	if r.method == "REGISTER" && e.tryRegister(r) {
+		return
+	}
 	t, bad := e.addServerTx(r, key)
 	if bad != nil {
 		e.refuse(r.message, bad)

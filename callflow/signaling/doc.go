@@ -17,7 +17,8 @@
 //     and dialogClient sends ours.
 //     redirect.go reads 3xx responses, refer.go handles transfers, and subscribe.go conference subscriptions.
 //     pending.go ends a call that was ringing at a lost node, and reason.go reads and writes Reason header fields.
-//     register.go reads REGISTER requests, and flow.go finds the flow to a registered phone. outofdialog.go receives MESSAGE
+//     register.go reads REGISTER requests, and register_serve.go answers most of them without a transaction.
+//     flow.go finds the flow to a registered phone. outofdialog.go receives MESSAGE
 //     and PUBLISH, and sends requests that create no dialog. events.go and notify.go serve the subscriptions of a Notifier,
 //     whose dialogs are only data.
 //

@@ -51,6 +51,7 @@ type Endpoint struct {
 	tasks     *tasks
 	transport *transport
 	servers   *serverTable
+	granted   responseCache
 	clients   *clientLayer
 	dialogs   *dialogTable
 	failover  *failover

@@ -3,7 +3,6 @@ package signaling
 import (
 	"cmp"
 	"context"
-	"math/rand/v2"
 	"net/url"
 	"slices"
 	"strings"
@@ -138,7 +137,7 @@ func (s *EventServer) onSubscribe(t *serverTx) {
 	case e.draining.Load() && !t.inDialog():
 		t.reject(503, "", retryAfter(overloadPause))
 	case e.servers.size() > e.config.Limits.MaxTransactions*3/4:
-		t.reject(503, "", retryAfter(overloadPause+rand.N(2*overloadPause)), Warning(WarnOther, "too many requests are waiting"))
+		t.reject(503, "", retryAfter(jittered(overloadPause)), Warning(WarnOther, "too many requests are waiting"))
 	case s.queue.push(t):
 		e.tasks.spawn(s.work)
 	}

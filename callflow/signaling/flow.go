@@ -64,22 +64,25 @@ type heldFlow struct {
 	tokenBucket
 }
 
-func (h *heldFlows) hold(f Flow, until, now time.Time) {
+// hold reports whether the flow is new.
+func (h *heldFlows) hold(f Flow, until, now time.Time) (added bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.flows == nil {
 		h.flows = map[Flow]*heldFlow{}
 	}
-	if held := h.flows[f]; held == nil {
+	held := h.flows[f]
+	if added = held == nil; added {
 		h.flows[f] = &heldFlow{until, tokenBucket{phoneRate.burst, now}}
 	} else if until.After(held.until) {
 		held.until = until
 	}
 	if len(h.flows) <= 2*h.swept {
-		return
+		return added
 	}
 	maps.DeleteFunc(h.flows, func(_ Flow, held *heldFlow) bool { return now.After(held.until) })
 	h.swept = len(h.flows)
+	return added
 }
 
 func (h *heldFlows) holds(f flow, now time.Time) bool {

@@ -67,24 +67,32 @@ func (l *limiter) allow(a netip.Addr, now time.Time) bool {
 	if l.trusts(a) {
 		return true
 	}
-	networkBits := 24
-	if a.Is6() {
-		networkBits = 64
-	}
-	network, err := a.Prefix(networkBits)
-	if err != nil {
-		return false
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	own := l.bucket(netip.PrefixFrom(a, a.BitLen()), l.source, now)
-	all := l.bucket(network, l.network, now)
-	if own.tokens < 1 || all.tokens < 1 {
+	own, all := l.bucketsOf(a, now)
+	if !a.IsValid() || own.tokens < 1 || all.tokens < 1 {
 		return false
 	}
 	own.tokens--
 	all.tokens--
 	return true
+}
+
+// refund returns the tokens of a phone's first two REGISTERs, so that a large office does not register at the rate of a stranger.
+func (l *limiter) refund(a netip.Addr, now time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	own, all := l.bucketsOf(a.Unmap().WithZone(""), now)
+	own.tokens, all.tokens = min(own.tokens+2, l.source.burst), min(all.tokens+2, l.network.burst)
+}
+
+// bucketsOf returns those of an address and of its network. The lock is held.
+func (l *limiter) bucketsOf(a netip.Addr, now time.Time) (own, all *bucket) {
+	networkBits := 24
+	if a.Is6() {
+		networkBits = 64
+	}
+	return l.bucket(netip.PrefixFrom(a, a.BitLen()), l.source, now), l.bucket(netip.PrefixFrom(a, networkBits).Masked(), l.network, now)
 }
 
 // trusts says whether an address is one of the carriers' or nodes'.

@@ -36,7 +36,17 @@ var compactNames = map[string]string{
 	"s": "subject", "t": "to", "u": "allow-events", "v": "via", "x": "session-expires",
 }
 
+// commonKeys spares the usual spellings an allocation.
+var commonKeys = map[string]string{
+	"Via": "via", "From": "from", "To": "to", "Call-ID": "call-id", "CSeq": "cseq", "Contact": "contact", "Expires": "expires",
+	"Max-Forwards": "max-forwards", "Authorization": "authorization", "User-Agent": "user-agent", "Allow": "allow",
+	"Supported": "supported", "Content-Length": "content-length", "Content-Type": "content-type",
+}
+
 func fieldKey(name string) string {
+	if key, ok := commonKeys[name]; ok {
+		return key
+	}
 	key := strings.ToLower(name)
 	if long, ok := compactNames[key]; ok {
 		return long
@@ -65,6 +75,15 @@ func (m *message) get(key string) string {
 	return ""
 }
 
+func (m *message) count(key string) (n int) {
+	for _, f := range m.fields {
+		if f.key == key {
+			n++
+		}
+	}
+	return n
+}
+
 func (m *message) has(key string) bool {
 	return slices.ContainsFunc(m.fields, func(f field) bool { return f.key == key })
 }
@@ -72,9 +91,9 @@ func (m *message) has(key string) bool {
 // list are the values of a header field that is a comma-separated list.
 func (m *message) list(key string) []string {
 	var values []string
-	for _, line := range m.all(key) {
-		for _, v := range split(line, ',') {
-			if v != "" {
+	for _, f := range m.fields {
+		for v, rest, more := "", f.value, f.key == key; more; {
+			if v, rest, more = cutValue(rest, ','); v != "" {
 				values = append(values, v)
 			}
 		}
@@ -90,7 +109,7 @@ func (m *message) hasToken(key, token string) bool {
 // scan splits a message. It is nil when the bytes are no SIP message at all. With
 // a refusal, the message has the fields that could be read.
 func scan(raw []byte) (*message, *refusal) {
-	lines, body, complete := cutHead(bytes.TrimLeft(raw, "\r\n"))
+	lines, body, complete := cutHead(make([]string, 0, 32), bytes.TrimLeft(raw, "\r\n"))
 	if len(lines) == 0 {
 		return nil, nil
 	}
@@ -109,8 +128,8 @@ func scan(raw []byte) (*message, *refusal) {
 // cutHead splits a message, or a part of a body, at its first empty line; where that is missing
 // there is no body. Lines end in CRLF; those of some peers end in LF alone. Any other CR is a
 // blank: none may begin a line where a value is repeated. It is not complete if it ends within
-// a line.
-func cutHead(raw []byte) (head []string, body []byte, complete bool) {
+// a line. The lines are appended to head.
+func cutHead(head []string, raw []byte) (_ []string, body []byte, complete bool) {
 	for complete = true; complete && len(raw) > 0; {
 		var line []byte
 		line, raw, complete = bytes.Cut(raw, []byte("\n"))
@@ -137,7 +156,7 @@ func scanStartLine(line string) (*message, *refusal) {
 	}
 	m := &message{method: words[0], uri: words[1], version: words[len(words)-1]}
 	// Exactly one space, and none inside the URI or at the end (RFC 3261 section 7.1).
-	if parts := strings.Split(line, " "); len(parts) != 3 || len(words) != 3 {
+	if strings.Count(line, " ") != 2 || len(words) != 3 {
 		return m, badRequest("Malformed Request-Line")
 	}
 	return m, nil
@@ -146,6 +165,7 @@ func scanStartLine(line string) (*message, *refusal) {
 // scanFields reads header fields. A line that is none is passed over, as RFC 3261 section
 // 8.2.2 wants it; if it was meant to be a field that is needed, that is missed later.
 func (m *message) scanFields(lines []string) {
+	m.fields = make([]field, 0, len(lines))
 	for i := 0; i < len(lines); {
 		next := i + 1
 		for ; next < len(lines) && isFolded(lines[next]); next++ {
@@ -177,7 +197,19 @@ func isFolded(line string) bool { return line != "" && (line[0] == ' ' || line[0
 // the parts.
 func split(s string, sep byte) []string {
 	var parts []string
-	start, quoted, bracketed := 0, false, false
+	for part, more := "", true; more; {
+		part, s, more = cutValue(s, sep)
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// cutValue returns the first part that split would, and what follows its separator.
+func cutValue(s string, sep byte) (first, rest string, found bool) {
+	if strings.IndexByte(s, sep) < 0 {
+		return strings.TrimSpace(s), "", false
+	}
+	quoted, bracketed := false, false
 	for i := 0; i < len(s); i++ {
 		switch c := s[i]; {
 		case quoted && c == '\\':
@@ -190,11 +222,10 @@ func split(s string, sep byte) []string {
 		case c == '>':
 			bracketed = false
 		case c == sep && !bracketed:
-			parts = append(parts, strings.TrimSpace(s[start:i]))
-			start = i + 1
+			return strings.TrimSpace(s[:i]), s[i+1:], true
 		}
 	}
-	return append(parts, strings.TrimSpace(s[start:]))
+	return strings.TrimSpace(s), "", false
 }
 
 // isToken: RFC 3261 section 25.1.

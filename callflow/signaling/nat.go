@@ -3,6 +3,7 @@ package signaling
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 
 	"github.com/conclave-voice/conclave/media/addresses"
 )
@@ -19,7 +20,8 @@ type source struct {
 // of who asked, whatever maddr says: nothing is sent to third parties.
 func sourceOf(raw []byte, from netip.AddrPort) source {
 	s := source{answers: from}
-	v, err := parseVia(topVia(raw))
+	top, _, _ := cutValue(firstVia(raw), ',')
+	v, err := parseVia(top)
 	if err != nil {
 		return s
 	}
@@ -43,8 +45,8 @@ func near(a, b netip.Addr) bool {
 	return err == nil && network.Contains(b.WithZone(""))
 }
 
-// topVia is the first value of the first Via of a request; of anything else it is empty.
-func topVia(raw []byte) string {
+// firstVia is the first Via field of a request; of anything else it is empty.
+func firstVia(raw []byte) string {
 	raw = bytes.TrimLeft(raw, "\r\n")
 	if bytes.HasPrefix(raw, []byte("SIP/2.0 ")) {
 		return ""
@@ -54,14 +56,14 @@ func topVia(raw []byte) string {
 		folded := len(line) > 0 && (line[0] == ' ' || line[0] == '\t')
 		switch name, rest, _ := bytes.Cut(line, []byte(":")); {
 		case len(line) == 0 || found && !folded:
-			return split(string(value), ',')[0]
+			return string(value)
 		case found:
 			value = append(append(value, ' '), bytes.TrimSpace(line)...)
 		case len(name) <= len("via ") && fieldKey(string(bytes.TrimSpace(name))) == "via":
-			value, found = bytes.Clone(rest), true
+			value, found = slices.Clip(rest), true
 		}
 	}
-	return split(string(value), ',')[0]
+	return string(value)
 }
 
 // leadsNowhere says whether a Contact is of no use from here, so that requests go back where the

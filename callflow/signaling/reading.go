@@ -17,11 +17,7 @@ func (e *Endpoint) Reads() bool {
 
 // waiting says whether the kernel has a datagram that was not read yet.
 func (s *udpSocket) waiting() bool {
-	raw, err := s.conn.SyscallConn()
-	if err != nil {
-		return false
-	}
 	size := 0
-	err = raw.Control(func(fd uintptr) { size, _ = unix.IoctlGetInt(int(fd), unix.SIOCINQ) })
+	err := s.raw.Control(func(fd uintptr) { size, _ = unix.IoctlGetInt(int(fd), unix.SIOCINQ) })
 	return err == nil && size > 0
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Telephones tell where they are (RFC 3261 section 10.3, RFC 5626). This file reads that and answers; a Registrar decides.
+// Telephones tell where they are (RFC 3261 section 10.3, RFC 5626). This file has the formats; a Registrar decides.
 
 // Registrar is a Handler that takes registrations.
 type Registrar interface {
@@ -59,40 +59,10 @@ const (
 	maxDomain   = 128
 )
 
-// onRegister has the registrar decide, on a goroutine of its own.
-func (e *Endpoint) onRegister(t *serverTx) {
-	registrar, is := e.handler.(Registrar)
-	if !is {
-		t.reject(405, "", allowHeader)
-		return
-	}
-	r, bad := readRegister(t)
-	if bad != nil {
-		_ = t.respond(e.response(t.message, bad.status, bad.reason, e.statelessTag(t.message), bad.extra...)) // it asks again
-		return
-	}
-	e.decide(t, func() {
-		all, refused := registrar.ServeRegister(e.tasks.calls, r)
-		if refused != nil {
-			t.reject(refused.Status, "", refused.headers()...)
-			return
-		}
-		now := e.config.Clock.Now()
-		for _, c := range r.Contacts {
-			e.transport.held.hold(r.Flow(), now.Add(c.Lasts), now)
-		}
-		t.once = false // it has shown its password, and a copy would be challenged anew
-		t.reject(200, "", r.answer(all)...)
-		if r.Answered != nil {
-			r.Answered()
-		}
-	})
-}
-
 // decide answers a request from outside a call by something that may take its time, unless too many are waiting.
 func (e *Endpoint) decide(t *serverTx, answer func()) {
 	if e.draining.Load() || e.pending.Load() >= int64(room(e.config.Limits.MaxPending, t.stranger)) {
-		t.reject(503, "", retryAfter(overloadPause))
+		t.reject(503, "", retryAfter(jittered(overloadPause)))
 		return
 	}
 	e.pending.Add(1)
@@ -165,7 +135,8 @@ func (r *Register) outbound(c Registered) bool {
 }
 
 // answer are the header fields of the 200.
-func (r *Register) answer(all []Registered) (headers []Header) {
+func (r *Register) answer(all []Registered) []Header {
+	headers := make([]Header, 0, len(all)+1)
 	for _, c := range all {
 		value := "<" + c.URI + ">;expires=" + inSeconds(c.Lasts)
 		if c.Instance != "" {

@@ -16,7 +16,7 @@ func (e *Endpoint) response(m *message, status int, reason, toTag string, extra 
 	res := sip.NewResponse(status, clean(reason))
 	for i, value := range m.list("via") {
 		if v, err := parseVia(value); i == 0 && err == nil {
-			value = annotate(value, v, m.flow.remote())
+			value = string(appendAnnotated(nil, value, v, m.flow.remote()))
 		}
 		res.AppendHeader(sip.NewHeader("Via", value))
 	}
@@ -49,6 +49,44 @@ func (e *Endpoint) response(m *message, status int, reason, toTag string, extra 
 	return res
 }
 
+// responseText is the encoded response to a valid request other than INVITE. It parses nothing again, and builds no sip.Response.
+func (e *Endpoint) responseText(r *request, status int, extra []Header) []byte {
+	b := make([]byte, 0, 512)
+	line := func(parts ...string) {
+		for _, p := range parts {
+			b = append(b, p...)
+		}
+		b = append(b, "\r\n"...)
+	}
+	line("SIP/2.0 ", strconv.Itoa(status), " ", reasonPhrase(status))
+	for i, value := range r.list("via") {
+		if i == 0 {
+			b = appendAnnotated(append(b, "Via: "...), value, r.via, r.flow.remote())
+			line()
+		} else {
+			line("Via: ", value)
+		}
+	}
+	line("From: ", r.get("from"))
+	if r.inDialog() {
+		line("To: ", r.get("to"))
+	} else {
+		line("To: ", r.get("to"), ";tag=", e.statelessTag(r.message))
+	}
+	line("Call-ID: ", r.callID)
+	line("CSeq: ", r.get("cseq"))
+	if e.config.UserAgent != "" {
+		line("Server: ", e.config.UserAgent)
+	}
+	for _, h := range extra {
+		if h.Value != "" {
+			line(h.Name, ": ", clean(h.Value))
+		}
+	}
+	line("Content-Length: 0\r\n")
+	return b
+}
+
 // setSDP puts a session description into a message.
 func setSDP(m interface {
 	AppendHeader(sip.Header)
@@ -62,14 +100,16 @@ func setSDP(m interface {
 }
 
 // statelessTag is the same for each copy of a request (RFC 3261 section 8.2.7).
-func (e *Endpoint) statelessTag(m *message) string {
+func (e *Endpoint) statelessTag(m *message) string { return strconv.FormatUint(e.requestHash(m), 36) }
+
+func (e *Endpoint) requestHash(m *message) uint64 {
 	var h maphash.Hash
 	h.SetSeed(e.seed)
 	for _, key := range []string{"via", "from", "call-id", "cseq"} {
 		h.WriteString(m.get(key))
 		h.WriteByte(0)
 	}
-	return strconv.FormatUint(h.Sum64(), 36)
+	return h.Sum64()
 }
 
 // refuse answers without a transaction. An ACK is never answered, nor a message

@@ -3,6 +3,8 @@ package signaling
 import (
 	"net/netip"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -37,7 +39,7 @@ func (e *Endpoint) shuns(r *request) bool {
 }
 
 // fared notes the answer to a stranger.
-func (e *Endpoint) fared(t *serverTx, status int) {
+func (e *Endpoint) fared(t *serverTx, status int, stale bool) {
 	if !e.config.Shun || !t.stranger {
 		return
 	}
@@ -48,6 +50,7 @@ func (e *Endpoint) fared(t *serverTx, status int) {
 			rec.refusals = 0
 		case status < 400 || status >= 500:
 		case status == 401 && t.get("authorization") == "": // each telephone begins so, and an office's all at once
+		case stale: // after a restart, all phones of an office come with their old nonces
 		case t.method == "SUBSCRIBE" && status != 401 && status != 403: // one phone has fifty keys, which may all be outdated
 		case rec.refusals == 0 || now.Sub(rec.since) > refusalTime:
 			rec.refusals, rec.since = 1, now
@@ -58,6 +61,11 @@ func (e *Endpoint) fared(t *serverTx, status int) {
 			e.logger.Warn("address blocked temporarily after repeated rejected requests", "source", from, "for", shunTime)
 		}
 	})
+}
+
+// isStale reports whether a response only asks for credentials with a new nonce.
+func isStale(headers []Header) bool {
+	return slices.ContainsFunc(headers, func(h Header) bool { return h.Name == "WWW-Authenticate" && strings.Contains(h.Value, "stale=true") })
 }
 
 // recordOf has that of an address looked at, or changed.

@@ -22,7 +22,7 @@ var silent = slog.New(slog.DiscardHandler)
 // serverTx is a request that we answer.
 type serverTx struct {
 	*request
-	state    *transaction // outlives the request
+	state    *transaction // outlives the request; nil in tryRegister
 	endpoint *Endpoint
 	earlier  *transaction // of the same INVITE, by another way; nil: none
 	stranger bool         // see isStranger
@@ -65,7 +65,7 @@ func (t *serverTx) respond(res *sip.Response) error {
 	if res.StatusCode >= 200 {
 		t.state.final, t.state.invite = res.StatusCode, nil
 		t.endpoint.stats.answered(t.method, t.state.final)
-		t.endpoint.fared(t, t.state.final)
+		t.endpoint.fared(t, t.state.final, res.StatusCode == 401 && isStale(headersOf(res)))
 	} else {
 		t.once = false // with a provisional response, the request is not sent again
 	}
@@ -159,7 +159,7 @@ func (s *serverTable) find(key string) *transaction {
 // serverKey matches copies of a request, and the ACK or CANCEL of an INVITE when
 // that method is asked for.
 func serverKey(r *request, method string) string {
-	parts := []string{method}
+	parts := append(make([]string, 0, 6), method)
 	if branch := r.via.branch(); len(branch) > len(sip.RFC3261BranchMagicCookie) && strings.HasPrefix(branch, sip.RFC3261BranchMagicCookie) {
 		parts = append(parts, branch, strings.ToLower(r.via.host), strconv.Itoa(r.via.port))
 	} else { // a client of RFC 2543
@@ -187,7 +187,11 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.byKey) >= room(s.limit, stranger) {
-		return nil, &refusal{status: 503, extra: []Header{retryAfter(overloadPause)}}
+		pause := overloadPause
+		if r.method == "REGISTER" {
+			pause = jittered(pause)
+		}
+		return nil, &refusal{status: 503, extra: []Header{retryAfter(pause)}}
 	}
 	t := &transaction{ServerTx: sip.NewServerTx(key, s.request(r), texts{r.flow}, silent)}
 	if err := t.Init(); err != nil {

@@ -83,6 +83,6 @@ func reasonPhrase(status int) string {
 
 // clean makes text fit for a header field's value: nothing that a caller passes
 // can begin a line of its own.
-func clean(s string) string {
-	return strings.NewReplacer("\r", " ", "\n", " ", "\x00", " ").Replace(s)
-}
+func clean(s string) string { return cleaner.Replace(s) }
+
+var cleaner = strings.NewReplacer("\r", " ", "\n", " ", "\x00", " ")

@@ -20,6 +20,7 @@ const receiveBuffer = 4 << 20
 // udpSocket is a bound UDP socket. It keeps nothing about its peers.
 type udpSocket struct {
 	conn     *net.UDPConn
+	raw      syscall.RawConn
 	bound    netip.AddrPort
 	wildcard bool               // bound to all addresses: the kernel is asked for the one in use
 	sent     func(flow, []byte) // is told of each message; nil: nothing is
@@ -45,18 +46,14 @@ func listenUDP(addr string) (*udpSocket, error) {
 	return s, nil
 }
 
-func (s *udpSocket) prepare(bound netip.Addr) error {
+func (s *udpSocket) prepare(bound netip.Addr) (err error) {
 	// A smaller buffer than wanted is no reason not to start.
 	_ = s.conn.SetReadBuffer(receiveBuffer)
-	if !s.wildcard {
-		return nil
-	}
-	raw, err := s.conn.SyscallConn()
-	if err != nil {
+	if s.raw, err = s.conn.SyscallConn(); err != nil || !s.wildcard {
 		return err
 	}
 	var failed error
-	err = raw.Control(func(fd uintptr) {
+	err = s.raw.Control(func(fd uintptr) {
 		if bound.Is4() {
 			failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_PKTINFO, 1)
 		} else {
@@ -73,25 +70,28 @@ func (s *udpSocket) prepare(bound netip.Addr) error {
 func (s *udpSocket) serve(receive func([]byte, flow)) error {
 	buf := make([]byte, maxMessage)
 	oob := make([]byte, 128)
+	call, zones := &datagramCall{trap: unix.SYS_RECVMSG}, map[uint32]string{}
+	try := call.try
 	for {
-		n, noob, _, from, err := s.conn.ReadMsgUDPAddrPort(buf, oob)
-		if errors.Is(err, net.ErrClosed) {
+		call.prepare(buf, oob)
+		if err := s.raw.Read(try); errors.Is(err, net.ErrClosed) {
 			return nil
+		} else if err != nil {
+			return err
 		}
 		s.read.Add(1)
-		if err != nil {
-			// Such as an ICMP error of an earlier datagram: not about this socket.
-			if n == 0 && !from.IsValid() && !isTransient(err) {
-				return err
+		if call.errno != 0 {
+			if !isTransient(call.errno) { // as the ICMP error of an earlier datagram is
+				return call.errno
 			}
 			continue
 		}
-		f := &udpFlow{socket: s, to: unmap(from), from: s.bound}
+		f := &udpFlow{socket: s, to: call.sender(zones), from: s.bound}
 		if s.wildcard {
-			f.from = netip.AddrPortFrom(arrivedAt(oob[:noob]), s.bound.Port())
+			f.from = netip.AddrPortFrom(arrivedAt(oob[:call.header.Controllen]), s.bound.Port())
 		}
-		f.source = sourceOf(buf[:n], f.to)
-		receive(bytes.Clone(buf[:n]), f)
+		f.source = sourceOf(buf[:call.n], f.to)
+		receive(bytes.Clone(buf[:call.n]), f)
 	}
 }
 
@@ -159,8 +159,7 @@ func (f *udpFlow) write(b []byte) error {
 			oob = unix.PktInfo6(&unix.Inet6Pktinfo{Addr: from.As16()})
 		}
 	}
-	_, _, err := f.socket.conn.WriteMsgUDPAddrPort(b, oob, f.to)
-	return err
+	return f.socket.sendTo(f.to, b, oob)
 }
 
 func encode(m sip.Message) []byte {

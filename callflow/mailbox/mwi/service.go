@@ -104,7 +104,7 @@ func (s *Service) do(ctx context.Context, box mailbox.Box, j job) {
 		s.tellSubscribers(box)
 	}
 	if j.notify {
-		s.notify(ctx, box)
+		s.notify(directory.Local(ctx), box)
 	}
 }
 

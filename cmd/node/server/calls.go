@@ -30,7 +30,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 		Tracing: call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
 		Admission: callflow.Admission{
 			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
-			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses,
+			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses, Logins: n.replica.Logins(),
 		},
 		TURN: s.turn, BrowserVideo: n.video.Browsers, PhoneVideo: n.video.Phones, StorePatience: n.config.StorePatience,
 	}

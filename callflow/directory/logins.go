@@ -1,0 +1,30 @@
+package directory
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Logins is what registrations read instead of the database. replica.Logins implements and describes it.
+type Logins interface {
+	Usable() bool
+	User(realm, name string) (store.SIPUser, store.CustomerID)
+	Rules() []store.CallRule
+	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
+	Outdated(name string) bool
+	CatchUp(ctx context.Context)
+}
+
+// HasLogins reports whether Logins may be used.
+func (d Directory) HasLogins() bool { return d.Logins != nil && d.Logins.Usable() }
+
+type localKey struct{}
+
+// Local has Logins answer a context's calls of User and Settings. It is for work that a registration sets off, because all phones
+// may register at once.
+func Local(ctx context.Context) context.Context { return context.WithValue(ctx, localKey{}, true) }
+
+func (d Directory) isLocal(ctx context.Context) bool {
+	return ctx.Value(localKey{}) != nil && d.HasLogins()
+}

@@ -1,0 +1,131 @@
+package callflow
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// TryRegister decides a REGISTER from memory. It leaves refusals to ServeRegister, because the user, password or rule may have been
+// added just now.
+func (e *Engine) TryRegister(r *signaling.Register) (_ []signaling.Registered, _ *signaling.Rejection, decided bool) {
+	if !e.Directory.HasLogins() || e.Directory.Logins.Outdated(r.User) {
+		return nil, nil, false
+	}
+	return (&registerAttempt{engine: e, request: r}).decide()
+}
+
+// ServeRegister authenticates a REGISTER, and gives it to the registrar. It queries the database only if the node has no usable replica.
+func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
+	if !e.Directory.HasLogins() {
+		return e.registerByQuery(ctx, r)
+	}
+	a := &registerAttempt{engine: e, request: r}
+	if e.Directory.Logins.Outdated(r.User) {
+		e.Directory.Logins.CatchUp(ctx)
+	}
+	all, rejection, decided := a.decide()
+	if !decided {
+		e.admission.Guard.Defer(a.guesser, func() {
+			e.Directory.Logins.CatchUp(ctx)
+			a.final = true
+			all, rejection, _ = a.decide()
+		})
+	}
+	return all, rejection
+}
+
+// registerAttempt authenticates a REGISTER by directory.Logins.
+type registerAttempt struct {
+	engine  *Engine
+	request *signaling.Register
+	final   bool // it has waited for recent changes, and must be decided now
+
+	fromTrusted bool
+	// SIPUser sets these.
+	guesser  screening.Guesser
+	locked   bool
+	customer store.CustomerID
+}
+
+var errUndecided = errors.New("earlier passwords have not been judged yet")
+
+// decide has no effect unless it decides.
+func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signaling.Rejection, decided bool) {
+	e, r := a.engine, a.request
+	rules, caller := e.Directory.Logins.Rules(), e.callerOf(r.Origin, e.Node.Country.Read(r.User))
+	if action, _ := screening.Decide(rules, caller); !admits(action) {
+		return nil, &signaling.Rejection{Status: 403}, a.final
+	}
+	a.fromTrusted = screening.FromTrusted(rules, caller)
+	request := digestRequest(r.Origin, "REGISTER")
+	verdict, err := e.admission.Challenger.Verify(context.Background(), request, a)
+	// During a lockout a wrong password must take no longer than the right one.
+	if err != nil || verdict.Outcome == screening.Wrong && !a.final && !a.locked {
+		return nil, nil, false
+	}
+	d := e.judgeDigest(verdict, a.guesser, request.Source)
+	if rejection = e.rejectionOf(d, request.Source); rejection == nil {
+		all, rejection = e.bind(r, d.user, a.customer)
+	}
+	return all, rejection, true
+}
+
+// SIPUser implements screening.Users. The challenger calls it before it uses up the nonce count.
+func (a *registerAttempt) SIPUser(_ context.Context, realm, name string) (user store.SIPUser, err error) {
+	e, guard, flow := a.engine, a.engine.admission.Guard, a.request.Flow()
+	a.guesser = screening.Login(realm, name, flow.Remote.Addr(), a.fromTrusted)
+	if a.locked = guard.Locked(a.guesser); a.locked && e.Registrar.IsPhoneOf(name, flow) {
+		// A phone does not lose its registration because others behind its NAT have wrong passwords.
+		a.guesser = screening.Login(realm, name, flow.Remote.Addr(), true)
+		a.locked = guard.Locked(a.guesser)
+	}
+	if !a.final && guard.Undecided(a.guesser) {
+		return user, errUndecided
+	}
+	if user, a.customer = e.Directory.Logins.User(realm, name); a.customer == "" {
+		return user, store.ErrNotFound
+	}
+	return user, nil
+}
+
+func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
+	ctx, cancel := e.Node.StoreContext(ctx)
+	defer cancel()
+	user, rejection := e.Login(ctx, r.Origin, "REGISTER", r.User)
+	if rejection != nil {
+		return nil, rejection
+	}
+	account, err := e.accountOf(ctx, user)
+	if err != nil {
+		return nil, &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter}
+	}
+	return e.bind(r, user, account.CustomerID)
+}
+
+// bind applies the REGISTER of an authenticated user.
+func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.CustomerID) ([]signaling.Registered, *signaling.Rejection) {
+	switch {
+	case user.Username != r.User:
+		warning := "the registered address must match the authenticated user: use sip:" + user.Username + "@HOST"
+		return nil, &signaling.Rejection{Status: 403, Warning: warning}
+	case !e.mayRegister():
+		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute, Warning: "registration needs all nodes upgraded"}
+	}
+	return e.Registrar.Register(r, user, customer)
+}
+
+// mayRegister reports whether all nodes support REGISTER. It asks once a second, because that walks the cluster's members.
+func (e *Engine) mayRegister() bool {
+	now := e.Node.Clock.Now().Unix()
+	if e.modernAt.Load() != now && e.modern() != nil {
+		return false
+	}
+	e.modernAt.Store(now)
+	return true
+}
