@@ -10,7 +10,7 @@ release     ^cmd/node/acceptance$           ^TestRelease
 sdk         ^cmd/node/acceptance$           ^TestSDK
 video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
 meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Lobby|Firefox)
-timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|CostOf
+timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]
 calls-2     ^cmd/node/acceptance$           ^Test[E-O]
 calls-3     ^cmd/node/acceptance$           .

@@ -77,13 +77,18 @@ func TestLampsUnderLoad(t *testing.T) {
 
 func lampExtension(phone int) string { return fmt.Sprint(20000 + phone) }
 
-func (l *lampLoad) furnish(t *testing.T, ctx context.Context, n *node.Node) {
+// requirePasswords replaces the rule that trusts loopback.
+func requirePasswords(t *testing.T, ctx context.Context, n *node.Node) {
 	var rules []struct{ ID string }
 	must(t, n.Read(ctx, &rules, "rules", "list"))
 	for _, rule := range rules {
 		command(t, ctx, n, "rules", "remove", rule.ID)
 	}
 	command(t, ctx, n, "rules", "add", "digest", "--position", "100")
+}
+
+func (l *lampLoad) furnish(t *testing.T, ctx context.Context, n *node.Node) {
+	requirePasswords(t, ctx, n)
 	var sheet strings.Builder
 	sheet.WriteString("username,account,password,extension\n")
 	for i := range l.phones {

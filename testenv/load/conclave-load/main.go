@@ -66,6 +66,7 @@ by ffmpeg and checked: their own room's tones and no others, level, clipping, ga
 	f.BoolVar(&o.srtp, "srtp", false, "all callers demand SRTP, with AES_CM_128_HMAC_SHA1_80")
 	f.BoolVar(&o.onePort, "one-port", false, "all callers send from one address and port, so that each needs a port of the node")
 	root.AddCommand(holdCommand(o), rampCommand(o), soakCommand(o), videoCommand(o))
+	root.AddCommand(registerCommand(o))
 	return root
 }
 
