@@ -29,7 +29,9 @@ type Directory struct {
 // User returns a SIP user and its customer. The customer is empty if there is no such user.
 func (d Directory) User(ctx context.Context, name string) (store.SIPUser, store.CustomerID) {
 	if d.isLocal(ctx) {
-		return d.Logins.User(d.Realm, name)
+		if user, customer := d.Logins.User(d.Realm, name); customer != "" { // else another node may have added it just now
+			return user, customer
+		}
 	}
 	user, err := d.SIPUser(ctx, d.Realm, name)
 	if err != nil {
