@@ -86,7 +86,7 @@ func (e *Endpoint) onRequest(r *request) {
 		e.stats.dropped("scanner")
 		return
 	}
-	if r.method == "REGISTER" && e.tryRegister(r) {
+	if r.method == "REGISTER" && e.registers.try(r) {
 		return
 	}
 	t, bad := e.addServerTx(r, key)
@@ -98,7 +98,7 @@ func (e *Endpoint) onRequest(r *request) {
 	case r.method == "CANCEL":
 		e.onCancel(t)
 	case r.method == "REGISTER": // some telephones repeat our tag
-		e.onRegister(t)
+		e.registers.serve(t)
 	case r.method == "MESSAGE" || r.method == "PUBLISH" || asksForColleagues(r):
 		e.onOutOfDialog(t)
 	case e.events.takes(t):

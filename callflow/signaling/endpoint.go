@@ -51,7 +51,7 @@ type Endpoint struct {
 	tasks     *tasks
 	transport *transport
 	servers   *serverTable
-	granted   responseCache
+	registers registerServer
 	clients   *clientLayer
 	dialogs   *dialogTable
 	failover  *failover
@@ -76,6 +76,7 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 		servers: newServerTable(c.Limits.MaxTransactions),
 		dialogs: &dialogTable{byTag: map[string]*Dialog{}},
 	}
+	e.registers.endpoint = e
 	e.failover = &failover{config: &e.config, failedAt: map[sipdns.Server]time.Time{}}
 	e.tasks = newTasks(e.logger, e.stats)
 	e.transport = &transport{

@@ -14,8 +14,15 @@ type QuickRegistrar interface {
 	TryRegister(r *Register) (all []Registered, refused *Rejection, decided bool)
 }
 
-// tryRegister reports whether it has answered a REGISTER.
-func (e *Endpoint) tryRegister(req *request) bool {
+// registerServer answers REGISTER requests.
+type registerServer struct {
+	endpoint *Endpoint
+	granted  responseCache
+}
+
+// try reports whether it has answered a REGISTER.
+func (s *registerServer) try(req *request) bool {
+	e := s.endpoint
 	registrar, is := e.handler.(QuickRegistrar)
 	if !is {
 		return false
@@ -24,8 +31,8 @@ func (e *Endpoint) tryRegister(req *request) bool {
 	key := maphash.Comparable(e.seed, struct {
 		request uint64
 		source  netip.AddrPort
-	}{e.requestHash(req.message), req.flow.remote()})
-	if text := e.granted.find(key, now); text != nil {
+	}{req.hash(e.seed), req.flow.remote()})
+	if text := s.granted.find(key, now); text != nil {
 		_ = req.flow.send(text) // the phone retransmits
 		return true
 	}
@@ -38,10 +45,10 @@ func (e *Endpoint) tryRegister(req *request) bool {
 	if !decided {
 		return false
 	}
-	e.answerRegister(r, all, refused, func(status int, headers []Header) {
+	s.answer(r, all, refused, func(status int, headers []Header) {
 		text := e.responseText(req, status, headers)
 		if status == 200 && req.flow.network() == "UDP" {
-			e.granted.add(key, text, now)
+			s.granted.add(key, text, now)
 		}
 		e.stats.answered(req.method, status)
 		e.fared(t, status, isStale(headers))
@@ -50,8 +57,9 @@ func (e *Endpoint) tryRegister(req *request) bool {
 	return true
 }
 
-// onRegister has the registrar decide, on a goroutine of its own.
-func (e *Endpoint) onRegister(t *serverTx) {
+// serve has the registrar decide, on a goroutine of its own.
+func (s *registerServer) serve(t *serverTx) {
+	e := s.endpoint
 	registrar, is := e.handler.(Registrar)
 	if !is {
 		t.reject(405, "", allowHeader)
@@ -67,11 +75,12 @@ func (e *Endpoint) onRegister(t *serverTx) {
 		if refused == nil {
 			t.once = false // it has shown its password, and a copy would be challenged anew
 		}
-		e.answerRegister(r, all, refused, func(status int, headers []Header) { t.reject(status, "", headers...) })
+		s.answer(r, all, refused, func(status int, headers []Header) { t.reject(status, "", headers...) })
 	})
 }
 
-func (e *Endpoint) answerRegister(r *Register, all []Registered, refused *Rejection, send func(status int, headers []Header)) {
+func (s *registerServer) answer(r *Register, all []Registered, refused *Rejection, send func(status int, headers []Header)) {
+	e := s.endpoint
 	if refused != nil {
 		rejection := *refused
 		rejection.RetryAfter = jittered(rejection.RetryAfter)

@@ -100,11 +100,11 @@ func setSDP(m interface {
 }
 
 // statelessTag is the same for each copy of a request (RFC 3261 section 8.2.7).
-func (e *Endpoint) statelessTag(m *message) string { return strconv.FormatUint(e.requestHash(m), 36) }
+func (e *Endpoint) statelessTag(m *message) string { return strconv.FormatUint(m.hash(e.seed), 36) }
 
-func (e *Endpoint) requestHash(m *message) uint64 {
+func (m *message) hash(seed maphash.Seed) uint64 {
 	var h maphash.Hash
-	h.SetSeed(e.seed)
+	h.SetSeed(seed)
 	for _, key := range []string{"via", "from", "call-id", "cseq"} {
 		h.WriteString(m.get(key))
 		h.WriteByte(0)

@@ -22,7 +22,7 @@ var silent = slog.New(slog.DiscardHandler)
 // serverTx is a request that we answer.
 type serverTx struct {
 	*request
-	state    *transaction // outlives the request; nil in tryRegister
+	state    *transaction // outlives the request; nil in registerServer.try
 	endpoint *Endpoint
 	earlier  *transaction // of the same INVITE, by another way; nil: none
 	stranger bool         // see isStranger
