@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
@@ -20,6 +22,10 @@ const (
 	settleTime = 2 * time.Second
 	// bindingsPerStep bounds how long the registrar's table is locked.
 	bindingsPerStep = 1000
+	// A record and its event cost the cluster several times as much as a REGISTER. So when all phones come at once, a node writes only
+	// some records at once, and the leader adds the others over time. After a restart it deletes few before their phones are back.
+	promptRate, promptBurst = 20, 500
+	correctionsPerPoll      = 250
 )
 
 // registration says that a user has a phone at the site that is the record's ID. Its field names are the format between nodes.
@@ -52,7 +58,12 @@ func newRegistrations(c Config, changed func(activity.Party)) *registrations {
 		byName: map[string][]registered{}, names: map[officestate.Key]string{}, due: map[string]time.Time{},
 	}
 	r.table.Watch(r.index)
-	c.Registrar.Watch(func(reg registrar.Registration) { r.record(reg.Customer, reg.User) })
+	prompt := rate.NewLimiter(promptRate, promptBurst)
+	c.Registrar.Watch(func(reg registrar.Registration) {
+		if refresh := !reg.New && len(reg.Phones) > 0; !refresh && prompt.AllowN(r.now(), 1) {
+			r.record(reg.Customer, reg.User)
+		}
+	})
 	return r
 }
 
@@ -124,16 +135,9 @@ func (r *registrations) record(customer store.CustomerID, u store.SIPUser) {
 	want := registration{Username: u.Username, UserID: u.ID, Proof: registrar.ProofOf(u)}
 	if r.until(want).IsZero() {
 		r.log(r.table.Delete(key))
-	} else if !r.has(key, want) {
+	} else if have, _ := r.table.Get(key); have != want {
 		r.log(r.table.Put(key, want, r.now().Add(lease)))
 	}
-}
-
-// has reads the index, which spares each refresh the decoding of its record.
-func (r *registrations) has(key officestate.Key, want registration) bool {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-	return slices.ContainsFunc(r.byName[want.Username], func(e registered) bool { return e.Key == key && e.Value == want })
 }
 
 // until returns when the last binding of a registration expires, or the zero time if there is none.
@@ -171,18 +175,27 @@ func (r *registrations) reconcile(ctx context.Context) {
 		}
 		more = len(changed) == bindingsPerStep
 	}
-	for _, name := range r.takeDue() {
-		if ctx.Err() == nil {
-			r.check(ctx, name)
+	for left := correctionsPerPoll; left > 0 && ctx.Err() == nil; {
+		names := r.takeDue(correctionsPerPoll)
+		for _, name := range names {
+			if r.check(ctx, name) {
+				left--
+			}
+		}
+		if len(names) < correctionsPerPoll {
+			return
 		}
 	}
 }
 
-func (r *registrations) takeDue() (names []string) {
+func (r *registrations) takeDue(limit int) (names []string) {
 	now := r.now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for name, at := range r.due {
+		if len(names) == limit {
+			break
+		}
 		if !now.Before(at) {
 			names = append(names, name)
 			delete(r.due, name)
@@ -192,15 +205,16 @@ func (r *registrations) takeDue() (names []string) {
 }
 
 // check deletes, renews or adds this site's record of a user.
-func (r *registrations) check(ctx context.Context, name string) {
+func (r *registrations) check(ctx context.Context, name string) (corrected bool) {
 	recorded := false
 	for _, e := range r.named(name) {
 		switch until := r.until(e.Value); {
 		case !r.isOwn(e.Key):
 		case until.IsZero():
+			corrected = true
 			r.log(r.table.Delete(e.Key))
 		case e.Expires.Sub(r.now()) < lease/2:
-			recorded = true
+			recorded, corrected = true, true
 			r.log(r.table.Put(e.Key, e.Value, r.now().Add(lease)))
 		default:
 			recorded = true
@@ -208,11 +222,12 @@ func (r *registrations) check(ctx context.Context, name string) {
 		}
 	}
 	if recorded || len(r.config.Registrar.Bindings.Of(name, r.now())) == 0 {
-		return
+		return corrected
 	}
 	ctx, cancel := r.config.Node.StoreContext(directory.Local(ctx))
 	defer cancel()
 	if user, customer := r.config.Directory.User(ctx, name); customer != "" {
 		r.record(customer, user)
 	}
+	return true
 }

@@ -60,12 +60,14 @@ func (f *Follower[Node]) Round(nodes []Node, now time.Time) {
 			answered = append(answered, next[node].Incarnation)
 		}
 	}
-	if slices.ContainsFunc(f.direct, func(source uint64) bool { return !slices.Contains(answered, source) }) {
-		f.cursors = f.confirmed
-	} else {
-		f.cursors, f.confirmed = next, f.cursors
+	switch {
+	case slices.ContainsFunc(f.direct, func(source uint64) bool { return !slices.Contains(answered, source) }):
+		f.cursors, f.direct = f.confirmed, answered[:1]
+	case len(f.direct) <= 1: // nothing of others was left out, so nodes that keep timing out still make progress
+		f.cursors, f.confirmed, f.direct = next, next, answered
+	default:
+		f.cursors, f.confirmed, f.direct = next, f.cursors, answered
 	}
-	f.direct = answered
 }
 
 func (f *Follower[Node]) pull(node Node, now time.Time) (next Cursor, complete bool) {

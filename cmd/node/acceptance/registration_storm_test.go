@@ -50,7 +50,7 @@ func TestRegistrationStorm(t *testing.T) {
 	s.measureIdle("without users", 5*time.Second)
 	s.furnish()
 	s.registerAll("the first time")
-	time.Sleep(stormIdleTime - 20*time.Second) // presence events settle
+	time.Sleep(stormIdleTime - 20*time.Second)
 	s.measureIdle("with phones", 20*time.Second)
 	s.callPhones()
 	if s.fleet.KeepAlives.Load() == 0 {
