@@ -74,7 +74,8 @@ func TestAUserTakesLittleRoom(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if all := uris(table.Of("bob", now)); len(all) != MaxPhones || all[0] != "999" || table.size > maxEntries || len(table.log) > 2*maxEntries {
+	all := uris(table.Of("bob", now))
+	if len(all) != MaxPhones || all[0] != "999" || table.size > maxEntries || len(table.log) > 2*maxEntries {
 		t.Errorf("%v in %d entries", all, table.size)
 	}
 	if table.Learn(nil, now.Add(2*time.Hour)); len(table.log)+len(table.users) != 0 {

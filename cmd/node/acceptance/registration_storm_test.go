@@ -85,7 +85,8 @@ func (s *storm) furnish() {
 	o, imported := fleet.Options{Phones: s.phones, BehindNAT: s.phones / 3}, time.Now()
 	for _, n := range s.site {
 		o.Registrars = append(o.Registrars, netip.MustParseAddrPort(n.SIP()))
-		must(s.T, n.AwaitMetric(s.ctx, "conclave_copy_age_seconds", nil, func(age float64) bool { return age+1 < time.Since(imported).Seconds() }))
+		hasUsers := func(age float64) bool { return age+1 < time.Since(imported).Seconds() }
+		must(s.T, n.AwaitMetric(s.ctx, "conclave_copy_age_seconds", nil, hasUsers))
 	}
 	var err error
 	s.fleet, err = fleet.Open(s.ctx, o)
