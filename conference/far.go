@@ -58,6 +58,25 @@ func (b *Branch) connect() {
 	b.sendTo(slices.Collect(maps.Values(lines)))
 }
 
+// selfContained reports whether no other node needs the audio of this node's callers. The focus of a room needs it to report the
+// active speakers. That of a bridge does without, unless it records. The lock is held.
+func (b *Branch) selfContained() bool {
+	if len(b.lines) == 0 || !b.policy.TwoParty {
+		return len(b.lines) == 0
+	}
+	for _, v := range b.views {
+		if v.roster.Recording().On() {
+			return false
+		}
+		for _, m := range v.roster.Members() {
+			if b.callers[m.ID] == nil {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // lostTime is for how long voices between two nodes may get lost before the conference's focus passes them on.
 const lostTime = time.Second
 

@@ -113,6 +113,8 @@ type Forwarding struct {
 	Hops int `json:",omitzero"`
 	// Caller is the identity of the call that is being forwarded, or nil; not kept.
 	Caller *CallerIdentity `json:",omitzero"`
+	// AudioCodec is the one that this caller uses, by its name in SDP; not kept.
+	AudioCodec string `json:",omitempty"`
 	// VideoCodecs are those that this caller has offered, by their names in SDP; not kept.
 	VideoCodecs []string `json:",omitempty"`
 }

@@ -131,7 +131,7 @@ func (a *attempt) dial() {
 // ring reports whether the call was answered.
 func (a *attempt) ring() (answered bool) {
 	c := a.call
-	if err := c.Leg.Open(leg.Peer{}); err != nil {
+	if err := c.Leg.Open(leg.Peer{Codec: a.in.Room.Forward.AudioCodec}); err != nil {
 		c.Log().Error("outbound call failed: no RTP port is free", "error", err)
 		c.Row.Cause = store.CauseError
 		return false

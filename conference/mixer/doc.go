@@ -22,6 +22,8 @@
 // of the shared one. In a later pause it returns to the shared encoder. Where Opus may stop sending in pauses (DTX), as with
 // browsers, silent participants count as listeners in a conference of any size.
 //
+// While two ports hear just each other and nothing needs their samples, the mixer forwards their packets instead (forward.go).
+//
 // # Ports
 //
 // A [Port] is one caller's audio. It is in one mixer at a time: a private one during the IVR, then that of the conference. Its
@@ -33,5 +35,6 @@
 //
 // # Locks and memory
 //
-// The lock order is mixer, port, session. A tick allocates only when a port, a rate, a codec or a speaker first appears.
+// The lock order is mixer, port, forwarder, session. A tick allocates only when a port, a rate, a codec or a speaker first appears,
+// and when forwarding starts or stops.
 package mixer

@@ -37,6 +37,8 @@ type Mixer struct {
 	entrance entrance
 	speakers int // who may be heard, at all nodes together
 
+	forwarding *forwarding // nil: it is not allowed
+
 	rate rate
 
 	room       player // what everybody hears
@@ -81,6 +83,7 @@ func (m *Mixer) Add(p *Port) {
 	p.SetMode(Mode{})
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.stopForwarding(false)
 	p.mu.Lock()
 	p.turn, p.input.gain, p.output.gain = silent(), 0, p.hear
 	p.mu.Unlock()
@@ -94,6 +97,7 @@ func (m *Mixer) Add(p *Port) {
 func (m *Mixer) Remove(p *Port) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.stopForwarding(false)
 	m.settleTalk(p, false)
 	m.ports = without(m.ports, p)
 	m.forsake(p)
@@ -157,6 +161,7 @@ func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
 	}
 	if contain.Do("mix", m.config.Logger, func() error { m.mix(now, by); return nil }) != nil {
 		m.broken = true
+		m.stopForwarding(false)
 		for len(m.ports) > 0 {
 			m.expel(m.ports[0])
 		}
@@ -167,6 +172,9 @@ func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
 func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
 	m.tick++
 	m.letIn()
+	if m.forward(now, by) {
+		return
+	}
 	m.trail = by.Trail()
 	warm.UseSlice(m.trail, m.ports)
 	warm.UseSlice(m.trail, m.may)

@@ -42,6 +42,9 @@ type caller struct {
 	seq     uint16
 	sample  int
 	heard   []int16
+	said    []byte     // the last payload that it sent
+	last    rtp.Packet // that it received
+	breaks  int        // packets that did not continue the one before
 }
 
 func newLab(t testing.TB, music Sound) *lab {
@@ -121,6 +124,7 @@ func (c *caller) speak(t testing.TB) {
 	p := rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: uint8(c.format.PayloadType), SequenceNumber: c.seq,
 		Timestamp: uint32(c.seq) * uint32(c.format.ClockRate/50), SSRC: 1}, Payload: payload[:n]}
 	c.seq++
+	c.said = p.Payload
 	b, err := p.Marshal()
 	if err != nil {
 		t.Fatal(err)
@@ -144,6 +148,11 @@ func (c *caller) listen(t testing.TB) {
 	if err := p.Unmarshal(buf[:n]); err != nil {
 		t.Fatal(err)
 	}
+	if was := c.last; was.Version != 0 && (p.SSRC != was.SSRC || p.SequenceNumber != was.SequenceNumber+1 ||
+		p.Timestamp != was.Timestamp+uint32(c.format.ClockRate/50)) {
+		c.breaks++
+	}
+	c.last = p
 	pcm := make([]int16, 960)
 	n, err = c.decoder.Decode(pcm, p.Payload)
 	if err != nil {
@@ -168,7 +177,8 @@ func (l *lab) run(ticks int) {
 
 // tick is what the engine does.
 func (l *lab) tick() {
-	l.mixer.Tick(time.Duration(l.ticks)*session.FrameTime, l.by)
+	l.by.Forward(l.now())
+	l.mixer.Tick(l.now(), l.by)
 	l.by.Flush()
 	l.ticks++
 }

@@ -142,6 +142,9 @@ func (p *Port) Media() *session.Session { return p.media }
 func (p *Port) SetMode(m Mode) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if m != p.mode && p.media != nil {
+		p.media.Interrupt() // forwarding does not wait for a tick
+	}
 	p.mode = m
 }
 

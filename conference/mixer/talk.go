@@ -14,6 +14,7 @@ type Talk struct {
 func (m *Mixer) Talking() []Talk {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.detectSpeakers()
 	var list []Talk
 	for _, p := range m.ports {
 		if p.turn.talking {

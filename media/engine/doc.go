@@ -5,5 +5,7 @@
 // leave together ([session.Traffic]), at the latest at the end of the tick. Where the system allows it, workers have
 // threads with a higher priority than the rest of the process. wait.go says how they get past Go's scheduler.
 //
+// A worker with forwarded calls ([session.Forwarder]) also wakes up between ticks, to pass their packets on (forward.go).
+//
 // Ticks that begin late are counted. The node refuses new callers when there are too many.
 package engine

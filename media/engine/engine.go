@@ -55,6 +55,8 @@ type worker struct {
 	phase time.Duration
 	takes time.Duration // processor time of a tick, on average of the last second or so
 
+	forwarded atomic.Int64 // sessions, as of the last tick
+
 	mu      sync.Mutex
 	tickers []Ticker
 	at      int           // the one that is ticked
@@ -139,6 +141,7 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 	for {
 		if w.len() == 0 {
 			// Nothing to tick: an idle node does not wake up.
+			w.forwarded.Store(0)
 			select {
 			case <-ctx.Done():
 				return nil
@@ -146,7 +149,7 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 				due = w.next(e.Now())
 			}
 		}
-		if !alarm.wait(ctx, due) {
+		if !e.forwardUntil(ctx, due, &alarm, by) || !alarm.wait(ctx, due) {
 			return nil
 		}
 		due = e.tick(w, due, by)
@@ -177,7 +180,9 @@ func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Du
 	}
 	by.Missed(missed)
 	before := e.spent()
+	forward(begun, by)
 	w.tickAll(begun, by)
+	w.forwarded.Store(int64(by.Forwarded()))
 	w.takes += (e.spent() - before - w.takes) / 50
 	e.ticks.Add(1)
 	e.busy.Add(int64(e.Now() - begun))
@@ -210,9 +215,11 @@ type Load struct {
 	Skipped uint64        // ticks left out after a stall
 	Own     uint64        // of the late ones and those left out, how many were for much audio, not for others who had the processors
 	Worst   time.Duration // the latest beginning so far
-	Busy    time.Duration // time spent inside ticks, over all workers
+	Busy    time.Duration // time spent inside ticks and on forwarding, over all workers
 	Tickers int
 	Workers int
+
+	Forwarded int // sessions whose audio is forwarded, and not mixed
 }
 
 // Load is a snapshot.
@@ -223,6 +230,7 @@ func (e *Engine) Load() Load {
 	}
 	for _, w := range e.workers {
 		l.Tickers += w.len()
+		l.Forwarded += int(w.forwarded.Load())
 	}
 	return l
 }

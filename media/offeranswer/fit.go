@@ -9,20 +9,20 @@ import (
 
 // OfferWithin is Offer with SendRecv, for a message that has room for only so many bytes. If the full offer is larger, the static
 // payload types lose their a=rtpmap lines, which are optional (RFC 8866 section 6.6). If that is not enough, dynamic formats are left
-// out, narrowband ones first, and complete is false. Static formats and those in l.Numbers always stay, so the offer may still be
-// too large.
+// out, narrowband ones first, and complete is false. The first format, static ones and those in l.Numbers always stay, so the offer
+// may still be too large.
 func OfferWithin(formats []codec.Format, l Local, room int) (offer []byte, complete bool, err error) {
 	if offer, err = Offer(formats, l, SendRecv); err != nil || len(offer) <= room {
 		return offer, true, err
 	}
 	l.terse = true
 	optional := slices.DeleteFunc(slices.Clone(formats), func(f codec.Format) bool {
-		return f.PayloadType >= 0 || l.Numbers.of(meaning(f.Name, f.ClockRate)) != 0
+		return f == formats[0] || f.PayloadType >= 0 || l.Numbers.of(meaning(f.Name, f.ClockRate)) != 0
 	})
 	slices.SortStableFunc(optional, func(a, b codec.Format) int { return cmp.Compare(b.SampleRate, a.SampleRate) })
 	for complete = true; ; complete = false {
 		offer, err = Offer(formats, l, SendRecv)
-		if len(offer) <= room || len(optional) == 0 || len(formats) == 1 {
+		if len(offer) <= room || len(optional) == 0 {
 			return offer, complete, err
 		}
 		last := optional[len(optional)-1]

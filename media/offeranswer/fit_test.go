@@ -35,6 +35,9 @@ func TestOfferShrinksToItsRoom(t *testing.T) {
 		}
 		room = len(offer) - 1
 	}
+	if offer, _, _ := OfferWithin(formats[3:], l, 0); usable(offer) != " opus G729" {
+		t.Errorf("the preferred codec, or DTMF for the other, is lost: %s", offer)
+	}
 	l.Numbers = "110 g726-32/8000\n"
 	if offer, _, _ := OfferWithin(formats, l, 0); usable(offer) != " PCMU G726-32 G729" {
 		t.Errorf("the dialog's codec is lost: %s", offer)

@@ -3,6 +3,7 @@ package offeranswer
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/conclave-voice/conclave/media/codec"
 )
@@ -11,7 +12,11 @@ import (
 // came without an offer. The direction is d, for example SendOnly to hold.
 func Offer(formats []codec.Format, l Local, d Direction) ([]byte, error) {
 	formats, events := l.Numbers.number(formats)
-	return writeOffer(formats, l, Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true, Mux: true, Profile: l.Profile})
+	m := Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true, Mux: true, Profile: l.Profile}
+	if slices.ContainsFunc(formats, func(f codec.Format) bool { return f.ClockRate == 8000 }) {
+		m.DTMFClock = 8000 // a peer that lacks the first codec may know no other
+	}
+	return writeOffer(formats, l, m)
 }
 
 // OfferSame describes just what another leg has agreed on, so that its packets can be

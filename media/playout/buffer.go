@@ -96,6 +96,8 @@ type Buffer struct {
 	pausing bool    // nothing is to come after what waits
 	dtx     dtx
 
+	resuming bool // nothing has been played since Suspend
+
 	late  int  // packets in a row that came too late
 	slow  int  // packets in a row that came half the bound or more after the base
 	odd   bool // the last packet was far off

@@ -142,7 +142,7 @@ func (b *Buffer) piece(pcm []int16) (int, Status) {
 	}
 	n := int(min(int64(len(pcm)), front.position-b.play))
 	b.play += int64(n)
-	if b.damaged || b.numbers.missing(b.played, front.sequence) {
+	if b.damaged || b.resuming || b.numbers.missing(b.played, front.sequence) {
 		return n, b.hide(pcm[:n])
 	}
 	b.conceal.fadeOut(pcm[:n])
@@ -167,7 +167,7 @@ func (b *Buffer) direct(pcm []int16) bool {
 
 // heard takes note of a packet's samples that are played now, and leads to them from a gap.
 func (b *Buffer) heard(pcm []int16) {
-	b.end = b.play
+	b.end, b.resuming = b.play, false
 	b.conceal.join(pcm)
 	b.conceal.record(pcm)
 	b.dtx.played(pcm)
@@ -175,7 +175,7 @@ func (b *Buffer) heard(pcm []int16) {
 
 // hide conceals a loss.
 func (b *Buffer) hide(pcm []int16) Status {
-	if b.native != nil && len(pcm) == b.frame && !b.conceal.exhausted() {
+	if b.native != nil && !b.resuming && len(pcm) == b.frame && !b.conceal.exhausted() {
 		if n := b.native.Conceal(pcm); n == len(pcm) {
 			b.conceal.skip(pcm)
 			return Concealed

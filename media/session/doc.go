@@ -33,6 +33,7 @@
 //
 // # More than one sender
 //
+//	forward.go  passes audio between the two parties of a call, undecoded; forward_switch.go starts and stops that
 //	relay.go    passes RTP on to another session, undecoded, when another node mixes
 //	sequel.go   continues the stream of such a relay
 //	shared.go   encodes once for many sessions

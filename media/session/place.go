@@ -77,6 +77,7 @@ func (s *Session) moveTo(place *sockets.Endpoint) error {
 		place.Close()
 		return errClosed
 	}
+	s.interrupt()
 	s.settle()
 	s.place.Close()
 	s.place, s.source.locked, s.source.previous = place, netip.AddrPort{}, netip.AddrPort{}

@@ -30,6 +30,7 @@ func (s *Session) Press(d dtmf.Digit) bool {
 	if s.closed || s.agreed.DTMF == 0 || len(s.pressing.waiting) == maxDigits || !d.Valid() {
 		return false
 	}
+	s.interrupt()
 	s.pressing.waiting = append(s.pressing.waiting, d)
 	return true
 }

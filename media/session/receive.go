@@ -126,9 +126,13 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 
 // takeRTP takes in a datagram.
 func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now time.Duration) {
-	if !s.accept(packet, b, from, now) {
-		return
+	if s.accept(packet, b, from, now) {
+		s.takeAccepted(packet, now)
 	}
+}
+
+// takeAccepted takes in a packet of the peer's stream.
+func (s *Session) takeAccepted(packet *rtp.Packet, now time.Duration) {
 	switch h := &packet.Header; {
 	case s.agreed.DTMF != 0 && h.PayloadType == s.agreed.DTMF:
 		s.takeEvent(packet)

@@ -153,7 +153,7 @@ type splice struct {
 	sequence  uint16 // ours minus theirs
 	timestamp uint32 // likewise
 
-	// Only for encrypted sessions, in our sequence numbers.
+	// For claim, in our sequence numbers.
 	newest  uint16 // of the relayed packets
 	skipped uint64 // bit n: newest-n was left out, and may still be sent
 	behind  bool   // the last packet was too old to be sent

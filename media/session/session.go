@@ -56,6 +56,8 @@ type Session struct {
 	metering metering
 	ports    *sockets.Ports
 	registry *codec.Registry
+
+	forwarder *Forwarder // nil unless its audio is forwarded
 }
 
 // decoding is the receiving half: of what was negotiated.
@@ -123,6 +125,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	if s.closed {
 		return fmt.Errorf("apply a negotiation: %w", errClosed)
 	}
+	s.interrupt()
 	if s.decode.rate == 0 || m.Format != s.agreed.Format {
 		if err := s.changeFormat(m); err != nil {
 			return err

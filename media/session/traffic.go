@@ -23,9 +23,12 @@ type Traffic struct {
 	writer  *sockets.Writer
 	encodes *encodeBatch // both nil if the CPU cannot run batches
 	decodes *decodeBatch
+	watcher *sockets.Watcher // nil until a call is forwarded
 	scratch Scratch
 	trail   warm.Trail
 	missed  int // ticks that were left out before this one
+
+	forwarded, stalled time.Duration // when Forward last ran, and when it last ran after a stall
 }
 
 // NewTraffic makes one that sends by a method. Close it.
@@ -126,5 +129,9 @@ func (t *Traffic) Flush() {
 // Close flushes, and gives back what it has of the kernel.
 func (t *Traffic) Close() error {
 	t.encodes.run(t)
+	if t.watcher != nil {
+		defer t.watcher.Close()
+		t.watcher = nil
+	}
 	return t.writer.Close()
 }

@@ -13,8 +13,9 @@
 //	video.go          ports that are taken out of the range for video; waiter_linux.go waits at them, videobatch_linux.go sends
 //	inbox.go          the received packets of a call
 //	reader_linux.go   receiving in batches
+//	watcher_linux.go  finds the forwarded calls that have packets, between ticks
 //	writer_linux.go   sending in batches
 //	method.go         which system call sends fastest on this machine
 //
-// The lock of [Ports] comes before that of a pair. Nothing else is locked under them.
+// The lock of [Ports] comes before that of a pair, and that before a [Watcher]'s. Nothing else is locked under them.
 package sockets

@@ -18,7 +18,10 @@ type Datagram struct {
 func (d *Datagram) Arrival() time.Time { return time.Unix(0, d.arrival) }
 
 // inboxes are those of a call.
-type inboxes struct{ rtp, rtcp inbox }
+type inboxes struct {
+	watch     *Watch // is told of RTP; may be nil
+	rtp, rtcp inbox
+}
 
 // inbox has datagrams one after the other, each behind its length, sender and time. So a caller's packet is in one piece of memory.
 type inbox []byte

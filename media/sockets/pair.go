@@ -106,6 +106,7 @@ func (pr *pair) withdraw(e *Endpoint) {
 	defer pr.mu.Unlock()
 	if !e.withdrawn {
 		e.withdrawn = true
+		e.unwatch()
 		pr.table.Remove(&e.call)
 		pr.ports.news.give()
 	}
@@ -163,6 +164,9 @@ func (pr *pair) deliver(s *socket, r *Reader, i int) {
 		return
 	}
 	c.Value.rtp.put(b, from, 0)
+	if w := c.Value.watch; w != nil {
+		w.report()
+	}
 }
 
 // deliverReport is deliver for RTCP. The lock is held.

@@ -53,3 +53,14 @@ func (t *Trail) pass(s step) {
 
 // End ends a tick.
 func (t *Trail) End() { t.steps, t.at = t.steps[:t.at], 0 }
+
+// Fetch starts to load what p points to, for work whose order is known but does not repeat.
+func Fetch[T any](p *T) { prefetch(uintptr(unsafe.Pointer(p)), unsafe.Sizeof(*p)) }
+
+// FetchBefore is Fetch for the fields of p that come before one of them.
+func FetchBefore[T, F any](p *T, field *F) {
+	prefetch(uintptr(unsafe.Pointer(p)), uintptr(unsafe.Pointer(field))-uintptr(unsafe.Pointer(p)))
+}
+
+// FetchBytes is Fetch for the elements of b.
+func FetchBytes(b []byte) { prefetch(uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b))) }

@@ -20,8 +20,8 @@ const (
 	PCMU Codec = "PCMU/8000/1"
 	PCMA Codec = "PCMA/8000/1"
 	G722 Codec = "G722/16000/1"
-	// Opus has two channels in SDP, always (RFC 7587 section 4.1); what is said has one.
-	Opus Codec = "opus/48000/2"
+	// Opus has two channels in SDP, always (RFC 7587 section 4.1); baresip names it by those that it encodes.
+	Opus Codec = "opus/48000/1"
 )
 
 // Encryption is a kind of SRTP by baresip's name.

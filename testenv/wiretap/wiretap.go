@@ -17,6 +17,14 @@ type Tap struct {
 // Start starts one; it ends with the test.
 func Start(t testing.TB) *Tap {
 	t.Helper()
+	tap := &Tap{}
+	listen(t, maxHeaders, func(udp []byte) { tap.byPort[binary.BigEndian.Uint16(udp[2:])].Add(1) })
+	return tap
+}
+
+// listen passes each UDP packet to take, cut to size with its IP header, until the test ends.
+func listen(t testing.TB, size int, take func(udp []byte)) {
+	t.Helper()
 	address, _, err := net.SplitHostPort(loopback.Address(0))
 	if err != nil {
 		t.Fatal(err)
@@ -25,32 +33,30 @@ func Start(t testing.TB) *Tap {
 	if err != nil {
 		t.Fatalf("listen to all UDP packets, which needs root: %v", err)
 	}
-	tap, done := &Tap{}, make(chan struct{})
+	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		tap.read(conn)
+		read(conn, make([]byte, size), take)
 	}()
 	t.Cleanup(func() {
 		conn.Close()
 		<-done
 	})
-	return tap
 }
 
+// maxHeaders are those of IP, which the socket takes off, and of UDP (RFC 768).
 const maxHeaders = 60 + 8
 
-// read counts until the socket is closed. What comes while its buffer is full is not
+// read reads until the socket is closed. What comes while its buffer is full is not
 // counted: no test may want an exact number of many.
-func (t *Tap) read(conn net.PacketConn) {
-	// The heads of IP, which the conn takes off, and of UDP (RFC 768); the rest is cut.
-	buf := make([]byte, maxHeaders)
+func read(conn net.PacketConn, buf []byte, take func(udp []byte)) {
 	for {
 		n, _, err := conn.ReadFrom(buf)
 		if err != nil {
 			return
 		}
 		if n >= 8 {
-			t.byPort[binary.BigEndian.Uint16(buf[2:])].Add(1)
+			take(buf[:n])
 		}
 	}
 }

@@ -31,6 +31,7 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Number.Language
 	err := l.inTurn(func() error {
 		l.member.AwaitPeer()
+		in.Room.Forward.AudioCodec = c.Audio.Codec()
 		if in.Caller = c.Forwarded(); c.Outgoing() {
 			_, in.Caller.Outside = c.Numbers()
 		}

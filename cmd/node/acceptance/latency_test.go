@@ -1,7 +1,9 @@
 package acceptance
 
 import (
+	"context"
 	"net/netip"
+	"os"
 	"slices"
 	"sync/atomic"
 	"syscall"
@@ -27,7 +29,10 @@ type talker struct {
 }
 
 // talker calls a node, and is in the room.
-func (c *cluster) talker(at string) *talker {
+func (c *cluster) talker(at string) *talker { return c.pacedTalker(at, 0) }
+
+// pacedTalker sends a packet in each interval; with 0, one for each that it receives.
+func (c *cluster) pacedTalker(at string, interval time.Duration) *talker {
 	c.Helper()
 	phone, err := caller.Open(caller.Options{Address: netip.MustParseAddr("127.0.0.1"), Log: hclog.NewNullLogger()})
 	must(c.T, err)
@@ -44,7 +49,7 @@ func (c *cluster) talker(at string) *talker {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		w.talk(voice)
+		w.talk(voice, interval)
 	}()
 	c.Cleanup(func() {
 		w.call.Media().Close()
@@ -53,12 +58,15 @@ func (c *cluster) talker(at string) *talker {
 	return w
 }
 
-// talk sends a packet for each that comes, until the call's socket is closed.
-func (w *talker) talk(voice *caller.Voice) {
+// talk sends and receives until the call's socket is closed.
+func (w *talker) talk(voice *caller.Voice, interval time.Duration) {
 	b, packet := make([]byte, 2048), []byte(nil)
-	for last := time.Now(); ; {
+	for last, due := time.Now(), time.Now(); ; {
+		if interval > 0 {
+			_ = w.call.Media().SetReadDeadline(due) // Read reports a closed socket
+		}
 		n, err := w.call.Media().Read(b)
-		if err != nil {
+		if err != nil && !os.IsTimeout(err) {
 			return
 		}
 		if n > 12 && slices.ContainsFunc(b[12:n], func(s byte) bool { return pcap.PCMU.Decode(s) > 300 }) {
@@ -70,6 +78,10 @@ func (w *talker) talk(voice *caller.Voice) {
 			}
 			last = now
 		}
+		if interval > 0 && err == nil {
+			continue
+		}
+		due = due.Add(interval)
 		speaks := w.speak.Load()
 		voice.Mute(!speaks)
 		to, event, _ := w.call.Wants()
@@ -92,32 +104,49 @@ func TestMouthToEar(t *testing.T) {
 	mouth := c.talker("a1")
 	for _, ear := range []struct{ where, node string }{{"one node", "a1"}, {"two nodes", "a2"}, {"two sites", "b1"}} {
 		w := c.talker(ear.node)
-		var took []time.Duration
-		for range 16 {
-			mouth.speak.Store(false)
-			mouth.said.Store(0)
-			quiet := func() (int64, bool) { // a second without a tone
-				w.heard.Store(0)
-				from := time.Now()
-				for time.Since(from) < time.Second {
-					if w.heard.Load() != 0 {
-						return w.heard.Load(), false
-					}
-					time.Sleep(10 * time.Millisecond)
-				}
-				return 0, true
-			}
-			await(t, ctx, "a pause", quiet)
-			mouth.speak.Store(true)
-			await(t, ctx, "the tone at "+ear.where, func() (int64, bool) { return w.heard.Load(), w.heard.Load() != 0 })
-			took = append(took, time.Duration(w.heard.Load()-mouth.said.Load()))
-		}
-		took = took[1:] // the first tone has waited for the ear to key in its code
-		slices.Sort(took)
-		t.Logf("measured: from mouth to ear at %s: %v, at most %v", ear.where, took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
+		mouthToEar(t, ctx, mouth, w, ear.where)
 		must(t, w.call.HangUp(ctx))
 	}
 	must(t, mouth.call.HangUp(ctx))
+}
+
+// The callers' clocks are a little slow, so that the tones meet all phases of the node's clock.
+func TestMouthToEarForwarded(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 180*time.Second)
+	c := startClusterWith(t, ctx, flags{"--auto-gain=false"}, []string{"a1"})
+	const interval = 20*time.Millisecond + 7*time.Microsecond
+	mouth, ear := c.pacedTalker("a1", interval), c.pacedTalker("a1", interval)
+	forwardsCalls(t, ctx, c.nodes["a1"], 2)
+	mouthToEar(t, ctx, mouth, ear, "one node, forwarded")
+	must(t, ear.call.HangUp(ctx))
+	must(t, mouth.call.HangUp(ctx))
+}
+
+func mouthToEar(t *testing.T, ctx context.Context, mouth, w *talker, where string) {
+	var took []time.Duration
+	for range 16 {
+		mouth.speak.Store(false)
+		mouth.said.Store(0)
+		quiet := func() (int64, bool) { // a second without a tone
+			w.heard.Store(0)
+			from := time.Now()
+			for time.Since(from) < time.Second {
+				if w.heard.Load() != 0 {
+					return w.heard.Load(), false
+				}
+				time.Sleep(10 * time.Millisecond)
+			}
+			return 0, true
+		}
+		await(t, ctx, "a pause", quiet)
+		mouth.speak.Store(true)
+		await(t, ctx, "the tone at "+where, func() (int64, bool) { return w.heard.Load(), w.heard.Load() != 0 })
+		took = append(took, time.Duration(w.heard.Load()-mouth.said.Load()))
+	}
+	took = took[1:] // the first tone has waited for the ear to key in its code
+	slices.Sort(took)
+	t.Logf("measured: from mouth to ear at %s: %v, at most %v", where, took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
 }
 
 // One caller speaks while the focus is killed, or frozen. Callers of its node, and of another one, hear it on. The

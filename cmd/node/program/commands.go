@@ -74,7 +74,8 @@ address that they can reach.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return serve(cmd, config, log) },
 	}
 	settings.Bind(cmd.Flags(), &config, &log, "data", "country", "sip", "sip-tls", "http", "tls-cert", "tls-key", "turn", "turn-secret-file",
-		"rtp", "max-speakers", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent", "hep-key-file",
+		"rtp", "max-speakers", "auto-gain", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent",
+		"hep-key-file",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
 		"max-video-rate", "log-level", "log-json")
 	return cmd

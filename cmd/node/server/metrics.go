@@ -42,6 +42,8 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("overloaded", "1 while admission control refuses new calls to protect audio quality.",
 		func() float64 { return flag(n.overloaded.Load()) })
 	gauge("media_mixers", "Active mixers.", func() float64 { return float64(n.media.Load().Tickers) })
+	gauge("media_forwarded_calls", "Calls whose audio is forwarded to the other party without mixing; two for each conversation.",
+		func() float64 { return float64(n.media.Load().Forwarded) })
 	gauge("media_workers", "Threads that mix audio; each can use one CPU.", func() float64 { return float64(n.media.Load().Workers) })
 	counter("media_ticks_total", "Ticks of the media engine.", func() float64 { return float64(n.media.Load().Ticks) })
 	counter("media_ticks_late_total", "Ticks that began more than 5 ms late.", func() float64 { return float64(n.media.Load().Late) })

@@ -37,7 +37,8 @@ type options struct {
 	nodeCPU, callerCPU  int
 	profiles            string
 	busy, onePort, srtp bool
-	janus               bool
+	janus, rtpengine    bool
+	autoGain            bool
 	ports               ports
 	commands            load.Commands
 }
@@ -65,6 +66,7 @@ by ffmpeg and checked: their own room's tones and no others, level, clipping, ga
 	f.StringVar(&o.ports.rtp, "rtp", p.rtp, "`FROM-TO`: the node's ports for RTP")
 	f.BoolVar(&o.srtp, "srtp", false, "all callers demand SRTP, with AES_CM_128_HMAC_SHA1_80")
 	f.BoolVar(&o.onePort, "one-port", false, "all callers send from one address and port, so that each needs a port of the node")
+	f.BoolVar(&o.autoGain, "auto-gain", true, "the node's setting; without it, rooms of two are forwarded like two-party calls")
 	root.AddCommand(holdCommand(o), rampCommand(o), soakCommand(o), videoCommand(o))
 	root.AddCommand(registerCommand(o))
 	return root
@@ -95,6 +97,7 @@ func rampCommand(o *options) *cobra.Command {
 func (o *options) stepFlags(c *cobra.Command) {
 	c.Flags().DurationVar(&o.duration, "for", 20*time.Second, "measuring time of each step")
 	c.Flags().BoolVar(&o.janus, "janus", false, "measure the AudioBridge of Janus instead of a node")
+	c.Flags().BoolVar(&o.rtpengine, "rtpengine", false, "measure rtpengine in user space instead of a node; needs --room-size 2")
 }
 
 func (o *options) rampFlags(c *cobra.Command) {

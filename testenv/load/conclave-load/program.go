@@ -14,7 +14,7 @@ import (
 
 // program is the node's, built if need be.
 func (o *options) program(ctx context.Context) (path string, clean func(), err error) {
-	if o.node != "" || o.janus {
+	if o.node != "" || o.janus || o.rtpengine {
 		return o.node, func() {}, nil
 	}
 	dir, err := os.MkdirTemp("", "conclave-load-node-")

@@ -94,6 +94,9 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 	if o.janus {
 		return o.measureJanus(ctx, l)
 	}
+	if o.rtpengine {
+		return o.measureRTPEngine(ctx, l)
+	}
 	m.callers = l.Callers
 	target, _, err := o.start(ctx, program, &l)
 	if err != nil {

@@ -45,8 +45,12 @@ func (o *options) ready(ctx context.Context) (program string, clean func(), err 
 // target returns the settings of a node on loopback.
 func (o *options) target(program string) load.TargetOptions {
 	local := netip.MustParseAddr("127.0.0.1")
+	var flags []string
+	if !o.autoGain {
+		flags = []string{"--auto-gain=false"}
+	}
 	return load.TargetOptions{Program: program, CPU: o.nodeCPU, SIP: netip.AddrPortFrom(local, o.ports.sip),
-		HTTP: netip.AddrPortFrom(local, o.ports.http), RTP: o.ports.rtp}
+		HTTP: netip.AddrPortFrom(local, o.ports.http), RTP: o.ports.rtp, Flags: flags}
 }
 
 // start starts a fresh node with rooms for l, and completes l with what it takes to call

@@ -11,8 +11,17 @@ import (
 // The peer takes the callers, sends each of them audio, and is measured.
 func TestJanus(t *testing.T) {
 	testenv.Long(t)
-	tools.Need(t, tools.Janus)
-	said, err := runCommand(t, "hold", "--janus", "--callers", "8", "--for", "4s", "--json")
+	holdOnPeer(t, tools.Janus, "--janus")
+}
+
+func TestRTPEngine(t *testing.T) {
+	testenv.Long(t)
+	holdOnPeer(t, tools.RTPEngine, "--rtpengine", "--room-size", "2")
+}
+
+func holdOnPeer(t *testing.T, peer tools.Tool, flags ...string) {
+	tools.Need(t, peer)
+	said, err := runCommand(t, append([]string{"hold", "--callers", "8", "--for", "4s", "--json"}, flags...)...)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, said)
 	}

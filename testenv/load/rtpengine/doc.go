@@ -1,0 +1,2 @@
+// Package rtpengine runs rtpengine in user space, as the baseline for forwarded calls.
+package rtpengine
