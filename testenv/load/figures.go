@@ -26,7 +26,8 @@ type Figures struct {
 	Ports        int // pairs for RTP and RTCP
 	Recordings   int
 
-	VideoShedding int // its step
+	VideoShedding int   // its step
+	Events        int64 // published since its start
 }
 
 // Figures reads them now.
@@ -62,6 +63,7 @@ func (t *Target) Figures(ctx context.Context) (f Figures, err error) {
 		Recordings:   int(value("conclave_recordings")),
 	}
 	f.VideoShedding = int(sum(families["conclave_video_shedding"])) // older nodes lack it
+	f.Events = int64(sum(families["conclave_events_published_total"]))
 	if len(missing) > 0 {
 		return f, fmt.Errorf("read the node's metrics: there is no %v", missing)
 	}
