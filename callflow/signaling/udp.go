@@ -71,13 +71,18 @@ func (s *udpSocket) serve(receive func([]byte, flow)) error {
 	buf := make([]byte, maxMessage)
 	oob := make([]byte, 128)
 	call, zones := &datagramCall{trap: unix.SYS_RECVMSG}, map[uint32]string{}
-	try := call.try
+	backlog := newRegisterBacklog()
+	try := func(fd uintptr) bool { return call.try(fd) || !backlog.empty() }
 	for {
 		call.prepare(buf, oob)
 		if err := s.raw.Read(try); errors.Is(err, net.ErrClosed) {
 			return nil
 		} else if err != nil {
 			return err
+		}
+		if call.errno == unix.EAGAIN {
+			backlog.serveOldest(receive)
+			continue
 		}
 		s.read.Add(1)
 		if call.errno != 0 {
@@ -91,7 +96,7 @@ func (s *udpSocket) serve(receive func([]byte, flow)) error {
 			f.from = netip.AddrPortFrom(arrivedAt(oob[:call.header.Controllen]), s.bound.Port())
 		}
 		f.source = sourceOf(buf[:call.n], f.to)
-		receive(bytes.Clone(buf[:call.n]), f)
+		backlog.receive(buf[:call.n], f, receive)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/load/fleet"
 	"github.com/conclave-voice/conclave/testenv/node"
@@ -168,25 +169,22 @@ func (s *storm) callPhones() {
 		stormCallers*stormCallsEach, s.fleet.KeepAlives.Load(), s.fleet.Blocked.Load())
 }
 
-// callElsewhere returns both ends of some calls at the other site.
-func (s *storm) callElsewhere() (ends []*caller.Call) {
+// callElsewhere makes calls at the other site. The tones come from baresip, because the storm delays all that this process sends.
+func (s *storm) callElsewhere() (calls []*caller.Call) {
+	at := s.nodes["b1"]
 	for range stormCallsElsewhere {
-		from, to := s.line(s.nodes["b1"]), s.line(s.nodes["b1"])
-		var outgoing *caller.Call
-		dialling, ctx := errgroup.WithContext(s.ctx)
-		dialling.Go(func() (err error) {
-			outgoing, err = from.Call(s.ctx, to.Account().User)
-			return err
+		callee := fleet.User(s.users)
+		s.users++
+		phone := baresip.Start(s.T, baresip.Options{
+			Name: callee, Username: callee, Password: fleet.Password, Registrar: at.SIP(), Tone: stormTone, Answers: true,
 		})
-		incoming, err := to.Ringing(ctx)
-		if err == nil {
-			err = incoming.Answer(s.ctx)
-		}
-		must(s.T, cmp.Or(dialling.Wait(), err))
-		must(s.T, outgoing.AwaitTone(s.ctx, stormTone, 200*time.Millisecond))
-		ends = append(ends, outgoing, incoming)
+		must(s.T, phone.AwaitRegistered(s.ctx))
+		call, err := s.line(at).Call(s.ctx, callee)
+		must(s.T, err)
+		must(s.T, call.AwaitTone(s.ctx, stormTone, 200*time.Millisecond))
+		calls = append(calls, call)
 	}
-	return ends
+	return calls
 }
 
 func (s *storm) checkElsewhere(calls []*caller.Call, since time.Time) {
@@ -206,6 +204,6 @@ func (s *storm) checkElsewhere(calls []*caller.Call, since time.Time) {
 			}
 		}
 	}
-	s.Logf("at the other site each party has heard at least %.1f %% of the other; the longest packet gap over 40 ms is %d ms",
+	s.Logf("at the other site each caller has heard at least %.1f %% of its callee; the longest packet gap over 40 ms is %d ms",
 		100*heard, longest.Milliseconds())
 }
