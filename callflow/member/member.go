@@ -26,10 +26,10 @@ const (
 type Options struct {
 	// Name is the recorded name by which the caller is announced, or nil.
 	Name mixer.Sound
-	// Muted makes the caller join muted.
-	Muted bool
 	// Resume is the participant state that a caller who is called back had before, or nil.
 	Resume *roster.Standing
+	// Muted makes the caller join muted.
+	Muted bool
 	// Audible makes an edge mix the caller instead of relaying it; see Member.MakeAudible.
 	Audible bool
 	// Video is set if the endpoint can have video. In a conference with video it works as Audible, because a relay carries only audio.
@@ -52,7 +52,6 @@ type Member struct {
 	service *Service
 	room    *store.Room // shared by the callers of a conference
 	role    store.Role
-	state   state
 	route   router
 	audio   audioPath
 	peer    peerWait
@@ -64,6 +63,7 @@ type Member struct {
 	standing   roster.Standing
 	failed     uint32 // the id of the bridge's last transfer, if that has failed
 	savedMuted bool   // in the last checkpoint
+	state      state
 	unheard    unheardDTMF
 	stats      remoteStats
 

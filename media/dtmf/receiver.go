@@ -22,24 +22,22 @@ const remembered = 16
 // they were sent, say of each other ([packet.goesOn]).
 type Receiver struct {
 	known [remembered]press // a ring, the newest before next
-	next  int
+	next  uint8
+	count uint8 // of the presses in known
 }
 
 // press is what has been seen of one press of a key: its packets from first to last, as they
 // were sent.
-type press struct {
-	first, last packet
-	valid       bool
-}
+type press struct{ first, last packet }
 
 // packet is what one says.
 type packet struct {
-	sequence  uint16
 	timestamp uint32
+	sequence  uint16
+	duration  uint16 // timestamp units
 	marker    bool
 	code      byte
 	end       bool
-	duration  uint32 // timestamp units
 }
 
 // read is false if the packet has no key.
@@ -48,7 +46,7 @@ func read(sequence uint16, timestamp uint32, marker bool, payload []byte) (packe
 		return packet{}, false
 	}
 	return packet{sequence: sequence, timestamp: timestamp, marker: marker, code: payload[0], end: payload[1]&0x80 != 0,
-		duration: uint32(binary.BigEndian.Uint16(payload[2:]))}, true
+		duration: binary.BigEndian.Uint16(payload[2:])}, true
 }
 
 // Packet takes one packet, in any order and any number of times. Sequence number, timestamp and
@@ -59,8 +57,8 @@ func (r *Receiver) Packet(sequence uint16, timestamp uint32, marker bool, payloa
 	if !ok || r.follow(p) {
 		return 0, false
 	}
-	r.known[r.next] = press{first: p, last: p, valid: true}
-	r.next = (r.next + 1) % remembered
+	r.known[r.next] = press{first: p, last: p}
+	r.next, r.count = (r.next+1)%remembered, min(r.count+1, remembered)
 	return Digit(keys[p.code]), true
 }
 
@@ -73,8 +71,8 @@ func (r *Receiver) Known(sequence uint16, timestamp uint32, marker bool, payload
 
 // follow finds the press that a packet belongs to, the newest first, and adds it there.
 func (r *Receiver) follow(p packet) bool {
-	for i := range r.known {
-		if k := &r.known[(r.next+remembered-1-i)%remembered]; k.valid && k.first.code == p.code && k.add(p) {
+	for i := range r.count {
+		if k := &r.known[(r.next+remembered-1-i)%remembered]; k.first.code == p.code && k.add(p) {
 			return true
 		}
 	}
@@ -116,10 +114,10 @@ func (p packet) goesOn(later packet) bool {
 		return !later.marker || later.duration >= p.duration // some mark each packet
 	case later.marker && later.duration <= p.duration:
 		return false
-	case !p.end && later.sequence-p.sequence <= between && step <= later.duration:
+	case !p.end && later.sequence-p.sequence <= between && step <= uint32(later.duration):
 		return true // it has lasted since then: there was no room for another press
-	case !p.end && (step == p.duration || step == maxDuration):
+	case !p.end && (step == uint32(p.duration) || step == maxDuration):
 		return true // the next segment; that before was of the longest duration, if its last packets are lost
 	}
-	return step < p.duration // no press begins while one lasts
+	return step < uint32(p.duration) // no press begins while one lasts
 }

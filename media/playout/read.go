@@ -173,7 +173,7 @@ func (b *Buffer) heard(pcm []int16) {
 	b.dtx.played(pcm)
 }
 
-// hide conceals a loss.
+// hide conceals a loss for up to 60 ms, or twice as long with the codec's own concealment.
 func (b *Buffer) hide(pcm []int16) Status {
 	if b.native != nil && !b.resuming && len(pcm) == b.frame && !b.conceal.exhausted() {
 		if n := b.native.Conceal(pcm); n == len(pcm) {

@@ -149,15 +149,15 @@ func (s *Session) described(packet *rtp.Packet) relayed {
 // splice is how a relayed stream is laid into ours.
 type splice struct {
 	known     bool
-	ssrc      uint32 // of the relayed stream
 	sequence  uint16 // ours minus theirs
-	timestamp uint32 // likewise
+	ssrc      uint32 // of the relayed stream
+	timestamp uint32 // ours minus theirs
 
 	// For claim, in our sequence numbers.
 	newest  uint16 // of the relayed packets
-	skipped uint64 // bit n: newest-n was left out, and may still be sent
 	behind  bool   // the last packet was too old to be sent
 	resume  uint16 // the number after that packet's
+	skipped uint64 // bit n: newest-n was left out, and may still be sent
 }
 
 // reorderWindow is how late a relayed packet may be and still be encrypted: the bits of splice.skipped.

@@ -37,7 +37,8 @@ type Session struct {
 	mu         sync.Mutex // of the whole session
 	place      *sockets.Endpoint
 	closed     bool
-	clashes    bool // see Clashes
+	clashes    bool   // see Clashes
+	newest     newest // the last packet that was no telephone event
 	decode     decoding
 	encode     encoding
 	digits     digitQueue
@@ -47,7 +48,6 @@ type Session struct {
 	encryption *encryption   // nil: it has always been plain
 	later      *later        // nil: none had to wait yet
 	last       time.Duration // when the last packet was taken, or the format agreed
-	newest     newest        // the last packet that was no telephone event
 	rating     time.Duration // when what has arrived is rated next
 
 	source   source

@@ -49,9 +49,9 @@ type source struct {
 
 	peer      Peer
 	sure      bool           // the peer is where its SDP says, see certain
+	exact     bool           // nobody but who was signalled is learned
 	left      time.Duration  // of Peer.Patience
 	looked    time.Duration  // when that was counted last
-	exact     bool           // nobody but who was signalled is learned
 	signalled netip.AddrPort // from the SDP; unspecified: it names no address that can be used
 	previous  netip.AddrPort // locked before the last re-arm: taken until the new peer shows
 	deadline  time.Duration  // end of the window for learning; 0: it was never open
