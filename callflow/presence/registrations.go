@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/quota/ratelimit"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -27,6 +28,20 @@ const (
 	promptRate, promptBurst = 20, 500
 	correctionsPerPoll      = 250
 )
+
+// promptBudget limits the records that a node writes at once. One customer may use half of it.
+type promptBudget struct {
+	all  *rate.Limiter
+	each *ratelimit.Limiter[store.CustomerID]
+}
+
+func newPromptBudget() promptBudget {
+	return promptBudget{rate.NewLimiter(promptRate, promptBurst), ratelimit.New[store.CustomerID](2*time.Second/promptRate, promptBurst/2)}
+}
+
+func (b promptBudget) allow(customer store.CustomerID, now time.Time) bool {
+	return b.each.Allow(customer, now) && b.all.AllowN(now, 1)
+}
 
 // registration says that a user has a phone at the site that is the record's ID. Its field names are the format between nodes.
 type registration struct {
@@ -58,9 +73,9 @@ func newRegistrations(c Config, changed func(activity.Party)) *registrations {
 		byName: map[string][]registered{}, names: map[officestate.Key]string{}, due: map[string]time.Time{},
 	}
 	r.table.Watch(r.index)
-	prompt := rate.NewLimiter(promptRate, promptBurst)
+	prompt := newPromptBudget()
 	c.Registrar.Watch(func(reg registrar.Registration) {
-		if refresh := !reg.New && len(reg.Phones) > 0; !refresh && prompt.AllowN(r.now(), 1) {
+		if refresh := !reg.New && len(reg.Phones) > 0; !refresh && prompt.allow(reg.Customer, r.now()) {
 			r.record(reg.Customer, reg.User)
 		}
 	})

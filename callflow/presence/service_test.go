@@ -255,3 +255,18 @@ func TestPublicationsOfSeveralPhones(t *testing.T) {
 		t.Errorf("the user has %d publications", n)
 	}
 }
+
+func TestStormOfOneCustomerLeavesPromptRecordsToOthers(t *testing.T) {
+	budget, now := newPromptBudget(), time.Now()
+	var allowed [3]int
+	for i, customer := range []store.CustomerID{"first", "second", "third"} {
+		for range 10 * promptBurst {
+			if budget.allow(customer, now) {
+				allowed[i]++
+			}
+		}
+	}
+	if want := [3]int{promptBurst / 2, promptBurst / 2, 0}; allowed != want {
+		t.Errorf("three customers may write %v records, want %v", allowed, want)
+	}
+}
