@@ -19,20 +19,21 @@ type State struct {
 	Held    bool
 	Peer    *session.Peer       `json:",omitempty"` // where its media is; nil: an older node has kept it
 	Profile offeranswer.Profile `json:",omitzero"`
+	Codec   string              `json:",omitempty"` // is offered first, so that a wideband call stays one
 	Keys    []byte              `json:",omitempty"` // sealed
 	Login   []byte              `json:",omitempty"` // Dialog.Credentials, sealed
 }
 
 // State is the leg as data.
 func (l *Leg) State() State {
-	peer := l.media.Expected()
+	peer, format := l.media.Expected(), l.media.Agreed().Format
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
 	dialog := l.Dialog().State()
 	dialog.LocalSDP = offeranswer.WithoutSecrets(dialog.LocalSDP)
 	dialog.LocalContact = "" // another node makes one of its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,
-		Profile: l.sdp.local.Profile, Login: l.sdp.sealLogin(dialog.Credentials)}
+		Profile: l.sdp.local.Profile, Codec: format.Name, Login: l.sdp.sealLogin(dialog.Credentials)}
 	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser comes back with new ones
 		st.Keys = l.sdp.sealed()
 	}
@@ -81,7 +82,7 @@ func (l *Leg) Resume(ctx context.Context, st State, host netip.Addr) error {
 
 // Restore is Resume without the re-INVITE, for a leg whose peer sends that.
 func (l *Leg) Restore(ctx context.Context, st State, host netip.Addr) error {
-	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal}
+	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codec: st.Codec}
 	if st.Peer != nil {
 		peer.Heard, peer.SSRC, peer.Patience = st.Peer.Heard, st.Peer.SSRC, st.Peer.Patience
 	}

@@ -80,7 +80,7 @@ type Peer struct {
 	Node bool
 	// Internal is set if it is another leg of this node.
 	Internal bool
-	// Codec is offered first when the peer is called, if it is offered at all.
+	// Codec is offered first, if it is offered at all.
 	Codec string
 }
 

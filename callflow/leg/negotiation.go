@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -41,7 +42,11 @@ type offerSize struct {
 // offer makes one of a description. The lock is held.
 func (n *negotiation) offer(local offeranswer.Local) ([]byte, error) {
 	video := n.offerVideo(local)
-	offer, complete, err := offeranswer.OfferWithin(n.offered(), local, cmp.Or(n.size.room, math.MaxInt)-len(video.Text))
+	formats := n.offered()
+	if i := slices.IndexFunc(formats, func(f codec.Format) bool { return f.Name == n.peer.Codec }); i > 0 {
+		formats = slices.Concat(formats[i:i+1], formats[:i], formats[i+1:])
+	}
+	offer, complete, err := offeranswer.OfferWithin(formats, local, cmp.Or(n.size.room, math.MaxInt)-len(video.Text))
 	n.size.shortened = !complete
 	return video.Into(offer), err
 }

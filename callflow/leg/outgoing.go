@@ -78,9 +78,6 @@ func (n *negotiation) firstOffer(peer netip.Addr, codecs []string, room int) ([]
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if i := slices.IndexFunc(formats, func(f codec.Format) bool { return f.Name == n.peer.Codec }); i > 0 {
-		formats = slices.Concat(formats[i:i+1], formats[:i], formats[i+1:])
-	}
 	if n.peer.Internal {
 		formats = n.formats
 	}

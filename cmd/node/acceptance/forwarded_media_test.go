@@ -183,8 +183,8 @@ func TestForwardedMediaFailsOver(t *testing.T) {
 	for _, n := range c.nodes {
 		must(t, n.AwaitMetric(ctx, "conclave_raft_voters", nil, func(v float64) bool { return v == 3 }))
 	}
-	// The offer after a failover begins with PCMU, and baresip stops recording if its codec changes.
-	from, desk := callDesk(t, ctx, c.nodes["a1"], "acme-1", baresip.Options{Codecs: []baresip.Codec{baresip.PCMU}})
+	// The desk phone also has PCMU. It would stop recording, and so hear nothing, if the failover changed its codec.
+	from, desk := callDesk(t, ctx, c.nodes["a1"], "acme-1", baresip.Options{Codecs: []baresip.Codec{baresip.G722}})
 	forwardsCalls(t, ctx, c.nodes["a1"], 2)
 	hearEachOther(t, ctx, from, 0, desk, 1)
 	t.Log("conferences before the failover:", c.open("a1"))
