@@ -46,15 +46,16 @@ type Branch struct {
 
 // view is what a branch knows of one conference.
 type view struct {
-	focus    store.Place
-	roster   *roster.Roster
-	leaving  bool        // the conference goes on at another node
-	homeward bool        // that is in the main one of its room
-	next     *store.Room // where who is left of two is to go; nil: nowhere
-	failure  roster.TransferFailure
-	heard    int64     // the number of the last event, if another node is the focus
-	keyed    int64     // and that of the last key between two telephones
-	over     time.Time // when another conference took its place; zero: none has
+	focus     store.Place
+	roster    *roster.Roster
+	leaving   bool        // the conference goes on at another node
+	homeward  bool        // that is in the main one of its room
+	unwatched bool        // see News
+	next      *store.Room // where who is left of two is to go; nil: nowhere
+	failure   roster.TransferFailure
+	heard     int64     // the number of the last event, if another node is the focus
+	keyed     int64     // and that of the last key between two telephones
+	over      time.Time // when another conference took its place; zero: none has
 }
 
 // news is what a branch is told.

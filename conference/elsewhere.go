@@ -213,6 +213,7 @@ func (b *Branch) hear(v *view, n News, events []roster.Event) error {
 		events = events[min(v.heard-after, int64(len(events))):]
 		v.heard += int64(len(events))
 	}
+	v.unwatched = n.Unwatched
 	for id, name := range n.Names {
 		b.names[id] = prompt.NewRecording(name, prompt.Narrowband)
 	}

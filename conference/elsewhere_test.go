@@ -77,6 +77,9 @@ func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, fr
 	hs.Helper()
 	here, there := store.Place{Site: "a", Node: by}, store.Place{Site: "a", Node: focus}
 	a := Admission{Room: hs.all[there].room, Role: store.RoleSpeaker, Participant: id, Kind: store.KindMain, Epoch: epoch}
+	if a.Room.Pair && len(hs.all[there].host.Conferences()) == 0 {
+		a.Role = store.RoleModerator // the originator
+	}
 	w := &away{id: id}
 	if from != nil {
 		st := <-from.caller.Standing()
@@ -260,4 +263,13 @@ func TestMuteOutlastsAShortCut(t *testing.T) {
 	if !muted.mode().Speaks {
 		t.Error("it cannot take its mute back")
 	}
+}
+
+func TestRemoteFocusOfABridgeGetsAudioOnceAskedForSpeakers(t *testing.T) {
+	hs := newHallsWith(t, func(_ *Config, r *store.Room) { r.Pair, r.Made = true, true }, "1", "2")
+	one, _ := hs.join("p1", "2", "1", 7, nil), hs.join("p2", "2", "1", 7, nil)
+	b := one.caller.branch
+	one.knows(t, "it may forward", func(r *roster.Roster) bool { return r.Len() == 2 && b.selfContained() })
+	one.seat.Conference().Speakers()
+	one.knows(t, "it must mix", func(*roster.Roster) bool { return !b.selfContained() })
 }

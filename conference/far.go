@@ -58,14 +58,14 @@ func (b *Branch) connect() {
 	b.sendTo(slices.Collect(maps.Values(lines)))
 }
 
-// selfContained reports whether no other node needs the audio of this node's callers. The focus of a room needs it to report the
-// active speakers. That of a bridge does without, unless it records. The lock is held.
+// selfContained reports whether no other node needs the audio of this node's callers. Another node that is the focus needs it to
+// record, and to report active speakers. The lock is held.
 func (b *Branch) selfContained() bool {
 	if len(b.lines) == 0 || !b.policy.TwoParty {
 		return len(b.lines) == 0
 	}
 	for _, v := range b.views {
-		if v.roster.Recording().On() {
+		if v.roster.Recording().On() || !v.unwatched && v.focus != b.host.config.Place {
 			return false
 		}
 		for _, m := range v.roster.Members() {

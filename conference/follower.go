@@ -27,6 +27,8 @@ type News struct {
 	Homeward bool        `json:",omitempty"` // it is merging into its room's main conference
 	Next     *store.Room `json:",omitempty"` // see roster.Standing
 	Keys     []PassedKey `json:",omitempty"`
+	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio. An older focus never sets it.
+	Unwatched bool `json:",omitempty"`
 	// Failure is as in roster.Standing.
 	Failure roster.TransferFailure `json:",omitzero"`
 	// Names are the recorded names, at 8 kHz, of the participants that the events concern.
@@ -131,7 +133,7 @@ func (c *Conference) newsFor(f *follower) (n News, more bool) {
 		return n, false
 	}
 	n = News{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole, Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
-	if n.Failure = c.transferFailure(); f.whole {
+	if n.Failure, n.Unwatched = c.transferFailure(), c.branch.policy.TwoParty && !c.watched; f.whole {
 		n.First = c.seq + 1
 		n.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))
 	} else {

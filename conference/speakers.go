@@ -26,6 +26,7 @@ func (c *Conference) Speakers() []Speaker {
 	if c.openErr != nil {
 		return nil
 	}
+	c.requestAudio()
 	var list []Speaker
 	b := c.mixing()
 	for _, talk := range b.mixer.Talking() {
@@ -34,6 +35,16 @@ func (c *Conference) Speakers() []Speaker {
 		}
 	}
 	return list
+}
+
+// requestAudio has a node that forwards both parties of a bridge mix them from now on, so that their audio reaches this focus.
+func (c *Conference) requestAudio() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.watched && c.branch.policy.TwoParty {
+		c.watched = true
+		c.publish(nil)
+	}
 }
 
 // speaker finds whose voice it is; it may have left.
@@ -70,6 +81,7 @@ func (c *Conference) WatchSpeakers() (*SpeakerWatch, error) {
 	if c.openErr != nil {
 		return nil, c.openErr
 	}
+	c.requestAudio()
 	w := &SpeakerWatch{branch: c.mixing(), changes: make(chan mixer.Talk, maxTalks)}
 	w.stop = w.branch.mixer.Watch(w.changes, func() { w.dropped.Add(1) })
 	return w, nil
