@@ -18,7 +18,8 @@ import (
 
 const (
 	// maxUnsent messages wait for the program: two seconds of a few speakers.
-	maxUnsent   = 400
+	maxUnsent = 400
+	// spareFrames are allocated in advance, so that the tick need not allocate while the writer is briefly behind.
 	spareFrames = 16
 	// maxMessage bounds one of the program, in bytes.
 	maxMessage = 8 << 20
@@ -77,6 +78,14 @@ var _ mixer.Wire = (*Stream)(nil)
 func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL, want *verb.Listen, about About) (*Stream, error) {
 	s := &Stream{want: want, share: share, member: about.Conference != "",
 		unsent: make(chan outgoing, maxUnsent), spare: make(chan []int16, spareFrames)}
+	samples := want.Rate / 50 // of a tick
+	if want.Mix == "stereo" {
+		samples *= 2
+	}
+	s.both = make([]int16, 0, samples)
+	for range spareFrames {
+		s.spare <- make([]int16, 0, samples)
+	}
 	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, tell: s.send, reserve: share.reserve}
 	if s.format = (&jambonz{s, about}); want.Format == "twilio" {
 		s.format = newTwilio(s, about)

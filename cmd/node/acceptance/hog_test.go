@@ -41,7 +41,8 @@ type hog struct {
 }
 
 // hogCalls is how many calls are made to each path of the hog's application at a time.
-var hogCalls = map[string]int{"play": 8, "digits": 6, "odd-rate": 6, "long-audio": 8, "short-audio": 8, "wrong-messages": 4}
+var hogCalls = map[string]int{"play": 8, "digits": 6, "odd-rate": 6, "long-audio": 8, "short-audio": 8, "wrong-messages": 4,
+	"refer": 2, "early-audio": 2}
 
 func hogNumber(path string) string {
 	return fmt.Sprint(18005550100 + slices.Index(slices.Sorted(maps.Keys(hogCalls)), path))
@@ -51,6 +52,7 @@ func newHog(t *testing.T, ctx context.Context, n *node.Node) *hog {
 	tools.Need(t, tools.FFmpeg, tools.Espeak)
 	command(t, ctx, n, "customers", "add", "Hog")
 	command(t, ctx, n, "accounts", "add", "hog-1", "--customer", "Hog", "--tariff", "Standard", "--balance", "100000")
+	command(t, ctx, n, "accounts", "add", "hog-empty", "--customer", "Hog", "--tariff", "Standard")
 	h := &hog{tenant: customerOf(t, ctx, n, "Hog", "127.0.0.2"), t: t, ctx: ctx, node: n, outcomes: map[string]int{}}
 	second, err := exec.CommandContext(ctx, "ffmpeg", "-loglevel", "error", "-f", "lavfi", "-i", "anoisesrc=d=1", "-ac", "2", "-f", "mp3", "-").Output()
 	must(t, err)
@@ -150,20 +152,27 @@ func (h *hog) requests() map[string]flood {
 		strangers = append(strangers, fmt.Sprintf("stranger%d@example.org", i))
 	}
 	invitation := invitationOf(h.t, h.ctx, h.node, "room1")
+	pause := []object{{"verb": "pause", "length": 60}}
+	unpaidCall := asJSON(object{"to": object{"number": "+49891234560"}, "verbs": pause})
+	room := asJSON(object{"name": "never", "account": "hog-1", "codeSpace": number, "schedule": rule})
+	application := asJSON(object{"name": "large", "account": "hog-1", "script": script})
 	const dryImport = "/api/v1/spreadsheets/rooms?dryRun=true"
 	return map[string]flood{
-		"invitations":        {8, request{"GET", invitation, nil}},
-		"mail":               {4, request{"POST", invitation, asJSON(object{"to": strangers, "words": "Buy now"})}},
-		"rules without days": {8, request{"POST", "/api/v1/rooms", asJSON(object{"name": "never", "account": "hog-1", "codeSpace": number, "schedule": rule})}},
-		"lists of 1,000":     {8, request{"GET", "/api/v1/rooms?limit=1000", nil}},
-		"small requests":     {100, request{"GET", "/api/v1/live-calls", nil}},
-		"exports":            {8, request{"GET", "/api/v1/spreadsheets/rooms?format=xlsx", nil}},
-		"scripts":            {8, request{"POST", "/api/v1/applications", asJSON(object{"name": "large", "account": "hog-1", "script": script})}},
-		"wide workbooks":     {4, request{"POST", dryImport, wideWorkbook(h.t)}},
-		"long CSV files":     {4, request{"POST", dryImport, []byte("name\n" + strings.Repeat("a\n", 8_000_000))}},
-		"20,000 rooms":       {1, request{"POST", dryImport, roomSheet("more", 20_000)}},
-		"sounds too long":    {16, request{"POST", "/api/v1/prompts?name=music", soundfile.WAV(make([]int16, 32_000_000), 8000, false)}},
-		"long MP3 files":     {1, request{"POST", "/api/v1/prompts/trials?name=music", h.mp3}},
+		"invitations":         {8, request{"GET", invitation, nil}},
+		"mail":                {4, request{"POST", invitation, asJSON(object{"to": strangers, "words": "Buy now"})}},
+		"rules without days":  {8, request{"POST", "/api/v1/rooms", room}},
+		"lists of 1,000":      {8, request{"GET", "/api/v1/rooms?limit=1000", nil}},
+		"small requests":      {100, request{"GET", "/api/v1/live-calls", nil}},
+		"exports":             {8, request{"GET", "/api/v1/spreadsheets/rooms?format=xlsx", nil}},
+		"scripts":             {8, request{"POST", "/api/v1/applications", application}},
+		"wide workbooks":      {4, request{"POST", dryImport, wideWorkbook(h.t)}},
+		"long CSV files":      {4, request{"POST", dryImport, []byte("name\n" + strings.Repeat("a\n", 8_000_000))}},
+		"20,000 rooms":        {1, request{"POST", dryImport, roomSheet("more", 20_000)}},
+		"sounds too long":     {16, request{"POST", "/api/v1/prompts?name=music", soundfile.WAV(make([]int16, 32_000_000), 8000, false)}},
+		"calls without funds": {4, request{"POST", "/api/v1/accounts/hog-empty/calls", unpaidCall}},
+		"others' callbacks":   {2, request{"PUT", "/api/v1/callbacks/4989000000", asJSON(object{"account": "hog-1", "pin": "4711"})}},
+		"others' addresses":   {2, request{"POST", "/api/v1/people", asJSON(object{"email": "guest0@acme.example", "role": "readonly"})}},
+		"long MP3 files":      {1, request{"POST", "/api/v1/prompts/trials?name=music", h.mp3}},
 	}
 }
 
@@ -227,6 +236,10 @@ func (h *hog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			files = append(files, fmt.Sprintf("%s/music.%s?%d", h.server.URL, []string{"wav", "wav", "wav", "mp3"}[rand.N(4)], rand.Int()))
 		}
 		json.NewEncoder(w).Encode([]any{map[string]any{"verb": "play", "url": files}})
+	case path == "refer":
+		fmt.Fprint(w, `[{"verb":"sip:refer","referTo":"+49891234560"}]`)
+	case path == "early-audio":
+		fmt.Fprint(w, `[{"verb":"config","listen":{"enable":true,"url":"/short-audio"}},{"verb":"pause","length":60}]`)
 	case path == "digits":
 		text := strings.Repeat(fmt.Sprint(rand.Int64N(9e9)+1e9), []int{80, 400}[rand.N(2)])
 		fmt.Fprintf(w, `[{"verb":"say","text":%q}]`, text)

@@ -3,15 +3,19 @@ package server
 import (
 	"context"
 	"io"
+
+	"github.com/conclave-voice/conclave/media/garbage"
 )
 
 // TakeProcessors helps audio to be on time. It is for the only node of a program, before Run.
-func (n *Node) TakeProcessors() { n.media.TakeProcessors() }
+func (n *Node) TakeProcessors() {
+	garbage.ShortenTimeSlices()
+	n.media.TakeProcessors()
+}
 
 // Run serves until ctx is done, then lets go of all calls and stops.
 func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	defer n.close()
-	defer collectEarly()()
 	n.ready.Store(true)
 	n.joined.Store(n.cluster == nil)
 	n.admit()
@@ -20,6 +24,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	n.logger.Info("ready", "site", n.run.Site, "node", n.run.Node, "sip", n.sip.Addrs()[0].Addr.String(), "http", n.web.Addr().String())
 	parts := []part{
+		{name: "garbage collection", run: garbage.Run},
 		{name: "store", run: n.breaker.Run},
 		{name: "database of the API", run: n.database.Run},
 		{name: "schema", run: n.migrate},
