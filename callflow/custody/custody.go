@@ -42,6 +42,8 @@ type Config struct {
 	// Takers are the nodes of the site that can take calls over, this one among them if
 	// it can.
 	Takers func() []string
+	// Affinity returns the same key for the states of calls that should fail over to the same node, or "".
+	Affinity func(state []byte) string
 	// Ask has another node take a call that this node has (Custody.Take), and returns
 	// when that has it.
 	Ask    func(ctx context.Context, node string, call store.CallID, from registry.Instance) error
@@ -64,12 +66,12 @@ const (
 // Custody is a node's part. Make one with New; call Run. Its methods are safe for
 // concurrent use, and wait for nothing unless they say so.
 type Custody struct {
-	config Config
+	config  Config
+	orphans map[string]orphan // by call; only Run uses them
 
-	mu      sync.Mutex
-	calls   map[store.CallID]*entry
-	taking  map[store.CallID]bool // by this node, just now
-	orphans map[store.CallID]time.Time
+	mu     sync.Mutex
+	calls  map[store.CallID]*entry
+	taking map[store.CallID]bool // by this node, just now
 	// unanswered are the calls that this node has asked for in vain, with their owners. The group may still grant them.
 	unanswered map[store.CallID]registry.Instance
 	stopped    bool
@@ -90,7 +92,7 @@ type entry struct {
 
 // New makes a custody.
 func New(c Config) *Custody {
-	return &Custody{config: c, calls: map[store.CallID]*entry{}, taking: map[store.CallID]bool{}, orphans: map[store.CallID]time.Time{},
+	return &Custody{config: c, calls: map[store.CallID]*entry{}, taking: map[store.CallID]bool{},
 		unanswered: map[store.CallID]registry.Instance{}}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -55,7 +56,7 @@ func newSite(t *testing.T, names ...string) *site {
 	for _, name := range names {
 		n := &node{site: s, self: registry.Instance{Node: name, Incarnation: 1}, has: map[store.CallID]string{}, hang: func() {}}
 		n.custody = New(Config{Self: n.self, Group: n, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: func() []string { return s.live() },
-			Sealer: envelope.New(s.secrets, s.seals.Load),
+			Sealer: envelope.New(s.secrets, s.seals.Load), Affinity: bridgeOf,
 			Ask: func(ctx context.Context, to string, call store.CallID, from registry.Instance) error {
 				if s.nodes[to].dumb {
 					return errors.New("does not answer")
@@ -66,6 +67,11 @@ func newSite(t *testing.T, names ...string) *site {
 		s.do(registry.NodeUp{Instance: n.self})
 	}
 	return s
+}
+
+func bridgeOf(state []byte) string {
+	_, bridge, _ := strings.Cut(string(state), "in bridge ")
+	return bridge
 }
 
 // live are the nodes that the site does not hold for gone.
@@ -255,6 +261,43 @@ func TestOrphansAreSharedOut(t *testing.T) {
 	})
 }
 
+func TestCallsOfABridgeStayTogether(t *testing.T) {
+	for name, leave := range map[string]func(n *node, ids []store.CallID){
+		"failure": func(n *node, _ []store.CallID) { n.do(registry.NodeGone{Instance: n.self}) },
+		"shutdown": func(n *node, ids []store.CallID) {
+			for _, id := range ids {
+				n.custody.Give(n.Context(), id)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, ids := newSite(t, "a", "b", "c"), calls(60)
+				s.seals.Store(true)
+				a, b, c := s.nodes["a"], s.nodes["b"], s.nodes["c"]
+				for i, id := range ids {
+					c.custody.Keep(id, fmt.Append(nil, "in bridge ", i/2))
+				}
+				a.run()
+				b.run()
+				synctest.Wait()
+				leave(c, ids)
+				time.Sleep(lookEvery)
+				a.stop()
+				b.stop()
+				if len(a.has)+len(b.has) != 60 || len(a.has) < 10 || len(b.has) < 10 {
+					t.Errorf("%d and %d calls are taken", len(a.has), len(b.has))
+				}
+				for pair := range slices.Chunk(ids, 2) {
+					if a.has[pair[0]] != a.has[pair[1]] {
+						t.Errorf("%v are at two nodes", pair)
+					}
+				}
+			})
+		})
+	}
+}
+
 // A node stands still. When it goes on, its call has been taken over and has ended, and the site
 // knows nothing of it any more: the call is not the node's for that.
 func TestTakenCallThatHasEnded(t *testing.T) {
@@ -310,7 +353,7 @@ func TestEachHasItsTurn(t *testing.T) {
 		synctest.Wait()
 		now := &node{site: s, self: registry.Instance{Node: "a", Incarnation: 2}, has: map[store.CallID]string{}, hang: func() {}}
 		now.custody = New(Config{Self: now.self, Group: now, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: s.live,
-			Sealer: envelope.New(s.secrets, s.seals.Load)})
+			Sealer: envelope.New(s.secrets, s.seals.Load), Affinity: bridgeOf})
 		s.do(registry.NodeUp{Instance: now.self})
 		now.run()
 		time.Sleep(lookEvery)
@@ -472,23 +515,23 @@ func TestOrder(t *testing.T) {
 	nodes := []string{"a", "b", "c", "d"}
 	firsts := map[string]int{}
 	for _, id := range calls(400) {
-		got := order(nodes, id)
+		got := order(nodes, string(id))
 		firsts[got[0]]++
-		again := order([]string{"d", "c", "b", "a"}, id)
+		again := order([]string{"d", "c", "b", "a"}, string(id))
 		if !slices.Equal(got, again) {
 			t.Fatalf("%v and %v", got, again)
 		}
-		without := order(slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == got[0] }), id)
+		without := order(slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == got[0] }), string(id))
 		if !slices.Equal(without, got[1:]) {
 			t.Errorf("%v, and without the first %v", got, without)
 		}
 		for i, n := range got {
 			due := time.Duration(i) * turnTime
-			if !isDue(nodes, n, id, due) || i > 0 && isDue(nodes, n, id, due-1) {
+			if !isDue(nodes, n, string(id), due) || i > 0 && isDue(nodes, n, string(id), due-1) {
 				t.Errorf("the turn of %s is not at %v", n, due)
 			}
 		}
-		if isDue(nodes, "stranger", id, time.Hour) {
+		if isDue(nodes, "stranger", string(id), time.Hour) {
 			t.Error("a stranger has a turn")
 		}
 	}

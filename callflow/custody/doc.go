@@ -5,7 +5,7 @@
 // down hands each of its calls to another node ([Custody.Give]).
 //
 // When a node fails, the others divide its calls by rendezvous hashing. That needs no messages, because all see the same
-// Raft state. If two nodes claim the same call, the Raft group gives it to one.
+// Raft state. If two nodes claim the same call, the Raft group gives it to one. Calls with the same affinity go to the same node.
 //
 // The states are encrypted in the Raft log (package envelope). After a key rotation, each node encrypts its calls again.
 //

@@ -81,33 +81,13 @@ func (c *Custody) pause(ctx context.Context, changed <-chan struct{}) {
 
 // look looks at what the group knows. It returns the calls that are to be taken now.
 func (c *Custody) look(calls Calls) []registry.Dialog {
-	takers, now := c.config.Takers(), c.config.Clock.Now()
 	current := c.config.Sealer.Current()
-	var due []registry.Dialog
+	var orphans, due []registry.Dialog
 	var lost []store.CallID
 	err := c.config.Group.View(func(s *registry.State) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		seen := map[store.CallID]bool{}
-		for _, d := range s.OrphanDialogs() {
-			call := store.CallID(d.Call)
-			since, known := c.orphans[call]
-			if !known {
-				since = now
-				c.orphans[call] = now
-			}
-			seen[call] = true
-			if c.calls[call] == nil && !c.taking[call] && isDue(takers, c.config.Self.Node, call, now.Sub(since)) {
-				c.taking[call] = true
-				due = append(due, d)
-			}
-		}
-		for call := range c.orphans {
-			if !seen[call] {
-				delete(c.orphans, call)
-			}
-		}
-		due = append(due, c.grantedLate(s)...)
+		orphans, due = s.OrphanDialogs(), c.grantedLate(s)
 		for call, e := range c.calls {
 			d, ok := s.Dialog(string(call))
 			switch {
@@ -127,12 +107,13 @@ func (c *Custody) look(calls Calls) []registry.Dialog {
 	})
 	if err != nil {
 		c.config.Logger.Debug("reading the site's replicated calls failed", "error", err)
+		return nil
 	}
 	for _, call := range lost {
 		c.config.Logger.Warn("call failed over to another node", "call", call)
 		calls.Lost(call)
 	}
-	return due
+	return append(due, c.dueOrphans(orphans)...)
 }
 
 // grantedLate returns the calls that the group has given to this node after it had stopped waiting, with their former
@@ -277,11 +258,17 @@ func (c *Custody) Give(ctx context.Context, call store.CallID, to ...string) boo
 	if to == nil {
 		to = c.config.Takers()
 	}
-	others := slices.DeleteFunc(order(to, call), func(n string) bool { return n == c.config.Self.Node })
+	others := slices.DeleteFunc(slices.Clone(to), func(n string) bool { return n == c.config.Self.Node })
 	if len(others) == 0 || !c.kept(ctx, call) {
 		return false
 	}
-	for _, node := range others {
+	d := registry.Dialog{Call: string(call)}
+	_ = c.config.Group.View(func(s *registry.State) { // without the state, the call is placed by its id
+		if kept, ok := s.Dialog(d.Call); ok {
+			d = kept
+		}
+	})
+	for _, node := range order(others, c.keyOf(d)) {
 		err := c.config.Ask(ctx, node, call, c.config.Self)
 		if err == nil || !c.Mine(ctx, call) {
 			c.forget(call)

@@ -1,10 +1,12 @@
 package member
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sites"
@@ -39,6 +41,15 @@ func (m part) Save() any {
 	}
 	m.savedMuted = s.Standing.Muted
 	return s
+}
+
+// BridgeOf returns the room of a checkpoint whose call is one of a bridge's two, or "". It does not read compressed checkpoints.
+func BridgeOf(checkpoint []byte) store.RoomID {
+	var saved struct{ Found store.CodeMatch } // as in Saved
+	if json.Unmarshal(checkpoint, &saved) != nil || !conference.PolicyOf(saved.Found.Room).TwoParty {
+		return ""
+	}
+	return saved.Found.Room.ID
 }
 
 // Restore gives a call that fails over its member. A caller who was in a conference rejoins it as the same participant.

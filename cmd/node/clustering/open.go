@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
@@ -50,13 +51,22 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.handovers = handover.New(run.Place, bundle.HandoverKeys, clock)
 	c.custody = custody.New(custody.Config{Self: registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation},
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
-		Clock: clock, Logger: logger.Named("custody")})
+		Affinity: c.failoverAffinity, Clock: clock, Logger: logger.Named("custody")})
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle}
 	c.Credentials = b.newTrust()
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
 		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Mixers: c.mixers, Learn: c.Admin.Poll,
 		Brings: func() bool { return c.View.Supports(levelWhisper) == nil }, Clock: clock, Logger: logger.Named("sites")})
 	return c, nil
+}
+
+// failoverAffinity keeps the two calls of a bridge at one node, which can then forward their audio. An older node hashes every call
+// by its id, and nodes that disagree would wait for each other.
+func (c *Cluster) failoverAffinity(checkpoint []byte) string {
+	if c.View.Supports(levelMeetings) != nil {
+		return ""
+	}
+	return string(member.BridgeOf(checkpoint))
 }
 
 // codes are the errors that keep their identity across RPC.
