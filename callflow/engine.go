@@ -104,6 +104,7 @@ func New(c Config) *Engine {
 		MeterVideo: videometer.Attach,
 	})
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
+	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
 	e.hairpins = hairpin.New(c.Admission.Realm, e)
 	e.Dialer = outbound.New(e.Node, outbound.Config{
 		Directory: e.Directory, Registrar: e.Registrar, Trunks: c.Trunks, Carriers: c.Carriers, Prepare: e.prepareOutbound,

@@ -19,6 +19,15 @@ type Logins interface {
 // HasLogins reports whether Logins may be used.
 func (d Directory) HasLogins() bool { return d.Logins != nil && d.Logins.Usable() }
 
+// LacksLogin reports whether Logins may be used, and has no such user.
+func (d Directory) LacksLogin(name string) bool {
+	if !d.HasLogins() {
+		return false
+	}
+	_, customer := d.Logins.User(d.Realm, name)
+	return customer == ""
+}
+
 type localKey struct{}
 
 // Local has Logins answer a context's calls of User and Settings. It is for work that a registration sets off, because all phones

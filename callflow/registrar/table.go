@@ -20,6 +20,8 @@ const (
 	// keepTime is how long a binding is remembered after its last change: longer than any is granted. So an older version, which
 	// another node may still tell of, never comes back to life.
 	keepTime = 65 * time.Minute
+	// sweepInterval limits how often a full table is searched for removed users.
+	sweepInterval = 10 * time.Second
 )
 
 var (
@@ -31,11 +33,16 @@ var (
 
 // Table has the bindings of a site. The zero value is empty. It is safe for concurrent use.
 type Table struct {
+	// IsRemoved, if set before the first use, reports whether a user no longer exists. The bindings of such users give way in a full
+	// table. Otherwise a customer could fill it by adding, registering and removing users.
+	IsRemoved func(user string) bool
+
 	mu    sync.Mutex
 	users map[string][]*entry // the latest change last
 	size  int
 	log   []logged // in the order of the changes here
 	last  uint64
+	swept time.Time
 }
 
 type entry struct {
@@ -70,7 +77,7 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 		if c.Lasts > 0 {
 			b.Until = now.Add(c.Lasts)
 		}
-		if old := t.find(&b); old == nil && t.size >= maxAll {
+		if old := t.find(&b); old == nil && !t.makeRoom(now) {
 			return ErrFull
 		} else if old != nil && old.CallID == b.CallID && old.CSeq > b.CSeq {
 			return ErrOvertaken
@@ -144,6 +151,19 @@ func (t *Table) remove(e *entry) {
 	}
 	e.change = 0
 	t.size--
+}
+
+// makeRoom reports whether another entry fits.
+func (t *Table) makeRoom(now time.Time) bool {
+	if t.size >= maxAll && t.IsRemoved != nil && now.Sub(t.swept).Abs() >= sweepInterval {
+		t.swept = now
+		for _, l := range t.log {
+			if !l.obsolete() && t.IsRemoved(l.entry.User) {
+				t.remove(l.entry)
+			}
+		}
+	}
+	return t.size < maxAll
 }
 
 // forget drops what has not changed for long.
@@ -232,7 +252,7 @@ func (t *Table) learn(told []Binding, source uint64, now time.Time) {
 	t.forget(now)
 	for _, b := range told {
 		old := t.find(&b)
-		if news := old == nil && t.size < maxAll || old != nil && b.Changed.After(old.Changed); news && now.Sub(b.Changed) <= keepTime {
+		if news := old == nil && t.makeRoom(now) || old != nil && b.Changed.After(old.Changed); news && now.Sub(b.Changed) <= keepTime {
 			t.put(b, source)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv"
 )
 
 var (
@@ -80,6 +81,32 @@ func TestAUserTakesLittleRoom(t *testing.T) {
 	}
 	if table.Learn(nil, now.Add(2*time.Hour)); len(table.log)+len(table.users) != 0 {
 		t.Errorf("%d entries are left", len(table.log))
+	}
+}
+
+func TestRemovedUsersGiveWayInAFullTable(t *testing.T) {
+	testenv.Long(t)
+	desk := signaling.Registered{URI: "desk", Lasts: time.Hour}
+	others := make([]Binding, maxAll)
+	for i := range others {
+		others[i] = Binding{User: fmt.Sprint(i), Changed: noon, Until: noon.Add(time.Hour)}
+	}
+	removed := map[string]bool{}
+	table := Table{IsRemoved: func(user string) bool { return removed[user] }}
+	table.Learn(others, noon)
+	if err := register(&table, bob, noon, desk); !errors.Is(err, ErrFull) {
+		t.Errorf("with all users: %v", err)
+	}
+	removed["7"] = true
+	now := noon.Add(sweepInterval)
+	if err := register(&table, bob, now, desk); err != nil || len(table.Of("7", now)) != 0 {
+		t.Errorf("with a removed user: %v", err)
+	}
+	removed["8"] = true
+	now = now.Add(sweepInterval)
+	table.Learn([]Binding{{User: "carol", Changed: now, Until: now.Add(time.Hour)}}, now)
+	if len(table.Of("carol", now)) != 1 || table.Count(now) != maxAll {
+		t.Errorf("another node's binding: %v among %d", table.Of("carol", now), table.Count(now))
 	}
 }
 
