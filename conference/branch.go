@@ -79,7 +79,6 @@ func newBranch(h *Host, room *store.Room, language string, v *view) *Branch {
 func (b *Branch) open() {
 	mixing := b.host.config.Mixing
 	mixing.Logger = b.host.config.Logger
-	mixing.AutoGain = mixing.AutoGain && !b.policy.TwoParty // the level must not jump between mixing and forwarding
 	b.mu.Lock()
 	mixing.Music = b.waitingSound()
 	b.mixer = mixer.New(mixing)
@@ -277,6 +276,7 @@ func (v *view) leavers(events []roster.Event) map[store.ParticipantID]roster.Mem
 // settle has each caller hear, and be told, what the rosters say. The lock is held.
 func (b *Branch) settle() {
 	b.connect()
+	b.mixer.SetAutoGain(b.host.config.Mixing.AutoGain && !b.isConversation())
 	b.mixer.AllowForwarding(b.selfContained())
 	b.remember()
 	b.chooseMusic()

@@ -58,6 +58,12 @@ func (b *Branch) connect() {
 	b.sendTo(slices.Collect(maps.Values(lines)))
 }
 
+// isConversation reports whether two parties talk as in a plain call. They have no gain control, because the level must not jump
+// between mixing and forwarding. The lock is held.
+func (b *Branch) isConversation() bool {
+	return b.policy.TwoParty || b.policy.FromCall && !slices.ContainsFunc(b.views, func(v *view) bool { return v.roster.Len() > 2 })
+}
+
 // selfContained reports whether no other node needs the audio of this node's callers. Another node that is the focus needs it to
 // record, and to report active speakers. The lock is held.
 func (b *Branch) selfContained() bool {

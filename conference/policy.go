@@ -8,6 +8,8 @@ import "github.com/conclave-voice/conclave/store"
 type Policy struct {
 	// TwoParty: it bridges two calls, which end together. It is established only when the second party has answered.
 	TwoParty bool
+	// FromCall: it is an ad-hoc conference that was made from a live call.
+	FromCall bool
 	// AppControlled: a customer application has created it. The application decides what callers hear on their way in and out,
 	// and may address it by its id.
 	AppControlled bool
@@ -87,7 +89,7 @@ func PolicyOf(room store.Room) Policy {
 	p.AnswersOnJoin, p.EntrySounds, p.Observable, p.CountsTowardLimit = true, true, true, true
 	if room.Made {
 		p.Keys, p.Refer, p.CallCommands = KeysIgnored, ReferRefused, true
-		p.ChargesStays, p.SeparateStays = room.Billed, room.Billed
+		p.FromCall, p.ChargesStays, p.SeparateStays = room.Billed, room.Billed, room.Billed
 		return p
 	}
 	p.ConfirmsDialOut, p.Announce, p.ChargesStays = true, true, true

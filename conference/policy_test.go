@@ -22,7 +22,7 @@ func TestPolicyOfEachKindOfConference(t *testing.T) {
 		}},
 		"billed ad-hoc conference": {store.Room{Made: true, Billed: true}, Policy{
 			AppControlled: true, Keys: KeysIgnored, Refer: ReferRefused, Dial: DialList, AnswersOnJoin: true, EntrySounds: true,
-			Observable: true, CallCommands: true, CountsTowardLimit: true, ChargesStays: true, SeparateStays: true,
+			Observable: true, CallCommands: true, CountsTowardLimit: true, ChargesStays: true, SeparateStays: true, FromCall: true,
 		}},
 		"bridge": {store.Room{Pair: true}, Policy{
 			TwoParty: true, Keys: KeysPassThrough, Refer: ReferTransfers, Dial: DialPeer, Ringback: true, PassesCallerID: true,

@@ -28,7 +28,7 @@ type forwarding struct {
 }
 
 // AllowForwarding sets whether the mixer may forward packets while two ports hear just each other. It must be off while other nodes
-// need their audio. It has no effect with Config.AutoGain.
+// need their audio. It has no effect while gain control is on.
 func (m *Mixer) AllowForwarding(on bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

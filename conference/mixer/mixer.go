@@ -117,6 +117,16 @@ func (m *Mixer) SetSpeakers(n int) {
 	m.speakers = n
 }
 
+// SetAutoGain replaces Config.AutoGain. Turning it on also disallows forwarding.
+func (m *Mixer) SetAutoGain(on bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.config.AutoGain = on; on {
+		m.stopForwarding(false)
+		m.forwarding = nil
+	}
+}
+
 // SetMusic replaces Config.Music, and starts the new sound from its beginning.
 func (m *Mixer) SetMusic(s Sound) {
 	music := player{loop: true}

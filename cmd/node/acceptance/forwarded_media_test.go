@@ -33,6 +33,14 @@ func callDesk(t *testing.T, ctx context.Context, n *node.Node, account string, o
 	return from, desk
 }
 
+func inboundCall(t *testing.T, ctx context.Context, n *node.Node) (id string) {
+	t.Helper()
+	type live struct{ ID, Direction string }
+	var calls []live
+	must(t, n.Read(ctx, &calls, "calls", "live"))
+	return calls[slices.IndexFunc(calls, func(c live) bool { return c.Direction == "in" })].ID
+}
+
 // sendsWhatItReceives waits until each of the last 50 payloads that a node has sent is one that it has received.
 func sendsWhatItReceives(t *testing.T, ctx context.Context, wire *wiretap.Capture) {
 	t.Helper()
@@ -94,10 +102,7 @@ func TestForwardedMediaSwitchesToMixingAndBack(t *testing.T) {
 		sendsWhatItReceives(t, ctx, wire)
 	}
 	forwarded()
-	type live struct{ ID, Direction string }
-	var calls []live
-	must(t, n.Read(ctx, &calls, "calls", "live"))
-	id := calls[slices.IndexFunc(calls, func(c live) bool { return c.Direction == "in" })].ID
+	id := inboundCall(t, ctx, n)
 	mixesAfter := func(args ...string) {
 		t.Helper()
 		command(t, ctx, n, append([]string{"calls"}, args...)...)
@@ -175,6 +180,27 @@ func TestForwardedMediaInARoom(t *testing.T) {
 	must(t, phones[1].HearsNone(ctx, time.Second, tone.Caller(0)))
 }
 
+func TestForwardedMediaResumesAfterAThirdParty(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startNode(t, ctx)
+	from, desk := callDesk(t, ctx, n, "conf1234", baresip.Options{Codecs: []baresip.Codec{baresip.G722}})
+	forwardsCalls(t, ctx, n, 2)
+	third := baresip.Start(t, baresip.Options{
+		Name: "carol", Username: "carol", Password: "wonderland", Registrar: n.SIP(), Tone: tone.Caller(2), Answers: true,
+	})
+	must(t, third.AwaitRegistered(ctx))
+	order(t, ctx, n, "/accounts/conf1234/calls", "", `{"to":{"user":"carol"},"join":"`+inboundCall(t, ctx, n)+`"}`)
+	hearsExactly(t, ctx, third, 3, 0, 1)
+	forwardsCalls(t, ctx, n, 0)
+	must(t, third.Hangup(ctx))
+	forwardsCalls(t, ctx, n, 2)
+	first, last := n.RTP()
+	sendsWhatItReceives(t, ctx, wiretap.CaptureRTP(t, first, last))
+	hearEachOther(t, ctx, from, 0, desk, 1)
+}
+
 func TestForwardedMediaFailsOver(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -203,9 +229,10 @@ func TestForwardedMediaFailsOver(t *testing.T) {
 	listensOn(t, ctx, desk, time.Second)
 	hearEachOther(t, ctx, from, 0, desk, 1)
 	for name, n := range calls {
-		if n == calls["a2"]+calls["a3"] { // else they stay mixed, at two nodes
-			forwardsCalls(t, ctx, c.nodes[name], 2)
+		if n == 1 {
+			t.Fatal("the parties are at two nodes")
 		}
+		forwardsCalls(t, ctx, c.nodes[name], n)
 	}
 	must(t, from.Hangup(ctx))
 	closedByNode(t, ctx, desk)
