@@ -81,7 +81,7 @@ func (s *Seat) Transfer(to Transfer) error {
 			return nil, roster.ErrForbidden
 		case to.Both:
 			c.moveParties(to.Next)
-			return nil, nil
+			return r.EndRecording(now), nil
 		case c.host.config.CallOut == nil:
 			return nil, roster.ErrForbidden
 		case to.Attempt != nil:

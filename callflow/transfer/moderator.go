@@ -13,9 +13,13 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
+var errNoRoom = errors.New("a conference without a room takes its commands by the API")
+
 // moderate adds or removes a participant.
 func (s *Service) moderate(c *call.Call, sub *subscription) {
 	switch m, to := member.Of(c), sub.to; {
+	case m.Joined() && m.Policy().Refer == conference.ReferRefused:
+		finish(sub, 403, errNoRoom)
 	case !m.Joined() || m.State().Role != store.RoleModerator || m.Policy().Refer != conference.ReferManages:
 		finish(sub, 403, roster.ErrForbidden)
 	case to.Leaves:

@@ -69,6 +69,16 @@ func (r *Roster) StopRecording(now time.Time, by By) ([]Event, error) {
 	})
 }
 
+// EndRecording ends the active recording, if any, before the participants leave for a conference that does not continue it.
+func (r *Roster) EndRecording(now time.Time) []Event {
+	if r.ended || !r.recording.On() {
+		return nil
+	}
+	s := r.step(now, By{})
+	s.stopRecording(RecordingStopped, store.RecordingEnded)
+	return s.events
+}
+
 func (s *step) stopRecording(kind Kind, why store.RecordingEnd) {
 	rec := s.r.recording
 	s.emit(Event{Kind: kind, Recording: &rec, Reason: why})

@@ -220,6 +220,45 @@ func TestAdHocConferenceIsBilledThroughAFailover(t *testing.T) {
 	}
 }
 
+// All phones are at an edge, which is killed.
+func TestAdHocConferenceOutlivesItsEdge(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 4*time.Minute)
+	c := startClusterWith(t, ctx, flags{"--country", "DE"}, []string{"inside1", "edge1", "edge2"})
+	o := newAdHocOffice(t, ctx, c.nodes["edge1"])
+	call := o.peterCallsAlice(o.node)
+	o.node = c.nodes["inside1"]
+	o.addColleagues("alice", call)
+	must(t, o.alice.Hangup(ctx))
+	o.listed(3, 1)
+
+	c.nodes["edge1"].Kill9()
+	inConference(t, ctx, o.node, 7)
+	o.hearOneAnother(0, 2, 3)
+	o.othersHangUp()
+	o.charged(nineRecords)
+}
+
+// The recording of the two parties is complete, and does not wait for a node to continue it.
+func TestAdHocConferenceOfARecordedCall(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	o := newAdHocOffice(t, ctx, startRun(t, ctx, "--country", "DE"))
+	call := o.peterCallsAlice(o.node)
+	order(t, ctx, o.node, "/calls/"+call+"/record", "", `{"on":true}`)
+	o.run("calls", "conference", call, "--name", "Order 4711")
+	await(t, ctx, "the call's recording has ended, and the conference's runs", func() (list []v1.Recording, _ bool) {
+		must(t, o.node.Read(ctx, &list, "recordings", "list"))
+		reasons := map[string]string{}
+		for _, r := range list {
+			reasons[r.RoomName] = r.Reason
+		}
+		return list, maps.Equal(reasons, map[string]string{alicesNumber: "ended", "Order 4711": ""})
+	})
+}
+
 func TestAdHocConferenceIsBilledWithoutTheDatabase(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
