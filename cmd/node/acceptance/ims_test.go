@@ -25,6 +25,11 @@ const annInIMS, bobInIMS, beyondIMS = "+498912345601", "+498912345602", "+493012
 // startApplicationServer starts a node without carriers that serves ann and bob, each with an account, for an S-CSCF at 127.0.0.1.
 func startApplicationServer(t *testing.T, ctx context.Context, more ...string) *node.Node {
 	n := startRunWith(t, ctx, node.Options{Flags: append(flags{"--ims-peers", "127.0.0.1"}, more...)})
+	furnishIMS(t, ctx, n)
+	return n
+}
+
+func furnishIMS(t *testing.T, ctx context.Context, n *node.Node) {
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.05", "--service", "outgoing", "--first", "60", "--next", "60")
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.02", "--service", "incoming", "--first", "60", "--next", "60")
 	for user, number := range map[string]string{"ann": annInIMS, "bob": bobInIMS} {
@@ -34,7 +39,6 @@ func startApplicationServer(t *testing.T, ctx context.Context, more ...string) *
 		command(t, ctx, n, "numbers", "add", number, "--forward", "sip:"+user+"@conclave", "--account", user)
 	}
 	command(t, ctx, n, "users", "edit", "bob", "--number", bobInIMS, "--extension", "102")
-	return n
 }
 
 // awaitCharges waits until an account has exactly these charged usage records, each written as "service amount", in any order.
@@ -151,6 +155,48 @@ func TestIMSServesAnApplication(t *testing.T) {
 		t.Errorf("callerId has hidden the diversion:\n%s", log)
 	}
 	awaitCharges(t, ctx, n, "bob", "incoming 0.02", "outgoing 0.05")
+}
+
+// Ann makes a call and Bob gets one, both at an edge that is then killed.
+func TestIMSCallsOutliveTheirEdge(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 2*time.Minute)
+	c := startClusterWith(t, ctx, flags{"--ims-peers", "127.0.0.1"}, []string{"inside1", "edge1", "edge2"})
+	inside, edge := c.nodes["inside1"], c.nodes["edge1"]
+	furnishIMS(t, ctx, edge)
+	var subscribers []kamailio.Subscriber
+	start := func(nth int, name, number string, served bool) *baresip.Phone {
+		p := baresip.Start(t, baresip.Options{Name: name, Tone: tone.Caller(nth), Answers: true})
+		subscribers = append(subscribers, kamailio.Subscriber{Name: name, Number: number, Contact: "sip:" + name + "@" + p.Address(),
+			Originating: served, Terminating: served})
+		return p
+	}
+	ann, bob := start(0, "ann", annInIMS, true), start(1, "bob", bobInIMS, true)
+	carl, dora := start(2, "carl", beyondIMS, false), start(3, "dora", "+493012345679", false)
+	core := kamailio.StartSCSCF(t, edge.SIP(), subscribers...)
+	must(t, ann.Call(ctx, beyondIMS, core.Address))
+	must(t, dora.Call(ctx, bobInIMS, core.Address))
+	allTalk := func() {
+		inConference(t, ctx, inside, 4)
+		talk(t, ctx, ann, 0, carl, 2)
+		talk(t, ctx, dora, 3, bob, 1)
+	}
+	allTalk()
+	if log := core.Log(); !strings.Contains(log, "returned orig") || !strings.Contains(log, "returned term") {
+		t.Errorf("not both cases have returned:\n%s", log)
+	}
+
+	edge.Kill9()
+	allTalk()
+	for leaves, stays := range map[*baresip.Phone]*baresip.Phone{carl: ann, dora: bob} {
+		must(t, leaves.Hangup(ctx))
+		closedByNode(t, ctx, stays)
+	}
+	noCalls(t, ctx, inside)
+	awaitCharges(t, ctx, inside, "ann", "outgoing 0.05")
+	awaitCharges(t, ctx, inside, "bob", "incoming 0.02")
 }
 
 // sipSocket is a UDP socket of a test that writes its SIP messages itself.
