@@ -159,6 +159,7 @@ func bodies(d tenantData) map[string]string {
 		"refund":                `{"amount":"1.00"}`,
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
+	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
 	all["edit-customer-branding"] = all["edit-branding"]
 	for _, k := range spreadsheetResources() {
 		all["import-"+k.kind.Name] = "name,username,number\nnew,new,4989123\n"

@@ -51,6 +51,7 @@ func (h *liveCalls) registerJambonz(s *server) {
 		return h.attendByName(ctx, *in, control.Command{Verb: control.Attend})
 	})
 	register(s, at(http.MethodGet, "/Queues", "list-queues", "List queues", auth.Reader), h.listJambonzQueues)
+	jambonzApplications{s}.register()
 }
 
 // OfAccount names an account's live call in a path.
@@ -80,6 +81,7 @@ type jambonzCall struct {
 	Application string          `json:"application_sid"`
 	Hook        verb.Hook       `json:"call_hook"`
 	StatusHook  verb.Hook       `json:"call_status_hook"`
+	ReferHook   verb.Hook       `json:"referHook"`
 	From        string          `json:"from"`
 	CallerName  string          `json:"callerName"`
 	To          verb.Target     `json:"to"`
@@ -106,18 +108,24 @@ func (b jambonzCall) voice() (v verb.Voice) {
 	return v
 }
 
-// maxIgnored properties of a request are named in its call's trace.
+// maxIgnored properties of a request are named in its response, or in its call's trace.
 const maxIgnored = 20
 
-// ignored names the properties and headers that have no effect.
-func (b jambonzCall) ignored(body rawObject) (names []string) {
-	fields := reflect.VisibleFields(reflect.TypeOf(b))
+// unknownProperties names those of a body for which the request type has no field.
+func unknownProperties[Request any](body rawObject) (names []string) {
+	fields := reflect.VisibleFields(reflect.TypeFor[Request]())
 	for _, name := range slices.Sorted(maps.Keys(body)) {
 		known := slices.ContainsFunc(fields, func(f reflect.StructField) bool { return strings.EqualFold(f.Tag.Get("json"), name) })
 		if !known && len(names) < maxIgnored {
 			names = append(names, fmt.Sprintf("%.40s", name))
 		}
 	}
+	return names
+}
+
+// ignored names the properties and headers that have no effect.
+func (b jambonzCall) ignored(body rawObject) []string {
+	names := unknownProperties[jambonzCall](body)
 	for _, name := range verb.IgnoredIn(body["to"], b.To) {
 		if len(names) < maxIgnored {
 			names = append(names, fmt.Sprintf("to.%.40s", name))
@@ -147,7 +155,7 @@ func (h *liveCalls) makeJambonzCall(ctx context.Context, in *struct {
 	if err := cmp.Or(h.checkURL(b.Hook.URL), h.checkURL(b.StatusHook.URL)); err != nil {
 		return nil, err
 	}
-	o.To, o.From, o.Hook, o.StatusHook = b.To, b.From, b.Hook, b.StatusHook
+	o.To, o.From, o.Hook, o.StatusHook, o.ReferHook, o.Jambonz = b.To, b.From, b.Hook, b.StatusHook, b.ReferHook, true
 	o.Name, o.Headers, o.Voice = fmt.Sprintf("%.100s", verb.OneLine(b.CallerName)), b.Headers.Allowed, b.voice()
 	o.TimeLimit, o.Ignored = b.timeLimit(), b.ignored(in.Body)
 	o.Rings, o.Key = min(b.Timeout.Duration(), time.Minute), in.key(ctx, o.Account.ID, in.Body)

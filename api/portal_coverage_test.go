@@ -70,7 +70,8 @@ var portalModules = map[string]string{
 // withoutAPage are the reasons for which operations have no page.
 var withoutAPage = map[string]string{
 	"a second spelling for jambonz's clients": `jambonz-count-calls jambonz-list-calls jambonz-make-call jambonz-end-call jambonz-get-call
-		jambonz-command-call jambonz-update-call jambonz-list-conferences jambonz-stop-listening jambonz-listen jambonz-list-queues`,
+		jambonz-command-call jambonz-update-call jambonz-list-conferences jambonz-stop-listening jambonz-listen jambonz-list-queues
+		jambonz-add-application jambonz-list-applications jambonz-get-application jambonz-remove-application`,
 	"a step of a program that controls calls": `connect-numbers bridge-call join-call leave-call keys-call play-call whisper-call record-call
 		redirect-call streams-call stop-call-streams stream-conference stop-conference-streams take-calls release-calls`,
 	"a feed for programs": "read-events list-conference-events export-corrections",

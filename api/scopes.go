@@ -20,6 +20,8 @@ var (
 		"list-recorded-videos", "download-recorded-video",
 		"list-ad-hoc-conferences", "list-xdrs", "get-xdr", "export-xdrs", "export-corrections", "get-usage",
 	}
+	// accountExceptions are below those paths, but change the configuration.
+	accountExceptions = []string{"jambonz-add-application", "jambonz-remove-application"}
 )
 
 // resellerOperations are the operator's operations that a reseller may use too. Their handlers keep to the caller's scope.
@@ -36,7 +38,7 @@ func (e endpoint) allows(role store.TokenRole) bool {
 	case !e.access.Allows(role):
 		return role == store.TokenReseller && slices.Contains(resellerOperations, e.id)
 	case role == store.TokenAccount:
-		return slices.Contains(accountOperations, e.id) ||
+		return slices.Contains(accountOperations, e.id) || !slices.Contains(accountExceptions, e.id) &&
 			slices.ContainsFunc(accountPaths, func(path string) bool { return strings.HasPrefix(e.path, path) })
 	}
 	return true

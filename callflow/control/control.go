@@ -181,12 +181,15 @@ type Order struct {
 	TimeLimit time.Duration
 	// Ignored names the properties of the request that have no effect, for the call's trace.
 	Ignored []string
+	// Jambonz marks a request to jambonz's REST path. Without an Application it has the dialect of the account's oldest one.
+	Jambonz bool
 	// When it is answered it goes into Room or, if that is nil, does what a program says: Verbs, those of Hook, or else those of
 	// Application.
 	Room        *store.Room
 	Application store.ApplicationID
 	Hook        verb.Hook
 	StatusHook  verb.Hook
+	ReferHook   verb.Hook
 	Verbs       []verb.Verb
 	Tag         json.RawMessage
 	Voice       verb.Voice

@@ -124,7 +124,9 @@ func (ctl *controller) start(resumed bool) {
 	case state.Application != "":
 		ctl.program, err = ctl.app.config.Catalogue.Application(ctx, store.Scope{}, string(state.Application))
 	case state.Program.Hook.URL+state.Program.StatusHook.URL != "":
-		ctl.program.Secret, err = ctl.app.accountSecret(ctx, c.Payer.Account)
+		var oldest store.Program
+		oldest, err = ctl.app.oldestApplication(ctx, c.Payer.Account)
+		ctl.program.Secret = oldest.Secret
 	}
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		c.Log().Error("loading the call's application failed", "error", err)

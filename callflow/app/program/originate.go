@@ -85,18 +85,14 @@ func (a *Application) Make(ctx context.Context, o control.Order, vacant func() (
 	})
 }
 
-func (a *Application) originate(ctx context.Context, o control.Order) (_ store.CallID, err error) {
-	app := store.Program{Name: "API"}
-	if o.Application != "" {
-		app, err = a.config.Catalogue.Application(ctx, store.Scope{CustomerID: o.Account.CustomerID}, string(o.Application))
-	} else if o.Hook.URL+o.StatusHook.URL != "" {
-		app.Secret, err = a.accountSecret(ctx, o.Account.ID)
-	}
+func (a *Application) originate(ctx context.Context, o control.Order) (store.CallID, error) {
+	app, err := a.applicationOf(ctx, o)
 	if err != nil {
 		return "", err
 	}
+	o.Ignored = slices.Concat(o.Ignored, a.withoutEffect(ctx, o))
 	if o.To.Type == "phone" && o.To.Trunk != "" && !app.MayChoose(o.To.Trunk) {
-		o.To.Trunk, o.Ignored = "", append(slices.Clip(o.Ignored), "to."+interp.TrunkNotAllowed)
+		o.To.Trunk, o.Ignored = "", append(o.Ignored, "to."+interp.TrunkNotAllowed)
 	}
 	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
 	state.Choose(o.To)
@@ -106,7 +102,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 	}
 	if o.Room == nil {
 		o.Room = a.lobby(o.Account.CustomerID, o.Account.ID, app.Name)
-		state.Program = &interp.State{Hook: o.Hook, StatusHook: o.StatusHook, Verbs: o.Verbs, Tag: o.Tag, Voice: o.Voice}
+		state.Program = &interp.State{Hook: o.Hook, StatusHook: o.StatusHook, Refer: o.ReferHook, Verbs: o.Verbs, Tag: o.Tag, Voice: o.Voice}
 	}
 	wanted, giveUp := context.WithCancel(context.Background())
 	timeout := a.node.Clock.AfterFunc(cmp.Or(o.Rings, outbound.RingTimeout+outbound.JoinTimeout), giveUp)
@@ -133,13 +129,44 @@ func (a *Application) originate(ctx context.Context, o control.Order) (_ store.C
 	return state.Known, err
 }
 
-// accountSecret signs the hooks of a call without an application, as an account's secret does in jambonz. It may be empty.
-func (a *Application) accountSecret(ctx context.Context, account store.AccountID) (string, error) {
+// applicationOf returns the order's application, or one that stands in for it.
+func (a *Application) applicationOf(ctx context.Context, o control.Order) (store.Program, error) {
+	app := store.Program{Name: "API"}
+	switch {
+	case o.Application != "":
+		return a.config.Catalogue.Application(ctx, store.Scope{CustomerID: o.Account.CustomerID}, string(o.Application))
+	case o.Hook.URL+o.StatusHook.URL == "":
+		return app, nil
+	}
+	oldest, err := a.oldestApplication(ctx, o.Account.ID)
+	if app.Secret = oldest.Secret; o.Jambonz {
+		app.Dialect = oldest.Dialect
+	}
+	return app, err
+}
+
+// oldestApplication has the secret that signs the hooks of a call without an application, as an account's secret does in jambonz. It
+// is the zero value if the account has none.
+func (a *Application) oldestApplication(ctx context.Context, account store.AccountID) (store.Program, error) {
 	oldest, err := a.config.Catalogue.OldestApplication(ctx, account)
 	if errors.Is(err, store.ErrNotFound) {
-		return "", nil
+		return store.Program{}, nil
 	}
-	return oldest.Secret, err
+	return oldest, err
+}
+
+// withoutEffect names the fields of an order that its call cannot use.
+func (a *Application) withoutEffect(ctx context.Context, o control.Order) (names []string) {
+	if o.From != "" && a.config.Dialer.OwnNumber(ctx, o.From, o.Account.CustomerID) == "" {
+		names = append(names, "from (it is no number of the customer)")
+	}
+	if o.Room != nil && o.StatusHook.URL != "" {
+		names = append(names, "statusUrl (with join)")
+	}
+	if o.Room != nil && o.Tag != nil {
+		names = append(names, "tag (with join)")
+	}
+	return names
 }
 
 // reportPlaced has the status hook of a call with verbs notified until conclude is called with the call's answer or failure.

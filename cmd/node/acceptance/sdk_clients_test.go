@@ -42,7 +42,12 @@ func TestSDKClients(t *testing.T) {
 	hasPhones(t, ctx, c.node, "bob", 1)
 
 	for _, c.library = range []string{"sdk", "sdk-ws", "node-client", "node-client-ws"} {
-		parts := map[string]func(clients){"tour": clients.tour, "decline": clients.decline, "rooms": clients.rooms, "split": clients.split}
+		parts := map[string]func(clients){
+			"tour": clients.tour, "decline": clients.decline, "rooms": clients.rooms, "split": clients.split, "hooks": clients.hooks,
+		}
+		if c.library == "node-client" {
+			parts["applications"] = clients.manageApplications
+		}
 		if !strings.HasSuffix(c.library, "-ws") {
 			parts["REST"] = clients.placeCalls
 		}
@@ -145,7 +150,41 @@ func (c clients) split() {
 	c.caller.got(c, "BYE", call.CallID(), "X-Party: caller")
 }
 
-// placeCalls uses the REST client, without an application and so in the default dialect.
+// hooks has the callee hold the call, and then transfer it.
+func (c clients) hooks() {
+	call := c.caller.dial(c, c.number("hooks"))
+	id := c.told("session-new", call.CallID())["call_sid"].(string)
+	c.told("sip-request", id, `"result":"success"`)
+	bob := c.bob.answer(c, c.bob.rung(c))
+	c.told("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
+	_, err := bob.Reinvite(c.ctx, append(bytes.Replace(c.bob.sdp, []byte("o=- 1 1"), []byte("o=- 1 2"), 1), "a=sendonly\r\n"...))
+	must(c.T, err)
+	c.told("dial-hold", id, `"from":"bob"`)
+	c.refer(bob, id)
+	c.caller.got(c, "BYE", call.CallID())
+}
+
+// refer sends a REFER, and waits until the referHook has got it. Its response ends the call id.
+func (c clients) refer(from *signaling.Dialog, id string) {
+	c.Helper()
+	_, err := from.Refer(c.ctx, signaling.Contact{URI: "sip:103@" + c.node.SIP()})
+	must(c.T, err)
+	c.told("dial-refer", id, `"refer_to_user":"103"`)
+}
+
+func (c clients) manageApplications() {
+	id := c.rest("applications.create", object{"name": "Added", "call_hook": object{"url": c.url("http", c.library+"/wait")}}).(string)
+	if added := fmt.Sprint(c.rest("applications.retrieve", id)); !strings.Contains(fmt.Sprint(c.rest("applications.list")), added) ||
+		!strings.Contains(added, "name:Added") {
+		c.Errorf("the application is %s, or is not listed", added)
+	}
+	c.rest("applications.delete", id)
+	if list := fmt.Sprint(c.rest("applications.list")); strings.Contains(list, id) {
+		c.Errorf("it is still listed: %s", list)
+	}
+}
+
+// placeCalls uses the REST client. Its calls name no application, and so have the dialect of the account's oldest one.
 func (c clients) placeCalls() {
 	from, hooks := c.number("wait"), c.url("http", c.library)
 	create := func(to, more object) string {
@@ -159,14 +198,14 @@ func (c clients) placeCalls() {
 		c.Errorf("the list of calls is %s", list)
 	}
 	must(c.T, invite.Reject(signaling.Rejection{Status: 603}))
-	c.told("call-status", id, `"call_status":"busy"`)
+	c.told("call-status", id, `"call_status":"failed"`)
 	var statuses []string
 	for _, p := range c.seen() {
 		if p.Data["call_sid"] == id {
 			statuses = append(statuses, fmt.Sprint(p.Data["call_status"], " ", p.Data["sip_status"]))
 		}
 	}
-	if want := []string{"trying 100", "ringing 180", "busy 603"}; !slices.Equal(statuses, want) {
+	if want := []string{"trying 100", "ringing 180", "failed 603"}; !slices.Equal(statuses, want) {
 		c.Errorf("the statuses are %q, want %q", statuses, want)
 	}
 
@@ -174,9 +213,15 @@ func (c clients) placeCalls() {
 	id = create(outside, object{"timeLimit": 1, "callerName": "Help Desk", "headers": object{"X-Ticket": "9"}})
 	call := c.carrier.answer(c, c.carrier.rung(c))
 	c.carrier.got(c, "INVITE", call.CallID(), `From: "Help Desk"`, "X-Ticket: 9")
-	c.told("session-new", id, `"defaults":`, `"call_id":"`+call.CallID())
+	c.told("session-new", id, `"defaults":`, `"to":"+49891234200"`, `"call_id":"`+call.CallID())
 	c.carrier.got(c, "BYE", call.CallID())
 	c.told("call-status", id, `"call_status":"completed"`)
+
+	id = create(outside, object{"referHook": hooks + "/dial-refer"})
+	call = c.carrier.answer(c, c.carrier.rung(c))
+	c.told("session-new", id)
+	c.refer(call, id)
+	c.carrier.got(c, "BYE", call.CallID())
 
 	id = create(outside, object{})
 	c.carrier.answer(c, c.carrier.rung(c))

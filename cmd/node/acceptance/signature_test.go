@@ -3,6 +3,7 @@ package acceptance
 import (
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -42,8 +43,11 @@ func TestHooksOfACallWithoutAnApplicationAreSigned(t *testing.T) {
 		fmt.Fprint(w, `[{"verb":"hangup"}]`)
 	}))
 	defer app.Close()
-	request := fmt.Sprintf(`{"to":{"type":"user","name":"bob@acme.example"},"call_hook":"%s/call","call_status_hook":"%[1]s/status"}`, app.URL)
-	if status, answer := ask(t, ctx, n, "/Accounts/acme-1/Calls", "", request); status != http.StatusCreated {
+	request := fmt.Sprintf(`{"from":"+4989777","to":{"type":"user","name":"bob@acme.example"},
+		"call_hook":"%s/call","call_status_hook":"%[1]s/status"}`, app.URL)
+	var made struct{ SID string }
+	status, answer := ask(t, ctx, n, "/Accounts/acme-1/Calls", "", request)
+	if status != http.StatusCreated || json.Unmarshal([]byte(answer), &made) != nil {
 		t.Fatalf("%d %s", status, answer)
 	}
 	select {
@@ -51,4 +55,8 @@ func TestHooksOfACallWithoutAnApplicationAreSigned(t *testing.T) {
 	case <-ctx.Done():
 		t.Fatal("the call has not been completed")
 	}
+	await(t, ctx, "the trace names the foreign caller ID", func() (string, bool) {
+		trace, _ := n.Command(ctx, "calls", "show", made.SID) // it fails until the trace is stored
+		return trace, strings.Contains(trace, "ignored: from (it is no number of the customer)")
+	})
 }

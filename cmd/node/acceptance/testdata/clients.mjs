@@ -30,9 +30,10 @@ function record(library, hook, data) {
   seen.push({ library, hook, data, violations: valid(data) ? '' : ajv.errorsText(valid.errors) });
 }
 
-// The libraries spell the methods for sip:decline and sip:refer differently.
+// The libraries spell the methods for sip:decline, sip:refer and sip:request differently.
 const decline = (to, options) => (to.sipDecline ?? to.sip_decline).call(to, options);
 const refer = (to, options) => (to.sipRefer ?? to.sip_refer).call(to, options);
+const request = (to, options) => (to.sipRequest ?? to.sip_request).call(to, options);
 
 /** Each application adds its verbs to a response or a session. hook returns the path of a hook. */
 const applications = {
@@ -63,6 +64,11 @@ const applications = {
     refer(to, { referTo: 'bob', headers: { 'X-Ticket': '8' }, actionHook: hook('sip-refer'), eventHook: hook('sip-refer-event') });
     to.redirect({ actionHook: hook('session-redirect') });
   },
+  hooks(to, call, hook) {
+    to.alert({ message: 'info=alert-internal' });
+    request(to, { method: 'INFO', body: 'hello', headers: { 'Content-Type': 'text/plain' }, actionHook: hook('sip-request') });
+    to.dial({ target: [{ type: 'user', name: 'bob' }], callerName: 'Desk', onHoldHook: hook('dial-hold'), referHook: hook('dial-refer') });
+  },
   wait(to) {
     to.pause({ length: 600 });
   },
@@ -74,6 +80,7 @@ const applications = {
 /** The hooks that respond with verbs. The others only acknowledge. */
 const responses = {
   'enqueue-wait': (to) => to.leave({}),
+  'dial-refer': (to) => to.hangup({}),
   'session-redirect': (to) => to.hangup({}),
   'session-redirect.caller': (to) => to.pause({ length: 1 }).hangup({ headers: { 'X-Party': 'caller' } }),
   'session-redirect.callee': (to) => to.pause({ length: 1 }).hangup({ headers: { 'X-Party': 'callee' } }),
