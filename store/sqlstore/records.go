@@ -21,11 +21,26 @@ func (s *Store) ListXDRs(ctx context.Context, sc store.Scope, f store.XDRFilter,
 const quarter = "900000000"
 
 func (s *Store) UsageByTime(ctx context.Context, sc store.Scope, f store.XDRFilter) ([]store.UsageSum, error) {
-	return s.usage(ctx, sc, f, "ended_at - ended_at % "+quarter+", '', ''", "ended_at - ended_at % "+quarter)
+	const at = "ended_at - ended_at % " + quarter
+	w := usageFilter(sc, f)
+	return all(ctx, s, "add up usage", scanUsage, "SELECT "+at+", '', '', currency, "+usageSums+" FROM xdr"+w.text()+
+		" GROUP BY "+at+", currency ORDER BY "+at+", currency", w.args...)
 }
 
 func (s *Store) UsageByRoom(ctx context.Context, sc store.Scope, f store.XDRFilter) ([]store.UsageSum, error) {
-	return s.usage(ctx, sc, f, "0, room_id, MAX(room_name)", "room_id")
+	// Each two-party call has a room id of its own. Unlike a removed room or an ad-hoc conference, it has no conferencing record.
+	w := usageFilter(sc, f)
+	return all(ctx, s, "add up usage", scanUsage, `WITH by_id (room_id, room_name, conferencing, currency, calls, secs, amount, video) AS (
+		SELECT room_id, MAX(room_name), COUNT(CASE WHEN service = 'conferencing' THEN 1 END), currency, `+usageSums+`
+		FROM xdr`+w.text()+` GROUP BY room_id, currency
+	), by_room AS (
+		SELECT CASE WHEN conferencing > 0 THEN room_id ELSE COALESCE(room.id, '') END AS id,
+			room_name, by_id.currency, by_id.calls, by_id.secs, by_id.amount, by_id.video
+		FROM by_id LEFT JOIN room ON room.id = by_id.room_id
+	)
+	SELECT 0, id, CASE WHEN id = '' THEN '' ELSE MAX(room_name) END, currency,
+		CAST(SUM(calls) AS BIGINT), CAST(SUM(secs) AS BIGINT), CAST(SUM(amount) AS BIGINT), CAST(SUM(video) AS BIGINT)
+	FROM by_room GROUP BY id, currency ORDER BY id, currency`, w.args...)
 }
 
 const correctedDuration = "CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END"
@@ -40,19 +55,22 @@ const callCount = "COUNT(CASE WHEN NOT " + isExtra + " THEN 1 END)"
 const correctedSums = "CAST(SUM(CASE WHEN " + isExtra + " THEN 0 ELSE " + correctedDuration + ` END) AS BIGINT),
 	CAST(SUM(CASE WHEN corrected_at = 0 THEN amount ELSE corrected_amount END) AS BIGINT)`
 
-// usage adds up xDRs. The columns are the time, the room's id and its name.
-func (s *Store) usage(ctx context.Context, sc store.Scope, f store.XDRFilter, columns, by string) ([]store.UsageSum, error) {
+// usageSums are the last four columns of scanUsage.
+const usageSums = callCount + ", " + correctedSums + ", " + videoSum
+
+func usageFilter(sc store.Scope, f store.XDRFilter) *where {
 	var w where
 	w.accountScope(sc, ofAccount).between("ended_at", f.From, f.To)
 	named(&w, "account_id", f.AccountID)
 	named(&w, "room_id", f.RoomID)
 	named(&w, "conference_id", f.ConferenceID)
-	return all(ctx, s, "add up usage", func(r scanner) (u store.UsageSum, err error) {
-		err = r.Scan(instant{&u.At}, &u.RoomID, &u.RoomName, &u.Currency, &u.Stays, span{&u.Duration, time.Second}, &u.Amount,
-			span{&u.Video, time.Second})
-		return u, err
-	}, "SELECT "+columns+", currency, "+callCount+", "+correctedSums+", "+videoSum+" FROM xdr"+w.text()+
-		" GROUP BY "+by+", currency ORDER BY "+by+", currency", w.args...)
+	return &w
+}
+
+func scanUsage(r scanner) (u store.UsageSum, err error) {
+	err = r.Scan(instant{&u.At}, &u.RoomID, &u.RoomName, &u.Currency, &u.Stays, span{&u.Duration, time.Second}, &u.Amount,
+		span{&u.Video, time.Second})
+	return u, err
 }
 
 // narrowest limits to xDRs of a room, or else an account, or else a customer. A room is of one

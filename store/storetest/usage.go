@@ -31,4 +31,32 @@ func testUsage(f *fixture) {
 	if len(got) != 2 || got[0].Amount+got[1].Amount != amount {
 		f.Errorf("by room %+v, and the records have %s", got, amount)
 	}
+	testUsageWithoutRoom(f)
+}
+
+// testUsageWithoutRoom checks that two-party calls share one sum. A room that only dialled out, and a removed one, keep theirs.
+func testUsageWithoutRoom(f *fixture) {
+	const minutes = 600 // so that these records end after the others
+	call := func(room store.RoomID, service store.Service) store.XDR {
+		c := f.conference(store.Room{ID: room, CustomerID: f.customer.ID, AccountID: f.account.ID, Name: "room"}, 1)
+		f.must(f.s.OpenConference(f.Context(), c))
+		p := f.participant(c)
+		p.Rate.Service = service
+		f.must(f.s.BeginStay(f.Context(), p, 0))
+		x := record(p, minutes)
+		x.Service = service
+		_, err := f.s.SettleStay(f.Context(), x)
+		f.must(err)
+		return x
+	}
+	dialled := call(f.createRoom(f.room("c", "", "")).ID, store.ServiceOutgoing)
+	removed := call(store.NewRoomID(), store.ServiceConferencing)
+	call(store.NewRoomID(), store.ServiceOutgoing)
+	call(store.NewRoomID(), store.ServiceIncoming)
+	got, err := f.s.UsageByRoom(f.Context(), f.own, store.XDRFilter{From: dialled.EndedAt})
+	f.equal(got, err, []store.UsageSum{
+		{Currency: "USD", Stays: 2, Duration: 2 * dialled.Duration, Amount: 2 * dialled.Amount},
+		{RoomID: dialled.RoomID, RoomName: "room", Currency: "USD", Stays: 1, Duration: dialled.Duration, Amount: dialled.Amount},
+		{RoomID: removed.RoomID, RoomName: "room", Currency: "USD", Stays: 1, Duration: removed.Duration, Amount: removed.Amount},
+	})
 }

@@ -28,9 +28,12 @@ export async function load(id, ...rest) {
 async function list(history, what, of) {
   const roomId = isId(what) ? what : undefined;
   const filters = { newest: 'true', ended: history ? 'true' : '', room: roomId, [isId(of) ? 'customer' : 'search']: of };
-  const [page, customer, room] = await Promise.all([listing.load('/conferences', filters), loadCustomer(what, of), roomId && get(path('rooms', roomId))]);
-  return { page, customer, room, history };
+  const [page, customer, room] = await Promise.all([listing.load('/conferences', filters), loadCustomer(what, of), roomId && findRoom(roomId)]);
+  return { page, customer, room: room ?? (roomId && { name: page.items[0]?.roomName || 'a removed room' }), history };
 }
+
+/** findRoom returns undefined for a removed room or an ad-hoc conference, whose history remains. */
+const findRoom = id => get(path('rooms', id)).catch(error => { if (error.status !== 404) throw error; });
 
 export const draw = (data, id) => isList(id) ? overview(data) : (data.phase === 'ended' ? ended : running).draw(data);
 
@@ -38,7 +41,7 @@ function overview({ page, customer, room, history }) {
   const of = customer ? path('of', customer.id) : '';
   const tab = (to, title, current) => link(to + of, title, { 'aria-current': current && 'page' });
   return [
-    head(room ? `Conferences of ${room.name}` : 'Conferences', room && link(path('rooms', room.id), 'View room', { class: 'button' })),
+    head(room ? `Conferences of ${room.name}` : 'Conferences', room?.id && link(path('rooms', room.id), 'View room', { class: 'button' })),
     !room && h('nav', { class: 'views', 'aria-label': 'Conferences' }, tab('/conferences', 'Live', !history), tab('/conferences/past', 'History', history)),
     customerNote(customer, 'conferences'),
     source(page.fromNodes),

@@ -41,7 +41,7 @@ export function draw({ at, m, filter, accounts, days, totals, rooms, name }) {
         plot(m, t.currency, days.filter(d => d.currency === t.currency))]),
       h('div', { class: 'actions' }, exportButtons('/xdrs/export', filter, `Usage ${m.text}`))]),
     rooms.length > 0 && panel('By room', table(rooms.length === topRooms ? `The ${topRooms} rooms with the highest charges` : '', [
-      ['Room', u => u.roomId ? link(path('rooms', u.roomId), u.roomName) : 'Calls without a room'],
+      ['Room', u => u.roomId ? link(path('conferences', 'past', u.roomId), u.roomName) : 'Calls without a room'],
       ['Calls', u => number(u.stays), 'number'],
       ['Time', u => span(u.durationSeconds), 'number'],
       ...rooms.some(u => u.videoSeconds > 0) ? [['Video', u => span(u.videoSeconds ?? 0), 'number']] : [],
