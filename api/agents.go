@@ -10,18 +10,20 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/groups"
+	"github.com/conclave-voice/conclave/callflow/presence"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // agents has the handlers of a group's present state. They read the replica and the node's memory, so they work without the database.
 type agents struct {
-	state   *groups.State
-	replica Copy
-	realm   string
+	state    *groups.State
+	presence Presence
+	replica  Copy
+	realm    string
 }
 
 func (s *server) agents() {
-	h := agents{state: s.Groups, replica: s.Copy, realm: s.Realm}
+	h := agents{state: s.Groups, presence: s.Presence, replica: s.Copy, realm: s.Realm}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}/status", id: "get-group-status", tag: "Office",
 		summary: "Show the state of a group's members, and a queue's waiting callers", access: auth.Reader, asks: true, errors: errs}, h.status)
@@ -41,6 +43,7 @@ func (h agents) member(ctx context.Context, g store.Group, name string) (store.S
 func (h agents) view(g store.Group, u store.SIPUser) v1.GroupMember {
 	return v1.GroupMember{
 		Username: u.Username, Name: u.Name, Extension: u.Extension, LoggedIn: h.state.LoggedIn(g, u), Status: string(h.state.Status(g, u)),
+		Offline: h.presence.Ready() == nil && h.presence.Of(g.CustomerID, u).Status == presence.Offline,
 	}
 }
 

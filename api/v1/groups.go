@@ -60,6 +60,7 @@ type GroupMember struct {
 	Username string `json:"username"`
 	LoggedIn bool   `json:"loggedIn" doc:"Always true in a ring group"`
 	Status   string `json:"status" enum:"logged-out,do-not-disturb,busy,wrap-up,idle" doc:"It does not say whether a phone is registered"`
+	Offline  bool   `json:"offline,omitempty" doc:"The user's presence is offline: usually no phone is registered"`
 
 	Name      string `json:"name,omitempty" doc:"The user's display name"`
 	Extension string `json:"extension,omitempty"`

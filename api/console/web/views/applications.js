@@ -8,6 +8,7 @@ import { Listing } from '../listing.js';
 import { facts, head, link, panel } from '../parts.js';
 import { day } from '../words.js';
 import { applicationForm, checkScript, exampleTitle, showSecret } from './applications/form.js';
+import { notChecked } from './applications/scripteditor.js';
 import { backTo, customerOf, emptyList, isOperator, mayChange, onlyAccount, pageOf, titleFor } from './office/frame.js';
 
 /** @typedef {import('./applications/form.js').Application} Application */
@@ -32,7 +33,7 @@ export async function load(...rest) {
     customerId: customer?.id, accountName: await onlyAccount(customer?.id),
     script: mayChange() ? examples.find((/** @type {Example} */ e) => e.name === example)?.script : '',
   };
-  return { application, examples, report: await checkScript(application) };
+  return { application, examples, report: await checkScript(application).catch(notChecked) };
 }
 
 /** @param {List | Detail} data */

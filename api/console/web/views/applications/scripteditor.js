@@ -11,6 +11,12 @@ const minRows = 8;
 /** @type {Report} */
 export const noProblems = { errors: [], warnings: [] };
 
+/**
+ * notChecked is the report if the node could not check a script, which must stay editable then.
+ * @type {(error: Error) => Report}
+ */
+export const notChecked = error => ({ errors: [], warnings: [{ message: `not checked: ${error.message}` }] });
+
 export class ScriptEditor {
   #check;
   /** @type {Report} */
@@ -66,8 +72,7 @@ export class ScriptEditor {
 
   async #refresh() {
     const turn = ++this.#checks;
-    const report = !this.text ? noProblems
-      : await this.#check(this.text).catch(error => ({ errors: [], warnings: [{ message: `not checked: ${error.message}` }] }));
+    const report = !this.text ? noProblems : await this.#check(this.text).catch(notChecked);
     if (turn === this.#checks) {
       this.#report = report;
       this.#drawGutter();

@@ -6,14 +6,17 @@ import { number, telephone } from '../../words.js';
 import { mayChange, userLabel } from '../office/frame.js';
 
 /** @typedef {import('./form.js').Group} Group */
-/** @typedef {import('./members.js').Member & {loggedIn: boolean, status: keyof typeof states}} Agent */
+/** @typedef {import('./members.js').Member & {loggedIn: boolean, offline?: boolean, status: keyof typeof states}} Agent */
 /** @typedef {{callId: string, number?: string, name?: string, since: string, ringing: boolean}} Caller */
 /** @typedef {{members: Agent[], waiting: Caller[]}} Status */
 
 const states = {
   idle: ['Idle', 'good'], busy: ['On a call', 'bad'], 'wrap-up': ['Wrap-up', 'warn'],
-  'do-not-disturb': ['Do not disturb', 'warn'], 'logged-out': ['Logged out', 'soft'],
+  'do-not-disturb': ['Do not disturb', 'warn'], 'logged-out': ['Logged out', 'soft'], offline: ['Offline', 'soft'],
 };
+
+/** @param {Agent} agent */
+const stateOf = agent => agent.offline && agent.status === 'idle' ? 'offline' : agent.status;
 
 const listedCallers = 20;
 
@@ -38,7 +41,7 @@ export const figures = list => h('dl', { class: 'wall-figures' },
 
 /** @param {Status} status */
 export function queueFigures({ members, waiting }) {
-  const agents = (/** @type {string} */ state) => members.filter(agent => agent.status === state).length;
+  const agents = (/** @type {string} */ state) => members.filter(agent => stateOf(agent) === state).length;
   const unattended = waiting.length > 0 && !members.some(agent => agent.loggedIn);
   return [
     figures([
@@ -71,5 +74,5 @@ function loginButton(group, agent) {
 /** @type {(group: Group, members: Agent[]) => unknown} */
 export const memberList = (group, members) => members.length === 0 ? h('p', { class: 'empty' }, 'There are no members yet.')
   : h('ul', { class: 'rows agent-rows' }, members.map(agent => h('li', { key: agent.username },
-    h('span', null, userLabel(agent)), word(states[agent.status][0], states[agent.status][1]),
+    h('span', null, userLabel(agent)), word(states[stateOf(agent)][0], states[stateOf(agent)][1]),
     group.kind === 'queue' && mayChange() && loginButton(group, agent))));
