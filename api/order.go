@@ -140,6 +140,10 @@ func (s *server) refused(ctx huma.Context, o *order, who auth.Caller) {
 	if status < http.StatusBadRequest || ctx.Operation().Method == http.MethodGet && status != http.StatusUnauthorized {
 		return
 	}
+	// The portal asks this before it shows the sign-in page. Without credentials, no authentication has failed.
+	if o.operation == "get-session" && ctx.Header("Authorization") == "" && !strings.Contains(ctx.Header("Cookie"), auth.SessionCookie) {
+		return
+	}
 	t := s.entry(o, who)
 	count := &s.refusals
 	if who.Name == "" {

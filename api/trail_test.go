@@ -179,3 +179,15 @@ func TestRefusalsAreBounded(t *testing.T) {
 		t.Errorf("%d are remembered, and later ones have entries: %v", len(r.of), ok)
 	}
 }
+
+func TestOpeningTheSignInPageIsNoFailedAuthentication(t *testing.T) {
+	f := newFixture(t, false)
+	f.delivering()
+	f.tokens["wrong"] = "cv_wrong"
+	for entries, token := range []string{"", "wrong"} {
+		f.exchanges([]exchange{{token, "GET /session", "", http.StatusUnauthorized, ""}})
+		if list := f.trail("operator", "operation=get-session"); len(list) != entries {
+			t.Errorf("with the token %q: %+v", token, list)
+		}
+	}
+}

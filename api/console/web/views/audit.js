@@ -29,7 +29,7 @@ export function draw({ items, next }, what, text) {
       field(query, 'from', 'From', { type: 'date' }),
       field(query, 'to', 'Until', { type: 'date' })),
     table(query.size ? 'Search results, newest first.' : 'Changes, newest first.', [
-      ['What', e => [h('strong', { title: e.objectId }, e.objectName || words(e.kind || e.operation)), h('div', { class: 'soft' }, words(e.operation))]],
+      ['What', e => [h('strong', { title: e.objectId }, e.objectName || words(e.kind || e.operation)), (e.objectName || e.kind) && h('div', { class: 'soft' }, words(e.operation))]],
       ['Who', e => [e.who || 'unknown', e.address && h('div', { class: 'soft' }, e.address)]],
       ['When', e => time(e.at)],
       ['Changes', changes, 'changes'],
