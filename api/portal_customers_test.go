@@ -110,7 +110,7 @@ func TestPortalRoutesNumbers(t *testing.T) {
 	}{
 		{[]string{"leadsTo", "room", "room", "room one", "earlyMedia", "on"}, "room one", `"earlyMedia":true`},
 		{[]string{"leadsTo", "user", "user", "bob"}, "sip:bob@conclave", `"accountName":"account one"`},
-		{[]string{"customer", "one", "leadsTo", "group", "group", "sales"}, "Call group", `"contact":"sip:200@conclave"`},
+		{[]string{"leadsTo", "group", "group", "sales"}, "Call group", `"contact":"sip:200@conclave"`},
 		{[]string{"leadsTo", "forward", "contact", "+49 171 1234567", "account", "account one", "trusted", "*.pbx.test", "elsewhere", "on"},
 			"+491711234567", `"trusted":["*.pbx.test"],"elsewhere":true`},
 		{[]string{"leadsTo", "program", "program", "menu one"}, "menu one", `"application":"program"`},

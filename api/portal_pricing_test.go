@@ -134,6 +134,12 @@ func TestOperatorRoutesCalls(t *testing.T) {
 	b.Click("tr[contains(.,'192.0.2.7/32') and contains(.,'Refuse')]", "Remove")
 	answerDialog(b, "Remove")
 	b.Shows("Removed the rule at position 0.")
+
+	b.Evaluate("location.hash = '/cluster'")
+	b.Shows("Finish the setup")
+	b.Evaluate("location.hash = '/call-rules/new/wss'") // as the checklist does for browsers
+	answerDialog(b, "Add")
+	b.Shows("Added the rule.", "Secure WebSocket")
 }
 
 // Switching a carrier off and on, and saving its form, lose none of its settings.

@@ -55,11 +55,14 @@ func TestFirstRunChecklist(t *testing.T) {
 
 	for _, line := range []string{
 		"rules add trust --position 10 --source 127.0.0.1/32", "numbers add " + number, "tariffs add Standard --currency EUR",
-		"tariffs set-rate Standard 0.05", "customers add Acme", "accounts add acme-1 --customer Acme --tariff Standard --balance 10",
+		"tariffs set-rate Standard 0.10 --service outgoing", "customers add Acme",
+		"accounts add acme-1 --customer Acme --tariff Standard --balance 10",
 		"rooms add Weekly --account acme-1 --guest-code " + strings.TrimSuffix(guestCode, "#"), "status --skip browsers",
 	} {
 		command(t, ctx, n, strings.Fields(line)...)
 	}
+	b.Click("li[contains(.,'rate for conferencing')]", "Add a rate")
+	b.Type("dialog [name=perMinute]", "0.05\r")
 	b.Shows("5 of 6 done", "No call has been connected yet.")
 	p := phone(t, 0, baresip.Options{})
 	dialIn(t, ctx, n, p, guestCode)

@@ -36,7 +36,7 @@ const columns = [
 
 /** @param {Rule[]} rules */
 export const draw = rules => [
-  head('Call rules', button('New rule', add, { class: 'main' })),
+  head('Call rules', button('New rule', () => add(), { class: 'main' })),
   tabs('/call-rules', networkTabs),
   rules.length > 10 && finder('Search rules', 'tbody tr'),
   table('The first rule that matches an inbound call decides. A call that matches none is refused.', columns, rules,
@@ -78,8 +78,9 @@ function nextPosition(rules) {
   return position;
 }
 
-async function add() {
-  const initial = { action: 'digest', position: String(nextPosition(await load())) };
+/** @param {string} [transport] */
+async function add(transport) {
+  const initial = { action: 'digest', transport, position: String(nextPosition(await load())) };
   const save = (/** @type {import('../editor.js').Values} */ v) => post('/call-rules', { ...filled(v), position: v.position });
   if (await editObject('New rule', fields, initial, save, 'Add')) toast('Added the rule.');
 }

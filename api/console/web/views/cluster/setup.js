@@ -1,9 +1,10 @@
 // The first-run checklist: a page of its own, and the top of the cluster's overview while a step is open.
 
-import { edit, get } from '../../api.js';
+import { edit, get, path } from '../../api.js';
 import { button, h } from '../../dom.js';
 import { icon } from '../../icons.js';
 import { head, link } from '../../parts.js';
+import { addRate } from '../pricing/rateform.js';
 import { tabs } from './tabs.js';
 
 /**
@@ -15,6 +16,7 @@ import { tabs } from './tabs.js';
  * @property {string} [missing]
  * @property {string} [problem]
  * @property {string} [do]
+ * @property {string} [command]
  */
 
 /** @typedef {{complete: boolean, steps: Step[]}} Setup */
@@ -71,5 +73,23 @@ function row(step, position, next) {
       !open && h('span', { class: 'soft' }, step.state === 'done' ? 'Done' : 'Skipped'),
       step.state === 'skipped' && skip('Undo'),
       open && step.optional && skip('Skip'),
-      open && form && link(form[0], form[1], { class: next ? 'button main' : 'button' })));
+      open && form && formControl(step, form, next)));
+}
+
+/** @type {(step: Step, form: [address: string, label: string], next: boolean) => unknown} */
+function formControl({ missing, command }, [address, label], next) {
+  if (address === '/tariffs') return button(label, () => openRates(missing === 'conferencing-rate'), { class: next && 'main' });
+  const transport = command?.match(/--transport (\w+)/)?.[1]; // only the node knows whether browsers reach it by TLS
+  return link(address + (transport ? path(transport) : ''), label, { class: next ? 'button main' : 'button' });
+}
+
+/**
+ * openRates skips the list of tariffs if there is only one.
+ * @param {boolean} conferencing
+ */
+async function openRates(conferencing) {
+  const { items } = await get('/tariffs?limit=2');
+  if (items.length === 1 && conferencing) return addRate(items[0], 'conferencing');
+  location.hash = items.length === 1 ? path('tariffs', items[0].id) : '/tariffs';
+  return false;
 }

@@ -99,7 +99,6 @@ async function roomID({ room, customerId }) {
 
 /** @param {Values} form */
 async function groupForwarding({ group: name, customerId }) {
-  if (!customerId) throw new Error('Choose the customer that the group belongs to.');
   const group = await get(path('groups', name) + query({ customer: customerId }));
   if (!group.members?.length) throw new Error(`${group.name} has no members. Add one first.`);
   const { realm } = await get(path('sip-users', group.members[0])); // groups are in the realm of their members

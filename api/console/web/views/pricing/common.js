@@ -64,13 +64,14 @@ export function zoneField(label) {
 }
 
 /**
- * formAtNew returns a page's open function, which shows a form if the address is #/PAGE/new.
- * @param {() => Promise<unknown>} add
+ * formAtNew returns a page's open function, which shows a form if the address is #/PAGE/new, or #/PAGE/new/PRESET.
+ * @param {(preset?: string) => Promise<unknown>} add
  */
 export const formAtNew = add => (/** @type {() => void} */ redraw) => {
-  if (location.hash.endsWith('/new')) {
-    history.replaceState(null, '', location.hash.slice(0, -'/new'.length));
-    add().then(redraw);
+  const [page, what, preset] = location.hash.split('/').slice(1);
+  if (what === 'new') {
+    history.replaceState(null, '', '#/' + page);
+    add(preset).then(redraw);
   }
   return () => document.querySelector('dialog')?.close();
 };
