@@ -154,3 +154,12 @@ func TestPortalListsAreAccessible(t *testing.T) {
 		}
 	}
 }
+
+func TestPortalHomeJoinsARoom(t *testing.T) {
+	testenv.Long(t)
+	f := newFixture(t, false)
+	b := f.portal(t, "customer")
+	b.Evaluate("window.open = () => window.opened = { location: {} }")
+	b.Click("li[contains(.,'room one')]", "Join")
+	b.Holds(fmt.Sprintf("window.opened.location.href.includes('/join/%s#')", f.one.room.ID))
+}

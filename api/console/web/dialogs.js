@@ -25,7 +25,11 @@ export function dialog(title, content, yes, danger, accept) {
     let data = null;
     const form = h('form', { onsubmit: async () => {
       const given = new FormData(form);
-      try { await accept?.(given); } catch (e) { problem.textContent = e.message; return false; }
+      try { await accept?.(given); } catch (e) {
+        problem.textContent = e.message;
+        problem.scrollIntoView({ block: 'nearest' });
+        return false;
+      }
       data = given;
       box.close();
       return false;

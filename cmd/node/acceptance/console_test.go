@@ -75,7 +75,7 @@ func TestConsole(t *testing.T) {
 	command(t, ctx, n, "carriers", "set", "Example", person.Address())
 	command(t, ctx, n, "routes", "add", "Example", "--number", "4989")
 	b.Type("#number", "+49 89 1234567")
-	b.Click("main", "Call in")
+	b.Click("main", "Call")
 	must(t, person.Answered(ctx))
 	must(t, person.SendDigits(ctx, "1"))
 	b.Shows("+49891234567")
@@ -138,5 +138,5 @@ func callNewCustomer(t *testing.T, ctx context.Context, n *node.Node, b *browser
 	must(t, p.SendDigits(ctx, "24680#"))
 	b.Shows("1 person")
 	must(t, p.Hangup(ctx))
-	b.Shows("Past conferences", "All of them")
+	b.Shows("Past conferences", "View all")
 }

@@ -72,9 +72,9 @@ function trace(c) {
       ...(c.q850 ? [['Q.850 cause', String(c.q850)]] : []),
       ['Started', time(c.startedAt)],
       ['Duration', c.answeredAt ? since(c.answeredAt, c.endedAt) : 'It was not answered'],
-      ['Source', `${c.source} by ${c.transport.toUpperCase()}`],
+      ['Source', c.source && `${c.source} by ${c.transport.toUpperCase()}`],
       ['Node', `${c.node.node}, ${c.node.site}`],
-      ['Call-ID', h('code', null, c.sipCallId)],
+      ['Call-ID', c.sipCallId && h('code', null, c.sipCallId)],
     ])),
     panel('SIP messages', ladder(c)),
     panel('Steps', table('The call trace, in order.', [

@@ -85,7 +85,7 @@ function state(n) {
 const nodeTable = (nodes, more = [['Site', n => link(path('cluster', n.site), n.site)]]) => table('As reported by each node.', [
   ['Node', n => h('strong', { class: 'nowrap' }, n.node)],
   ['State', state],
-  ['People', n => !n.alive ? '' : n.capacity ? [h('meter', { value: n.participants, max: n.capacity, high: .9 * n.capacity, 'aria-hidden': 'true' }), ` ${number(n.participants)} of ${number(n.capacity)}`] : number(n.participants)],
+  ['People', n => !n.alive ? '' : n.capacity ? [h('meter', { value: n.participants, max: n.capacity, high: .9 * n.capacity, 'aria-hidden': 'true' }), ` ${number(n.participants)} of ${number(n.capacity)}`] : number(n.participants), 'number'],
   ['Calls', n => n.alive && !n.problem ? number(n.calls) : '', 'number'],
   ...more,
   ['Release', n => n.version],

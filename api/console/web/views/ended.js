@@ -4,7 +4,7 @@ import { get, all, me, path } from '../api.js';
 import { h, table, time } from '../dom.js';
 import { query } from '../listing.js';
 import { head, panel, facts, link } from '../parts.js';
-import { since, span, telephone, exact } from '../words.js';
+import { since, span, telephone, exact, money } from '../words.js';
 import { quality } from './quality.js';
 import { recordings } from './player.js';
 
@@ -30,9 +30,9 @@ function charges(records, p) {
 const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listened' };
 
 export function draw(c) {
-  const total = c.totals.map(t => exact(t.amount, t.currency)).join(' + ');
+  const total = c.totals.map(t => money(t.amount, t.currency)).join(' + ');
   return [
-    head(c.roomName || 'Two-party call', c.roomId && link(path('rooms', c.roomId), 'The room', { class: 'button' })),
+    head(c.roomName || 'Two-party call', c.roomId && link(path('rooms', c.roomId), 'View room', { class: 'button' })),
     panel('This conference has ended', facts([
       ['Started', time(c.startedAt)], ['Duration', since(c.startedAt, c.endedAt)], ['Charged', total], ['People', c.people.length],
       me.role === 'operator' && ['Where', `${c.focus.site} ${c.focus.node}`]].filter(Boolean))),

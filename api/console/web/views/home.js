@@ -3,6 +3,7 @@ import { h, source } from '../dom.js';
 import { head, panel, link, copy } from '../parts.js';
 import { between, money, span } from '../words.js';
 import { live } from './live.js';
+import { joinButton } from './rooms/join.js';
 
 const shown = 6;     // conferences of which the page tells who is in
 const most = 8;      // rooms that it has
@@ -42,7 +43,8 @@ export function draw({ states, more, from, rooms, accounts, usage }) {
     h('div', { class: 'columns' },
       h('div', null, panel('Your rooms',
         h('ul', { class: 'rows rooms' }, rooms.slice(0, most).map(r => h('li', { key: r.id }, link(path('rooms', r.id), r.name),
-          r.guestCode && h('span', { class: 'code' }, h('span', { class: 'soft' }, 'Code'), h('b', null, r.guestCode), copy(r.guestCode, `the code for guests of ${r.name}`))))),
+          r.guestCode && h('span', { class: 'code' }, h('span', { class: 'soft' }, 'Code'), h('b', null, r.guestCode), copy(r.guestCode, `the code for guests of ${r.name}`)),
+          joinButton(r)))),
         rooms.length === 0 && h('p', { class: 'soft' }, 'You have no rooms yet. Create one, and send its access code to the participants.'),
         rooms.length > most && link('/rooms', 'All rooms'))),
       h('div', null,

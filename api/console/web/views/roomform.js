@@ -67,7 +67,7 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
       fold('Dial-out',
         lines('Call when a conference begins', 'calls', room.calls?.map(n => '+' + n).join('\n'), { says: 'Telephone numbers, one in each line. The account pays.' }),
         section('calls')),
-      fold('Keys',
+      fold('Keypad commands',
         h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'usual', checked: !keys }), 'Default keys'),
         h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'own', checked: Boolean(keys) }), 'Custom keys'),
         h('div', { class: 'own' }, described.keys.map(k => field(k.label + (k.moderator ? ' (moderators)' : ''), 'key-' + k.action,

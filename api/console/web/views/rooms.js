@@ -7,7 +7,8 @@ import { Listing, query } from '../listing.js';
 import { customerNote, isId, loadCustomer } from './customerfilter.js';
 import { live } from './live.js';
 import { past } from './past.js';
-import { invitationPanels, joinButton, loadInvitation } from './rooms/invitation.js';
+import { invitationPanels, loadInvitation } from './rooms/invitation.js';
+import { joinButton } from './rooms/join.js';
 import { inWords } from './roomwords.js';
 
 const listing = new Listing('rooms');
@@ -70,7 +71,7 @@ const one = ({ room, invitation, states, ended }) => [
     room.schedule.next.length === 0 && h('li', null, 'No upcoming conferences.'))),
   panel('Settings', h('ul', { class: 'points' }, inWords(room).map(text => h('li', null, text))),
     room.calls?.length > 0 && h('p', null, 'When a conference begins, the room calls ', room.calls.map(telephone).join(', '), '.')),
-  panel('Past conferences', past(ended), ended.length > 0 && link(path('conferences', 'past', room.id), 'All of them')))),
+  panel('Past conferences', past(ended), ended.length > 0 && link(path('conferences', 'past', room.id), 'View all')))),
 ];
 
 const code = (who, digits, room) => digits && h('span', { class: 'big code' }, who, h('b', null, digits), copy(digits, `the code for ${who.toLowerCase()} of ${room}`));

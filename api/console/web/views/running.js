@@ -60,8 +60,8 @@ export function draw(c) {
         button('Remove', () => drop(m)))],
     ].filter(Boolean), c.participants, 'Nobody is in this conference.')),
     may && c.roomId && panel('Dial out', h('form', { class: 'actions', key: 'call', onsubmit: event => callIn(c, event.target) },
-      h('label', null, h('span', { class: 'hidden' }, 'Telephone number'), h('input', { type: 'tel', id: 'number', autocomplete: 'off', placeholder: '+49 89 123456', required: true })),
-      h('button', { class: 'main' }, 'Call in')),
+      h('label', null, h('span', { class: 'hidden' }, 'Phone number'), h('input', { type: 'tel', id: 'number', autocomplete: 'off', placeholder: '+49 89 123456', required: true })),
+      h('button', { class: 'main' }, 'Call')),
     h('p', { class: 'soft' }, 'The callee hears an invitation, and presses 1 to join. The account pays for the call.')),
   ];
 }
@@ -92,12 +92,18 @@ async function end(c) {
 
 const pause = ms => new Promise(done => setTimeout(done, ms));
 
+const failures = {
+  'no-input': 'they answered, but did not press 1', busy: 'the line is busy', 'no-answer': 'nobody answered',
+  declined: 'they declined the call', 'no-such-number': 'there is no such number', hangup: 'they hung up',
+  'no-funds': 'the account has no funds left', limit: 'the room or the account is at its limit', error: 'the call failed',
+};
+
 /** outcome waits until a call has led into the conference, or has ended. */
 async function outcome(id) {
   for (let unknown = 0; ; await pause(500)) {
     try {
       const call = await get(path('calls', id));
-      if (call.endedAt) return call.cause === 'no-input' ? 'answered, but did not join' : call.cause;
+      if (call.endedAt) return failures[call.cause] ?? `the call ended (${call.cause})`;
       if (call.steps.some(s => (s.step === 'join' || s.step === 'forward') && s.outcome === 'ok')) return '';
     } catch (e) {
       if (e.status !== 404 || ++unknown > 20) throw e; // its trace may not be there yet
@@ -112,5 +118,5 @@ async function callIn(c, form) {
   form.reset();
   toast(`Calling ${number}.`);
   const why = await outcome(called.callId);
-  if (why) throw new Error(`${number} is not in the conference: ${why}`);
+  if (why) throw new Error(`${number} did not join: ${why}.`);
 }

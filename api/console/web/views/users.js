@@ -50,7 +50,7 @@ const registration = user => user.phones?.length ? word('Online', 'on') : word('
 const columns = [
   ['Name', user => link(userPage(user), user.name ?? user.username)],
   ['Extension', user => user.extension],
-  ['Username', user => h('code', null, user.username)],
+  ['Username', user => h('code', { class: 'username' }, user.username)],
   ['Phone', registration],
   ['Outside calls', user => user.callsOut ? 'Allowed' : 'Not allowed'],
   ['Account', user => user.accountName],

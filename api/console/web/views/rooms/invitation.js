@@ -1,6 +1,6 @@
-// The ways into a room: its invitation, links for browsers, and the Join button.
+// The ways into a room: its invitation, and links for browsers.
 
-import { get, me, path, post, Refused } from '../../api.js';
+import { get, path, post, Refused } from '../../api.js';
 import { dialog, toast } from '../../dialogs.js';
 import { button, h, time } from '../../dom.js';
 import { editObject, filled, select, text } from '../../editor.js';
@@ -17,31 +17,6 @@ const invitationPath = (/** @type {Room['id']} */ id) => path('rooms', id, 'invi
 
 /** @type {(id: string) => Promise<Invitation>} */
 export const loadInvitation = id => get(invitationPath(id));
-
-/**
- * joinButton opens the room in a new tab: for managers as a moderator, and for read-only users with a field for the access code.
- * @param {Room} room
- * @param {string} [className]
- */
-export function joinButton(room, className) {
-  const label = `Join ${room.name}`;
-  if (me.role !== 'readonly') return button('Join', () => join(room), { class: className, 'aria-label': label });
-  return h('a', { href: path('join', room.id), target: '_blank', class: `button ${className ?? ''}`, 'aria-label': label }, 'Join');
-}
-
-/** @param {Room} room */
-async function join(room) {
-  const tab = window.open(); // browsers allow this only during the click
-  try {
-    const name = me.kind === 'person' ? [...me.name].slice(0, 50).join('') : undefined;
-    const link = await post(path('rooms', room.id, 'links'), { role: 'host', name });
-    (tab ?? window).location.href = new URL(link.path, location.href).href;
-  } catch (e) {
-    tab?.close();
-    throw e;
-  }
-  return false;
-}
 
 /**
  * @param {Room} room

@@ -1,0 +1,31 @@
+// The Join button of a room.
+
+import { me, path, post } from '../../api.js';
+import { button, h } from '../../dom.js';
+
+/** @typedef {{id: string, name: string}} Room */
+
+/**
+ * joinButton opens the room in a new tab: for managers as a moderator, and for read-only users with a field for the access code.
+ * @param {Room} room
+ * @param {string} [className]
+ */
+export function joinButton(room, className) {
+  const label = `Join ${room.name}`;
+  if (me.role !== 'readonly') return button('Join', () => join(room), { class: className, 'aria-label': label });
+  return h('a', { href: path('join', room.id), target: '_blank', class: `button ${className ?? ''}`, 'aria-label': label }, 'Join');
+}
+
+/** @param {Room} room */
+async function join(room) {
+  const tab = window.open(); // browsers allow this only during the click
+  try {
+    const name = me.kind === 'person' ? [...me.name].slice(0, 50).join('') : undefined;
+    const link = await post(path('rooms', room.id, 'links'), { role: 'host', name });
+    (tab ?? window).location.href = new URL(link.path, location.href).href;
+  } catch (e) {
+    tab?.close();
+    throw e;
+  }
+  return false;
+}
