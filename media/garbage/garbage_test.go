@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"unsafe"
 
@@ -52,18 +53,35 @@ func metric(name string) uint64 {
 	return sample[0].Value.Uint64()
 }
 
-func TestRunCollectsAndRestoresTheRuntimesLimit(t *testing.T) {
+func TestRunStartsCollectionsOnlyBesideAudio(t *testing.T) {
 	t.Setenv("GOGC", "")
-	const forced, limit = "/gc/cycles/forced:gc-cycles", "/gc/gogc:percent"
-	cycles, percent := metric(forced), metric(limit)
+	const all, forced, limit = "/gc/cycles/total:gc-cycles", "/gc/cycles/forced:gc-cycles", "/gc/gogc:percent"
+	percent := metric(limit)
+	var audio atomic.Bool
+	asked := make(chan struct{}, 1)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
-	go func() { ended <- Run(ctx) }()
-	for metric(forced) == cycles {
-		rubbish = make([]byte, 256)
+	go func() {
+		ended <- Run(ctx, func() bool {
+			select {
+			case asked <- struct{}{}:
+			default:
+			}
+			return audio.Load()
+		})
+	}()
+	<-asked
+	runtime.GC()
+	cycles, started := metric(all), metric(forced)
+	if litter(4 * least); metric(all)-cycles > 5 || metric(forced) != started || metric(limit) != allowed {
+		t.Errorf("without audio: %d collections for %d MiB, %d of them by Run; the runtime's limit is %d %%",
+			metric(all)-cycles, 4*least>>20, metric(forced)-started, metric(limit))
+	}
+	for audio.Store(true); metric(forced) == started; {
+		rubbish = make([]byte, 64)
 	}
 	if got := metric(limit); got != backstop {
-		t.Errorf("the runtime's limit is %d %%, want %d %%", got, backstop)
+		t.Errorf("beside audio, the runtime's limit is %d %%, want %d %%", got, backstop)
 	}
 	stop()
 	if err := <-ended; err != nil || metric(limit) != percent {
@@ -107,7 +125,7 @@ func TestMetronomeWakesAThreadOnEachCPUDuringTheWork(t *testing.T) {
 	}
 }
 
-func TestShortTimeSlicesKeepThePriority(t *testing.T) {
+func TestShortTimeSlicesKeepThePriorityAndEnd(t *testing.T) {
 	runtime.LockOSThread() // never unlocked, so the thread's low priority ends with the test
 	if err := unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), 19); err != nil {
 		t.Fatal(err)
@@ -116,12 +134,18 @@ func TestShortTimeSlicesKeepThePriority(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ShortenTimeSlices()
+	m := newMetronome()
+	defer m.close()
+	m.shortenSlices(true)
 	want := *before
 	if before.Runtime != 0 && before.Policy == unix.SCHED_NORMAL && len(crowdedCPUs()) > 0 { // older kernels report no slice
 		want.Runtime = uint64(timeSlice)
 	}
 	if after, err := unix.SchedGetAttr(0, 0); err != nil || *after != want {
 		t.Errorf("the thread has %+v, want %+v: %v", after, want, err)
+	}
+	m.shortenSlices(false)
+	if after, err := unix.SchedGetAttr(0, 0); err != nil || *after != *before {
+		t.Errorf("afterwards the thread has %+v, want %+v: %v", after, before, err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// beatInterval is how often the metronome interrupts each CPU.
+	// beatInterval is how often the metronome interrupts each CPU. On a virtual machine that can take a sixth of its time.
 	beatInterval = 500 * time.Microsecond
 	// timeSlice has run out by the next beat.
 	timeSlice = 400 * time.Microsecond
@@ -27,6 +27,7 @@ const (
 // ignores one that it has not sent. So a beat needs no processor of Go's scheduler, and goes on while the world is stopped.
 type metronome struct {
 	timers  []timer
+	short   bool // see shortenSlices
 	closed  chan struct{}
 	threads sync.WaitGroup
 }
@@ -75,6 +76,27 @@ func (m *metronome) set(interval time.Duration) {
 	}
 }
 
+// shortenSlices lets the kernel switch between the threads of this process at each beat, or restores its default. Their share of
+// the CPUs stays the same, and new threads inherit the setting. Linux before 6.12 ignores it, and switches after 1 to 3 ms.
+func (m *metronome) shortenSlices(short bool) {
+	if short == m.short || len(m.timers) == 0 {
+		return
+	}
+	m.short = short
+	var slice time.Duration
+	if short {
+		slice = timeSlice
+	}
+	threads, _ := os.ReadDir("/proc/self/task") // a thread that is left out keeps its slice, here and below
+	for _, thread := range threads {
+		id, _ := strconv.Atoi(thread.Name())
+		if attr, err := unix.SchedGetAttr(id, 0); err == nil && attr.Policy == unix.SCHED_NORMAL {
+			attr.Runtime = uint64(slice)
+			_ = unix.SchedSetAttr(id, attr, 0)
+		}
+	}
+}
+
 func (m *metronome) close() {
 	close(m.closed)
 	m.threads.Wait()
@@ -92,22 +114,4 @@ func crowdedCPUs() (cpus []int) {
 		}
 	}
 	return cpus
-}
-
-// ShortenTimeSlices lets the kernel switch between the threads of this process at each beat of the metronome. Their share of the
-// CPUs stays the same, and new threads inherit the setting. Linux before 6.12 ignores it, and switches after 1 to 3 ms.
-//
-// Call it before any thread changes its priority, because that change could be lost.
-func ShortenTimeSlices() {
-	if len(crowdedCPUs()) == 0 {
-		return
-	}
-	threads, _ := os.ReadDir("/proc/self/task") // a thread that is left out keeps the default, here and below
-	for _, thread := range threads {
-		id, _ := strconv.Atoi(thread.Name())
-		if attr, err := unix.SchedGetAttr(id, 0); err == nil && attr.Policy == unix.SCHED_NORMAL {
-			attr.Runtime = uint64(timeSlice)
-			_ = unix.SchedSetAttr(id, attr, 0)
-		}
-	}
 }

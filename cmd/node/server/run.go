@@ -8,10 +8,7 @@ import (
 )
 
 // TakeProcessors helps audio to be on time. It is for the only node of a program, before Run.
-func (n *Node) TakeProcessors() {
-	garbage.ShortenTimeSlices()
-	n.media.TakeProcessors()
-}
+func (n *Node) TakeProcessors() { n.media.TakeProcessors() }
 
 // Run serves until ctx is done, then lets go of all calls and stops.
 func (n *Node) Run(ctx context.Context, out io.Writer) error {
@@ -24,7 +21,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	n.logger.Info("ready", "site", n.run.Site, "node", n.run.Node, "sip", n.sip.Addrs()[0].Addr.String(), "http", n.web.Addr().String())
 	parts := []part{
-		{name: "garbage collection", run: garbage.Run},
+		{name: "garbage collection", run: func(ctx context.Context) error { return garbage.Run(ctx, n.media.Active) }},
 		{name: "store", run: n.breaker.Run},
 		{name: "database of the API", run: n.database.Run},
 		{name: "schema", run: n.migrate},
