@@ -45,6 +45,16 @@ func (b *Browser) Film(camera Colour, height int) {
 	})
 }
 
+// KeepResolution has the page's encoders drop frames when they lack CPU time. Otherwise they shrink the picture, whose height
+// then does not tell the layer. Call it before the camera is turned on.
+func (b *Browser) KeepResolution() {
+	b.t.Helper()
+	b.Evaluate(`{
+		const set = RTCRtpSender.prototype.setParameters;
+		RTCRtpSender.prototype.setParameters = function (p) { return set.call(this, { ...p, degradationPreference: 'maintain-resolution' }); };
+	}; 0`)
+}
+
 // Toggle clicks the meeting page's button for "camera" or "screen".
 func (b *Browser) Toggle(source string) {
 	b.t.Helper()

@@ -32,6 +32,7 @@ func (w *world) meet(name string, camera browser.Colour, height int, site string
 	b.Open(strings.Replace(link, urls[0], "http://"+door, 1))
 	b.Listen()
 	b.Film(camera, height)
+	b.KeepResolution()
 	b.Click("main", "Join")
 	b.Toggle("camera")
 	return b
