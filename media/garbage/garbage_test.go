@@ -78,7 +78,7 @@ func TestRunStartsCollectionsOnlyBesideAudio(t *testing.T) {
 			metric(all)-cycles, 4*least>>20, metric(forced)-started, metric(limit))
 	}
 	for audio.Store(true); metric(forced) == started; {
-		rubbish = make([]byte, 64)
+		rubbish = make([]byte, 256)
 	}
 	if got := metric(limit); got != backstop {
 		t.Errorf("beside audio, the runtime's limit is %d %%, want %d %%", got, backstop)

@@ -72,6 +72,8 @@ func TestPortal(t *testing.T) {
 	b.Shows("By room", "Sales <b>", "Charged")
 	picture("usage")
 	b.Click("main", "Sales <b>")
+	b.Shows("Conferences of Sales <b>")
+	b.Click("main", "View room")
 	b.Click("main", "Remove")
 	b.Click("dialog", "Remove")
 	b.Shows("Removed Sales <b>.", "Demo room")
