@@ -217,8 +217,9 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 		status, body := f.ask("operator", method, path, bodies(f.one)[op.OperationID])
 		named := status == http.StatusServiceUnavailable && strings.Contains(body, errAway.Error())
 		switch {
-		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events", "jambonz"}, op.Tags[0]) &&
+		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events"}, op.Tags[0]) &&
 			op.OperationID != "remove-node" && op.OperationID != "acknowledge-alarms", strings.HasSuffix(path, "/streams"),
+			op.Tags[0] == "jambonz" && !strings.Contains(path, "/Applications"),
 			strings.Contains(path, "/scripts/"),
 			op.Tags[0] == "Voice mail" && op.OperationID != "list-mailboxes",
 			op.Tags[0] == "Office" && !strings.Contains(path, "/customers/") && !strings.HasSuffix(op.OperationID, "-group") &&
