@@ -1,0 +1,205 @@
+package custody
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/cluster/envelope"
+	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// site is the registry of a site, without Raft between its nodes and itself.
+type site struct {
+	*testing.T
+	mu      sync.Mutex
+	state   *registry.State
+	index   uint64
+	changed chan struct{}
+	nodes   map[string]*node
+	seals   atomic.Bool
+	secret  atomic.Int32
+}
+
+func (s *site) secrets() [][]byte { return [][]byte{{byte(s.secret.Load())}} }
+
+// node is one of the site's nodes, and its calls.
+type node struct {
+	*site
+	self    registry.Instance
+	custody *Custody
+	dumb    bool // others do not hear it
+	mu      sync.Mutex
+	away    error        // what the group answers, having done nothing
+	deaf    error        // what the group answers, having done it
+	puts    atomic.Int32 // that were done
+	hang    func()       // before the group does anything
+	has     map[store.CallID]string
+	lost    []store.CallID
+	cancel  context.CancelFunc
+	done    chan error
+}
+
+func newSite(t *testing.T, names ...string) *site {
+	s := &site{T: t, state: registry.New(), changed: make(chan struct{}), nodes: map[string]*node{}}
+	for _, name := range names {
+		n := &node{site: s, self: registry.Instance{Node: name, Incarnation: 1}, has: map[store.CallID]string{}, hang: func() {}}
+		n.custody = New(Config{Self: n.self, Group: n, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: func() []string { return s.live() },
+			Sealer: envelope.New(s.secrets, s.seals.Load), Affinity: bridgeOf,
+			Ask: func(ctx context.Context, to string, call store.CallID, from registry.Instance) error {
+				if s.nodes[to].dumb {
+					return errors.New("does not answer")
+				}
+				return s.nodes[to].custody.Take(ctx, s.nodes[to], call, from)
+			}})
+		s.nodes[name] = n
+		s.do(registry.NodeUp{Instance: n.self})
+	}
+	return s
+}
+
+func bridgeOf(state []byte) string {
+	_, bridge, _ := strings.Cut(string(state), "in bridge ")
+	return bridge
+}
+
+// live are the nodes that the site does not hold for gone.
+func (s *site) live() (names []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, n := range s.state.Nodes() {
+		if !n.Gone {
+			names = append(names, n.Node)
+		}
+	}
+	return names
+}
+
+func (s *site) do(op registry.Op) registry.Result {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.index++
+	r := s.state.Apply(s.index, registry.Command{Op: op})
+	close(s.changed)
+	s.changed = make(chan struct{})
+	return r
+}
+
+func (n *node) run() {
+	ctx, cancel := context.WithCancel(n.Context())
+	n.cancel, n.done = cancel, make(chan error, 1)
+	go func() { n.done <- n.custody.Run(ctx, n) }()
+}
+
+func (n *node) stop() {
+	n.cancel()
+	if err := <-n.done; err != nil {
+		n.Error(err)
+	}
+}
+
+// The methods of Group.
+
+func (n *node) request(op registry.Op) (registry.Result, error) {
+	n.mu.Lock()
+	away, deaf, hang := n.away, n.deaf, n.hang
+	n.mu.Unlock()
+	if hang(); away != nil {
+		return registry.Result{}, away
+	}
+	r := n.do(op)
+	if deaf != nil {
+		return registry.Result{}, deaf
+	}
+	if len(r.Items) == 1 && r.Items[0] != registry.None {
+		return r, r.Items[0]
+	}
+	return r, r.Err()
+}
+
+func (n *node) PutDialog(_ context.Context, call string, version uint64, state []byte) error {
+	_, err := n.request(registry.Dialogs{Owner: n.self, Changes: []registry.DialogChange{{Call: call, Version: version, State: state}}})
+	if err == nil {
+		n.puts.Add(1)
+	}
+	return err
+}
+
+func (n *node) DropDialog(_ context.Context, call string) error {
+	_, err := n.request(registry.Dialogs{Owner: n.self, Changes: []registry.DialogChange{{Call: call, Drop: true}}})
+	return err
+}
+
+func (n *node) TakeDialog(_ context.Context, call string, from registry.Instance) (registry.Dialog, error) {
+	r, err := n.request(registry.TakeDialog{Call: call, From: from, To: n.self})
+	return r.Dialog, err
+}
+
+func (n *node) Sync(context.Context) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.away
+}
+
+func (n *node) View(read func(*registry.State)) error {
+	n.site.mu.Lock()
+	defer n.site.mu.Unlock()
+	read(n.state)
+	return nil
+}
+
+func (n *node) Changed() <-chan struct{} {
+	n.site.mu.Lock()
+	defer n.site.mu.Unlock()
+	return n.changed
+}
+
+// The methods of Calls.
+
+func (n *node) TakeOver(_ context.Context, call store.CallID, state []byte) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if was, twice := n.has[call]; twice {
+		n.Errorf("%s has call %s twice: %s, %s", n.self.Node, call, was, state)
+	}
+	n.has[call] = string(state)
+}
+
+func (n *node) Lost(call store.CallID) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.lost = append(n.lost, call)
+}
+
+// dialog is what the site has of a call.
+func (s *site) dialog(call store.CallID) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	d, ok := s.state.Dialog(string(call))
+	if !ok {
+		return "none"
+	}
+	return d.Owner.Node + ":" + string(d.State)
+}
+
+func (s *site) is(call store.CallID, want string) {
+	s.Helper()
+	if got := s.dialog(call); got != want {
+		s.Errorf("the site has %s of call %s, want %s", got, call, want)
+	}
+}
+
+func calls(n int) (ids []store.CallID) {
+	for i := range n {
+		ids = append(ids, store.CallID(fmt.Sprint("call-", i)))
+	}
+	return ids
+}
