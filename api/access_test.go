@@ -128,6 +128,7 @@ func bodies(d tenantData) map[string]string {
 		"put-callback":          fmt.Sprintf(`{"account":%q}`, d.account.ID),
 		"connect-numbers":       `{"from":"+49 89 12345678","to":"+43 1 2345678"}`,
 		"control-conference":    `{"locked":true}`,
+		"open-breakout-rooms":   `{"rooms":2}`,
 		"start-recording":       `{"format":"ogg"}`,
 		"control-participant":   `{"muted":true}`,
 		"drain-node":            `{"draining":true}`,

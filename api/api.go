@@ -96,6 +96,8 @@ type Config struct {
 	CallControl func() error
 	// Meetings returns an error until all nodes support video, the lobby and chat. It may be nil.
 	Meetings func() error
+	// Breakout does the same for breakout rooms and interpreters.
+	Breakout func() error
 	// OfficeState has the settings and messages that phones change.
 	OfficeState *officestate.State
 	// Presence composes the presence of SIP users.
@@ -175,6 +177,7 @@ func New(c Config) http.Handler {
 	for _, resource := range []func(){
 		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.callLinks, s.conferences, s.participants, s.recordings,
+		s.breakoutRooms,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
 		statements{s}.register, revenue{s}.register,
 		s.offices, s.userSettings, s.controlSocket,

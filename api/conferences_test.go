@@ -94,6 +94,9 @@ func TestControl(t *testing.T) {
 	for _, c := range []struct{ method, path, body string }{
 		{http.MethodPatch, conference, `{"locked":true,"allMuted":true}`},
 		{http.MethodPatch, participant, `{"muted":true,"role":"moderator","talksTo":"b","private":true}`},
+		{http.MethodPut, conference + "/breakout", `{"rooms":2,"distribute":true,"seconds":60}`},
+		{http.MethodPatch, participant, `{"breakoutRoom":0,"broadcasting":true,"language":"es","interpreter":true}`},
+		{http.MethodDelete, conference + "/breakout", ""},
 		{http.MethodDelete, participant, ""},
 		{http.MethodPost, conference + "/recording", `{"format":"ogg"}`},
 		{http.MethodDelete, conference + "/recording", ""},
@@ -103,8 +106,9 @@ func TestControl(t *testing.T) {
 			t.Errorf("%s %s: %d %s", c.method, c.path, status, body)
 		}
 	}
-	want := []string{"lock api:customer", "mute-all api:customer", "role api:customer", "mute api:customer", "talk-aside b api:customer", "eject api:customer",
-		"record ogg api:customer", "stop-recording api:customer", "end api:customer"}
+	want := []string{"lock api:customer", "mute-all api:customer", "role api:customer", "mute api:customer", "talk-aside b api:customer",
+		"open-breakout api:customer", "move-to api:customer", "broadcast api:customer", "language api:customer", "close-breakout api:customer",
+		"eject api:customer", "record ogg api:customer", "stop-recording api:customer", "end api:customer"}
 	if !slices.Equal(f.focus.commands, want) {
 		t.Errorf("the focus was told %q", f.focus.commands)
 	}

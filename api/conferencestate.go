@@ -25,6 +25,10 @@ func stateAt(c store.Conference, rows []store.ConferenceEvent, at time.Time) (v1
 	state.Phase = phase(c, r, len(events), at)
 	state.Locked, state.AllMuted, state.EndsAt = r.Locked(), r.AllMuted(), r.EndAt()
 	state.RecordingID, state.Lobby = string(r.Recording().ID), r.LobbyOn()
+	state.Languages = r.Languages()
+	if b := r.Breakout(); b.Open() && !r.Ended() {
+		state.Breakout = &v1.Breakout{Rooms: int(b.Groups), ClosesAt: b.ClosesAt()}
+	}
 	if r.Ended() {
 		state.EndsAt = time.Time{}
 	}
@@ -50,7 +54,8 @@ func memberView(r *roster.Roster, m *roster.Member) v1.Member {
 	mode := r.Mode(m.ID)
 	view := v1.Member{ParticipantID: string(m.ID), Caller: m.Caller, Role: string(m.Role), Owner: m.Owner, Muted: m.Muted, InLobby: m.InLobby,
 		MutedByModerator: m.MutedByModerator, OnHold: m.OnHold, HandRaised: m.HandRaised, TalksTo: string(m.Aside.To),
-		Private: m.Aside.Private, JoinedAt: m.JoinedAt, UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears}
+		Private: m.Aside.Private, JoinedAt: m.JoinedAt, UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears,
+		BreakoutRoom: int(m.Group), Broadcasting: m.Broadcasts, NeedsHelp: m.NeedsHelp, Language: m.Language, Interpreter: m.Interprets}
 	if r.Len() > matrixMembers {
 		return view
 	}

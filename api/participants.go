@@ -23,7 +23,7 @@ func (s *server) participants() {
 	register(s, endpoint{method: http.MethodGet, path: "/participants/{participant}", id: "get-participant", tag: "Participants",
 		summary: "Show a participant", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, s.getParticipant)
 	register(s, endpoint{method: http.MethodPatch, path: "/participants/{participant}", id: "control-participant", tag: "Participants",
-		summary: "Admit or mute a participant, or change the role", access: auth.Manager,
+		summary: "Admit, mute or move a participant, or change its role or language", access: auth.Manager,
 		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlParticipant)
 	register(s, endpoint{method: http.MethodDelete, path: "/participants/{participant}", id: "eject-participant", tag: "Participants",
 		summary: "Eject a participant", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
@@ -171,6 +171,10 @@ func (s *server) controlParticipant(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
+	placing, err := s.placementCommands(p, in.Body)
+	if err != nil {
+		return nil, err
+	}
 	if v := in.Body.Role; v != nil {
 		if err := s.command(ctx, p.Focus,
 			conference.Command{Verb: conference.SetRole, Conference: p.ConferenceID, Participant: p.ID, Role: store.Role(*v)}); err != nil {
@@ -188,6 +192,11 @@ func (s *server) controlParticipant(ctx context.Context, in *struct {
 		if *v {
 			k.Verb = conference.Admit
 		}
+		if err := s.command(ctx, p.Focus, k); err != nil {
+			return nil, err
+		}
+	}
+	for _, k := range placing {
 		if err := s.command(ctx, p.Focus, k); err != nil {
 			return nil, err
 		}

@@ -46,6 +46,7 @@ var portalModules = map[string]string{
 	"views/conferences.js": "list-conferences get-conference",
 	"views/running.js": `control-conference end-conference start-recording stop-recording control-participant eject-participant
 		call-into-room`,
+	"views/breakout.js":   "open-breakout-rooms close-breakout-rooms",
 	"views/ended.js":      "list-participants list-xdrs",
 	"views/recordings.js": "list-recordings",
 	"views/player.js":     "get-recording download-recording remove-recording",

@@ -103,6 +103,11 @@ func (s *server) change(r *store.Room, settings v1.RoomSettings) error {
 	if err := s.checkLobby(settings.Lobby); err != nil && !r.Lobby {
 		return err
 	}
+	if v := settings.Interpretation; v != nil && len(*v) > 0 && len(r.Interpretation) == 0 {
+		if err := s.checkBreakout(); err != nil {
+			return err
+		}
+	}
 	roomfield.Apply(r, settings)
 	return nil
 }

@@ -93,6 +93,10 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 		b.tellAll(b.announce.say(b.announce.library.Ends(b.announce.language, e.At, e.Until)...)...)
 	case roster.RecordingStarted, roster.RecordingStopped, roster.RecordingFailed:
 		b.soundRecording(e)
+	case roster.BreakoutEnding:
+		b.tellAll(b.announce.say(prompt.BreakoutEnding)...)
+	case roster.HelpRequested:
+		b.announceHelp(e)
 	case roster.AllMuted:
 		b.tellAll(b.announce.say(prompt.AllMuted)...)
 	case roster.AllUnmuted:
@@ -153,7 +157,7 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	if !b.policy.EntrySounds {
 		return
 	}
-	b.tellAll(b.passing(b.room.EntrySound, id, cmp.Or(prompt.ID(b.room.Prompts.Join), prompt.ToneJoin), prompt.HasJoined)...)
+	b.tellRoom(0, b.passing(b.room.EntrySound, id, cmp.Or(prompt.ID(b.room.Prompts.Join), prompt.ToneJoin), prompt.HasJoined)...)
 	c, r := b.callers[id], b.last().roster
 	m := r.Member(id)
 	if welcome := b.room.Prompts.Welcome; c != nil && welcome != "" {
@@ -184,7 +188,7 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 
 // soundLeft tells of one who has gone.
 func (b *Branch) soundLeft(m roster.Member, cause store.ReleaseCause) {
-	b.tellAll(b.passing(b.room.ExitSound, m.ID, cmp.Or(prompt.ID(b.room.Prompts.Leave), prompt.ToneLeave), prompt.HasLeft)...)
+	b.tellRoom(m.Group, b.passing(b.room.ExitSound, m.ID, cmp.Or(prompt.ID(b.room.Prompts.Leave), prompt.ToneLeave), prompt.HasLeft)...)
 	if m.Moderates() && b.room.Moderated && b.policy.Announce && b.last().roster.Moderators() == 0 && lostWithout(*b.room, cause) {
 		b.tellAll(b.announce.say(prompt.ModeratorLost)...)
 	}

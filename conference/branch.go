@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"sync"
@@ -39,9 +40,11 @@ type Branch struct {
 	recent  *recent                             // of one that another node writes; nil: there is none
 	early   earlyMedia                          // of the call that its callers wait for
 	video   *sfu.Room                           // nil until a caller or a recording needs it
-	uses    int                                 // callers, and conferences of this node
+	routing routing
+	uses    int // callers, and conferences of this node
 
-	playsHoldMusic bool // see chooseMusic
+	playsHoldMusic bool                       // see chooseMusic
+	helpAnnounced  map[roster.Group]time.Time // see announceHelp
 }
 
 // view is what a branch knows of one conference.
@@ -173,7 +176,7 @@ func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
 	}
 	if hub := b.host.config.Voices; hub != nil {
 		c.speaker = hub.Speaker(string(c.id))
-		c.speaker.To(b.lines)
+		b.address(c)
 		port.SetSpeaker(c.speaker)
 	}
 	port.SetName(string(c.id))
@@ -279,6 +282,7 @@ func (b *Branch) settle() {
 	b.mixer.SetAutoGain(b.host.config.Mixing.AutoGain && !b.isConversation())
 	b.mixer.AllowForwarding(b.selfContained())
 	b.remember()
+	b.trackChannels()
 	b.chooseMusic()
 	for _, f := range b.far {
 		if f.to != "" {
@@ -290,7 +294,7 @@ func (b *Branch) settle() {
 			c.mutes = false // the conference does
 		}
 		b.endBridging(c)
-		if c.to != "" || b.mode(c.id).Aside.To != "" {
+		if m := b.mode(c.id); c.audience != "" || m.Aside.To != "" || audienceOf(m) != "" {
 			b.address(c)
 		}
 		c.port.SetMode(b.modeOf(c))
@@ -304,15 +308,21 @@ func (b *Branch) settle() {
 
 // mode is what a participant may do, by the latest conference that has it. Who is unknown is silent.
 func (b *Branch) mode(id store.ParticipantID) roster.Mode {
+	var round int64 // of the latest breakout rooms
 	for i := len(b.views) - 1; i >= 0; i-- {
-		if r := b.views[i].roster; r.Member(id) != nil {
-			if b.views[i].homeward && !r.LobbyOn() && b.last().roster.LobbyOn() {
-				return roster.Mode{} // the main conference may yet send it to its lobby
-			}
-			m := r.Mode(id)
-			m.Music = m.Music && !(m.Hears && len(b.views) > 1) // the others are on their way
-			return m
+		r := b.views[i].roster
+		if round = cmp.Or(round, r.Breakout().Round); r.Member(id) == nil {
+			continue
 		}
+		if b.views[i].homeward && !r.LobbyOn() && b.last().roster.LobbyOn() {
+			return roster.Mode{} // the main conference may yet send it to its lobby
+		}
+		m := r.Mode(id)
+		if m.Group != 0 && m.Group.Round() != round {
+			return roster.Mode{} // the room with that number now has other members
+		}
+		m.Music = m.Music && !(m.Hears && len(b.views) > 1) // the others are on their way
+		return m
 	}
 	return roster.Mode{}
 }
@@ -325,6 +335,7 @@ func (b *Branch) modeOf(c *Caller) mixer.Mode {
 			m.Speaks = true
 		}
 	}
-	return mixer.Mode{Speaks: m.Speaks && !c.silenced() && !b.outdated(c), Hears: m.Hears && !c.held,
+	into, from := b.routing.buses(m)
+	return mixer.Mode{Speaks: m.Speaks && !c.silenced() && !b.outdated(c), Hears: m.Hears && !c.held, Into: into, From: from,
 		Music: (m.Music || m.LeftOnHold) && !c.held, Aside: m.Aside.To != "", To: b.portOf(m.Aside.To), Private: m.Aside.Private}
 }

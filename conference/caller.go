@@ -39,9 +39,9 @@ type Caller struct {
 
 // handset is what a caller has set for itself. It is the same in the next conference.
 type handset struct {
-	speaker  *link.Speaker       // nil: there are no other nodes
-	to       store.ParticipantID // who alone hears it; empty: all do
-	video    *sfu.Peer           // nil: it has none
+	speaker  *link.Speaker // nil: there are no other nodes
+	audience string        // the listener of its whisper, or as audienceOf; empty: the main room
+	video    *sfu.Peer     // nil: it has none
 	keys     keypad
 	dialling dialling
 	hear     int // volume in steps
@@ -84,6 +84,11 @@ func (c *Caller) tellStanding() {
 	st.Leaving, st.Homeward, st.Next, st.Failure = c.view.leaving, c.view.homeward, c.view.next, c.view.failure
 	if !in || st == c.told {
 		return
+	}
+	if was := c.told; was == (roster.Standing{}) && c.had != nil {
+		c.announcePlacement(*c.had, st)
+	} else {
+		c.announcePlacement(was, st)
 	}
 	c.told = st
 	select {

@@ -40,8 +40,9 @@ const (
 
 // dialling is a number that is being keyed in. It is pure; the zero value is none.
 type dialling struct {
-	digits []byte
-	until  time.Time
+	digits   []byte
+	until    time.Time
+	breakout bool // it is no telephone number, but a plan for breakout rooms
 }
 
 // takes says whether the next key belongs to a number.

@@ -35,6 +35,12 @@ const (
 	Deny          Verb = "deny"           // Participant, in the lobby
 	Chat          Verb = "chat"           // Messages
 	RestoreChat   Verb = "restore-chat"   // Messages of the conference that this one continues
+	OpenBreakout  Verb = "open-breakout"  // Breakout
+	CloseBreakout Verb = "close-breakout" //
+	MoveTo        Verb = "move-to"        // Participant, Group
+	Broadcast     Verb = "broadcast"      // Participant, On
+	AskForHelp    Verb = "help"           // On
+	SetLanguage   Verb = "language"       // Participant, Language; On: as an interpreter
 )
 
 // Command is a request of a participant or of the API to a conference. It states the desired result rather than a change, so it
@@ -50,6 +56,9 @@ type Command struct {
 	Recording   RecordingOptions    `json:",omitzero"`
 	Schedule    schedule.Schedule   `json:",omitzero"`
 	Messages    []textlog.Message   `json:",omitempty"`
+	Breakout    roster.BreakoutPlan `json:",omitzero"`
+	Group       roster.Group        `json:",omitempty"`
+	Language    string              `json:",omitempty"`
 	By          By
 	// Application is set if the command comes from the application that controls the call of By.Participant.
 	Application bool `json:",omitempty"`
@@ -60,6 +69,7 @@ func Refuses(err error) bool {
 	for _, refusal := range []error{
 		roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrToItself,
 		roster.ErrNotInLobby, ErrOldNode, ErrNoRecorder, ErrWaiting, recording.ErrNoOpus, textlog.ErrBusy,
+		roster.ErrNoGroup, roster.ErrNoLanguage, roster.ErrUnsuitable,
 	} {
 		if errors.Is(err, refusal) {
 			return true
@@ -102,6 +112,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	if k.Verb == SetLobby && k.On {
 		return k.decide, c.host.Meetings()
 	}
+	if k.Verb == OpenBreakout || k.Verb == SetLanguage && k.On {
+		return k.decide, c.host.Groups()
+	}
 	return k.decide, nil
 }
 
@@ -123,6 +136,18 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 		return r.Admit(now, k.Participant, k.By)
 	case Deny:
 		return r.Deny(now, k.Participant, k.By)
+	case OpenBreakout:
+		return r.OpenBreakout(now, k.Breakout, k.By)
+	case CloseBreakout:
+		return r.CloseBreakout(now, k.By)
+	case MoveTo:
+		return r.MoveTo(now, k.Participant, k.Group, k.By)
+	case Broadcast:
+		return r.SetBroadcast(now, k.Participant, k.On, k.By)
+	case AskForHelp:
+		return r.AskForHelp(now, k.By.Participant, k.On)
+	case SetLanguage:
+		return r.SetLanguage(now, k.Participant, k.Language, k.On, k.By)
 	case Reschedule:
 		return r.Reschedule(now, k.Schedule, k.By)
 	case SetRole:

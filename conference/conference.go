@@ -442,6 +442,9 @@ func (c *Conference) tick() {
 		if _, waits := r.NextInLobby(); waits && c.host.Meetings() != nil { // their calls might fail over to the older node
 			events = append(events, r.ClearLobby(now)...)
 		}
+		if r.Breakout().Open() && c.host.Groups() != nil { // likewise
+			events = append(events, r.AbortBreakout(now)...)
+		}
 		if c.segment != nil && c.segment.Long() {
 			events = append(events, r.NextSegment(now)...)
 		}

@@ -21,6 +21,7 @@
 //	keypad.go, keys.go                in-call keys
 //	callout.go                        dial-out
 //	lobby.go, chat.go                 the lobby's announcements and keys; chat messages
+//	breakout.go, routing.go           breakout rooms and language channels: their keys and announcements; their buses and links
 //	pair.go                           two-party bridges
 //	transfer.go                       transfers of a bridge's parties
 //	earlymedia.go                     the callee's audio in place of a bridge's ringback tone

@@ -20,6 +20,8 @@ type far struct {
 	port *mixer.Port
 	at   store.Place
 	to   store.ParticipantID // who alone hears it, a caller of this node; empty: all do
+	part string              // see audienceOf
+	into mixer.Bus
 }
 
 // connect has others heard here who may speak, and callers of this node where there are others. The lock is held.
@@ -32,6 +34,7 @@ func (b *Branch) connect() {
 	for _, v := range b.views {
 		b.reach(hub, lines, v.focus)
 	}
+	b.routing.lines = nil
 	speakers, known := 0, map[store.ParticipantID]bool{}
 	for i := len(b.views) - 1; i >= 0; i-- { // the latest first
 		v := b.views[i]
@@ -42,11 +45,14 @@ func (b *Branch) connect() {
 			known[m.ID] = true
 			at := cmp.Or(m.Node, v.focus)
 			mode := b.mode(m.ID)
-			if mode.Speaks && mode.Aside.To == "" {
+			f, line := far{at: at, to: mode.Aside.To, part: audienceOf(mode)}, b.reach(hub, lines, at)
+			if f.into, _ = b.routing.buses(mode); mode.Speaks && f.to == "" && f.part == "" {
 				speakers++
 			}
+			b.routing.addLine(mode.Group, line)
+			b.routing.addLine(mode.Group, lines[v.focus]) // it reports the active speakers, and relays for a broken link
 			speaks := mode.Speaks && b.callers[m.ID] == nil && (mode.Aside.To == "" || b.callers[mode.Aside.To] != nil)
-			b.expect(hub, m.ID, far{at: at, to: mode.Aside.To}, b.reach(hub, lines, at), speaks)
+			b.expect(hub, m.ID, f, line, speaks)
 		}
 	}
 	for id := range b.far {
@@ -144,7 +150,7 @@ func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Line, at store
 
 // expect has a participant heard from where it is, by those by whom it is to be, or from nowhere.
 func (b *Branch) expect(hub *link.Hub, id store.ParticipantID, f far, line *link.Line, speaks bool) {
-	if old, heard := b.far[id]; heard && (!speaks || old.at != f.at || old.to != f.to) {
+	if old, heard := b.far[id]; heard && (!speaks || old.at != f.at || old.to != f.to || old.part != f.part) {
 		b.forget(id)
 	}
 	if _, heard := b.far[id]; heard || !speaks || line == nil {
@@ -153,6 +159,8 @@ func (b *Branch) expect(hub *link.Hub, id store.ParticipantID, f far, line *link
 	name := string(id)
 	if f.to != "" {
 		name = link.AsideTo(name, string(f.to))
+	} else if f.part != "" {
+		name = link.Within(name, f.part)
 	}
 	f.port = b.mixer.Expect(hub, name, line, b.modeOfFar(f))
 	b.far[id] = f
@@ -161,7 +169,7 @@ func (b *Branch) expect(hub *link.Hub, id store.ParticipantID, f far, line *link
 
 // modeOfFar is what the mixer does with a caller of another node who is heard here.
 func (b *Branch) modeOfFar(f far) mixer.Mode {
-	return mixer.Mode{Speaks: true, Aside: f.to != "", To: b.portOf(f.to)}
+	return mixer.Mode{Speaks: true, Into: f.into, Aside: f.to != "", To: b.portOf(f.to)}
 }
 
 // portOf is that of a caller of this node; nil: it is none.
@@ -194,18 +202,23 @@ func (b *Branch) sendTo(lines []*link.Line) {
 
 // address has a caller heard at the nodes of those to whom it talks.
 func (b *Branch) address(c *Caller) {
-	to := b.mode(c.id).Aside.To
-	if to != c.to {
+	mode := b.mode(c.id)
+	audience := cmp.Or(string(mode.Aside.To), audienceOf(mode))
+	if audience != c.audience {
 		c.port.SetMode(mixer.Mode{}) // so that no word for the one is heard by the others
 	}
 	switch {
 	case c.speaker == nil:
-	case to == "":
+	case audience == "":
 		c.speaker.To(b.lines)
+	case mode.Aside.To != "":
+		c.speaker.ToOne(audience, b.lineOf(mode.Aside.To))
+	case mode.Group != 0 && !mode.Broadcasts:
+		c.speaker.ToPart(audience, b.routing.lines[mode.Group])
 	default:
-		c.speaker.ToOne(string(to), b.lineOf(to))
+		c.speaker.ToPart(audience, b.lines)
 	}
-	c.to = to
+	c.audience = audience
 }
 
 // lineOf is the way to the node that mixes a participant; nil: there is none, or it is this one.

@@ -27,7 +27,7 @@ var (
 	ErrAccountFull = store.ErrAccountFull
 	ErrNodeFull    = errors.New("the node is full") // this node mixes no more participants
 	ErrNoSuch      = errors.New("no such conference on this node")
-	ErrOldNode     = errors.New("this feature needs all nodes upgraded")                 // whisper, the lobby or chat
+	ErrOldNode     = errors.New("this feature needs all nodes upgraded")                 // such as whisper or the lobby
 	ErrReturning   = errors.New("the rejoining participant already has a reserved seat") // the participant is rejoining twice at once
 )
 
@@ -75,6 +75,8 @@ type Config struct {
 	Aside func() error
 	// Meetings does the same for video, the lobby and chat.
 	Meetings func() error
+	// Groups does the same for breakout rooms and interpreters.
+	Groups func() error
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
 	CallOut func(CallOut)
 	// Invitees may be nil if no calls are added to ad-hoc conferences.

@@ -36,7 +36,8 @@ func (c *Caller) Refused(err error) {
 	switch {
 	case errors.Is(err, roster.ErrHardMuted):
 		c.Say(prompt.MutedByModerator)
-	case errors.Is(err, roster.ErrForbidden), errors.Is(err, roster.ErrNoRecording), errors.Is(err, ErrNoRecorder), errors.Is(err, ErrOldNode), errors.Is(err, recording.ErrNoOpus):
+	case errors.Is(err, roster.ErrForbidden), errors.Is(err, roster.ErrNoRecording), errors.Is(err, ErrNoRecorder),
+		errors.Is(err, ErrOldNode), errors.Is(err, recording.ErrNoOpus), errors.Is(err, roster.ErrNoGroup):
 		c.Say(prompt.UnknownKey)
 	}
 }
@@ -57,6 +58,9 @@ func (c *Caller) press(digit byte) *Command {
 	}
 	now := b.host.config.Clock.Now().UTC()
 	if c.dialling.takes(now) {
+		if c.dialling.breakout {
+			return c.enterBreakout(now, digit)
+		}
 		c.dial(now, digit)
 		return nil
 	}
@@ -89,6 +93,7 @@ func (c *Caller) member() *roster.Member {
 	m := &roster.Member{Role: c.role}
 	if had := c.had; had != nil {
 		m.Muted, m.MutedByModerator, m.HandRaised, m.Aside = had.Muted, had.MutedByModerator, had.HandRaised, had.Aside
+		m.Placement = had.Placement
 	}
 	return m
 }
@@ -130,11 +135,13 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 			c.say(prompt.InLobby)
 			return nil
 		}
-		c.play(c.voice.count(r.Present()))
+		c.play(c.voice.count(max(r.PresentIn(me.Group), 1)))
 	case store.ActionAdmit:
 		return c.decideLobby(Admit)
 	case store.ActionDeny:
 		return c.decideLobby(Deny)
+	case store.ActionBreakout, store.ActionVisit, store.ActionBroadcast, store.ActionHelp, store.ActionLanguage:
+		return c.placementKey(now, action)
 	case store.ActionHearLouder:
 		c.turn(&c.hear, +1)
 	case store.ActionHearSofter:
@@ -151,7 +158,8 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 		c.say(prompt.EnterNumber)
 		c.dialling = dialling{until: now.Add(firstDigitTime)}
 	case store.ActionListKeys:
-		c.play(c.voice.keys(c.keys.keys, menuFor(me.Moderates(), r.LobbyOn())))
+		listed := menuFor(me.Moderates(), r.LobbyOn())
+		c.play(c.voice.keys(c.keys.keys, func(a store.KeyAction) bool { return listed(a) && offered(r, me, a.Action) }))
 		c.listing = true
 	}
 	return nil

@@ -150,6 +150,7 @@ func (b *Branch) recordBy(s *recording.Segment) {
 	for id, f := range b.far {
 		s.Track(f.port, id)
 	}
+	b.trackChannels()
 	b.mixer.SetTap(s)
 }
 

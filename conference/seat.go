@@ -27,6 +27,7 @@ type Seat struct {
 	id         store.ParticipantID
 	role       store.Role
 	caller     string
+	language   string // of the number that it has dialled, or its choice there
 	identity   store.CallerIdentity
 	mixer      store.Place // that node; zero: this one does
 	follower   *follower   // the same; nil: this one does
@@ -56,7 +57,8 @@ type Release struct {
 
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, traits: a.Traits, muted: a.Muted,
-		identity: a.Identity, callsPeer: a.CallsPeer, newcomer: a.Newcomer, released: make(chan Release, 1)}
+		identity: a.Identity, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: firstOf(a.Chosen, a.Language),
+		released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)
 	}
@@ -143,6 +145,10 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	if err == nil && s.muted {
 		muting, _ := r.SetMuted(now, s.id, true, By{Participant: s.id}) // who is in may
 		events = append(events, muting...)
+	}
+	if channel := r.ChannelFor(s.language); err == nil && channel != "" {
+		listening, _ := r.SetLanguage(now, s.id, channel, false, By{Participant: s.id}) // likewise
+		events = append(events, listening...)
 	}
 	if err == nil && s.conference.host.config.Recorder != nil {
 		events = append(events, r.RecordAlways(now, s.conference.newRecording())...)

@@ -56,7 +56,8 @@ func (c *Caller) outlasts(left roster.Event) bool {
 	return c.rises != nil && c.had != nil && roster.Lost(left.Cause)
 }
 
-// outdated says whether the conference has a caller's seat from before a cut, and does not know yet that the caller was silenced since.
+// outdated says whether the conference has a caller's seat from before a cut, and does not know yet that the caller was silenced or moved
+// since.
 func (b *Branch) outdated(c *Caller) bool {
 	if c.view == b.last() && !c.bridging {
 		return false
@@ -66,7 +67,7 @@ func (b *Branch) outdated(c *Caller) bool {
 		st, known = *c.had, true
 	}
 	kept := b.last().roster.Member(c.id)
-	return known && kept != nil && len(kept.Lacks(st)) > 0
+	return known && kept != nil && (len(kept.Lacks(st)) > 0 || b.last().roster.Misplaces(kept, st))
 }
 
 // endBridging notes that the conference has the caller as it has come. The lock is held.

@@ -55,7 +55,13 @@ func (b *Branch) settleVideo() {
 			}
 			known[m.ID] = true
 			member := sfu.Member{ID: string(m.ID), Node: b.otherNode(cmp.Or(m.Node, v.focus))}
-			member.Visible, member.Sees = v.roster.Sight(m.ID)
+			mode := b.mode(m.ID)
+			if member.Broadcasts = mode.Broadcasts; mode.Hears {
+				member.Visible, member.Sees = v.roster.Sight(m.ID)
+			}
+			if !fault.Planted(fault.GroupSeen) {
+				member.Group = int64(mode.Group)
+			}
 			if c := b.callers[m.ID]; c != nil {
 				if member.Node, member.Peer = "", c.video; c.held || b.outdated(c) {
 					member.Visible, member.Sees = false, false
@@ -81,18 +87,19 @@ func (b *Branch) otherNode(at store.Place) string {
 	return lineTo(at)
 }
 
-// voices returns the participants who are speaking to everybody.
+// voices returns the participants who are speaking to everybody in their room.
 func (b *Branch) voices() (voices []selection.Voice) {
 	for _, talk := range b.mixer.Talking() {
-		if s, found := b.speaker(talk); found && !b.whispers(s.Participant) {
+		if s, found := b.speaker(talk); found && b.hasFloor(s.Participant) {
 			voices = append(voices, selection.Voice{Participant: string(s.Participant), Level: s.Level})
 		}
 	}
 	return voices
 }
 
-func (b *Branch) whispers(id store.ParticipantID) bool {
+func (b *Branch) hasFloor(id store.ParticipantID) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.mode(id).Aside.To != ""
+	mode := b.mode(id)
+	return mode.Aside.To == "" && mode.Interprets == ""
 }

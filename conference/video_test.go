@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/video"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/store"
@@ -45,9 +46,11 @@ func TestVideoFollowsTheRoster(t *testing.T) {
 		for {
 			got := make([]string, len(peers))
 			for i, p := range peers {
+				var shown []string
 				for _, tile := range p.Status().Tiles {
-					got[i] += strings.TrimPrefix(tile.Participant, "p")
+					shown = append(shown, strings.TrimPrefix(tile.Participant, "p"))
 				}
+				got[i] = strings.Join(slices.Sorted(slices.Values(shown)), "")
 			}
 			if slices.Equal(got, want) {
 				return
@@ -77,6 +80,9 @@ func TestVideoFollowsTheRoster(t *testing.T) {
 		{Command{Verb: TalkAside, Participant: "p3", To: "p2"}, []string{"2", "1", "12"}},
 		{Command{Verb: TalkAside, Participant: "p3", To: "p2", On: true}, []string{"", "", ""}},
 		{Command{Verb: TalkAside, Participant: "p3"}, []string{"23", "13", "12"}},
+		{Command{Verb: OpenBreakout, Breakout: roster.BreakoutPlan{Groups: 1, Distribute: true}}, []string{"2", "1", ""}},
+		{Command{Verb: Broadcast, Participant: "p3", On: true}, []string{"23", "13", ""}},
+		{Command{Verb: CloseBreakout}, []string{"23", "13", "12"}},
 		{Command{Verb: SetRole, Participant: "p1", Role: store.RoleListenOnly}, []string{"23", "3", "2"}},
 		{Command{Verb: Eject, Participant: "p2"}, []string{"3", "", ""}},
 		{Command{Verb: SetLobby, On: true}, []string{"3", "", ""}},

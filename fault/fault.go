@@ -75,6 +75,14 @@ const (
 	NumbersShown Fault = "numbers-shown"
 	// LobbySkipped: a guest who waits in the lobby gets in by a move, a failover or a partition.
 	LobbySkipped Fault = "lobby-skipped"
+	// GroupHeard: the breakout rooms and the main room hear one another.
+	GroupHeard Fault = "group-heard"
+	// GroupSeen: they see one another.
+	GroupSeen Fault = "group-seen"
+	// GroupForgotten: a move or a failover takes a participant from its breakout room to the main room.
+	GroupForgotten Fault = "group-forgotten"
+	// InterpreterOnFloor: an interpreter is heard by everybody.
+	InterpreterOnFloor Fault = "interpreter-on-floor"
 	// WebSocketTrusted: a rule that trusts an address also trusts the WebSockets that web pages open from there.
 	WebSocketTrusted Fault = "websocket-trusted"
 	// LinkOutlives: a person's sign-in link still works after the person has got another role.

@@ -15,7 +15,7 @@ var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, Neve
 	ChargedTwice, ReservationKept, BlockIgnored, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
 	ReplaySkipped, PrimaryUnfenced, VideoUnbilled, HiddenSeen, HiddenSees,
 	DailyLimitUnchecked, ReferUnchecked, ClaimBelieved, CallbackTaken, ForeignNumberShown, EarlyMediaFree, SIPCallsUnchecked,
-	TLSUnpinned, StateUnsealed,
+	TLSUnpinned, StateUnsealed, GroupHeard, GroupSeen, GroupForgotten, InterpreterOnFloor,
 	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
 	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut}
 

@@ -29,6 +29,11 @@ const (
 	ActionCoach       Action = "coach"
 	ActionAdmit       Action = "admit"
 	ActionDeny        Action = "deny"
+	ActionBreakout    Action = "breakout"
+	ActionVisit       Action = "visit"
+	ActionBroadcast   Action = "broadcast"
+	ActionHelp        Action = "help"
+	ActionLanguage    Action = "language"
 	ActionEjectLast   Action = "eject-last"
 	ActionEnd         Action = "end"
 	ActionUnassigned  Action = "" // the key does nothing
@@ -56,6 +61,8 @@ func KeyActions() []KeyAction {
 		{ActionSpeakLouder, "*9", anyone, "key-speak-louder", "Be heard louder"},
 		{ActionSpeakSofter, "*8", anyone, "key-speak-softer", "Be heard softer"},
 		{ActionRaiseHand, "*3", anyone, "key-raise-hand", "Raise or lower one’s hand"},
+		{ActionHelp, "#0", anyone, "key-help", "Ask for help in a breakout room"},
+		{ActionLanguage, "#9", anyone, "key-language", "Hear the next language channel"},
 		{ActionListKeys, "*0", anyone, "", "Hear what the keys do"},
 		{ActionLeave, "", anyone, "key-leave", "Leave"},
 		{ActionMuteAll, "*5", moderator, "key-mute-all", "Mute or unmute all guests"},
@@ -66,6 +73,9 @@ func KeyActions() []KeyAction {
 		{ActionCoach, "#3", moderator, "key-coach", "Start or end coaching"},
 		{ActionAdmit, "#4", moderator, "key-admit", "Admit the next guest from the lobby"},
 		{ActionDeny, "#5", moderator, "key-deny", "Turn the next guest in the lobby away"},
+		{ActionBreakout, "#6", moderator, "key-breakout", "Open or close breakout rooms"},
+		{ActionVisit, "#7", moderator, "key-visit", "Visit the next breakout room"},
+		{ActionBroadcast, "#8", moderator, "key-broadcast", "Start or stop speaking to all rooms"},
 		{ActionEjectLast, "*#", moderator, "key-eject-last", "Remove the guest who joined last"},
 		{ActionEnd, "##", moderator, "key-end", "End the conference for all"},
 	}

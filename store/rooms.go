@@ -2,6 +2,7 @@ package store
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,6 +64,8 @@ type Room struct {
 	Recording           RecordingSettings
 	// Calls are whom the room calls when its conference begins: numbers with the code of their country.
 	Calls []string `json:",omitempty"`
+	// Interpretation lists the language channels, as BCP 47 tags.
+	Interpretation []string `json:",omitempty"`
 	// MaxVideoSenders limits the cameras and screens that send at once. 0 means DefaultVideoSenders.
 	MaxVideoSenders int `json:",omitzero"`
 	// Video allows cameras and screen sharing.
@@ -179,8 +182,27 @@ func (r Room) validateBesidesCodes() error {
 		afterCut(r.AfterCut),
 		keys(r.Keys),
 		called(r.Calls),
+		interpreted(r.Interpretation),
 		r.Recording.validate(),
 		scheduled(r.Schedule))
+}
+
+// The limits of Room.Interpretation.
+const maxChannels, maxLanguageTag = 9, 35
+
+func interpreted(languages []string) error {
+	if len(languages) > maxChannels {
+		return invalid("number of language channels", len(languages), fmt.Sprintf("a room has at most %d", maxChannels))
+	}
+	for i, tag := range languages {
+		if len(tag) > maxLanguageTag || !languageTag.MatchString(tag) {
+			return invalid("language channel", tag, "write its letters, such as de or pt-BR")
+		}
+		if slices.ContainsFunc(languages[:i], func(other string) bool { return strings.EqualFold(other, tag) }) {
+			return invalid("language channel", tag, "it is listed twice; leave one out")
+		}
+	}
+	return nil
 }
 
 func scheduled(s schedule.Schedule) error {

@@ -107,6 +107,8 @@ func All() []Field {
 		{Path: "maxVideoSenders", Kind: Int, Column: "max video senders",
 			Flag: "max-video-senders", Usage: "limit of cameras and screens at once, at most 100; 0: 25",
 			Control: Control{Section: Video, Label: "Cameras and screens at once", Hint: "At most 100. Empty: 25.", ZeroIsBlank: true}},
+		{Path: "interpretation", Kind: List, Column: "interpretation",
+			Flag: "interpretation", Usage: "`LANGUAGES` of the interpreters' channels, such as es,fr; \"\": none"},
 	}
 }
 
@@ -149,6 +151,7 @@ func View(r store.Room) v1.Room {
 		MaxVideoSenders:  r.MaxVideoSenders,
 		Keys:             convertKeys[string](r.Keys),
 		Language:         r.Language,
+		Interpretation:   r.Interpretation,
 		Calls:            r.Calls,
 		CallBack:         r.CallBack,
 		AfterCut:         string(cmp.Or(r.AfterCut, store.AfterCutDrain)),
@@ -182,6 +185,12 @@ func Apply(r *store.Room, given v1.RoomSettings) {
 	set(&r.Language, given.Language)
 	set(&r.CallBack, given.CallBack)
 	set((*string)(&r.AfterCut), given.AfterCut)
+	if given.Interpretation != nil {
+		r.Interpretation = nil
+		for _, tag := range *given.Interpretation {
+			r.Interpretation = append(r.Interpretation, store.Language(tag))
+		}
+	}
 	if given.Keys != nil {
 		if r.Keys = convertKeys[store.Action](*given.Keys); len(r.Keys) == 0 {
 			r.Keys = nil // the default keys

@@ -36,8 +36,24 @@ type ConferenceState struct {
 	AllMuted     bool      `json:"allMuted" doc:"Applies to everyone but moderators, including those who join later"`
 	EndsAt       time.Time `json:"endsAt,omitzero" doc:"When it ends unless a moderator returns"`
 	RecordingID  string    `json:"recordingId,omitempty" doc:"Absent if it is not being recorded"`
+	Breakout     *Breakout `json:"breakout,omitempty" doc:"Absent unless breakout rooms are open"`
+	Languages    []string  `json:"languages,omitempty" nullable:"false" doc:"The language channels"`
 	Participants []Member  `json:"participants" nullable:"false" doc:"Current participants, by join time"`
 	Source
+}
+
+// Breakout is the state of a conference's breakout rooms.
+type Breakout struct {
+	Rooms    int       `json:"rooms" doc:"How many there are. They are numbered from 1"`
+	ClosesAt time.Time `json:"closesAt,omitzero" doc:"Absent if there is no timer"`
+}
+
+// BreakoutEdit opens breakout rooms, or changes those that are open.
+type BreakoutEdit struct {
+	Rooms      int  `json:"rooms" minimum:"1" maximum:"50" doc:"If there were more, the participants of the others return to the main room"`
+	Distribute bool `json:"distribute,omitempty" doc:"Move the main room's guests, except interpreters, to the emptiest rooms"`
+	// Seconds counts from now.
+	Seconds *int `json:"seconds,omitempty" minimum:"0" maximum:"86400" doc:"Close them after this time. 0: never. Absent: no change"`
 }
 
 // Source is where an answer comes from, if not from the database.
@@ -74,6 +90,11 @@ type Member struct {
 	InLobby          bool      `json:"inLobby,omitempty" doc:"Waits to be admitted"`
 	TalksTo          string    `json:"talksTo,omitempty" doc:"The only participant who hears this one (whisper). Absent: all do"`
 	Private          bool      `json:"private,omitempty" doc:"Hears only the participants who whisper to this one"`
+	BreakoutRoom     int       `json:"breakoutRoom,omitempty" doc:"Absent: the main room"`
+	Broadcasting     bool      `json:"broadcasting,omitempty" doc:"All breakout rooms hear and see this moderator"`
+	NeedsHelp        bool      `json:"needsHelp,omitempty" doc:"Has asked a moderator to visit its breakout room"`
+	Language         string    `json:"language,omitempty" doc:"Its language channel. Absent: the floor"`
+	Interpreter      bool      `json:"interpreter,omitempty" doc:"Speaks into that channel"`
 	JoinedAt         time.Time `json:"joinedAt"`
 	Heard            bool      `json:"heard" doc:"This participant's audio reaches the others, or talksTo"`
 	Hearing          bool      `json:"hearing"`
@@ -129,4 +150,9 @@ type ParticipantEdit struct {
 	// TalksTo makes a coach of the participant or, with Private, has the two talk in private.
 	TalksTo *string `json:"talksTo,omitempty" doc:"The only participant who is to hear this one (whisper). Empty: all"`
 	Private bool    `json:"private,omitempty" doc:"With talksTo: the two hear nobody else"`
+
+	BreakoutRoom *int    `json:"breakoutRoom,omitempty" minimum:"0" maximum:"50" doc:"Move it to this breakout room. 0: the main room"`
+	Broadcasting *bool   `json:"broadcasting,omitempty" doc:"All rooms hear and see this moderator. It must be in the main room to start"`
+	Language     *string `json:"language,omitempty" maxLength:"35" doc:"The language channel that it hears. Empty: the floor"`
+	Interpreter  bool    `json:"interpreter,omitempty" doc:"With language: it interprets into that channel, once it has unmuted itself"`
 }

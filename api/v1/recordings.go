@@ -38,7 +38,7 @@ type RecordingSegment struct {
 	Octets        int64     `json:"octets" doc:"Size of all its files in bytes"`
 	Gaps          int       `json:"gaps" doc:"Number of gaps filled with silence because the disk was slow"`
 	GapSeconds    float64   `json:"gapSeconds"`
-	Tracks        []string  `json:"tracks,omitempty" doc:"Ids of the participants who have a track"`
+	Tracks        []string  `json:"tracks,omitempty" doc:"Ids of the participants who have a track; language-TAG for a channel"`
 	Reason        string    `json:"reason,omitempty" doc:"Why it ended: a recording's reasons, moved, or full (the next segment continues)"`
 	Detail        string    `json:"detail,omitempty" doc:"The error, if there was one"`
 

@@ -27,6 +27,7 @@ type Room struct {
 	Music            bool              `json:"music" doc:"Play music to a caller who is alone or waiting"`
 	Keys             map[string]string `json:"keys,omitempty" doc:"In-conference DTMF commands. Absent: the defaults"`
 	Language         string            `json:"language,omitempty" doc:"Absent: the access number's language"`
+	Interpretation   []string          `json:"interpretation,omitempty" doc:"The language channels for interpreters"`
 	Recording        RoomRecording     `json:"recording"`
 	Calls            []string          `json:"calls,omitempty" doc:"Numbers that the room dials out to when its conference begins"`
 	Schedule         *RoomSchedule     `json:"schedule,omitempty" doc:"Absent: callers may join at any time"`
@@ -106,6 +107,7 @@ type RoomSettings struct {
 	Music            *bool              `json:"music,omitempty" doc:"New room: true"`
 	Keys             *map[string]string `json:"keys,omitempty" doc:"All DTMF commands of the room; {} restores the defaults"`
 	Language         *string            `json:"language,omitempty" maxLength:"35" doc:"BCP 47"`
+	Interpretation   *[]string          `json:"interpretation,omitempty" maxItems:"9" doc:"All language channels, as BCP 47 tags"`
 	Recording        *RoomRecordingEdit `json:"recording,omitempty" doc:"Only the given fields change"`
 	Calls            *[]string          `json:"calls,omitempty" maxItems:"100" doc:"All numbers that the room dials out to when its conference begins" example:"[\"+49 89 123456\"]"`
 	Schedule         *RoomScheduleEdit  `json:"schedule,omitempty" doc:"Only the given fields change. New room: none"`

@@ -38,7 +38,8 @@ func (p *page) postChat(r request) error {
 	if err := p.service.config.Meetings(); err != nil {
 		return err
 	}
-	message := textlog.Message{ID: rand.Text(), Text: r.Text, At: c.Now().UTC()}
+	st := member.Of(c).Latest() // it is for the room in which it was written, wherever the author is when it arrives
+	message := textlog.Message{ID: rand.Text(), Text: r.Text, At: c.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
 	return p.enqueue(conference.Command{Verb: conference.Chat, Messages: []textlog.Message{message}}, func(err error) {
 		if err != nil {
 			p.results.add(resultOf(r, err))
@@ -77,13 +78,15 @@ func (p *page) trackWaiting(st roster.Standing) {
 	}
 }
 
-// readChat returns the next messages for a participant who was let in at a time, which is zero while it waits.
-func readChat(log *textlog.Log, after textlog.Cursor, since time.Time, sees roster.Visibility) textlog.Batch {
+// readChat returns the next messages for a participant who was let in at a time, which is zero while it waits, and is in a room.
+func readChat(log *textlog.Log, after textlog.Cursor, since time.Time, sees roster.Visibility, room roster.GroupID) textlog.Batch {
 	if since.IsZero() || sees == roster.SeesNobody {
 		return textlog.Batch{Next: after}
 	}
 	b := log.After(after, maxChatPerUpdate)
-	b.Messages = slices.DeleteFunc(b.Messages, func(m textlog.Message) bool { return m.At.Before(since) })
+	b.Messages = slices.DeleteFunc(b.Messages, func(m textlog.Message) bool {
+		return m.At.Before(since) || m.Group != int64(room) && !m.Broadcast
+	})
 	if sees == roster.SeesMasked {
 		for i, m := range b.Messages {
 			b.Messages[i].Name = roster.MaskNumbers(m.Name)

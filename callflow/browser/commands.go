@@ -31,6 +31,12 @@ type request struct {
 	On     bool                `json:"on"`
 	Number string              `json:"number"`
 	Text   string              `json:"text"`
+
+	Room       int     `json:"room"`  // the number of a breakout room; 0: the main room
+	Rooms      int     `json:"rooms"` // how many there are to be
+	Distribute bool    `json:"distribute"`
+	Minutes    *uint16 `json:"minutes"`
+	Language   string  `json:"language"`
 }
 
 // wordCommands concern the page's own participant.
@@ -78,7 +84,7 @@ func parseRequest(body string) (r request) {
 	if _, isWord := wordCommands[body]; isWord {
 		return request{Do: body}
 	}
-	if json.Unmarshal([]byte(body), &r) != nil || max(len(r.Do), len(r.ID), len(r.Number)) > maxField {
+	if json.Unmarshal([]byte(body), &r) != nil || max(len(r.Do), len(r.ID), len(r.Number), len(r.Language)) > maxField {
 		return request{}
 	}
 	return r
@@ -92,6 +98,8 @@ func (p *page) execute(r request) error {
 		return p.postChat(r)
 	case r.Do == "call":
 		return p.dialOut(r)
+	case placementVerbs[r.Do] != "":
+		return p.place(r)
 	case !known:
 		return errInvalid
 	case member.Of(p.call).Policy().Keys != conference.KeysMenu: // the roster would take it for an application's command
@@ -107,7 +115,12 @@ func (p *page) execute(r request) error {
 			return err
 		}
 	}
-	return p.enqueue(conference.Command{Verb: verb, Participant: r.ID, On: r.On, Role: role}, func(err error) {
+	return p.submit(r, conference.Command{Verb: verb, Participant: r.ID, On: r.On, Role: role})
+}
+
+// submit enqueues the command of a request, and reports a refusal to the page.
+func (p *page) submit(r request, k conference.Command) error {
+	return p.enqueue(k, func(err error) {
 		if err != nil {
 			p.results.add(resultOf(r, err))
 		}

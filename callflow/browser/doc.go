@@ -7,6 +7,7 @@
 //	page.go, roster.go        the updates
 //	meeting.go                polls the focus once for all pages of a conference
 //	commands.go, dialout.go   the commands, which are retried across a failover
+//	placement.go              those for breakout rooms and language channels
 //	chat.go                   chat messages, and who may read them
 //	results.go, refusal.go    the stable codes of refused commands and INVITEs
 //	reconnect.go              a new INVITE that continues the call

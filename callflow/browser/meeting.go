@@ -37,7 +37,7 @@ type rosterQuery struct {
 	at      time.Time
 	once    sync.Once
 	roster  *roster.Roster // nil if the query has failed
-	views   map[roster.Visibility]rosterView
+	views   rosterViews
 	hasChat bool
 }
 
@@ -93,7 +93,7 @@ func (s *Service) poll(ctx context.Context, m *meeting, viewer store.Participant
 		}
 		if history, err := conference.History(found[0].Events); err == nil {
 			q.roster = roster.Replay(history)
-			q.views = viewsOf(q.roster, found[0].Speakers)
+			q.views.speakers = found[0].Speakers
 		}
 	})
 	if q.roster == nil || q.roster.Member(viewer) == nil {

@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/pagevideo"
 	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
@@ -79,6 +81,12 @@ type self struct {
 	CanRecord bool                `json:"canRecord,omitempty"`
 	CanCall   bool                `json:"canCall,omitempty"`
 	CanChat   bool                `json:"canChat,omitempty"`
+	placement
+
+	CanSplit  bool         `json:"canSplit,omitempty"` // into breakout rooms
+	Rooms     roster.Group `json:"rooms,omitempty"`    // the number of open ones
+	ClosesAt  time.Time    `json:"closesAt,omitzero"`
+	Languages string       `json:"languages,omitempty"` // the channels, separated by commas
 }
 
 // update is the body of an INFO to the page.
@@ -86,6 +94,7 @@ type update struct {
 	Self     self                  `json:"self"`
 	People   []person              `json:"people,omitempty"` // left out if unchanged
 	Count    int                   `json:"count"`
+	Now      time.Time             `json:"now,omitzero"` // with self.ClosesAt, because the clock of the browser may be wrong
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
 	TURN     *turn.Access          `json:"turn,omitempty"` // in the first update
 	Chat     []textlog.Message     `json:"chat,omitempty"` // repeated after a reconnect or a move
@@ -164,15 +173,21 @@ func (p *page) update(now time.Time) {
 	sent, next := p.sent, p.sent
 	next.self = selfOf(c, member.Of(c))
 	next.self.CanChat = sent.self.CanChat // messages are queued while the focus is being replaced
+	next.self.Languages = sent.self.Languages
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		var chat textlog.Batch
 		if q := p.service.poll(ctx, meeting, next.self.ID); q != nil {
 			sees := q.roster.Visibility(next.self.ID)
-			chat = readChat(&meeting.chat, sent.chat, chatSince, sees)
-			next.roster, next.chat = q.views[sees], chat.Next
+			room := q.roster.Member(next.self.ID).Group
+			chat = readChat(&meeting.chat, sent.chat, chatSince, sees, q.roster.Breakout().ID(room))
+			next.roster, next.chat = q.views.of(q.roster, viewpoint{sees, room}), chat.Next
+			next.self.Languages = strings.Join(q.roster.Languages(), ",")
 			next.self.CanChat = q.hasChat && sees != roster.SeesNobody && !chatSince.IsZero()
 		}
 		u, changed := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))
+		if !u.Self.ClosesAt.IsZero() {
+			u.Now = now.UTC()
+		}
 		if u.Chat, u.Results = chat.Messages, p.results.peek(); changed || len(u.Chat)+len(u.Results) > 0 {
 			body, _ := json.Marshal(u) // cannot fail for these types
 			if dialog.Inform(ctx, updateType, body) == nil {
@@ -205,6 +220,8 @@ func selfOf(c *call.Call, m *member.Member) self {
 	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
 	s.CanCall = s.Moderator && m.Policy().ConfirmsDialOut
+	s.CanSplit = s.Moderator && m.Policy().Keys == conference.KeysMenu
+	s.placement, s.Rooms, s.ClosesAt = placementOf(st.Placement), st.Breakout.Groups, st.Breakout.ClosesAt()
 	return s
 }
 

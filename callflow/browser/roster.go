@@ -2,6 +2,7 @@ package browser
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -14,7 +15,7 @@ const maxListed = 200
 // rosterView is a conference as a page shows it.
 type rosterView struct {
 	people   []person
-	count    int
+	count    int // in the viewer's room
 	speaking []store.ParticipantID
 }
 
@@ -27,36 +28,73 @@ type person struct {
 	Silenced bool                `json:"silenced,omitempty"` // muted by a moderator
 	Listener bool                `json:"listener,omitempty"`
 	InLobby  bool                `json:"inLobby,omitempty"`
+	placement
 }
 
-// viewsOf returns what moderators and guests see of a conference.
-func viewsOf(r *roster.Roster, speakers []conference.Speaker) map[roster.Visibility]rosterView {
-	var present, lobby []person
+// viewpoint is what a view depends on.
+type viewpoint struct {
+	sees roster.Visibility
+	room roster.Group
+}
+
+// rosterViews makes each view of a roster once, for all pages that need it. Any goroutine may use it.
+type rosterViews struct {
+	speakers []conference.Speaker
+
+	mu    sync.Mutex
+	views map[viewpoint]rosterView
+}
+
+func (v *rosterViews) of(r *roster.Roster, from viewpoint) rosterView {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.views == nil {
+		v.views = map[viewpoint]rosterView{}
+	}
+	if _, made := v.views[from]; !made && from.sees != roster.SeesNobody {
+		v.views[from] = viewOf(r, v.speakers, from)
+	}
+	return v.views[from]
+}
+
+// viewOf returns what a page shows of a conference. Moderators see the members of all rooms, and guests those of their own.
+func viewOf(r *roster.Roster, speakers []conference.Speaker, from viewpoint) (view rosterView) {
+	var lobby []person
 	for _, m := range r.Members() {
-		list := &present
-		if m.InLobby {
+		list := &view.people
+		switch {
+		case from.sees == roster.SeesMasked && !m.VisibleIn(from.room):
+			continue
+		case m.InLobby:
 			list = &lobby
+		case m.VisibleIn(from.room):
+			view.count++
 		}
 		if len(*list) < maxListed {
-			*list = append(*list, person{
-				ID: m.ID, Name: m.Caller, Host: m.Moderates(), Muted: m.Muted || m.MutedByModerator, Hand: m.HandRaised,
-				Silenced: m.MutedByModerator, Listener: m.Role == store.RoleListenOnly, InLobby: m.InLobby,
-			})
+			*list = append(*list, personOf(m, from.sees))
 		}
 	}
-	var speaking []store.ParticipantID
-	for _, speaker := range speakers {
-		if mode := r.Mode(speaker.Participant); speaker.Talking && mode.Speaks && mode.Aside.To == "" { // a whisper is private
-			speaking = append(speaking, speaker.Participant)
+	view.people = append(view.people, lobby...)
+	for _, s := range speakers {
+		mode := r.Mode(s.Participant)
+		if s.Talking && mode.Speaks && mode.Aside.To == "" && mode.Interprets == "" && r.Member(s.Participant).VisibleIn(from.room) {
+			view.speaking = append(view.speaking, s.Participant)
 		}
 	}
-	slices.Sort(speaking)
-	masked := slices.Clone(present)
-	for i, p := range masked {
-		masked[i].Name = roster.MaskNumbers(p.Name)
+	slices.Sort(view.speaking)
+	return view
+}
+
+func personOf(m *roster.Member, sees roster.Visibility) person {
+	p := person{
+		ID: m.ID, Name: m.Caller, Host: m.Moderates(), Muted: m.Muted || m.MutedByModerator, Hand: m.HandRaised,
+		Silenced: m.MutedByModerator, Listener: m.Role == store.RoleListenOnly, InLobby: m.InLobby, placement: placementOf(m.Placement),
 	}
-	return map[roster.Visibility]rosterView{
-		roster.SeesNumbers: {append(present, lobby...), r.Present(), speaking},
-		roster.SeesMasked:  {masked, r.Present(), speaking},
+	if sees == roster.SeesMasked {
+		p.Name = roster.MaskNumbers(p.Name)
 	}
+	if !m.Interprets {
+		p.Language = "" // what others listen to is their own business
+	}
+	return p
 }

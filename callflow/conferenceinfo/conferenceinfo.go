@@ -122,7 +122,12 @@ func describe(c Conference) *document {
 		members = slices.DeleteFunc(slices.Clone(members), func(m *roster.Member) bool { return m.ID != c.Viewer })
 		d.Conference.Count = len(members)
 	} else if sees == roster.SeesMasked {
-		members = slices.DeleteFunc(slices.Clone(members), func(m *roster.Member) bool { return m.InLobby })
+		var room roster.Group
+		if viewer := c.Roster.Member(c.Viewer); viewer != nil {
+			room = viewer.Group
+		}
+		members = slices.DeleteFunc(slices.Clone(members), func(m *roster.Member) bool { return !m.VisibleIn(room) })
+		d.Conference.Count = len(members)
 	}
 	if sees != roster.SeesNumbers && c.Roster.NamedAfterCaller() {
 		d.Description.Text = roster.MaskNumbers(c.Room)

@@ -17,8 +17,10 @@ func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
 		if e.Recording != nil {
 			data.RecordingID = e.Recording.ID
 		}
-		if data.InLobby = e.InLobby; e.Kind == roster.Returned {
-			data.Role, data.InLobby = e.Standing.Role, e.Standing.InLobby
+		data.InLobby, data.BreakoutRoom, data.Language, data.Interpreter = e.InLobby, int(e.Group), e.Language, e.Interprets
+		if st := e.Standing; e.Kind == roster.Returned {
+			data.Role, data.InLobby = st.Role, st.InLobby
+			data.BreakoutRoom, data.Language, data.Interpreter = int(st.Group), st.Language, st.Interprets
 		}
 		if t := typeOf(e); t != "" {
 			h.Emit(t, About{Customer: row.CustomerID, Account: row.AccountID}, data)

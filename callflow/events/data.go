@@ -75,6 +75,9 @@ type Conference struct {
 	Caller        string              `json:"caller,omitempty"`
 	Role          store.Role          `json:"role,omitempty"`
 	InLobby       bool                `json:"inLobby,omitempty" doc:"The participant has joined the lobby; the change admitted follows"`
+	BreakoutRoom  int                 `json:"breakoutRoom,omitempty" doc:"With moved-to-room and returned. Absent: the main room"`
+	Language      string              `json:"language,omitempty" doc:"With language and returned: the channel. Absent: the floor"`
+	Interpreter   bool                `json:"interpreter,omitempty" doc:"The participant speaks into that channel"`
 	RecordingID   store.RecordingID   `json:"recordingId,omitempty"`
 	Cause         string              `json:"cause,omitempty" doc:"Why a participant has left, or the conference or recording has ended"`
 }

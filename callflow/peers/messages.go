@@ -63,6 +63,7 @@ func Codes() rpc.Codes {
 		"behind":     conference.ErrBehind, "no-recording": roster.ErrNoRecording, "no-recorder": conference.ErrNoRecorder,
 		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrToItself, "old-node": conference.ErrOldNode,
 		"not-in-lobby": roster.ErrNotInLobby, "waiting": conference.ErrWaiting, "chat-busy": textlog.ErrBusy,
+		"no-group": roster.ErrNoGroup, "no-language": roster.ErrNoLanguage, "unsuitable": roster.ErrUnsuitable,
 	}
 }
 

@@ -46,7 +46,8 @@ type Addresses struct {
 //	9  the office phone system
 //	10 switchboards, billed ad-hoc conferences, tokens for accounts and resellers, more of jambonz's protocol
 //	11 meetings: video, the lobby and chat
-const Level = 11
+//	12 breakout rooms and interpreters
+const Level = 12
 
 // Load describes how busy a node is.
 type Load struct {

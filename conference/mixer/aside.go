@@ -8,12 +8,13 @@ import "github.com/conclave-voice/conclave/fault"
 type aside struct {
 	one bool  // one alone does
 	to  *Port // that one; nil: it is at another node
+	bus Bus   // else the listeners of this mix do
 }
 
 // redirect says whether the port is about to be heard by others than before. First it falls silent, so that they do not
 // hear the end of what was not for them.
 func (p *Port) redirect() bool {
-	want := aside{p.mode.Aside, p.mode.To}
+	want := aside{p.mode.Aside, p.mode.To, p.mode.Into}
 	if p.input.aside != want && p.input.gain != 0 {
 		return true
 	}
@@ -21,9 +22,11 @@ func (p *Port) redirect() bool {
 	return false
 }
 
-// ear is what a port's voice is added to: the mix, or what one other hears besides.
+// ear is what a port's voice is added to: a mix, or what one other hears besides.
 func (m *Mixer) ear(p *Port, sum []int32) []int32 {
-	switch to := p.input.aside.to; {
+	switch to, bus := p.input.aside.to, p.input.aside.bus; {
+	case !p.input.aside.one && bus != Main && bus != Everywhere:
+		return m.submixes[bus].sum
 	case !p.input.aside.one || fault.Planted(fault.AsideHeard):
 		return sum
 	case to == nil:

@@ -9,6 +9,7 @@
 //	gain.go     apply automatic gain control (package voice) and each speaker's volume
 //	convert.go  resample to the rate of the mix, the highest that any port can receive (rate.go)
 //	limiter.go  sum the speakers, announcements and comfort noise, and limit the peaks
+//	submix.go   do the same for each breakout room and language channel
 //	give.go     send each port the mix minus its own voice, at its volume
 //	frame.go    resample once per rate, and encode once for all listeners of the same audio
 //
@@ -21,6 +22,9 @@
 // Listeners share one encoder even if the codec is stateful. When a listener starts to speak, its own encoder takes over the state
 // of the shared one. In a later pause it returns to the shared encoder. Where Opus may stop sending in pauses (DTX), as with
 // browsers, silent participants count as listeners in a conference of any size.
+//
+// Each breakout room and language channel is a [Bus]: a mix with its own speakers, limiter and shared encoders. So the cost grows with
+// the buses, and not with their listeners.
 //
 // While two ports hear just each other and nothing needs their samples, the mixer forwards their packets instead (forward.go).
 //
@@ -35,6 +39,6 @@
 //
 // # Locks and memory
 //
-// The lock order is mixer, port, forwarder, session. A tick allocates only when a port, a rate, a codec or a speaker first appears,
-// and when forwarding starts or stops.
+// The lock order is mixer, port, forwarder, session. A tick allocates only when a port, a rate, a codec, a bus or a speaker first
+// appears, and when forwarding starts or stops.
 package mixer

@@ -43,6 +43,9 @@ func (p *Port) locked(do func(*Port)) {
 func (m *Mixer) expel(p *Port) {
 	m.settleTalk(p, false)
 	m.ports, m.may, m.heard = without(m.ports, p), without(m.may, p), without(m.heard, p)
+	for s := range m.active {
+		s.may, s.heard = without(s.may, p), without(s.heard, p)
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.emit(Event{Kind: EventFailed})

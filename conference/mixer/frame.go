@@ -17,6 +17,7 @@ type frame struct {
 	tick   uint64
 	rate   int
 	pcm    []int16
+	calm   bool // it is a mix, and neither that nor what a speaker hears of it is over the ceiling
 	others []version
 	shared []encoding
 }

@@ -42,8 +42,8 @@ func (m *Mixer) shared(p *Port) *frame {
 	switch {
 	case p.mode.Music && !p.noMusic && (!p.mode.Hears || !m.announcing):
 		return &m.tune
-	case p.mode.Hears && !p.mode.Private:
-		return &m.full
+	case p.mode.Hears && !p.mode.Private && p.mode.From == p.output.from:
+		return &m.use(p.output.from).full
 	default:
 		return &m.quiet
 	}
@@ -75,7 +75,8 @@ func (m *Mixer) differs(p *Port) bool {
 	switch m.shared(p) {
 	case &m.quiet:
 		return false
-	case &m.full:
+	case &m.tune:
+	default:
 		if p.input.mixed && !fault.Planted(fault.EchoHeard) {
 			return true
 		}
@@ -91,9 +92,9 @@ func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
 	out := m.narrow[:p.rate/50]
 	from := m.shared(p)
 	still := p.wire == nil && !m.isTold(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
-	if still && len(p.overlays) == 0 && m.calm && from == &m.full && p.input.mixed && p.rate == m.rate.now {
+	if still && len(p.overlays) == 0 && from.calm && p.input.mixed && p.rate == m.rate.now {
 		// What most speakers hear needs no more than this.
-		vector.Subtract(out, m.full.wide(), p.input.own)
+		vector.Subtract(out, from.wide(), p.input.own)
 	} else {
 		m.compose(p, from, out)
 	}
@@ -109,7 +110,7 @@ func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
 func (m *Mixer) compose(p *Port, from *frame, pcm []int16) {
 	out := m.wide[:len(pcm)]
 	extend(out, from.at(p.rate))
-	if from == &m.full && p.input.mixed {
+	if from != &m.tune && from != &m.quiet && p.input.mixed {
 		m.add(out, p.input.own, -1, &p.output.down)
 	}
 	if m.isTold(p) {

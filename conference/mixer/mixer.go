@@ -41,25 +41,31 @@ type Mixer struct {
 
 	rate rate
 
-	room       player // what everybody hears
-	announcing bool   // room plays in this tick
-	music      player
-	feed       feeding           // replaces the music
-	comfort    *noise.Background // of the mix's rate; nil: none
+	mix                // the main one
+	submixes []*submix // by Bus, with gaps; empty in most conferences
 
-	may     []*Port // those who may be heard, this tick
-	waiting bool    // somebody hears music
-	lull    bool    // nobody makes a sound, and nothing is played
-	heard   []*Port // those who are in the mix
-	limit   limiter
-	calm    bool             // neither the mix nor what a speaker hears of it is over the ceiling
+	music   player
+	feed    feeding           // replaces the music
+	comfort *noise.Background // of the mix's rate; nil: none
+
+	waiting bool             // somebody hears music
+	lull    bool             // nobody makes a sound, and nothing is played
 	scratch *session.Scratch // of this tick, as all samples
 	trail   *warm.Trail      // of the worker
 	narrow  []int16          // one frame at any rate, for whatever is done at the time
 	wide    []int32          // likewise
-	full    frame            // everybody's mix
 	tune    frame            // music alone
 	quiet   frame
+}
+
+// mix is the state of one bus.
+type mix struct {
+	room       player  // its announcements
+	announcing bool    // room plays in this tick
+	may        []*Port // those who may be heard, this tick
+	heard      []*Port // those who are in the mix
+	limit      limiter
+	full       frame // what its listeners hear
 }
 
 // New returns an empty mixer.
@@ -106,11 +112,16 @@ func (m *Mixer) Remove(p *Port) {
 		for _, f := range []*frame{&m.full, &m.tune, &m.quiet} {
 			f.release()
 		}
+		for _, s := range m.submixes {
+			if s != nil {
+				s.full.release()
+			}
+		}
 	}
 }
 
-// SetSpeakers sets the number of participants who may speak, on all nodes together. It determines whether only the loudest are
-// mixed.
+// SetSpeakers sets the number of participants who may speak into Main, on all nodes together. It determines whether only the
+// loudest are mixed.
 func (m *Mixer) SetSpeakers(n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -131,10 +142,7 @@ func (m *Mixer) SetAutoGain(on bool) {
 func (m *Mixer) SetMusic(s Sound) {
 	music := player{loop: true}
 	if s != nil {
-		m.mu.Lock()
-		at := m.rate.now
-		m.mu.Unlock()
-		prepare(at, []Sound{s})
+		m.prepare([]Sound{s})
 		music.add(0, s)
 	}
 	m.mu.Lock()
@@ -149,15 +157,25 @@ func (m *Mixer) Len() int {
 	return len(m.ports)
 }
 
-// Announce plays sounds over the mix, to all ports that are not on hold.
+// Announce plays sounds over all mixes, to all ports that are not on hold.
 func (m *Mixer) Announce(sounds ...Sound) {
+	m.prepare(sounds)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.room.add(0, sounds...)
+	for _, s := range m.submixes {
+		if s != nil && !s.bus.isChannel() {
+			s.room.add(0, sounds...)
+		}
+	}
+}
+
+// prepare converts sounds to the rate of the mix, without the lock.
+func (m *Mixer) prepare(sounds []Sound) {
 	m.mu.Lock()
 	at := m.rate.now
 	m.mu.Unlock()
 	prepare(at, sounds)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.room.add(0, sounds...)
 }
 
 // Tick processes one frame for every port. The ports receive and send through by, which belongs to the engine's worker. A panic
@@ -169,7 +187,7 @@ func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
 	if m.broken {
 		return
 	}
-	if contain.Do("mix", m.config.Logger, func() error { m.mix(now, by); return nil }) != nil {
+	if contain.Do("mix", m.config.Logger, func() error { m.process(now, by); return nil }) != nil {
 		m.broken = true
 		m.stopForwarding(false)
 		for len(m.ports) > 0 {
@@ -178,8 +196,8 @@ func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
 	}
 }
 
-// mix is a tick. The lock is held.
-func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
+// process is a tick. The lock is held.
+func (m *Mixer) process(now time.Duration, by *session.Traffic) {
 	m.tick++
 	m.letIn()
 	if m.forward(now, by) {
@@ -192,15 +210,24 @@ func (m *Mixer) mix(now time.Duration, by *session.Traffic) {
 	warm.Use(m.trail, m.comfort)
 	m.scratch = by.Scratch()
 	m.narrow, m.wide = m.scratch.Narrow(maxFrame), m.scratch.Wide(maxFrame)
+	m.resetSubmixes()
 	best := m.takeAll(now, by)
-	choose(m.may, m.config.MaxSpeakers, max(len(m.may), m.speakers))
-	for _, p := range m.may {
-		m.settleTalk(p, p.turn.placed && p.input.activity.Voice)
+	m.selectSpeakers(m.may, m.speakers)
+	for s := range m.active {
+		m.selectSpeakers(s.may, 0)
 	}
 	m.settleRate(best)
 	m.mixAll(now)
 	m.giveAll(by)
 	m.seeOff()
+}
+
+// selectSpeakers selects the speakers of one mix. all counts those of other nodes too, if they are known.
+func (m *Mixer) selectSpeakers(may []*Port, all int) {
+	choose(may, m.config.MaxSpeakers, max(len(may), all))
+	for _, p := range may {
+		m.settleTalk(p, p.turn.placed && p.input.activity.Voice)
+	}
 }
 
 // takeAll receives from all ports, and gives the best rate that any of them can hear.
@@ -224,16 +251,18 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 		p.input.may = !p.redirect() && p.input.may
 		p.turn.sound = p.input.may && p.input.activity.Sound
 		p.turn.level = p.input.activity.Level
-		switch {
+		p.output.from = p.mode.From
+		m.use(p.output.from)
+		switch into := m.use(p.input.aside.bus); {
 		case !p.input.may:
 			m.settleTalk(p, false)
 			p.turn = silent()
-		case p.input.aside.one: // takes nobody's place
-			m.settleTalk(p, false)
+		case p.input.aside.one || p.input.aside.bus == Everywhere: // takes nobody's place
+			m.settleTalk(p, !p.input.aside.one && p.input.activity.Voice)
 			p.turn.note()
 			p.turn.placed = true
 		default:
-			m.may = append(m.may, p)
+			into.may = append(into.may, p)
 		}
 		m.waiting = m.waiting || p.mode.Music
 		if p.far == nil || m.tap != nil { // no caller here hears more than callers here say
@@ -252,21 +281,29 @@ func (m *Mixer) mixAll(now time.Duration) {
 	rate := m.rate.now
 	sum := m.scratch.Wide(rate / 50)
 	clear(sum)
+	for s := range m.active {
+		s.sum = m.scratch.Wide(len(sum))
+		clear(s.sum)
+	}
 	m.heard = m.heard[:0]
 	m.each(func(p *Port) {
-		if p.join(m.ear(p, sum), rate, m.tick, m.scratch) {
-			m.heard = append(m.heard, p)
+		if !p.join(m.ear(p, sum), rate, m.tick, m.scratch) {
+			return
 		}
+		into := m.use(p.input.aside.bus)
+		into.heard = append(into.heard, p)
+		p.input.mixed = into == &m.mix || p.input.aside.bus == p.output.from
 	})
-	if m.announcing = m.room.playing(); m.announcing {
-		m.room.next(sum, rate)
-	}
+	var comfort []int16
 	if m.comfort != nil {
-		vector.Mix(sum, m.wide, m.comfort.Next(len(sum)), unity)
+		comfort = m.comfort.Next(len(sum))
 	}
+	m.addBackground(&m.mix, sum, comfort)
 	m.rate.smooth(sum)
-	m.limitAll(sum)
-	m.listenIn()
+	m.limitMix(&m.mix, sum)
+	m.listenIn((*Mixer).tapVoices)
+	m.mixSubmixes(comfort)
+	m.listenIn((*Mixer).tapMixes)
 	m.playMusic(now)
 	clear(m.begin(&m.quiet))
 }
@@ -298,13 +335,13 @@ func (m *Mixer) playMusic(now time.Duration) {
 	}
 }
 
-// limitAll makes the full mix, no louder than can be sent. What each speaker hears, the
+// limitMix makes the full mix, no louder than can be sent. What each speaker hears, the
 // mix less its own voice, may be louder than that: it counts too, so that one gain does
 // for all.
-func (m *Mixer) limitAll(sum []int32) {
+func (m *Mixer) limitMix(x *mix, sum []int32) {
 	all := vector.Peak(sum)
 	peak := all
-	for _, p := range m.heard {
+	for _, p := range x.heard {
 		m.rate.smooth(p.input.own)
 		if all+p.input.peak <= ceiling {
 			continue // nor is the difference higher
@@ -314,9 +351,9 @@ func (m *Mixer) limitAll(sum []int32) {
 			peak = max(peak, less, -less)
 		}
 	}
-	gain := m.limit.plan(peak, func(over int) int {
+	gain := x.limit.plan(peak, func(over int) int {
 		first := firstOver(sum, over)
-		for _, p := range m.heard {
+		for _, p := range x.heard {
 			for i := range first {
 				if less := int(sum[i] - p.input.own[i]); less > over || -less > over {
 					first = i
@@ -326,28 +363,36 @@ func (m *Mixer) limitAll(sum []int32) {
 		}
 		return first
 	}, m.rate.now)
-	m.calm = gain.still()
-	gain.write(m.begin(&m.full), sum)
-	for _, p := range m.heard {
+	x.full.calm = gain.still()
+	gain.write(m.begin(&x.full), sum)
+	for _, p := range x.heard {
 		gain.apply(p.input.own)
 	}
 }
 
 // listenIn tells the tap. One that panics is told no more.
-func (m *Mixer) listenIn() {
-	if t := m.tap; t != nil && contain.Do("tap", m.config.Logger, func() error { m.tellTap(); return nil }) != nil {
+func (m *Mixer) listenIn(tell func(*Mixer)) {
+	if t := m.tap; t != nil && contain.Do("tap", m.config.Logger, func() error { tell(m); return nil }) != nil {
 		m.tap = nil
 		t.Lost()
 	}
 }
 
-func (m *Mixer) tellTap() {
+func (m *Mixer) tapVoices() {
 	n := m.rate.now / 50
 	for _, p := range m.heard {
 		for i, v := range p.input.own {
 			m.narrow[i] = saturate(v)
 		}
 		m.tap.Voice(p, m.rate.now, m.narrow[:n])
+	}
+}
+
+func (m *Mixer) tapMixes() {
+	for s := range m.active {
+		if s.outlet != nil {
+			m.tap.Voice(s.outlet, m.rate.now, s.full.wide())
+		}
 	}
 	m.tap.Frame(m.rate.now, m.full.wide())
 }

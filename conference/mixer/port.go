@@ -21,6 +21,8 @@ type Mode struct {
 	Speaks bool // is heard
 	Hears  bool // hears the mix
 	Music  bool // hears music
+	// Into is the mix in which it is heard, and From the one that it hears, which is not Everywhere.
+	Into, From Bus
 	// Aside means whisper: the port is left out of the mix, and only To hears it. To is nil if the listener is on another node.
 	Aside   bool
 	To      *Port
@@ -97,13 +99,14 @@ type input struct {
 	up       converter  // from its rate to the mix's
 	own      []int32    // as it went into the mix
 	peak     int        // no sample of own has a higher magnitude
-	mixed    bool       // own is of this tick
+	mixed    bool       // own is of this tick, and in the mix that the port hears
 	aside    aside
 }
 
 // output is what a port hears, where that is not what others hear, too.
 type output struct {
 	gain   int // of the mix in it
+	from   Bus // that mix, as of the start of this tick
 	down   converter
 	limit  limiter
 	shares *frame // with others, in this tick; nil: none

@@ -1,5 +1,7 @@
 package mixer
 
+import "slices"
+
 // soon is for how many ticks a change of the rate waits for a moment in which nobody
 // makes a sound: half a second.
 const soon = 25
@@ -53,11 +55,17 @@ func (r *rate) smooth(signals ...[]int32) {
 	}
 }
 
+// silent reports whether a mix has no sound in this tick.
+func (x *mix) silent() bool { return !x.room.playing() && !slices.ContainsFunc(x.may, (*Port).sounds) }
+
+// sounds reports whether a port that may be heard makes a sound in this tick, and is selected.
+func (p *Port) sounds() bool { return p.turn.placed && p.turn.quiet == 0 }
+
 // settleRate finds the rate of this tick.
 func (m *Mixer) settleRate(best int) {
-	m.lull = !m.room.playing() && !m.waiting
-	for _, p := range m.may {
-		m.lull = m.lull && !(p.turn.placed && p.turn.quiet == 0)
+	m.lull = !m.waiting && m.mix.silent()
+	for s := range m.active {
+		m.lull = m.lull && s.silent()
 	}
 	if !m.rate.next(mixRate(best), m.lull) {
 		return

@@ -31,8 +31,8 @@ func (p Pause) samples(rate int) int {
 }
 
 // MaxQueue is the number of sounds that may be queued for a port or a mixer. An announcement that does not fit whole is dropped,
-// since nobody listens to that many. The longest one, a moderator's key menu, has about forty sounds.
-const MaxQueue = 64
+// since nobody listens to that many. The longest one, a moderator's key menu, has about seventy sounds.
+const MaxQueue = 96
 
 // player plays sounds one after the other, a frame at a time.
 type player struct {

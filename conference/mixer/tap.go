@@ -4,9 +4,9 @@ package mixer
 // its ports, or retain their slices.
 type Tap interface {
 	// Voice receives one port's audio of this tick, at the volume and the sample rate (Hz) of the mix. It is not called for
-	// ports that are not mixed, such as silent ones in a large conference.
+	// ports that are not mixed, such as silent ones in a large conference, or those that are not heard in Main. See also Mixer.Outlet.
 	Voice(p *Port, rate int, pcm []int16)
-	// Frame receives the full mix, including announcements. It is called once per tick, after Voice.
+	// Frame receives the main mix, including announcements. It is called once per tick, after Voice.
 	Frame(rate int, mix []int16)
 	// Lost is called after a panic in Voice or Frame, which are then no longer called.
 	Lost()

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -34,6 +35,9 @@ func (r *Roster) TalkAside(now time.Time, id store.ParticipantID, a Aside, by By
 		if err := r.mayModerate(by); err != nil {
 			return nil, err
 		}
+	}
+	if other != nil && other.Group != m.Group {
+		return nil, fmt.Errorf("%w: the two are in different breakout rooms; move one of them first", ErrUnsuitable)
 	}
 	s := r.step(now, by)
 	if m.Aside == a {
@@ -73,9 +77,7 @@ func (s *step) desert(gone func(*Member) bool) {
 		if m.Aside.To == "" || !gone(m) {
 			continue
 		}
-		if !m.Muted || m.MutedByApplication {
-			s.emit(Event{Kind: Muted, Participant: m.ID})
-		}
+		s.mute(m)
 		s.emit(Event{Kind: TalksToAll, Participant: m.ID})
 	}
 }
@@ -99,12 +101,16 @@ func (r *Roster) await(now time.Time) {
 }
 
 // Asks returns the default whisper target for a moderator: the first participant with a raised hand, or else the last one to
-// join.
+// join. It is in the moderator's room.
 func (r *Roster) Asks(moderator store.ParticipantID) (store.ParticipantID, bool) {
 	var last store.ParticipantID
+	var room Group
+	if m := r.Member(moderator); m != nil {
+		room = m.Group
+	}
 	for _, m := range r.members {
 		switch {
-		case m.ID == moderator, m.InLobby:
+		case m.ID == moderator, m.InLobby, m.Group != room:
 		case m.HandRaised:
 			return m.ID, true
 		default:

@@ -225,6 +225,7 @@ func (r *Roster) Tick(now time.Time) []Event {
 	}
 	if !r.ended {
 		s.desert(func(m *Member) bool { return !m.awaits.IsZero() && now.Sub(m.awaits) >= returnTime })
+		s.runBreakoutTimer()
 	}
 	s.keepTime()
 	if !r.ended && r.isAbandoned(now) {
@@ -296,8 +297,11 @@ func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role,
 		}
 		was, owned := m.Moderates(), m.Owner
 		promoted := m.Role == store.RoleListenOnly && r.hasMuteControl(m)
-		if promoted && (!m.Muted || m.MutedByApplication) {
-			s.emit(Event{Kind: Muted, Participant: id})
+		if promoted {
+			s.mute(m)
+		}
+		if role == store.RoleListenOnly {
+			s.setLanguage(m, m.Language, false)
 		}
 		s.emit(Event{Kind: RoleChanged, Participant: id, Role: role})
 		switch {

@@ -19,8 +19,12 @@
 //   - Moderators can whisper to one participant: as a coach, who still hears everybody, or in private, where the two hear only
 //     each other. Mutes apply to whispers. If one of the two leaves, the other is muted until it unmutes itself, because its words
 //     were not meant for all. A participant whose call was lost has 10 s to rejoin.
+//   - Moderators split the conference into breakout rooms, whose members hear, see and whisper to only one another. A moderator may
+//     broadcast to all rooms. A participant who rejoins when its room is gone is muted (breakout.go).
+//   - In the main room, an interpreter hears the floor and speaks into a language channel. Its listeners hear both. An interpreter who
+//     unmutes itself takes the turn from its colleagues (language.go).
 //   - Guests see no participants while they wait, and afterwards see phone numbers masked (visibility.go).
-//   - Mute-all mutes everyone but moderators, including those who join later.
+//   - Mute-all mutes everyone but moderators and interpreters, including those who join later.
 //   - In some rooms moderators start and stop recordings. Other rooms are always recorded, from the first participant on, and
 //     only the API can stop that. A recording ends with its conference. If the conference moves to another node, the recording
 //     continues there in a new segment.

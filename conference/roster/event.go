@@ -48,6 +48,17 @@ const (
 	Admitted      Kind = "admitted"       // from the lobby
 	SentToLobby   Kind = "sent-to-lobby"  // the guest had joined after a failover, before the lobby was restored
 
+	BreakoutOpened   Kind = "breakout-opened"   // Breakout
+	BreakoutChanged  Kind = "breakout-changed"  // Breakout: the number of rooms, or the timer
+	BreakoutEnding   Kind = "breakout-ending"   // the timer closes them at Until
+	BreakoutClosed   Kind = "breakout-closed"   // Breakout; everybody is back in the main room
+	MovedToGroup     Kind = "moved-to-room"     // Group
+	BroadcastStarted Kind = "broadcast-started" // a moderator speaks to all rooms
+	BroadcastStopped Kind = "broadcast-stopped" //
+	HelpRequested    Kind = "help-requested"    // from a breakout room
+	HelpEnded        Kind = "help-ended"        //
+	LanguageChanged  Kind = "language"          // Language, Interprets
+
 	RecordingStarted Kind = "recording-started" // Recording
 	RecordingResumed Kind = "recording-resumed" // Recording: it continues with this segment
 	RecordingStopped Kind = "recording-stopped" // Recording, Reason
@@ -81,4 +92,9 @@ type Event struct {
 
 	InLobby      bool   `json:"inLobby,omitempty"`
 	LobbyVersion uint32 `json:"lobbyVersion,omitempty"`
+
+	Breakout   *Breakout `json:"breakout,omitempty"`
+	Group      Group     `json:"group,omitempty"`
+	Language   string    `json:"language,omitempty"`
+	Interprets bool      `json:"interprets,omitempty"`
 }

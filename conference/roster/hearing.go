@@ -1,6 +1,9 @@
 package roster
 
-import "github.com/conclave-voice/conclave/store"
+import (
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
 
 // Mode is what the mixer does for one participant.
 type Mode struct {
@@ -10,6 +13,11 @@ type Mode struct {
 	// LeftOnHold means that it hears music on hold because the other party of a bridge has put the call on hold.
 	LeftOnHold bool
 	Aside      Aside
+
+	Group      GroupID // the room in which it speaks and hears
+	Broadcasts bool    // all rooms hear it
+	Interprets string  // the language channel into which it speaks; empty: the floor
+	Listens    string  // the channel that it hears over the floor; empty: none
 }
 
 // Mode returns a member's mode, or the zero Mode for a non-member.
@@ -21,14 +29,24 @@ func (r *Roster) Mode(id store.ParticipantID) Mode {
 	if !r.open || m.InLobby {
 		return Mode{Music: r.settings.Music}
 	}
-	return Mode{
+	mode := Mode{
 		Speaks: m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold,
 		Hears:  !m.OnHold,
 		Music:  r.settings.Music && r.Present() == 1,
 		Aside:  m.Aside,
 
 		LeftOnHold: r.leftOnHold(m),
+		Broadcasts: m.Broadcasts,
 	}
+	switch {
+	case m.Group != 0 && !fault.Planted(fault.GroupHeard):
+		mode.Group = r.breakout.ID(m.Group)
+	case !m.Interprets || !mode.Speaks: // an interpreter who waits for its turn follows its colleague
+		mode.Listens = m.Language
+	case !m.Broadcasts && !fault.Planted(fault.InterpreterOnFloor):
+		mode.Interprets = m.Language
+	}
+	return mode
 }
 
 // Hears reports whether listener hears speaker.
@@ -37,5 +55,8 @@ func (r *Roster) Hears(listener, speaker store.ParticipantID) bool {
 	if listener == speaker || !hears.Hears || !speaks.Speaks {
 		return false
 	}
-	return speaks.Aside.To == listener || speaks.Aside.To == "" && !hears.Aside.Private
+	if speaks.Aside.To != "" || hears.Aside.Private {
+		return speaks.Aside.To == listener
+	}
+	return speaks.Broadcasts || speaks.Group == hears.Group && (speaks.Interprets == "" || speaks.Interprets == hears.Listens)
 }

@@ -10,7 +10,7 @@ import (
 // A microphone opens only with its owner's consent. Moderators and applications lift the mutes that they have set. If a member
 // has muted itself, they can only send it an unmute request, which the member accepts by unmuting itself.
 
-// SetAllMuted sets or lifts the moderators' mute of everyone but moderators. Members' own mutes stay.
+// SetAllMuted sets or lifts the moderators' mute of everyone but moderators and interpreters. Members' own mutes stay.
 func (r *Roster) SetAllMuted(now time.Time, muted bool, by By) ([]Event, error) {
 	return r.moderate(now, by, func(s *step) error {
 		if r.allMuted != muted {
@@ -68,9 +68,18 @@ func (r *Roster) setOwnMute(now time.Time, m *Member, muted bool) ([]Event, erro
 	case muted && m.UnmuteRequested:
 		s.emit(Event{Kind: UnmuteDeclined, Participant: m.ID})
 	case muted != m.Muted, m.MutedByApplication:
-		s.emit(Event{Kind: pick(muted, Muted, Unmuted), Participant: m.ID})
+		if s.emit(Event{Kind: pick(muted, Muted, Unmuted), Participant: m.ID}); !muted {
+			s.takeTurn(m)
+		}
 	}
 	return s.events, nil
+}
+
+// mute mutes a member so that only the member itself can lift it.
+func (s *step) mute(m *Member) {
+	if !m.Muted || m.MutedByApplication {
+		s.emit(Event{Kind: Muted, Participant: m.ID})
+	}
 }
 
 // unmuteOrRequest lifts a mute that the member has not chosen, and otherwise asks the member. A repeated request is

@@ -34,6 +34,7 @@ type Member struct {
 	HandRaised        bool
 	InLobby           bool
 	Aside             Aside
+	Placement
 	Traits
 	Consent
 	JoinedAt time.Time
@@ -57,12 +58,14 @@ type Settings struct {
 	Pair            bool              `json:"pair,omitempty"`      // a two-party bridge
 	Made            bool              `json:"made,omitempty"`      // created by a customer application
 	OnTheSpot       bool              `json:"onTheSpot,omitempty"` // ad hoc, from live calls: it ends when one caller is left
+	Languages       []string          `json:"languages,omitempty"` // the channels
 }
 
 // SettingsOf returns the Settings of a room.
 func SettingsOf(r store.Room) Settings {
 	return Settings{Moderated: r.Moderated, Lobby: r.Lobby, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
-		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.Pair, Made: r.Made, OnTheSpot: r.Opener != ""}
+		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.Pair, Made: r.Made,
+		OnTheSpot: r.Opener != "", Languages: r.Interpretation}
 }
 
 // Roster is the state of one conference. Create one with Start or Replay.
@@ -89,6 +92,9 @@ type Roster struct {
 	continued   bool              // a participant has rejoined from another conference
 	recording   Recording         // zero: none goes on
 	recorded    store.RecordingID // the last one that has ended here
+
+	breakout       Breakout
+	breakoutWarned bool // of the end of its timer
 }
 
 // Start returns the roster of a new, empty conference, and its first event.
@@ -186,7 +192,7 @@ func (r *Roster) apply(e Event) {
 		if st := e.Standing; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
 				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside,
-				Traits: st.Traits, Consent: st.Consent, InLobby: st.InLobby, JoinedAt: e.At})
+				Traits: st.Traits, Consent: st.Consent, InLobby: st.InLobby, Placement: st.Placement, JoinedAt: e.At})
 			r.await(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
 				r.parted = e.At
@@ -222,7 +228,7 @@ func (r *Roster) apply(e Event) {
 	case AllMuted, AllUnmuted:
 		r.allMuted = e.Kind == AllMuted
 		for _, m := range r.members {
-			if !m.Moderates() {
+			if !m.Moderates() && !m.Interprets {
 				m.MutedByModerator, m.UnmuteRequested = r.allMuted, false
 			}
 		}
@@ -232,6 +238,12 @@ func (r *Roster) apply(e Event) {
 		r.lobby = Lobby{On: e.Kind == LobbyEnabled, Version: e.LobbyVersion}
 	case Admitted, SentToLobby:
 		r.setInLobby(r.Member(e.Participant), e.Kind == SentToLobby)
+	case BreakoutOpened, BreakoutChanged, BreakoutClosed:
+		if e.Breakout != nil {
+			r.applyBreakout(*e.Breakout)
+		}
+	case BreakoutEnding:
+		r.breakoutWarned = true
 	case Opened:
 		r.open = true
 	case EndScheduled:
@@ -263,7 +275,7 @@ func (r *Roster) apply(e Event) {
 func (m *Member) apply(e Event) {
 	switch e.Kind {
 	case RoleChanged:
-		m.Role = e.Role
+		m.Role, m.Broadcasts = e.Role, false
 		m.UnmuteRequested = m.UnmuteRequested && e.Role != store.RoleListenOnly
 	case Muted, Unmuted:
 		m.Muted, m.Consent = e.Kind == Muted, Consent{MutedByApplication: e.MutedByApplication}
@@ -275,6 +287,14 @@ func (m *Member) apply(e Event) {
 		m.OnHold, m.HeldByApplication = e.Kind == Held, e.HeldByApplication
 	case HandRaised, HandLowered:
 		m.HandRaised = e.Kind == HandRaised
+	case MovedToGroup:
+		m.Group, m.NeedsHelp = e.Group, false
+	case BroadcastStarted, BroadcastStopped:
+		m.Broadcasts = e.Kind == BroadcastStarted
+	case HelpRequested, HelpEnded:
+		m.NeedsHelp = e.Kind == HelpRequested
+	case LanguageChanged:
+		m.Language, m.Interprets = e.Language, e.Interprets
 	case MixedAt:
 		if e.Node != nil {
 			m.Node = *e.Node

@@ -17,6 +17,7 @@ type Standing struct {
 	HandRaised       bool       `json:"handRaised,omitempty"`
 	InLobby          bool       `json:"inLobby,omitempty"`
 	Aside            Aside      `json:"aside,omitzero"`
+	Placement
 	Traits
 	Consent
 	// The state of the conference.
@@ -24,6 +25,7 @@ type Standing struct {
 	AllMuted  bool      `json:"allMuted,omitempty"`
 	Open      bool      `json:"open,omitempty"`
 	Lobby     Lobby     `json:"lobby,omitzero"`
+	Breakout  Breakout  `json:"breakout,omitzero"`
 	EndsAt    time.Time `json:"endsAt,omitzero"` // zero: no end is scheduled
 	Recording Recording `json:"recording,omitzero"`
 	// Schedule is the room's schedule, if it has changed since the conference started.
@@ -59,7 +61,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 		return Standing{}, false
 	}
 	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
-		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby,
+		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty && len(r.members) > 1}
 	st.PeerHolds = r.peerHolds(id)
 	if r.rescheduled {
@@ -81,7 +83,7 @@ func (s *step) bridge(st *Standing) {
 	if st.AllMuted && !s.r.allMuted {
 		s.emit(Event{Kind: AllMuted})
 	}
-	if s.r.allMuted && st.Role != store.RoleModerator {
+	if s.r.allMuted && st.Role != store.RoleModerator && !st.Interprets {
 		st.MutedByModerator = true
 	}
 	st.Bridged = false
@@ -120,10 +122,11 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 		st.EndsAt = time.Time{} // one has come back since
 	}
 	s.restoreLobby(&st)
+	s.restoreBreakout(&st)
 	if st.Bridged {
 		s.bridge(&st)
 	}
-	if r.allMuted && !st.AllMuted && st.Role != store.RoleModerator { // a moderator was back first, and has muted all
+	if r.allMuted && !st.AllMuted && st.Role != store.RoleModerator && !st.Interprets { // a moderator was back first, and has muted all
 		st.MutedByModerator = true
 	}
 	if st.Locked && !r.locked || st.AllMuted && !r.allMuted || st.Open && !r.open || !st.EndsAt.IsZero() && r.endAt.IsZero() {
@@ -133,6 +136,7 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 		s.emit(Event{Kind: Rescheduled, Schedule: st.Schedule})
 	}
 	if kept != nil { // the cut was so short that its seat is still here, as it was before
+		s.restorePlacement(kept, st)
 		for _, e := range kept.Lacks(st) {
 			s.emit(e)
 		}
@@ -143,9 +147,9 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	}
 	st.Owner = st.Owner && r.owner() == nil
 	had := st
-	had.Recording = Recording{} // RecordingResumed tells of it
+	had.Recording, had.Breakout = Recording{}, Breakout{} // they have events of their own
 	s.emit(Event{Kind: Returned, Participant: id, Caller: caller, Standing: &had})
-	s.desert(r.isForsaken)
+	s.desert(func(m *Member) bool { return r.isForsaken(m) || r.whispersAcross(m) })
 	if st.Role == store.RoleModerator {
 		s.moderatorIn()
 	}

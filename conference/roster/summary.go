@@ -17,9 +17,12 @@ func (r *Roster) Summary(now time.Time) []Event {
 	if r.lobby != (Lobby{On: settings.Lobby}) {
 		events = append(events, Event{Kind: pick(r.lobby.On, LobbyEnabled, LobbyDisabled), At: now, LobbyVersion: r.lobby.Version})
 	}
+	if b := r.breakout; b != (Breakout{}) {
+		events = append(events, Event{Kind: pick(b.Open(), BreakoutOpened, BreakoutClosed), At: now, Breakout: &b})
+	}
 	for _, m := range r.members {
 		standing, _ := r.Standing(m.ID)
-		standing.Aside = Aside{} // below, when all are in
+		standing.Aside, standing.Breakout = Aside{}, Breakout{} // below, when all are in; above
 		events = append(events, Event{Kind: Returned, At: m.JoinedAt, Participant: m.ID, Caller: m.Caller, Standing: &standing})
 		if m.Node != (store.Place{}) {
 			node := m.Node

@@ -31,6 +31,9 @@ func (r *Roster) Visibility(viewer store.ParticipantID) Visibility {
 	return SeesMasked
 }
 
+// VisibleIn reports whether the guests of a room see the member in their list of participants.
+func (m *Member) VisibleIn(g Group) bool { return !m.InLobby && (m.Group == g || m.Broadcasts) }
+
 // NamedAfterCaller reports whether the conference's name may contain the number of the caller who opened it.
 func (r *Roster) NamedAfterCaller() bool { return r.settings.OnTheSpot }
 

@@ -27,6 +27,9 @@ type Message struct {
 	Name string              `json:"name"`
 	Text string              `json:"text"`
 	At   time.Time           `json:"at"`
+	// Group is the roster.GroupID of the room that may read it, unless it is a Broadcast to all rooms.
+	Group     int64 `json:"group,omitempty"`
+	Broadcast bool  `json:"broadcast,omitempty"`
 }
 
 // Cursor is a reader's position in one log. The zero value is the beginning.

@@ -35,6 +35,9 @@ type audience struct {
 // name, it plays it to nobody.
 func AsideTo(participant, listener string) string { return participant + " to " + listener }
 
+// Within names what a participant says to a part of the conference, such as a breakout room. It is protected as by AsideTo.
+func Within(participant, part string) string { return participant + " in " + part }
+
 // Speaker makes one that nobody hears yet.
 func (h *Hub) Speaker(participant string) *Speaker {
 	s := &Speaker{participant: participant, ssrc: rand.Uint32(), ticks: rand.Uint32N(1 << 24), encoders: map[coding]codec.Encoder{}}
@@ -52,6 +55,11 @@ func (s *Speaker) ToOne(listener string, line *Line) {
 		to.lines = []*Line{line}
 	}
 	s.to.Store(&to)
+}
+
+// ToPart has a part of the conference hear it, at the nodes to which the lines lead.
+func (s *Speaker) ToPart(part string, lines []*Line) {
+	s.to.Store(&audience{IDOf(Within(s.participant, part)), lines})
 }
 
 // Pause lets 20 ms pass in which it is silent.

@@ -46,6 +46,7 @@ func roomFields(r *store.Room) fields {
 		{"after_cut", &r.AfterCut},
 		{"video", &r.Video},
 		{"max_video_senders", &r.MaxVideoSenders},
+		{"interpretation", words{&r.Interpretation}},
 	}
 }
 

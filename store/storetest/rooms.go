@@ -27,7 +27,7 @@ func testRoomReadBack(f *fixture) {
 	delete(r.Keys, "##")
 	r.EndGrace, r.LostGrace = 1500*time.Millisecond, 24*time.Hour
 	r.Moderated, r.Music, r.AnnounceCount, r.MaxParticipants, r.Language = true, true, true, 12, "de"
-	r.Lobby = true
+	r.Lobby, r.Interpretation = true, []string{"es", "pt-BR"}
 	r.CallBack, r.AfterCut = true, store.AfterCutBridge
 	r.Video, r.MaxVideoSenders = true, 9
 	r.Schedule = schedule.Schedule{Start: "2026-03-02T10:00", Zone: "Europe/Berlin", Length: time.Hour, Repeat: "FREQ=WEEKLY", Except: []string{"2026-03-09"}, Early: time.Minute}

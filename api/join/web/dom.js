@@ -29,6 +29,19 @@ export function setText(target, text) {
 }
 
 /**
+ * setOptions leaves an unchanged select alone, because the user may be choosing.
+ * @param {HTMLSelectElement} select
+ * @param {[value: string, label: string][]} options
+ * @param {string} value
+ */
+export function setOptions(select, options, value) {
+  const state = JSON.stringify([options, value]);
+  if (select.dataset.state !== state) select.replaceChildren(...options.map(([v, label]) => new Option(label, v, v === value)));
+  if (select.dataset.state !== state || document.activeElement !== select) select.value = value;
+  select.dataset.state = state;
+}
+
+/**
  * @param {HTMLVideoElement} video
  * @param {MediaStream | null} stream
  */

@@ -6,8 +6,10 @@ import { Meeting } from './meeting.js';
 import { Panels } from './panels.js';
 import { Room } from './room.js';
 import { Toolbar } from './toolbar.js';
+import { breakoutView } from './views/breakout.js';
 import { chatView } from './views/chat.js';
 import { controlsView } from './views/controls.js';
+import { interpretationView } from './views/interpretation.js';
 import { inviteView } from './views/invite.js';
 import { keypadView } from './views/keypad.js';
 import { moderationView } from './views/moderation.js';
@@ -28,8 +30,8 @@ const panels = new Panels(toolbar, redraw);
 
 // In the order of their buttons.
 const views = [
-  prejoinView, statusView, controlsView, peopleView, chatView, moderationView, stageView, inviteView, keypadView, settingsView,
-  shortcutsView,
+  prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, inviteView,
+  keypadView, settingsView, shortcutsView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
 
 function redraw() {

@@ -6,13 +6,17 @@ import { Video } from './video.js';
 
 /**
  * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'
- *   | 'listener' | 'whispers'} OwnFlag
+ *   | 'listener' | 'whispers' | 'canSplit'} OwnFlag
  * @typedef {'recording' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
- * @typedef {{call?: string, room?: string, id?: string} & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
- * @typedef {{id: string, name: string} & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
+ * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
+ * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string} & Placement
+ *   & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
+ * @typedef {{id: string, name: string} & Placement
+ *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string}} Message
  * @typedef {{do: string, number?: string, error?: string, text?: string}} Result
- * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[]}} Update
+ * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
+ *   now?: string}} Update
  * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
  * @typedef {{change: undefined, message: Message, result: Result, end: Ending}} Events
  */
@@ -21,11 +25,15 @@ import { Video } from './video.js';
 export class Meeting {
   /** @type {Self} */
   self = {};
-  /** @type {Person[]} without those in the lobby */
+  /** @type {Person[]} those in the user's breakout room, or in the main room */
   people = [];
+  /** @type {Person[]} for a moderator, also those in the other rooms; without those in the lobby */
+  everybody = [];
   /** @type {Person[]} */
   lobby = [];
   count = 0;
+  /** When the breakout rooms close, by performance.now(); 0 without a timer. */
+  closesAt = 0;
   /** @type {string[]} */
   speaking = [];
   connected = false;
@@ -102,7 +110,8 @@ export class Meeting {
 
   /**
    * @param {string} verb
-   * @param {{id?: string, on?: boolean, number?: string, text?: string}} [parameters]
+   * @param {{id?: string, on?: boolean, number?: string, text?: string, language?: string, room?: number, rooms?: number,
+   *   minutes?: number, distribute?: boolean}} [parameters]
    */
   command(verb, parameters) {
     if (this.connected) this.#line?.wish(JSON.stringify({ do: verb, ...parameters }));
@@ -122,12 +131,15 @@ export class Meeting {
   }
 
   /** @param {Update} update */
-  #update({ self, people, count, speaking = [], chat = [], results = [] }) {
+  #update({ self, people, count, speaking = [], chat = [], results = [], now }) {
     this.seated = Boolean(self.id);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move
     Object.assign(this, { count, speaking });
+    if (this.seated) this.closesAt = self.closesAt && now ? performance.now() + Date.parse(self.closesAt) - Date.parse(now) : 0;
     if (people || !count) { // an unchanged roster is left out, and so is an empty one
-      this.people = people?.filter(p => !p.inLobby) ?? [];
+      this.everybody = people?.filter(p => !p.inLobby) ?? [];
+      const room = this.everybody.find(p => p.id === self.id)?.breakoutRoom;
+      this.people = this.everybody.filter(p => !self.moderator || p.breakoutRoom === room || p.broadcasts);
       this.lobby = people?.filter(p => p.inLobby) ?? [];
     }
     if (this.#devices.muted && self.id && !self.muted) this.#line?.wish('mute');
@@ -144,7 +156,7 @@ export class Meeting {
     if (ending.cause === 'ejected' && this.self.inLobby) ending.cause = 'not-admitted';
     this.video?.close();
     this.#line = this.video = undefined;
-    Object.assign(this, { self: {}, people: [], lobby: [], count: 0, speaking: [], connected: false });
+    Object.assign(this, { self: {}, people: [], everybody: [], lobby: [], count: 0, closesAt: 0, speaking: [], connected: false });
     this.#devices.close();
     this.#emit('end', ending);
     this.#emit('change');

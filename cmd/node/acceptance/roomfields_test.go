@@ -37,6 +37,9 @@ func sample(f roomfield.Field) (args []string, want any) {
 		seconds := cmp.Or(map[string]int{"schedule.lengthSeconds": 2700, "schedule.warningSeconds": 120}[f.Path], 420)
 		return []string{fmt.Sprint(seconds, "s")}, seconds
 	case roomfield.List:
+		if f.Path == "interpretation" {
+			return []string{"es,pt-BR"}, []string{"es", "pt-BR"}
+		}
 		return []string{"+4989123456"}, []string{"4989123456"}
 	case roomfield.Dates:
 		return []string{"2099-03-09"}, []string{"2099-03-09"}

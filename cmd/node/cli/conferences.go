@@ -20,6 +20,7 @@ it is active, by its room's name. Name a participant by id or by caller.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{listConferences(c), showConference(c), conferenceQuality(c), history(c), muteCommand(c, true), muteCommand(c, false),
 				listAdHocConferences(c), lobbyCommand(c), admitCommand(c), denyCommand(c),
+				breakoutCommand(c), recallCommand(c), moveCommand(c), broadcastCommand(c), languageCommand(c),
 				roleCommand(c), talkCommand(c), kick(c), lockCommand(c, true), lockCommand(c, false), endCommand(c)}
 		})
 }
@@ -84,10 +85,10 @@ func printState(t task, state v1.ConferenceState) error {
 		return err
 	}
 	fmt.Fprintf(t.w, "\nparticipants (%d)\n", len(state.Participants))
-	const columns = "ID CALLER ROLE JOINED MUTED HOLD HAND HEARD HEARING TALKING TO LOBBY"
+	const columns = "ID CALLER ROLE JOINED MUTED HOLD HAND HEARD HEARING TALKING TO LOBBY ROOM LANGUAGE"
 	return table(t.printer, each(state.Participants), columns, func(m v1.Member) []any {
 		return []any{m.ParticipantID, m.Caller, m.Role, m.JoinedAt, mutedBy(m), m.OnHold, m.HandRaised, m.Heard, m.Hearing, m.Talking,
-			m.TalksTo, m.InLobby}
+			m.TalksTo, m.InLobby, breakoutRoomOf(m), languageOf(m)}
 	})
 }
 

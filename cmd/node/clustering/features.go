@@ -14,6 +14,7 @@ const (
 	levelOffice       = 9
 	levelCallControl  = 10
 	levelMeetings     = 11
+	levelGroups       = 12
 )
 
 // Features gates features during a rolling upgrade. Each method returns an error until all live nodes support one.
@@ -48,3 +49,6 @@ func (f Features) CallControl() error { return f.view.Supports(levelCallControl)
 
 // Meetings gates video, the lobby and chat.
 func (f Features) Meetings() error { return f.view.Supports(levelMeetings) }
+
+// Groups gates breakout rooms and interpreters. An older node would let its callers hear one another across rooms.
+func (f Features) Groups() error { return f.view.Supports(levelGroups) }

@@ -53,6 +53,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		OfficeFeatures:     n.officeFeatures,
 		CallControl:        n.callControl,
 		Meetings:           n.host.Meetings,
+		Breakout:           n.host.Groups,
 		OfficeState:        n.office.State,
 		Mailboxes:          n.office.Mailboxes,
 		Groups:             n.office.Groups,

@@ -233,7 +233,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
 	}
 	if n.cluster != nil {
-		hosting.Aside, hosting.Meetings = n.cluster.TalksAside, n.cluster.Meetings
+		hosting.Aside, hosting.Meetings, hosting.Groups = n.cluster.TalksAside, n.cluster.Meetings, n.cluster.Groups
 	}
 	if n.voices != nil {
 		hosting.Voices, hosting.Tell, hosting.Relays = n.voices, n.cluster.Foci().Tell, n.config.Role == "edge"

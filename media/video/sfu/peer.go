@@ -180,7 +180,8 @@ func (p *Peer) SourceLacks(c video.Codec) bool {
 	r := p.lock()
 	defer r.mu.Unlock()
 	return p.member != nil && p.member.Sees && slices.ContainsFunc(r.tracks, func(t *track) bool {
-		return t.member != p.member && !slices.ContainsFunc(t.layers, func(l *layer) bool { return l.Codec == c })
+		return t.member != p.member && t.member.shownIn(p.member.Group) &&
+			!slices.ContainsFunc(t.layers, func(l *layer) bool { return l.Codec == c })
 	})
 }
 

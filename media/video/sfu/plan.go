@@ -18,20 +18,17 @@ type offer struct {
 func (r *Room) plan() {
 	limit := selection.Limit(r.limit.Load())
 	r.reviewTracks(limit)
-	var o offer
+	offers := map[int64]offer{0: r.offerIn(0, limit)}
 	for _, m := range r.members {
-		for _, t := range m.tracks {
-			if t != nil {
-				o.tracks, o.candidates = append(o.tracks, t), append(o.candidates, t.candidate(limit))
-			}
+		if m.Peer == nil {
+			continue
 		}
-	}
-	for _, m := range r.members {
-		if m.Peer != nil {
-			m.Peer.down.plan(o)
+		if _, known := offers[m.Group]; !known {
+			offers[m.Group] = r.offerIn(m.Group, limit)
 		}
+		m.Peer.down.plan(offers[m.Group])
 	}
-	r.recording.plan(o)
+	r.recording.plan(offers[0])
 	for _, t := range r.tracks {
 		if t.local() {
 			t.announce()
@@ -44,6 +41,18 @@ func (r *Room) plan() {
 			m.Peer.setStatus(r.statusOf(m, limit))
 		}
 	}
+}
+
+// offerIn returns the offer to the viewers of a breakout room, or with 0 of the main room.
+func (r *Room) offerIn(group int64, limit selection.Limit) (o offer) {
+	for _, m := range r.members {
+		for _, t := range m.tracks {
+			if t != nil && m.shownIn(group) {
+				o.tracks, o.candidates = append(o.tracks, t), append(o.candidates, t.candidate(limit))
+			}
+		}
+	}
+	return o
 }
 
 // reviewTracks adds and removes tracks. Nodes that have admitted too many at the same time agree on the ones to remove.
@@ -86,7 +95,7 @@ func (r *Room) statusOf(m *member, limit selection.Limit) Status {
 	}
 	p.stats.Demand = sends || p.down.wants
 	for _, other := range r.members {
-		if other != m && other.spoke && other.Visible && m.Sees {
+		if other != m && other.spoke && other.shownIn(m.Group) && m.Sees {
 			s.Speaker = other.ID
 		}
 		if s.Speaker != "" || !other.spoke {

@@ -14,7 +14,7 @@ const recordedHeight = 360
 // layerWait is how long a new track waits for its sender to start that size. Converters take a file's first size for all of it.
 const layerWait = 2 * time.Second
 
-// Recorder gets every source of a conference that may be seen. Its methods and those of its tracks are called with the room locked,
+// Recorder gets every source that the main room may see. Its methods and those of its tracks are called with the room locked,
 // and must not block.
 type Recorder interface {
 	// StartTrack is called when a source is turned on or becomes visible.

@@ -2,6 +2,8 @@ package sfu
 
 import (
 	"crypto/sha256"
+	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -34,13 +36,23 @@ type Member struct {
 	Peer    *Peer  // nil if it has no video, or is at another node
 	Visible bool   // others may see it
 	Sees    bool   // it may see others
+	// Group identifies its breakout room, and is 0 in the main room. Members see only their own room, and those who broadcast.
+	Group      int64
+	Broadcasts bool
 }
 
-// memberKey names a member between nodes.
+// shownIn reports whether the viewers of a room may see the member.
+func (m Member) shownIn(group int64) bool { return m.Visible && (m.Group == group || m.Broadcasts) }
+
+// memberKey names a member between nodes. It depends on the member's room, so video passes only if both nodes agree on that.
 type memberKey [12]byte
 
-func keyOf(id string) memberKey {
-	sum := sha256.Sum256([]byte(id))
+func keyOf(m Member) memberKey {
+	name := m.ID
+	if m.Group != 0 || m.Broadcasts {
+		name = fmt.Sprintf("%s in %d %t", m.ID, m.Group, m.Broadcasts)
+	}
+	sum := sha256.Sum256([]byte(name))
 	return memberKey(sum[:])
 }
 
@@ -58,15 +70,14 @@ type Room struct {
 	bytesOut atomic.Uint64
 	limit    atomic.Uint32 // a selection.Limit
 
-	// Only the router's goroutine uses these.
-	speakers     selection.Speakers
-	speakerTimer timer
+	speakerTimer timer // only the router's goroutine uses it
 
 	mu        sync.Mutex
 	now       time.Duration // when the lock was taken
 	members   []*member     // by recent speech, and then by joining
 	byKey     map[memberKey]*member
-	audience  []string // the other nodes that may get video
+	audience  []string                      // the other nodes that may get video
+	speakers  map[int64]*selection.Speakers // by Member.Group
 	tracks    []*track
 	recording *recording
 	planTimer timer
@@ -76,7 +87,8 @@ type Room struct {
 
 // NewRoom opens a room without members. Close it.
 func (r *Router) NewRoom(c RoomConfig) *Room {
-	room := &Room{router: r, config: c, byKey: map[memberKey]*member{}, scratch: make([]byte, 0, maxDatagram)}
+	room := &Room{router: r, config: c, byKey: map[memberKey]*member{}, speakers: map[int64]*selection.Speakers{},
+		scratch: make([]byte, 0, maxDatagram)}
 	r.add(room)
 	return room
 }
@@ -113,8 +125,10 @@ func (r *Room) SetMembers(members []Member, recorder string) {
 	r.admit(recorder)
 	for _, next := range members {
 		m := gone[next.ID]
-		if delete(gone, next.ID); m == nil {
-			m = &member{key: keyOf(next.ID)}
+		if m != nil && m.Group == next.Group && m.Broadcasts == next.Broadcasts {
+			delete(gone, next.ID)
+		} else { // in another room it is a new member, so that none of its streams continues
+			m = &member{key: keyOf(next)}
 			r.members, r.byKey[m.key] = append(r.members, m), m
 			r.router.index(m.key, r, true)
 		}
@@ -122,7 +136,7 @@ func (r *Room) SetMembers(members []Member, recorder string) {
 			r.admit(m.Node)
 		}
 	}
-	r.members = slices.DeleteFunc(r.members, func(m *member) bool { return gone[m.ID] != nil })
+	r.members = slices.DeleteFunc(r.members, func(m *member) bool { return gone[m.ID] == m })
 	for _, m := range gone {
 		r.update(m, Member{ID: m.ID})
 		delete(r.byKey, m.key)
@@ -131,6 +145,9 @@ func (r *Room) SetMembers(members []Member, recorder string) {
 	for _, t := range r.tracks {
 		t.dropSubscribers()
 	}
+	maps.DeleteFunc(r.speakers, func(group int64, _ *selection.Speakers) bool {
+		return !slices.ContainsFunc(members, func(m Member) bool { return m.Group == group })
+	})
 }
 
 // admit adds a node to the audience.
@@ -177,14 +194,15 @@ func (r *Room) Close() {
 }
 
 func (r *Room) tick() {
-	var speaker string
-	if now := r.router.now(); r.speakerTimer.due(now, speakerInterval) {
-		speaker = r.speakers.Observe(r.config.Voices(), now)
+	var voices []selection.Voice
+	due := r.speakerTimer.due(r.router.now(), speakerInterval)
+	if due {
+		voices = r.config.Voices()
 	}
 	r.lock()
 	defer r.mu.Unlock()
-	if speaker != "" {
-		r.promote(speaker)
+	if due {
+		r.observe(voices)
 	}
 	if r.planTimer.due(r.now, planInterval) {
 		r.plannedAt = r.now
@@ -202,10 +220,33 @@ func (r *Room) tick() {
 	}
 }
 
+// observe finds the dominant speaker of each breakout room, and of the main room.
+func (r *Room) observe(voices []selection.Voice) {
+	byGroup := map[int64][]selection.Voice{}
+	for _, v := range voices {
+		if i := r.indexOf(v.Participant); i >= 0 {
+			group := r.members[i].Group
+			if byGroup[group] = append(byGroup[group], v); r.speakers[group] == nil {
+				r.speakers[group] = new(selection.Speakers)
+			}
+		}
+	}
+	for group, speakers := range r.speakers {
+		if speaker := speakers.Observe(byGroup[group], r.now); speaker != "" {
+			r.promote(speaker)
+		}
+	}
+}
+
+func (r *Room) indexOf(id string) int {
+	return slices.IndexFunc(r.members, func(m *member) bool { return m.ID == id })
+}
+
 // promote makes a member the latest speaker.
 func (r *Room) promote(id string) {
-	if m := r.byKey[keyOf(id)]; m != nil {
-		copy(r.members[1:], r.members[:slices.Index(r.members, m)])
+	if i := r.indexOf(id); i >= 0 {
+		m := r.members[i]
+		copy(r.members[1:], r.members[:i])
 		r.members[0], m.spoke = m, true
 		r.replan()
 	}

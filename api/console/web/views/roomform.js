@@ -61,7 +61,8 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
             field('Open before the start (minutes)', 'early', (s?.earlySeconds ?? 600) / 60, { type: 'number', min: 0, max: 1440 }),
             field('Warn before the end (minutes)', 'warning', (s?.warningSeconds ?? 300) / 60, { type: 'number', min: 0, max: 10080, says: '0: nobody is told.' })))),
       fold('Who can do what', section('access', 'moderated', 'guestRole', 'maxParticipants', ['endGraceSeconds', 'lostGraceSeconds'])),
-      fold('What people hear', section('audio', ['entrySound', 'exitSound'])),
+      fold('What people hear', section('audio', ['entrySound', 'exitSound']),
+        field('Language channels for interpreters', 'interpretation', room.interpretation?.join(', '), { says: 'Such as es, fr. Empty: none.' })),
       fold('Video', section('video')),
       fold('Recording', section('recording', 'recording.mode', 'recording.announce', 'recording.tracks', ['recording.format', 'recording.retentionDays'])),
       fold('Dial-out',
@@ -89,6 +90,7 @@ function settings(form, room, described) {
   const f = form.elements, text = name => f[name].value.trim();
   return {
     name: text('name'), guestCode: text('guestCode') || 'random', hostCode: text('hostCode') || 'random', ...read(described.fields, room, form),
+    interpretation: list(text('interpretation')),
     calls: list(text('calls')), keys: keysOf(f, room, described.keys), schedule: plan(f, room.schedule),
   };
 }
@@ -108,7 +110,7 @@ async function keep(form, room, old, described) {
   const wanted = settings(form, room, described);
   let kept = room;
   if (old) {
-    const what = changed({ ...room, calls: (room.calls ?? []).map(n => '+' + n), schedule: room.schedule && { except: [], ...room.schedule } }, wanted);
+    const what = changed({ interpretation: [], ...room, calls: (room.calls ?? []).map(n => '+' + n), schedule: room.schedule && { except: [], ...room.schedule } }, wanted);
     if (what) kept = await edit(path('rooms', room.id), { version: room.version, ...what });
   } else {
     kept = await post('/rooms', { account: form.elements.account.value, codeSpace: form.elements.codeSpace?.value, ...wanted, homeSite: wanted.homeSite || undefined });

@@ -7,6 +7,7 @@ import { tick } from '../forms.js';
 import { icon } from '../icons.js';
 import { count, since, telephone } from '../words.js';
 import { ask, dialog, toast } from '../dialogs.js';
+import { breakoutButtons, breakoutState, placementButtons, placementWords } from './breakout.js';
 import { face } from './live.js';
 import { quality } from './quality.js';
 
@@ -19,7 +20,7 @@ export async function load(conference) {
 const name = m => telephone(m.caller) || 'Number withheld';
 
 function standing(m, all) {
-  const words = [];
+  const words = placementWords(m);
   if (m.mutedByModerator) words.push('muted by a moderator');
   else if (m.muted) words.push(m.unmuteRequested ? 'muted, asked to unmute' : 'muted');
   if (m.onHold) words.push('on hold');
@@ -33,12 +34,13 @@ const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listen
 
 export function draw(c) {
   const may = me.role !== 'readonly', silent = c.participants.some(m => m.mutedByModerator || m.muted);
-  const state = [c.phase === 'waiting' ? 'waiting for a moderator' : 'open', c.locked && 'locked', c.allMuted && 'all muted', c.recordingId && 'recorded'].filter(Boolean).join(', ');
+  const state = [c.phase === 'waiting' ? 'waiting for a moderator' : 'open', c.locked && 'locked', c.allMuted && 'all muted', c.recordingId && 'recorded', breakoutState(c)].filter(Boolean).join(', ');
   return [
     head(c.roomName || 'Two-party call', may && [
       button(c.locked ? 'Unlock' : 'Lock', () => edit(path('conferences', c.id), { locked: !c.locked }), { title: 'Nobody else can join a locked conference' }),
       c.roomId && button(c.lobby ? 'Turn lobby off' : 'Turn lobby on', () => edit(path('conferences', c.id), { lobby: !c.lobby }),
         { title: c.lobby ? 'Admits all who wait' : 'New guests wait until they are admitted' }),
+      breakoutButtons(c),
       button(c.allMuted ? 'Unmute all' : 'Mute all', () => edit(path('conferences', c.id), { allMuted: !c.allMuted }), { title: 'All but moderators' }),
       button(c.recordingId ? 'Stop recording' : 'Record', () => (c.recordingId ? remove : post)(path('conferences', c.id, 'recording')), { class: c.recordingId && 'danger' }),
       button('End', () => end(c), { class: 'danger' })]),
@@ -57,6 +59,7 @@ export function draw(c) {
         button(m.mutedByModerator || m.muted && !c.roomId ? 'Unmute' : m.muted ? 'Ask to unmute' : 'Mute', () => edit(path('participants', m.id), { muted: !(m.mutedByModerator || m.muted) })),
         m.talksTo ? button('End whisper', () => edit(path('participants', m.id), { talksTo: '' }), { title: 'Everybody hears this participant again' })
           : c.participants.length > 1 && button('Whisper', () => aside(c, m), { title: 'Only one other participant hears this one' }),
+        placementButtons(c, m, name(m)),
         button('Remove', () => drop(m)))],
     ].filter(Boolean), c.participants, 'Nobody is in this conference.')),
     may && c.roomId && panel('Dial out', h('form', { class: 'actions', key: 'call', onsubmit: event => callIn(c, event.target) },
@@ -74,7 +77,7 @@ function lobbyActions(m) {
 async function aside(c, m) {
   const fields = [
     h('label', null, 'Whisper to', h('select', { name: 'to' },
-      c.participants.filter(o => o.id !== m.id && !o.inLobby).map(o => h('option', { value: o.id }, name(o))))),
+      c.participants.filter(o => o.id !== m.id && !o.inLobby && o.breakoutRoom === m.breakoutRoom).map(o => h('option', { value: o.id }, name(o))))),
     tick('In private', 'private', false, { says: 'The two hear nobody else.' })];
   return await dialog(`Whisper: ${name(m)}`, fields, 'Start whisper', false,
     data => edit(path('participants', m.id), { talksTo: data.get('to'), private: data.has('private') })) !== null;

@@ -64,7 +64,9 @@ export function chatView({ meeting, panels }) {
     // A disabled field would lose the focus, and the rest of a sentence would trigger shortcuts.
     input.readOnly = field('chat-send').disabled = !meeting.self.canChat;
     input.placeholder = t('chat.message');
-    setText(element('chat-hint'), t(meeting.self.canChat ? 'chat.hint' : 'chat.unavailable'));
+    const { canChat, rooms, broadcasts } = meeting.self;
+    const hint = broadcasts ? 'chat.hint-broadcast' : rooms ? 'chat.hint-room' : 'chat.hint';
+    setText(element('chat-hint'), t(canChat ? hint : 'chat.unavailable'));
   };
 }
 

@@ -56,8 +56,8 @@ function participantRow(meeting) {
     root.classList.toggle('speaks', speaks);
     setAvatar(avatar, p.name);
     setText(name, displayName(meeting, p));
-    setText(notes, [p.host && t('people.moderator'), p.hand && t('people.hand'), p.muted && t('people.muted'),
-      speaks && t('people.speaking')].filter(Boolean).join(' · '));
+    setText(notes, [p.host && t('people.moderator'), p.interprets && t('people.interpreter'), p.hand && t('people.hand'),
+      p.muted && t('people.muted'), speaks && t('people.speaking')].filter(Boolean).join(' · '));
     hand.hidden = !p.hand;
     mute.hidden = !meeting.self.moderator || p.id === meeting.self.id && !p.silenced;
     remove.hidden = !meeting.self.moderator || p.id === meeting.self.id;

@@ -1,0 +1,79 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
+
+func (s *server) breakoutRooms() {
+	const path = "/conferences/{conference}/breakout"
+	refusals := []int{http.StatusNotFound, http.StatusConflict}
+	register(s, endpoint{method: http.MethodPut, path: path, id: "open-breakout-rooms", tag: "Conferences",
+		summary: "Open breakout rooms, or change their number or timer",
+		doc:     "To assign participants by hand, set breakoutRoom of each.",
+		access:  auth.Manager, errors: refusals, asks: true}, s.openBreakout)
+	register(s, endpoint{method: http.MethodDelete, path: path, id: "close-breakout-rooms", tag: "Conferences",
+		summary: "Bring everybody back to the main room", access: auth.Manager, errors: refusals, asks: true}, s.closeBreakout)
+}
+
+func (s *server) openBreakout(ctx context.Context, in *struct {
+	InConference
+	Body v1.BreakoutEdit
+}) (*empty, error) {
+	plan := roster.BreakoutPlan{Groups: in.Body.Rooms, Distribute: in.Body.Distribute}
+	if seconds := in.Body.Seconds; seconds != nil {
+		plan.Timer = new(time.Duration(*seconds) * time.Second)
+	}
+	return s.commandBreakout(ctx, conference.Command{Verb: conference.OpenBreakout, Conference: in.id(), Breakout: plan})
+}
+
+func (s *server) closeBreakout(ctx context.Context, in *InConference) (*empty, error) {
+	return s.commandBreakout(ctx, conference.Command{Verb: conference.CloseBreakout, Conference: in.id()})
+}
+
+func (s *server) commandBreakout(ctx context.Context, k conference.Command) (*empty, error) {
+	c, err := s.running(ctx, k.Conference)
+	if err == nil {
+		err = s.checkBreakout()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &empty{}, s.command(ctx, c.Focus, k)
+}
+
+// placementCommands returns the commands for the breakout room and the language in a participant's edit.
+func (s *server) placementCommands(p store.Participant, edit v1.ParticipantEdit) (list []conference.Command, err error) {
+	add := func(k conference.Command) {
+		k.Conference, k.Participant = p.ConferenceID, p.ID
+		list, err = append(list, k), s.checkBreakout()
+	}
+	if v := edit.BreakoutRoom; v != nil {
+		add(conference.Command{Verb: conference.MoveTo, Group: roster.Group(*v)})
+	}
+	if v := edit.Broadcasting; v != nil {
+		add(conference.Command{Verb: conference.Broadcast, On: *v})
+	}
+	if v := edit.Language; v != nil {
+		add(conference.Command{Verb: conference.SetLanguage, Language: store.Language(*v), On: edit.Interpreter})
+	} else if edit.Interpreter {
+		return nil, problem.New(http.StatusUnprocessableEntity, "interpreter: also give the language of its channel")
+	}
+	return list, err
+}
+
+// checkBreakout refuses breakout rooms and interpreters while an older node runs, which may be the focus.
+func (s *server) checkBreakout() error {
+	if s.Breakout == nil {
+		return nil
+	}
+	return s.Breakout()
+}

@@ -1,0 +1,114 @@
+package conference
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
+
+func TestBreakoutByKeys(t *testing.T) {
+	h := newHall(t, func(_ *Config, r *store.Room) { r.Interpretation = []string{"es"} })
+	host, first, second := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
+	type all = [3]roster.Placement
+	for _, step := range []struct {
+		who  guest
+		keys string
+		want all
+	}{
+		{first, "#6", all{}},
+		{host, "#7#8#60##651##62*#", all{}},
+		{first, "#9", all{1: {Language: "es"}}},
+		{first, "#9", all{}},
+		{host, "#62*10#", all{1: {Group: 1}, 2: {Group: 2}}},
+		{first, "#7#8", all{1: {Group: 1}, 2: {Group: 2}}},
+		{second, "#0", all{1: {Group: 1}, 2: {Group: 2, NeedsHelp: true}}},
+		{host, "#7#8", all{{Group: 2, Broadcasts: true}, {Group: 1}, {Group: 2}}},
+		{host, "#7#7", all{{Group: 1}, {Group: 1}, {Group: 2}}},
+		{host, "#6", all{}},
+		{host, "#61*10#", all{1: {Group: 1}, 2: {Group: 1}}},
+	} {
+		step.who.press(step.keys)
+		if got := (all{h.member(host).Placement, h.member(first).Placement, h.member(second).Placement}); got != step.want {
+			t.Errorf("after %s: %+v, want %+v", step.keys, got, step.want)
+		}
+	}
+	h.clock.Advance(10 * time.Minute)
+	if host.seat.Conference().tick(); h.member(first).Group != 0 {
+		t.Error("the timer has not closed the room")
+	}
+}
+
+func TestNoBreakoutBesideOlderNodes(t *testing.T) {
+	var older atomic.Bool
+	h := newHall(t, func(c *Config, r *store.Room) {
+		r.Interpretation = []string{"es"}
+		c.Groups = func() error {
+			if older.Load() {
+				return errors.New("node x is old")
+			}
+			return nil
+		}
+	})
+	host, g := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
+	c, by := host.seat.Conference(), By{Participant: host.id}
+	open := Command{Verb: OpenBreakout, Breakout: roster.BreakoutPlan{Groups: 1, Distribute: true}, By: by}
+	if err := c.Do(open); err != nil {
+		t.Fatal(err)
+	}
+	older.Store(true)
+	if c.tick(); h.member(g).Group != 0 || !h.member(g).Muted {
+		t.Errorf("%+v", h.member(g))
+	}
+	for _, k := range []Command{open, {Verb: SetLanguage, Participant: g.id, Language: "es", On: true, By: by}} {
+		if err := c.Do(k); !errors.Is(err, ErrOldNode) {
+			t.Errorf("%s: %v", k.Verb, err)
+		}
+	}
+}
+
+// A room's voices go only to the nodes that need them, and stay on their bus while the callers go to the next focus one by one.
+func TestBreakoutRoomsAtSeveralNodes(t *testing.T) {
+	hs := newHalls(t, "1", "2", "3", "4")
+	first := hs.join("first", "1", "1", 7, nil)
+	a, b, c := hs.join("a", "2", "1", 7, nil), hs.join("b", "3", "1", 7, nil), hs.join("c", "4", "1", 7, nil)
+	for _, k := range []Command{
+		{Verb: OpenBreakout, Breakout: roster.BreakoutPlan{Groups: 2}},
+		{Verb: MoveTo, Participant: "a", Group: 2}, {Verb: MoveTo, Participant: "b", Group: 2},
+	} {
+		k.By.API = "test"
+		if err := first.seat.Conference().Do(k); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, w := range []*away{a, b, c} {
+		w.knows(t, "two are in a room", func(r *roster.Roster) bool { return r.PresentIn(2) == 2 })
+	}
+	apart := func(when string, nodes int) {
+		t.Helper()
+		for w, bus := range map[*away]mixer.Bus{a: mixer.Group(2), b: mixer.Group(2), c: mixer.Main} {
+			if m := w.mode(); !m.Speaks || m.Into != bus || m.From != bus {
+				t.Errorf("%s: %s has %+v", when, w.id, m)
+			}
+		}
+		here := a.caller.branch
+		here.mu.Lock()
+		defer here.mu.Unlock()
+		if here.far["b"].into != mixer.Group(2) || here.far["c"].part != "" || here.far["b"].part != a.caller.audience {
+			t.Errorf("%s: a speaks to %q, and its node expects %+v", when, a.caller.audience, here.far)
+		}
+		if lines := here.routing.lines[here.mode("a").Group]; len(lines) != nodes {
+			t.Errorf("%s: a is sent to %d nodes, want %d", when, len(lines), nodes)
+		}
+	}
+	apart("at first", 2)
+	for i, w := range []**away{&c, &a, &b} {
+		*w = hs.join((*w).id, []string{"4", "2", "3"}[i], "3", 8, *w)
+		(*w).knows(t, "it is there", func(r *roster.Roster) bool { return r.Len() == i+1 })
+		apart("after "+string((*w).id)+" has moved", 2)
+	}
+}
