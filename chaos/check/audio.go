@@ -172,14 +172,15 @@ func (w *world) around(c *call, t time.Time) scene {
 }
 
 // inAtOnce is when two callers were in their room, as they know it themselves, and long enough for
-// the first to hear the other, who had not muted itself, nor talked to another one in private. Pauses are left out.
+// the first to hear the other, who had not muted itself, nor talked to another one in private. Pauses are left out,
+// and so is the time from a split on, if it parts them.
 func inAtOnce(who, whom *call) spans {
 	both := cross(who.joined, whom.joined)
 	both.from = both.from.Add(entering)
 	if from := unheardFrom(who, whom); !from.IsZero() {
 		both.to = earlier(both.to, from)
 	}
-	return newSpans([]span{both}, 0).without(whom.paused.absent).without(who.paused.deaf)
+	return newSpans([]span{both}, 0).without(whom.paused.absent).without(who.paused.deaf).without(splitting(who))
 }
 
 // sameConference are the times in which two callers were in one conference, or on their way

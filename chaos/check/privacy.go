@@ -20,7 +20,8 @@ const (
 )
 
 // privacy: nobody hears a room that it was not admitted to, nor itself, and who only listens, has
-// muted itself, holds its call, or talks to another one in private, is not heard. video.go has the rules for pictures.
+// muted itself, holds its call, or talks to another one in private, is not heard. Nor are other breakout rooms and
+// language channels. video.go has the rules for pictures.
 func (w *world) privacy() Verdict {
 	v := Verdict{Name: Privacy, Says: "Nobody hears another room, itself, a listen-only caller or a muted one", Of: "voices that were heard"}
 	if w.hasVideo() {
@@ -51,6 +52,11 @@ func (w *world) privacy() Verdict {
 // mustNotHear says in words whom it heard and should not; empty: all is well.
 func (w *world) mustNotHear(c *call, who int, s span) string {
 	other := w.byID[who]
+	if other != nil && other != c && other.room == c.room && !c.Placed.Hears(other.Placed.Place) {
+		if after, found := afterSplit(c, other, s); found && after.length() >= leaked {
+			return inOtherPlace(c, other)
+		}
+	}
 	switch {
 	case other == nil && s.length() < strange:
 		return ""
@@ -93,6 +99,9 @@ func unheardFrom(who, whom *call) (from time.Time) {
 	}
 	if isOutside(whom, who) {
 		ends = append(ends, who.Private.From)
+	}
+	if !who.Placed.Hears(whom.Placed.Place) {
+		ends = append(ends, who.Placed.From)
 	}
 	for _, t := range ends {
 		if from.IsZero() || !t.IsZero() && t.Before(from) {

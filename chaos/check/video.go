@@ -57,6 +57,9 @@ func (w *world) mustNotSee(c, other *call, s span) (whom string, when span) {
 	case other.Role == history.Listener:
 		return other.name() + ", who may only listen,", s
 	}
+	if after, found := afterSplit(c, other, s); found && c.Placed.Room != other.Placed.Room {
+		return inOtherPlace(c, other), after
+	}
 	if why, when := w.hidden(other, s); why != "" {
 		return fmt.Sprintf("%s, who %s,", other.name(), why), when
 	}

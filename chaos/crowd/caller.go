@@ -128,6 +128,15 @@ func TalkInPrivate(a, b *Caller, from time.Time) {
 	}
 }
 
+// TakePlace notes the caller's breakout room or language channel. An interpreter presses *6, because it has been muted.
+func (c *Caller) TakePlace(p history.Placed) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.record.Placed = p; p.Interprets {
+		c.mutes.Store(true)
+	}
+}
+
 // Number is that from which it calls.
 func (c *Caller) Number() string {
 	c.mu.Lock()

@@ -79,6 +79,7 @@ type Call struct {
 	// Private is whom alone it has heard, and been heard by, from a time on.
 	Private Private   `json:"private,omitzero"`
 	Pauses  []Pause   `json:"pauses,omitempty"`
+	Placed  Placed    `json:"placed,omitzero"`
 	Ended   time.Time `json:"ended"` // zero: it went on
 	// End is how it ended: "hung up" by the caller, "released" by a BYE, "refused" with the
 	// Status, or "lost": the caller gave up on a node that was silent.

@@ -37,6 +37,9 @@ func (r *runner) enter(ctx context.Context) *callers {
 		if room.Private > 0 {
 			c.ended.Go(func() { c.talkInPrivate(room) })
 		}
+		if room.Split > 0 {
+			c.ended.Go(func() { c.split(room) })
+		}
 		before := places
 		for _, party := range room.Callers {
 			for range party.Count {
@@ -119,6 +122,9 @@ func (c *callers) occupy(room room, party scenario.Party, nth int, random *rand.
 			had()
 			isFirst = false
 			c.ended.Go(func() { c.makePauses(room, nth, call) })
+			if room.takers != nil && room.Split > 0 {
+				room.takers <- placeTaker{call, room.Places[nth-1]}
+			}
 		}
 		stay := c.Lasts + time.Hour
 		if room.Longest > 0 {

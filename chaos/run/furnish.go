@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/crowd"
@@ -28,6 +29,7 @@ type room struct {
 	number      string
 	guest, host string
 	couple      chan *crowd.Caller // the first two, who talk in private
+	takers      chan placeTaker    // with room for all Places
 	mixed       string             // the node that does so, of another conference server; empty: the database knows
 }
 
@@ -91,6 +93,10 @@ func (r *runner) furnish(ctx context.Context) error {
 			"--entry-sound", "none", "--exit-sound", "none", "--announce-count=false", "--music=false"}
 		if slices.ContainsFunc(known.Callers, func(p scenario.Party) bool { return p.Role == history.Listener }) {
 			args = append(args, "--guest-role", "listen-only")
+		}
+		next.takers = make(chan placeTaker, len(known.Places))
+		if languages := known.Languages(); languages != nil {
+			args = append(args, "--interpretation", strings.Join(languages, ","))
 		}
 		if known.Bridge {
 			args = append(args, "--after-cut", "bridge")

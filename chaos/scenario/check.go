@@ -145,6 +145,9 @@ func (s Scenario) checkRoom(r Room) error {
 	if has[history.Speaker] && has[history.Listener] {
 		return errors.New("guests of a room are either speakers or listeners: where some only listen, make those who speak moderators")
 	}
+	if err := s.checkSplit(r); err != nil {
+		return err
+	}
 	return s.checkPauses(r)
 }
 

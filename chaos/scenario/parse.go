@@ -86,6 +86,8 @@ func readRooms(r *document.Reader, n *yaml.Node, to *[]Room, lines map[string]*y
 			"mute":    document.Scalar(r, &room.Mute, duration),
 			"private": document.Scalar(r, &room.Private, duration),
 			"pauses":  func(n *yaml.Node) { readPauses(r, n, &room.Pauses) },
+			"split":   document.Scalar(r, &room.Split, duration),
+			"places":  document.Scalar(r, &room.Places, places),
 			"bridge":  document.Scalar(r, &room.Bridge, strconv.ParseBool),
 			"record":  document.Scalar(r, &room.Record, strconv.ParseBool),
 			"video":   document.Scalar(r, &room.Video, strconv.ParseBool),

@@ -52,6 +52,9 @@ type Room struct {
 	// Private is when the first two of its callers who may speak begin to talk in private, counted as From; 0: never.
 	Private time.Duration
 	Pauses  []Pause
+	// Split is when its callers take their Places, of which there is one for each. It is counted as From; 0: never.
+	Split  time.Duration
+	Places []history.Place
 	// Bridge: when sites had lost each other, its callers are to be together again.
 	Bridge bool
 	// Record: all its conferences are recorded.

@@ -44,6 +44,9 @@ func (s Scenario) String() string {
 		if r.Private > 0 {
 			line("    private: %s", Duration(r.Private))
 		}
+		if r.Split > 0 {
+			line("    split: %s\n    places: %s", Duration(r.Split), placesText(r.Places))
+		}
 		if r.Bridge {
 			line("    bridge: true")
 		}
