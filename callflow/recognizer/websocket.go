@@ -1,0 +1,219 @@
+package recognizer
+
+import (
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/text/language"
+
+	"github.com/conclave-voice/conclave/callflow/socket"
+)
+
+const (
+	dialTimeout = 3 * time.Second
+	// maxChunk is in samples. Some vendors refuse long messages.
+	maxChunk = rate / 10
+
+	// Several servers drop their pending results at stop. So an utterance is followed by silence, which ends the sentence, and
+	// stop waits until the server has been quiet for afterFinal or, while a final result is outstanding, for awaitFinal.
+	trailingSilence = rate // samples
+	afterFinal      = 200 * time.Millisecond
+	awaitFinal      = 1500 * time.Millisecond
+	// awaitClose follows stop if the server owes no result.
+	awaitClose = 500 * time.Millisecond
+)
+
+// webSocket implements jambonz's protocol for custom speech recognizers, which streams audio and returns interim results.
+type webSocket struct {
+	address *url.URL
+	key     string
+}
+
+type startMessage struct {
+	Type           string       `json:"type"`
+	Language       string       `json:"language"`
+	Format         string       `json:"format"`
+	Encoding       string       `json:"encoding"`
+	InterimResults bool         `json:"interimResults"`
+	SampleRateHz   int          `json:"sampleRateHz"`
+	Options        startOptions `json:"options"`
+}
+
+type startOptions struct {
+	Hints   []string `json:"hints,omitempty"`
+	CallSID string   `json:"callSid,omitempty"`
+}
+
+// serverMessage has the type transcription or error.
+type serverMessage struct {
+	Type         string `json:"type"`
+	Final        bool   `json:"is_final"`
+	Alternatives []struct {
+		Transcript string  `json:"transcript"`
+		Confidence float64 `json:"confidence"`
+	} `json:"alternatives"`
+	Error json.RawMessage `json:"error"`
+}
+
+func (s webSocket) recognize(ctx context.Context, audio *reader, r Request, report func(hypothesis)) error {
+	conn, err := s.dial(ctx)
+	if err != nil {
+		return err
+	}
+	x := &exchange{conn: conn, audio: audio, report: report, messages: make(chan []byte)}
+	var reading sync.WaitGroup
+	defer reading.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	reading.Go(func() { x.read(ctx) })
+	reading.Go(func() { <-ctx.Done(); conn.Close() }) // also ends a write to a server that has stopped reading
+
+	start, _ := json.Marshal(startMessage{Type: "start", Language: withRegion(r.Language), Format: "raw", Encoding: "LINEAR16",
+		InterimResults: true, SampleRateHz: rate, Options: startOptions{r.Hints, string(r.Call)}}) // cannot fail for these types
+	if err := conn.WriteText(start); err != nil {
+		return fmt.Errorf("send start: %w", err)
+	}
+	if err := x.stream(); err != nil {
+		return err
+	}
+	return x.finish()
+}
+
+func (s webSocket) dial(ctx context.Context) (*socket.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	header := http.Header{}
+	if s.key != "" {
+		header.Set("Authorization", "Bearer "+s.key)
+	}
+	return socket.Dial(ctx, new(net.Dialer).DialContext, s.address, "", header, maxResponse)
+}
+
+// withRegion turns en into en-US, because the vendors behind this protocol want a region.
+func withRegion(tag string) string {
+	if region, confidence := language.Make(tag).Region(); confidence != language.No && !strings.Contains(tag, "-") {
+		return tag + "-" + region.String()
+	}
+	return tag
+}
+
+// exchange is the session of one utterance.
+type exchange struct {
+	conn     *socket.Conn
+	audio    *reader
+	report   func(hypothesis)
+	messages chan []byte // closed when the connection has ended, with readErr set
+	readErr  error
+	settled  bool // the latest result was final
+	answered bool // there has been a result
+}
+
+func (x *exchange) read(ctx context.Context) {
+	defer close(x.messages)
+	for {
+		var message []byte
+		if message, _, x.readErr = x.conn.Read(); x.readErr != nil {
+			return
+		}
+		select {
+		case x.messages <- message:
+		case <-ctx.Done():
+			x.readErr = context.Cause(ctx)
+			return
+		}
+	}
+}
+
+// stream sends the utterance as it is spoken.
+func (x *exchange) stream() error {
+	for ended := false; !ended; {
+		select {
+		case <-x.audio.grown:
+		case <-x.audio.ended:
+			ended = true
+		case message, open := <-x.messages:
+			if !open {
+				return fmt.Errorf("the connection has ended within an utterance: %w", x.readErr)
+			}
+			if err := x.handle(message); err != nil {
+				return err
+			}
+		}
+		if err := x.send(x.audio.next()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// finish collects the last results. A server that has given them may close the connection at any moment, so a failed write only
+// leads to the end of the messages.
+func (x *exchange) finish() error {
+	_ = x.send(make([]int16, trailingSilence))
+	for stopped := false; ; {
+		select {
+		case message, open := <-x.messages:
+			if !open && !stopped && !x.settled {
+				return fmt.Errorf("the connection has ended before the final result: %w", x.readErr)
+			}
+			if !open {
+				return nil
+			}
+			if err := x.handle(message); err != nil {
+				return err
+			}
+		case <-x.patience(stopped):
+			if stopped {
+				return nil
+			}
+			stopped = true
+			_ = x.conn.WriteText([]byte(`{"type":"stop"}`))
+		}
+	}
+}
+
+// patience returns when to stop waiting for the next message. A server that has said nothing at all must close the connection.
+func (x *exchange) patience(stopped bool) <-chan time.Time {
+	switch {
+	case stopped && !x.answered:
+		return nil
+	case !x.settled:
+		return time.After(awaitFinal)
+	case stopped:
+		return time.After(awaitClose)
+	}
+	return time.After(afterFinal)
+}
+
+func (x *exchange) send(pcm []int16) error {
+	for chunk := range slices.Chunk(pcm, maxChunk) {
+		message, _ := binary.Append(nil, binary.LittleEndian, chunk) // cannot fail for samples
+		if err := x.conn.WriteBinary(message); err != nil {
+			return fmt.Errorf("send audio: %w", err)
+		}
+	}
+	return nil
+}
+
+func (x *exchange) handle(message []byte) error {
+	var m serverMessage
+	switch err := json.Unmarshal(message, &m); {
+	case err != nil:
+		return fmt.Errorf("read a message of the server: %w", err)
+	case m.Type == "error":
+		return fmt.Errorf("the server reports the error %.200s", m.Error)
+	case m.Type == "transcription" && len(m.Alternatives) > 0:
+		x.answered, x.settled = true, m.Final
+		x.report(hypothesis{m.Alternatives[0].Transcript, m.Alternatives[0].Confidence, m.Final})
+	}
+	return nil
+}
