@@ -24,6 +24,8 @@ type Batch struct {
 	Closed  []ConferenceEnd   // CloseConference
 	Beats   []NodeRun         // Heartbeat: the run, and HeartbeatAt
 	Trail   []TrailEntry      // PutTrailEntry
+	// Spoken adds lines to transcripts, and creates these. The lines of a removed transcript are dropped.
+	Spoken []SpokenLine
 
 	// CreateStays has an end whose stay is missing create it. Otherwise that is ErrNotFound.
 	CreateStays bool
@@ -80,7 +82,7 @@ type ConferenceEnd struct {
 // Empty says whether it holds no record.
 func (b Batch) Empty() bool {
 	return len(b.Opened)+len(b.Calls)+len(b.Steps)+len(b.Stays)+len(b.Raised)+len(b.Refused)+len(b.Moves)+len(b.Roles)+
-		len(b.Events)+len(b.Ends)+len(b.Closed)+len(b.Beats)+len(b.Trail) == 0
+		len(b.Events)+len(b.Ends)+len(b.Closed)+len(b.Beats)+len(b.Trail)+len(b.Spoken) == 0
 }
 
 // Validate says what is wrong with the records, as their own methods would.
@@ -109,6 +111,9 @@ func (b Batch) Validate() error {
 	}
 	for _, e := range b.Trail {
 		errs = append(errs, about("entry of the audit trail", e.ID, e.Validate()))
+	}
+	for _, l := range b.Spoken {
+		errs = append(errs, about("line of transcript", l.Transcript.ID, l.Validate()))
 	}
 	return errors.Join(errs...)
 }

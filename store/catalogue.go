@@ -258,6 +258,6 @@ type Page struct {
 	// Removed lists what has been removed, and not what is there. Customers, accounts and tariffs can
 	// be listed so.
 	Removed bool `json:",omitzero"`
-	// Search narrows the lists of named objects, conferences and recordings. It is not sent to other nodes.
+	// Search narrows the lists of named objects, conferences, recordings and transcripts. It is not sent to other nodes.
 	Search Search `json:"-"`
 }

@@ -20,6 +20,7 @@ type (
 	TokenID        string // an API token
 	RecordingID    string
 	SegmentID      string // a recording's segment
+	TranscriptID   string
 	WebhookID      string
 	EventID        string // of what a webhook is told
 	TrailID        string // an entry of the audit trail
@@ -48,6 +49,7 @@ func NewRuleID() RuleID                 { return RuleID(newID()) }
 func NewEntryID() EntryID               { return EntryID(newID()) }
 func NewTokenID() TokenID               { return TokenID(newID()) }
 func NewRecordingID() RecordingID       { return RecordingID(newID()) }
+func NewTranscriptID() TranscriptID     { return TranscriptID(newID()) }
 func NewSegmentID() SegmentID           { return SegmentID(newID()) }
 func NewWebhookID() WebhookID           { return WebhookID(newID()) }
 func NewEventID() EventID               { return EventID(newID()) }

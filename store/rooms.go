@@ -62,6 +62,7 @@ type Room struct {
 	Keys                map[string]Action // nil: DefaultKeys
 	Language            string            // empty: the access number's
 	Recording           RecordingSettings
+	Captions            CaptionMode `json:",omitzero"`
 	// Calls are whom the room calls when its conference begins: numbers with the code of their country.
 	Calls []string `json:",omitempty"`
 	// Interpretation lists the language channels, as BCP 47 tags.
@@ -184,6 +185,7 @@ func (r Room) validateBesidesCodes() error {
 		called(r.Calls),
 		interpreted(r.Interpretation),
 		r.Recording.validate(),
+		r.Captions.validate(),
 		scheduled(r.Schedule))
 }
 

@@ -24,6 +24,7 @@ type Store interface {
 	Rooms
 	Conferences
 	Recordings
+	Transcripts
 	Calls
 	Accounts
 	Usage

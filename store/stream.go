@@ -24,6 +24,8 @@ const (
 	// Webhooks are not told of speakers: there are too many.
 	EventSpeakerStarted EventType = "speaker.started"
 	EventSpeakerStopped EventType = "speaker.stopped"
+	// Nor of captions, because their deliveries are stored, beyond the rules for transcripts.
+	EventCaptionAdded EventType = "caption.added"
 )
 
 // StreamTypes are the events of the stream that a webhook can ask for.

@@ -24,14 +24,15 @@ type Tariff struct {
 type Service string
 
 const (
-	ServiceConferencing Service = "conferencing" // one participant's stay in a conference
-	ServiceIncoming     Service = "incoming"     // a call that comes in, as a voice call
-	ServiceOutgoing     Service = "outgoing"     // a call to another number
-	ServiceVideo        Service = "video"        // a period in which a participant sends or receives video
+	ServiceConferencing  Service = "conferencing"  // one participant's stay in a conference
+	ServiceIncoming      Service = "incoming"      // a call that comes in, as a voice call
+	ServiceOutgoing      Service = "outgoing"      // a call to another number
+	ServiceVideo         Service = "video"         // a period in which a participant sends or receives video
+	ServiceTranscription Service = "transcription" // a period in which a caller's speech is recognized
 )
 
 // Extra reports whether the service goes on and off during a call. Each period is a stay of its own, beside the call's.
-func (s Service) Extra() bool { return s == ServiceVideo }
+func (s Service) Extra() bool { return s == ServiceVideo || s == ServiceTranscription }
 
 // ExtraHeadroomMinutes is how many minutes of an account's other open stays an extra service must leave funds for.
 const ExtraHeadroomMinutes = 5

@@ -22,6 +22,7 @@ func (b *callSteps) join(all *store.Batch)        { all.Steps = append(all.Steps
 func (b *stayRefused) join(all *store.Batch)      { all.Refused = append(all.Refused, b.Participant) }
 func (b *staySettled) join(all *store.Batch)      { all.Ends = append(all.Ends, b.XDR) }
 func (b *trailEntered) join(all *store.Batch)     { all.Trail = append(all.Trail, b.Entry) }
+func (b *lineSpoken) join(all *store.Batch)       { all.Spoken = append(all.Spoken, store.SpokenLine(*b)) }
 func (b *runBeat) join(all *store.Batch)          { all.Beats = append(all.Beats, b.run()) }
 
 func (b *stayRecorded) join(all *store.Batch) {

@@ -278,6 +278,7 @@ func TestRecordsAreReadBack(t *testing.T) {
 		&runStarted{store.NodeRun{Place: store.Place{Site: "a", Node: "n"}, Incarnation: 1 << 60, StartedAt: t0}}, &runBeat{"n", 1, t0, time.Minute}, &runStopped{"n", 1, t0},
 		&recordingPut{store.Recording{ID: "r", Format: store.FormatOgg, Tracks: true, StartedAt: t0, StartedBy: "api:desk"}},
 		&segmentPut{store.RecordingSegment{ID: "s", RecordingID: "r", Number: 2, Path: "a/b", StartedAt: t0, GapTime: time.Second, Tracks: []store.ParticipantID{"p"}}},
+		&lineSpoken{store.Transcript{ID: "t", StartedAt: t0}, store.TranscriptLine{ID: "1", StartedAt: t0, EndedAt: t0, Text: "<ü>"}},
 		&trailEntered{store.TrailEntry{ID: "t", At: t0, By: store.Author{Name: "alice"}, Operation: "edit-room", Fields: []store.FieldChange{{Name: "music", Old: "true"}, {Name: "hostCode", Secret: true}}}},
 		&entryPosted{store.LedgerEntry{ID: "e", AccountID: "a", At: t0, Kind: store.EntryRefund, Amount: -1, Author: "alice"}},
 		&reservationRaised{p.ID, money.Unit, new(money.Amount(0))}, &checkpointed{7},

@@ -48,6 +48,7 @@ type (
 	runStarted        struct{ Run store.NodeRun }
 	recordingPut      struct{ Recording store.Recording }
 	segmentPut        struct{ Segment store.RecordingSegment }
+	lineSpoken        store.SpokenLine
 	trailEntered      struct{ Entry store.TrailEntry }
 	entryPosted       struct{ Entry store.LedgerEntry }
 	reservationRaised store.RaisedReservation
@@ -170,6 +171,10 @@ func (b *recordingPut) deliver(ctx context.Context, s Store) error {
 
 func (b *segmentPut) deliver(ctx context.Context, s Store) error { return s.PutSegment(ctx, b.Segment) }
 
+func (b *lineSpoken) deliver(ctx context.Context, s Store) error {
+	return s.Deliver(ctx, store.Batch{Spoken: []store.SpokenLine{store.SpokenLine(*b)}})
+}
+
 func (b *trailEntered) deliver(ctx context.Context, s Store) error {
 	return s.PutTrailEntry(ctx, b.Entry)
 }
@@ -215,6 +220,7 @@ var kinds = map[string]func() body{
 	"run-stopped":        func() body { return new(runStopped) },
 	"recording":          func() body { return new(recordingPut) },
 	"recording-segment":  func() body { return new(segmentPut) },
+	"transcript-line":    func() body { return new(lineSpoken) },
 	"trail-entry":        func() body { return new(trailEntered) },
 	"account-created":    func() body { return new(accountCreated) },
 	"export-batch":       func() body { return new(exportBatched) },
@@ -259,6 +265,8 @@ func kindOf(b body) string {
 		return "recording"
 	case *segmentPut:
 		return "recording-segment"
+	case *lineSpoken:
+		return "transcript-line"
 	case *trailEntered:
 		return "trail-entry"
 	case *accountCreated:
@@ -334,6 +342,7 @@ func roomKey(id store.RoomID) string             { return "room/" + string(id) }
 func conferenceKey(id store.ConferenceID) string { return "conference/" + string(id) }
 func callKey(id store.CallID) string             { return "call/" + string(id) }
 func recordingKey(id store.RecordingID) string   { return "recording/" + string(id) }
+func transcriptKey(id store.TranscriptID) string { return "transcript/" + string(id) }
 func runKey(node string) string                  { return "run/" + node }
 func trailKey(id store.TrailID) string           { return "trail/" + string(id) }
 func accountKey(id store.AccountID) string       { return "account/" + string(id) }

@@ -347,6 +347,14 @@ func (j *Journal) PutSegment(ctx context.Context, s store.RecordingSegment) erro
 	return j.report(ctx, false, recordingKey(s.RecordingID), &segmentPut{s})
 }
 
+// AppendTranscript returns when the line is on the disk.
+func (j *Journal) AppendTranscript(ctx context.Context, l store.SpokenLine) error {
+	if err := l.Validate(); err != nil {
+		return fmt.Errorf("record a line of a transcript: %w", err)
+	}
+	return j.report(ctx, false, transcriptKey(l.Transcript.ID), new(lineSpoken(l)))
+}
+
 // PutTrailEntry returns when the entry is on the disk.
 func (j *Journal) PutTrailEntry(ctx context.Context, e store.TrailEntry) error {
 	if err := e.Validate(); err != nil {

@@ -59,6 +59,7 @@ func (s *Store) deliver(ctx context.Context, what string, b store.Batch) error {
 			return err
 		}
 		insertEvents(write, b.Events)
+		insertSpoken(write, b.Spoken)
 		stays.write(write)
 		return r.run(ctx, write)
 	})

@@ -32,7 +32,7 @@ func seatsTaken(leases string) string {
 }
 
 // isExtra is store.Service.Extra for a row of participant or xdr.
-const isExtra = "service = 'video'"
+const isExtra = "(service IN ('video', 'transcription'))"
 
 const openStays = "participant WHERE account_id = account.id AND left_at = 0"
 

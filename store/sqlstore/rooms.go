@@ -47,6 +47,7 @@ func roomFields(r *store.Room) fields {
 		{"video", &r.Video},
 		{"max_video_senders", &r.MaxVideoSenders},
 		{"interpretation", words{&r.Interpretation}},
+		{"captions", &r.Captions},
 	}
 }
 

@@ -30,6 +30,7 @@ func testRoomReadBack(f *fixture) {
 	r.Lobby, r.Interpretation = true, []string{"es", "pt-BR"}
 	r.CallBack, r.AfterCut = true, store.AfterCutBridge
 	r.Video, r.MaxVideoSenders = true, 9
+	r.Captions = store.CaptionsAlways
 	r.Schedule = schedule.Schedule{Start: "2026-03-02T10:00", Zone: "Europe/Berlin", Length: time.Hour, Repeat: "FREQ=WEEKLY", Except: []string{"2026-03-09"}, Early: time.Minute}
 	r.CreatedAt = t0.Add(789).In(time.FixedZone("somewhere", 3600)) // beyond a microsecond, elsewhere
 	made := f.createRoom(r)
