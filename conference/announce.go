@@ -97,6 +97,8 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 		b.tellAll(b.announce.say(prompt.BreakoutEnding)...)
 	case roster.HelpRequested:
 		b.announceHelp(e)
+	case roster.CaptionsStarted, roster.CaptionsStopped:
+		b.soundCaptions(e.Kind == roster.CaptionsStarted)
 	case roster.AllMuted:
 		b.tellAll(b.announce.say(prompt.AllMuted)...)
 	case roster.AllUnmuted:

@@ -45,6 +45,7 @@ type Branch struct {
 
 	playsHoldMusic bool                       // see chooseMusic
 	helpAnnounced  map[roster.Group]time.Time // see announceHelp
+	version        uint32                     // counts the changes of who hears whom
 }
 
 // view is what a branch knows of one conference.
@@ -278,6 +279,7 @@ func (v *view) leavers(events []roster.Event) map[store.ParticipantID]roster.Mem
 
 // settle has each caller hear, and be told, what the rosters say. The lock is held.
 func (b *Branch) settle() {
+	b.version++
 	b.connect()
 	b.mixer.SetAutoGain(b.host.config.Mixing.AutoGain && !b.isConversation())
 	b.mixer.AllowForwarding(b.selfContained())
@@ -299,6 +301,7 @@ func (b *Branch) settle() {
 		}
 		c.port.SetMode(b.modeOf(c))
 		c.tellRecorded()
+		c.tellTranscribed()
 		if !c.bridging {
 			c.tellStanding()
 		}

@@ -51,6 +51,8 @@ type handset struct {
 	mutes    bool // it has pressed the key, and the conference has not muted it yet
 	// toldRecorded: the participant has heard that the conference is recorded.
 	toldRecorded bool
+	// toldTranscribed is the same for captions.
+	toldTranscribed bool
 	// listing: the list of keys may still be playing. It is long, and gives way to
 	// whatever else there is to say.
 	listing bool
@@ -59,7 +61,8 @@ type handset struct {
 func newCaller(a Admission, b *Branch, v *view, give func(Command) error) *Caller {
 	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, give: give, voice: b.announce.in(a.Chosen), had: a.Standing, unheard: a.Keys, from: a.From,
 		standing: make(chan roster.Standing, 1), bridging: a.Standing != nil && a.Standing.Bridged,
-		handset: handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On()}}
+		handset: handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On(),
+			toldTranscribed: a.Standing != nil && a.Standing.Captions != nil && !a.Standing.InLobby && a.Standing.Open}}
 }
 
 // silenced says whether the caller is not to be heard, whatever the conference says.

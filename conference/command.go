@@ -41,6 +41,7 @@ const (
 	Broadcast     Verb = "broadcast"      // Participant, On
 	AskForHelp    Verb = "help"           // On
 	SetLanguage   Verb = "language"       // Participant, Language; On: as an interpreter
+	SetCaptions   Verb = "captions"       // On, Language
 )
 
 // Command is a request of a participant or of the API to a conference. It states the desired result rather than a change, so it
@@ -70,6 +71,7 @@ func Refuses(err error) bool {
 		roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrToItself,
 		roster.ErrNotInLobby, ErrOldNode, ErrNoRecorder, ErrWaiting, recording.ErrNoOpus, textlog.ErrBusy,
 		roster.ErrNoGroup, roster.ErrNoLanguage, roster.ErrUnsuitable,
+		ErrNoRecognizer, ErrNoCaptions,
 	} {
 		if errors.Is(err, refusal) {
 			return true
@@ -103,6 +105,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	if k.Verb == Record {
 		rec, err := c.newRecordingAs(k.Recording)
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return r.StartRecording(now, rec, k.By) }, err
+	}
+	if k.Verb == SetCaptions {
+		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return c.decideCaptions(r, now, k) }, nil
 	}
 	if mayAside := c.host.config.Aside; k.Verb == TalkAside && k.To != "" && mayAside != nil {
 		if err := mayAside(); err != nil {

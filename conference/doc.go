@@ -32,6 +32,7 @@
 //	epochs.go                         fencing: an ended epoch is never reopened
 //	record.go                         recordings
 //	recent.go                         buffering another node's recording, for failover
+//	captions.go                       starts and announces captions, and decides who may read one
 //	history.go                        storing events
 //	speakers.go                       active speakers
 //	running.go                        queries about running conferences

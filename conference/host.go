@@ -77,6 +77,8 @@ type Config struct {
 	Meetings func() error
 	// Groups does the same for breakout rooms and interpreters.
 	Groups func() error
+	// Recognition does the same for captions. It is nil if this node has no speech recognizer.
+	Recognition func() error
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
 	CallOut func(CallOut)
 	// Invitees may be nil if no calls are added to ad-hoc conferences.

@@ -65,6 +65,7 @@ func (c *Conference) isLate() bool {
 func (b *Branch) isSilent(e roster.Event) bool {
 	switch e.Kind {
 	case roster.Joined, roster.Left, roster.RecordingStarted, roster.RecordingStopped, roster.RecordingFailed:
+	case roster.CaptionsStarted, roster.CaptionsStopped:
 	default:
 		if !b.policy.Announce {
 			return true

@@ -153,6 +153,9 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	if err == nil && s.conference.host.config.Recorder != nil {
 		events = append(events, r.RecordAlways(now, s.conference.newRecording())...)
 	}
+	if err == nil {
+		events = append(events, s.conference.captionAlways(r, now)...)
+	}
 	return events, err
 }
 

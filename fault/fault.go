@@ -43,6 +43,8 @@ const (
 	DailyLimitUnchecked Fault = "daily-limit-unchecked"
 	// VideoUnbilled: video flows without a stay, so it is neither counted nor charged.
 	VideoUnbilled Fault = "video-unbilled"
+	// TranscriptionUnbilled: speech is recognized without a stay, so it is not charged.
+	TranscriptionUnbilled Fault = "transcription-unbilled"
 	// ReferUnchecked: sip:refer has numbers called whatever the operator allows, and whatever the account has.
 	ReferUnchecked Fault = "refer-unchecked"
 	// ClaimBelieved: a number that a caller only claims is called back.
@@ -65,6 +67,10 @@ const (
 	EchoHeard Fault = "echo-heard"
 	// AsideHeard: what is said to one participant alone is heard by all.
 	AsideHeard Fault = "aside-heard"
+	// PrivateTranscribed: the recognizer gets the speech of a participant who is muted, waits, is on hold or whispers.
+	PrivateTranscribed Fault = "private-transcribed"
+	// CaptionOverheard: a caption reaches participants who have not heard its speaker.
+	CaptionOverheard Fault = "caption-overheard"
 	// HiddenSeen: the video of a participant who waits, is on hold or talks in private is shown.
 	HiddenSeen Fault = "hidden-seen"
 	// HiddenSees: such a participant sees the others.

@@ -35,7 +35,7 @@
 // so no audio leaks while a caller moves. A port whose processing panics is removed, and the tick continues for the others
 // (expel.go). A [Wire] streams a port's audio to a customer application and back (wire.go). Overlays are
 // background sounds for one port (overlay.go). A [Feed] replaces the
-// music with live audio (feed.go).
+// music with live audio (feed.go). A [SpeechTap] takes a caller's speech to a recognizer (speech.go).
 //
 // # Locks and memory
 //

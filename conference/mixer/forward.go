@@ -89,7 +89,8 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 // transparent reports whether the port speaks and hears, and nothing needs or changes its samples. The lock is held.
 func (p *Port) transparent() bool {
 	return p.media != nil && p.mode == Mode{Speaks: true, Hears: true} && p.hear == unity && p.speak == unity &&
-		!p.player.playing() && len(p.overlays) == 0 && p.wire == nil && p.capture.left == 0 && !p.tones.beside && !p.tones.watching()
+		!p.player.playing() && len(p.overlays) == 0 && p.wire == nil && p.speech == nil && p.capture.left == 0 &&
+		!p.tones.beside && !p.tones.watching()
 }
 
 // stopForwarding returns to mixing; see session.Forwarder.Stop for fill. The lock is held.

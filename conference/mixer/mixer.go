@@ -19,6 +19,7 @@ type Config struct {
 	MaxSpeakers int     // simultaneous speakers in a large conference; 0: DefaultSpeakers
 	AutoGain    bool    // automatic gain control brings speakers to the same loudness
 	Comfort     float64 // level of the comfort noise in dBm0; 0: none
+	Solo        bool    // it is one caller's own mixer, outside any conference
 	Logger      hclog.Logger
 }
 
@@ -249,6 +250,9 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 			p.take(by, line, m.scratch, m.config.AutoGain)
 		}
 		p.input.may = !p.redirect() && p.input.may
+		if p.speech != nil {
+			p.tapSpeech(m)
+		}
 		p.turn.sound = p.input.may && p.input.activity.Sound
 		p.turn.level = p.input.activity.Level
 		p.output.from = p.mode.From

@@ -66,6 +66,7 @@ type Port struct {
 	capture  capture
 	speaker  *link.Speaker // nil: no other node is to hear it
 	wire     *wiring       // nil: no program is
+	speech   *speechTap    // a list; nil: its speech is not recognized
 	overlays []overlay
 	noMusic  bool
 

@@ -63,6 +63,10 @@ const (
 	RecordingResumed Kind = "recording-resumed" // Recording: it continues with this segment
 	RecordingStopped Kind = "recording-stopped" // Recording, Reason
 	RecordingFailed  Kind = "recording-failed"  // Recording, Reason; the conference continues
+
+	CaptionsStarted Kind = "captions-started" // Captions
+	CaptionsResumed Kind = "captions-resumed" // Captions: those of the conference that this one replaces
+	CaptionsStopped Kind = "captions-stopped" // Captions
 )
 
 // Event is one entry of a conference's history.
@@ -82,6 +86,7 @@ type Event struct {
 	Schedule         *schedule.Schedule `json:"schedule,omitempty"`
 	Standing         *Standing          `json:"standing,omitempty"`
 	Recording        *Recording         `json:"recording,omitempty"`
+	Captions         *Captions          `json:"captions,omitempty"`
 	Reason           store.RecordingEnd `json:"reason,omitempty"`
 	Node             *store.Place       `json:"node,omitempty"`
 	Aside            *Aside             `json:"aside,omitempty"`

@@ -92,6 +92,7 @@ type Roster struct {
 	continued   bool              // a participant has rejoined from another conference
 	recording   Recording         // zero: none goes on
 	recorded    store.RecordingID // the last one that has ended here
+	captions    captionState
 
 	breakout       Breakout
 	breakoutWarned bool // of the end of its timer
@@ -264,6 +265,8 @@ func (r *Roster) apply(e Event) {
 		}
 	case RecordingStopped, RecordingFailed:
 		r.recorded, r.recording = r.recording.ID, Recording{}
+	case CaptionsStarted, CaptionsResumed, CaptionsStopped:
+		r.captions.apply(e)
 	default:
 		if m := r.Member(e.Participant); m != nil {
 			m.apply(e)

@@ -28,6 +28,7 @@ type Standing struct {
 	Breakout  Breakout  `json:"breakout,omitzero"`
 	EndsAt    time.Time `json:"endsAt,omitzero"` // zero: no end is scheduled
 	Recording Recording `json:"recording,omitzero"`
+	Captions  *Captions `json:"captions,omitempty"`
 	// Schedule is the room's schedule, if it has changed since the conference started.
 	Schedule *schedule.Schedule `json:"schedule,omitempty"`
 	// Leaving is set if the conference is moving to another node, and this node is about to release its callers.
@@ -63,7 +64,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
 		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty && len(r.members) > 1}
-	st.PeerHolds = r.peerHolds(id)
+	st.PeerHolds, st.Captions = r.peerHolds(id), r.Captions()
 	if r.rescheduled {
 		now := r.settings.Schedule
 		st.Schedule = &now
@@ -75,7 +76,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 func (r *Roster) Newcomer(role store.Role) Standing {
 	return Standing{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
 		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby,
-		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording}
+		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Captions: r.Captions()}
 }
 
 // bridge joins what two conferences have decided while they did not know of each other: the stricter one wins.
@@ -147,12 +148,13 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	}
 	st.Owner = st.Owner && r.owner() == nil
 	had := st
-	had.Recording, had.Breakout = Recording{}, Breakout{} // they have events of their own
+	had.Recording, had.Breakout, had.Captions = Recording{}, Breakout{}, nil // they have events of their own
 	s.emit(Event{Kind: Returned, Participant: id, Caller: caller, Standing: &had})
 	s.desert(func(m *Member) bool { return r.isForsaken(m) || r.whispersAcross(m) })
 	if st.Role == store.RoleModerator {
 		s.moderatorIn()
 	}
+	s.resumeCaptions(st.Captions)
 	if rec := st.Recording; rec.On() && !r.recording.On() && r.recorded < rec.ID { // ids grow with time
 		s.nextSegment(rec)
 	}

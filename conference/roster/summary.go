@@ -48,6 +48,9 @@ func (r *Roster) Summary(now time.Time) []Event {
 		recording := r.recording
 		events = append(events, Event{Kind: RecordingStarted, At: now, Recording: &recording})
 	}
+	if c := r.Captions(); c != nil {
+		events = append(events, Event{Kind: CaptionsStarted, At: now, Captions: c})
+	}
 	if r.ended {
 		events = append(events, Event{Kind: Ended, At: now})
 	}

@@ -77,6 +77,13 @@ const (
 	IsRecorded       ID = "is-recorded"       // This conference is being recorded.
 )
 
+// Captions.
+const (
+	CaptionsStarted ID = "captions-started" // This conference is now being transcribed.
+	CaptionsStopped ID = "captions-stopped" // Transcription has stopped.
+	IsTranscribed   ID = "is-transcribed"   // This conference is being transcribed.
+)
+
 // Why a caller cannot come in or stay (no refusal is silent).
 const (
 	IsLocked     ID = "is-locked"     // This conference is locked. Goodbye.
