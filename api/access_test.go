@@ -130,6 +130,7 @@ func bodies(d tenantData) map[string]string {
 		"control-conference":    `{"locked":true}`,
 		"open-breakout-rooms":   `{"rooms":2}`,
 		"start-recording":       `{"format":"ogg"}`,
+		"start-captions":        `{"language":"de"}`,
 		"control-participant":   `{"muted":true}`,
 		"drain-node":            `{"draining":true}`,
 		"force-site":            `{"mode":"down"}`,
@@ -181,6 +182,7 @@ func queries(d tenantData) map[string]string {
 func fillIn(path string, d tenantData) string {
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID),
+		"{transcript}", string(d.transcript.ID),
 		"{video}", "ann-camera.webm", "{call}", string(d.call.ID), "{xdr}", string(d.left.ID), "{tariff}", "conferencing", "{product}", "business",
 		"{application}", string(d.application.ID), "{queue}", "support", "{group}", "sales", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }

@@ -107,6 +107,10 @@ func (a *alarms) node(n v1.NodeDetail) {
 			"Free disk space on it, and check its connection to the database.")
 	}
 	a.recordings(n)
+	if problem := n.RecognizerProblem; problem != "" {
+		a.add(false, site, name, time.Time{}, fmt.Sprintf("Speech recognition fails at node %s: %s.", name, problem),
+			"Check the recognizer, and the node's settings recognizer and recognizer-fallback.")
+	}
 	if n.DeadLetters > 0 {
 		a.add(false, site, name, time.Time{},
 			fmt.Sprintf("The database has permanently rejected %d journal records of node %s.", n.DeadLetters, name),

@@ -88,6 +88,8 @@ type Config struct {
 	CustomerSIPUsers int
 	// Speech is set if the node has text-to-speech.
 	Speech bool
+	// Captions is conference.Host.CheckCaptions. If it is nil, the node has no speech recognizer.
+	Captions func() error
 	// UngrantedCallbacks returns an error until all nodes support callback telephones without a grant. It may be nil.
 	UngrantedCallbacks func() error
 	// OfficeFeatures returns an error until all nodes support the office phone system. It may be nil.
@@ -179,7 +181,7 @@ func New(c Config) http.Handler {
 		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.callLinks, s.conferences, s.participants, s.recordings,
 		s.breakoutRooms,
 		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
-		statements{s}.register, revenue{s}.register,
+		statements{s}.register, revenue{s}.register, transcripts{s}.register,
 		s.offices, s.userSettings, s.controlSocket,
 		s.mailboxes, s.callGroups, s.agents, phoneAccounts{s}.register, scripts{s}.register,
 		s.applications, s.applicationClients, s.liveCalls, s.events, s.presence,

@@ -29,6 +29,7 @@ func stateAt(c store.Conference, rows []store.ConferenceEvent, at time.Time) (v1
 	if b := r.Breakout(); b.Open() && !r.Ended() {
 		state.Breakout = &v1.Breakout{Rooms: int(b.Groups), ClosesAt: b.ClosesAt()}
 	}
+	state.Captions = r.Captions() != nil && !r.Ended()
 	if r.Ended() {
 		state.EndsAt = time.Time{}
 	}

@@ -131,6 +131,8 @@ func (o *order) picture(v any) picture {
 		return named("prompt", string(v.ID), v.Name, v.CustomerID, promptView(v))
 	case store.Recording:
 		return named("recording", string(v.ID), v.RoomName, v.CustomerID, recordingView(v))
+	case store.Transcript:
+		return named("transcript", string(v.ID), v.RoomName, v.CustomerID, transcriptView(v))
 	}
 	return picture{}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/store"
 )
 
 func (s *server) events() {
@@ -30,7 +32,7 @@ type EventsQuery struct {
 	Tenant
 	Line
 	Account string   `query:"account" maxLength:"255" doc:"Only events of this account: id or name"`
-	Types   []string `query:"type" maxItems:"30" doc:"Only these types, comma-separated; call matches all call.* types. Default: all but speaker" example:"call,queue.left"`
+	Types   []string `query:"type" maxItems:"30" doc:"Only these types, comma-separated; call matches all call.* types. Default: all but speaker and caption" example:"call,queue.left"`
 	Cursor  string   `query:"cursor" maxLength:"4000" doc:"Cursor of the last message received, from any node. Default: start now"`
 }
 
@@ -50,6 +52,9 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	}
 	if f.Types, err = events.Types(in.Types); err != nil {
 		return nil, err
+	}
+	if slices.Contains(f.Types, store.EventCaptionAdded) && !auth.Manager.Allows(who.Role) {
+		return nil, problem.New(http.StatusForbidden, "a read-only token may not read captions; leave the type caption out")
 	}
 	from, err := events.ParseCursor(in.Cursor, s.now())
 	switch {

@@ -59,6 +59,7 @@ type tenantData struct {
 	call        store.Call
 	recording   store.Recording
 	segment     store.RecordingSegment
+	transcript  store.Transcript
 	webhook     store.Webhook
 	application store.Program
 	person      store.Person // whose password is annsPassword
@@ -232,6 +233,7 @@ func (f *fixture) keepRecording(d *tenantData, place store.Place) {
 		Path: string(d.recording.ID), StartedAt: now, EndedAt: now, Length: 1500 * time.Millisecond, Octets: 1000}
 	f.must(f.store.PutRecording(f.Context(), d.recording))
 	f.must(f.store.PutSegment(f.Context(), d.segment))
+	f.keepTranscript(d, 1)
 	folder := filepath.Join(f.recordings, d.segment.Path)
 	f.must(os.Mkdir(folder, 0o700))
 	f.must(os.WriteFile(filepath.Join(folder, "mix.wav"), bytes.Repeat([]byte("0123456789"), 100), 0o600))

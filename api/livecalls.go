@@ -54,11 +54,12 @@ type liveCalls struct {
 	country     telephone.Country
 	clock       clockwork.Clock
 	upgraded    func() error // Config.CallControl
+	recognition func() error
 }
 
 func newLiveCalls(c Config) *liveCalls {
 	return &liveCalls{switchboard: c.Switchboard, inviter: c.Inviter, replica: c.Copy, reach: c.Webhooks, country: c.Country, clock: c.Clock,
-		upgraded: c.CallControl}
+		upgraded: c.CallControl, recognition: c.checkRecognition}
 }
 
 func (s *server) liveCalls() {
@@ -234,7 +235,10 @@ func (h *liveCalls) readScript(b v1.Script, hook *verb.Hook, verbs *[]verb.Verb)
 		return problem.New(http.StatusUnprocessableEntity, "give either url or verbs")
 	}
 	text, _ := json.Marshal(b.Verbs) // it has come as JSON
-	if *verbs, err = verb.Parse(text); err != nil {
+	if *verbs, err = verb.Parse(text); err == nil && h.recognition() != nil {
+		err = verb.RefuseSpeech(*verbs)
+	}
+	if err != nil {
 		return problem.New(http.StatusUnprocessableEntity, "verbs: %s", err)
 	}
 	if hook.URL = b.URL; strings.HasPrefix(b.URL, "/") { // relative to the call's own application

@@ -45,7 +45,7 @@ var portalModules = map[string]string{
 	"views/room*":          "list-rooms get-room add-room edit-room remove-room get-invitation send-invitation make-join-link",
 	"views/conferences.js": "list-conferences get-conference",
 	"views/running.js": `control-conference end-conference start-recording stop-recording control-participant eject-participant
-		call-into-room`,
+		call-into-room start-captions stop-captions`,
 	"views/breakout.js":   "open-breakout-rooms close-breakout-rooms",
 	"views/ended.js":      "list-participants list-xdrs",
 	"views/recordings.js": "list-recordings",
@@ -53,6 +53,7 @@ var portalModules = map[string]string{
 	"views/prompts.js":    "list-prompts list-sentences add-prompt try-prompt hear-prompt remove-prompt",
 
 	"views/recordedvideo.js": "list-recorded-videos download-recorded-video",
+	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
 	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials",

@@ -28,6 +28,7 @@ type Store interface {
 	store.Brands
 	store.Setup
 	store.Rooms
+	store.Transcripts
 	Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error
 	Conferences
 	Accounts

@@ -58,6 +58,8 @@ func statuses() []struct {
 		{roster.ErrNoRecording, http.StatusConflict},
 		{conference.ErrNoRecorder, http.StatusConflict},
 		{recording.ErrNoOpus, http.StatusConflict},
+		{conference.ErrNoCaptions, http.StatusConflict},
+		{conference.ErrNoRecognizer, http.StatusConflict},
 		{control.ErrNoCall, http.StatusNotFound},
 		{control.ErrNotNow, http.StatusConflict},
 		{control.ErrUnsure, http.StatusServiceUnavailable},
@@ -102,6 +104,10 @@ func fix(err error) string {
 		return "; nothing was changed"
 	case errors.Is(err, roster.ErrNoRecording):
 		return "; set its recording to on-demand or always, which applies from its next conference"
+	case errors.Is(err, conference.ErrNoCaptions):
+		return "; set its captions to on-demand or always, which applies from its next conference"
+	case errors.Is(err, conference.ErrNoRecognizer):
+		return "; the operator must name one in the setting recognizer of every node"
 	case errors.Is(err, conference.ErrNoSuch):
 		return "; it has just ended or moved, so read it again"
 	case err == errAway, err == errLost:

@@ -108,6 +108,11 @@ func (s *server) change(r *store.Room, settings v1.RoomSettings) error {
 			return err
 		}
 	}
+	if mode := settings.Captions; mode != nil && *mode == string(store.CaptionsAlways) && r.Captions != store.CaptionsAlways {
+		if err := s.checkRecognition(); err != nil {
+			return err
+		}
+	}
 	roomfield.Apply(r, settings)
 	return nil
 }

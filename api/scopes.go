@@ -18,6 +18,7 @@ var (
 		"get-session", "list-accounts", "list-live-calls", "list-conferences", "read-events", "open-socket", "take-calls", "release-calls",
 		"list-rooms", "get-room", "call-into-room", "list-recordings", "get-recording", "download-recording",
 		"list-recorded-videos", "download-recorded-video",
+		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript",
 		"list-ad-hoc-conferences", "list-xdrs", "get-xdr", "export-xdrs", "export-corrections", "get-usage",
 	}
 	// accountExceptions are below those paths, but change the configuration.

@@ -203,6 +203,7 @@ func TestListsOfLimitedTokens(t *testing.T) {
 		"/conferences":                           func(d tenantData) string { return string(d.conference.ID) },
 		"/live-calls":                            func(d tenantData) string { return string(d.call.ID) },
 		"/recordings":                            func(d tenantData) string { return string(d.recording.ID) },
+		"/transcripts":                           func(d tenantData) string { return string(d.transcript.ID) },
 		"/xdrs":                                  func(d tenantData) string { return string(d.left.ID) },
 		"/xdrs/export?format=jsonl":              func(d tenantData) string { return string(d.left.ID) },
 		"/usage?by=room&to=2026-03-02T00:00:00Z": func(d tenantData) string { return string(d.room.ID) },

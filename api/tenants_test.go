@@ -28,14 +28,15 @@ func near(text string) string {
 func (d tenantData) known() []string {
 	return []string{string(d.customer.ID), string(d.account.ID), d.account.Name, string(d.number.ID), d.number.Number, d.number.CodeSpace,
 		string(d.room.ID), d.room.Name, string(d.conference.ID), string(d.participant.ID), string(d.left.ID), string(d.call.ID),
-		string(d.recording.ID), string(d.segment.ID), string(d.webhook.ID), string(d.person.ID), string(d.application.ID)}
+		string(d.recording.ID), string(d.segment.ID), string(d.webhook.ID), string(d.person.ID), string(d.application.ID), string(d.transcript.ID)}
 }
 
 // unknown has other ids and names, which are nobody's.
 func (d tenantData) unknown() tenantData {
 	for _, id := range []*string{(*string)(&d.customer.ID), (*string)(&d.account.ID), &d.account.Name, &d.number.CodeSpace, (*string)(&d.room.ID),
 		(*string)(&d.conference.ID), (*string)(&d.participant.ID), (*string)(&d.left.ID), (*string)(&d.call.ID), (*string)(&d.recording.ID),
-		(*string)(&d.segment.ID), (*string)(&d.webhook.ID), (*string)(&d.person.ID), (*string)(&d.application.ID)} {
+		(*string)(&d.segment.ID), (*string)(&d.webhook.ID), (*string)(&d.person.ID), (*string)(&d.application.ID),
+		(*string)(&d.transcript.ID)} {
 		*id = near(*id)
 	}
 	return d

@@ -115,7 +115,7 @@ func (h mailboxes) view(box mailbox.Box, u store.SIPUser) v1.Mailbox {
 func voiceMessageView(m mailbox.Message) v1.VoiceMessage {
 	return v1.VoiceMessage{
 		ID: m.ID, From: m.From.Number, FromName: m.From.Name, FromExtension: m.From.Extension, CallID: string(m.Call),
-		ReceivedAt: m.At, LengthSeconds: m.Audio.Duration().Seconds(), Heard: m.Heard,
+		ReceivedAt: m.At, LengthSeconds: m.Audio.Duration().Seconds(), Heard: m.Heard, Text: m.Text,
 	}
 }
 
@@ -167,7 +167,13 @@ func (h mailboxes) listMessages(ctx context.Context, in *InUser) (*reply[v1.Page
 	if err != nil {
 		return nil, err
 	}
-	return whole(h.boxes.Messages(box), voiceMessageView), nil
+	messages := h.boxes.Messages(box)
+	if auth.CallerOf(ctx).Role == store.TokenReadOnly { // it may not hear them either
+		for i := range messages {
+			messages[i].Text = ""
+		}
+	}
+	return whole(messages, voiceMessageView), nil
 }
 
 func (h mailboxes) download(ctx context.Context, in *InVoiceMessage) (*huma.StreamResponse, error) {

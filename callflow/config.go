@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/focus"
@@ -55,6 +56,8 @@ type Config struct {
 	BrowserVideo func() *webrtc.Server
 	// PhoneVideo is phonevideo.Service.Pool.
 	PhoneVideo func() *phone.Pool
+	// Captions may be nil if no conference has any.
+	Captions *captions.Service
 
 	Admission Admission
 	Cluster   Cluster

@@ -101,7 +101,7 @@ func New(c Config) *Engine {
 	e.Members = member.New(e.Node, member.Config{
 		Catalogue: c.Catalogue, Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
-		MeterVideo: videometer.Attach,
+		MeterVideo: videometer.Attach, Caption: c.Captions.Attach,
 	})
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
@@ -116,7 +116,7 @@ func New(c Config) *Engine {
 	e.subscriptions = subscription.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
-		Dialer: e.Dialer, Meetings: c.Host.Meetings, Video: c.BrowserVideo,
+		Dialer: e.Dialer, Meetings: c.Host.Meetings, Video: c.BrowserVideo, Captions: c.Captions,
 	})
 	return e
 }

@@ -9,7 +9,7 @@ store       ^(store|billing)(/|$)           .
 release     ^cmd/node/acceptance$           ^TestRelease
 sdk         ^cmd/node/acceptance$           ^TestSDK
 video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
-meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Lobby|Firefox)
+meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
 breakout    ^cmd/node/acceptance(/sites)?$  ^Test(Breakout|Interpreter)
 timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]

@@ -109,6 +109,11 @@ func All() []Field {
 			Control: Control{Section: Video, Label: "Cameras and screens at once", Hint: "At most 100. Empty: 25.", ZeroIsBlank: true}},
 		{Path: "interpretation", Kind: List, Column: "interpretation",
 			Flag: "interpretation", Usage: "`LANGUAGES` of the interpreters' channels, such as es,fr; \"\": none"},
+
+		{Path: "captions", Kind: Enum, Column: "captions",
+			Flag: "captions", Usage: "off, on-demand (by a moderator or the API) or always",
+			Control: Control{Section: Recording, Label: "Live captions", Hint: "A transcript is kept unless conferences are never recorded.",
+				Choices: []Choice{{"on-demand", "on a moderator’s request"}, {"always", "always"}, {"off", "never"}}}},
 	}
 }
 
@@ -121,11 +126,12 @@ func Defaults() store.Room {
 		AnnounceCount: true,
 		Music:         true,
 		Video:         true,
+		Captions:      store.CaptionsOnDemand,
 		Recording:     store.RecordingSettings{Mode: store.RecordOnDemand},
 	}
 }
 
-// recordOff is the API's name of store.RecordOff, which is empty.
+// recordOff is the API's name of store.RecordOff and store.CaptionsOff, which are empty.
 const recordOff = "off"
 
 // View returns a room as the API shows it, including its access codes. The caller adds the schedule.
@@ -155,6 +161,7 @@ func View(r store.Room) v1.Room {
 		Calls:            r.Calls,
 		CallBack:         r.CallBack,
 		AfterCut:         string(cmp.Or(r.AfterCut, store.AfterCutDrain)),
+		Captions:         cmp.Or(string(r.Captions), recordOff),
 		Recording: v1.RoomRecording{
 			Mode:          cmp.Or(string(r.Recording.Mode), recordOff),
 			Format:        string(cmp.Or(r.Recording.Format, store.FormatWAV)),
@@ -190,6 +197,9 @@ func Apply(r *store.Room, given v1.RoomSettings) {
 		for _, tag := range *given.Interpretation {
 			r.Interpretation = append(r.Interpretation, store.Language(tag))
 		}
+	}
+	if set((*string)(&r.Captions), given.Captions); r.Captions == recordOff {
+		r.Captions = store.CaptionsOff
 	}
 	if given.Keys != nil {
 		if r.Keys = convertKeys[store.Action](*given.Keys); len(r.Keys) == 0 {

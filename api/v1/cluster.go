@@ -54,9 +54,10 @@ type NodeStatus struct {
 	OfflineCreditStays int         `json:"offlineCreditStays,omitempty" doc:"Stays that hold offline credit now"`
 	StoreProblem       string      `json:"storeProblem,omitempty" enum:"superseded,read-only,old-schema,replaying" doc:"Why a reachable database is not used"`
 
-	Unencrypted *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
-	Recordings  RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
-	Carriers    *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier fails at this node"`
+	Unencrypted       *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
+	Recordings        RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
+	Carriers          *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier fails at this node"`
+	RecognizerProblem string           `json:"recognizerProblem,omitempty" doc:"Why speech recognition fails at this node. Absent if it does not"`
 }
 
 // Values of NodeStatus.StoreProblem.

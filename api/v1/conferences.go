@@ -38,6 +38,7 @@ type ConferenceState struct {
 	RecordingID  string    `json:"recordingId,omitempty" doc:"Absent if it is not being recorded"`
 	Breakout     *Breakout `json:"breakout,omitempty" doc:"Absent unless breakout rooms are open"`
 	Languages    []string  `json:"languages,omitempty" nullable:"false" doc:"The language channels"`
+	Captions     bool      `json:"captions,omitempty" doc:"Speech is being recognized"`
 	Participants []Member  `json:"participants" nullable:"false" doc:"Current participants, by join time"`
 	Source
 }

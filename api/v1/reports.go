@@ -62,7 +62,7 @@ type Revenue struct {
 	CustomerID       string        `json:"customerId,omitempty" doc:"By customer only"`
 	CustomerName     string        `json:"customerName,omitempty"`
 	Currency         string        `json:"currency" example:"EUR"`
-	Records          int64         `json:"records" doc:"Number of usage records, without those of video"`
+	Records          int64         `json:"records" doc:"Number of usage records, without those of video and transcription"`
 	DurationSeconds  int64         `json:"durationSeconds"`
 	Revenue          money.Amount  `json:"revenue" doc:"Charges after corrections"`
 	Cost             money.Amount  `json:"cost" doc:"Carrier cost in the same currency"`

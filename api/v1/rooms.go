@@ -29,6 +29,7 @@ type Room struct {
 	Language         string            `json:"language,omitempty" doc:"Absent: the access number's language"`
 	Interpretation   []string          `json:"interpretation,omitempty" doc:"The language channels for interpreters"`
 	Recording        RoomRecording     `json:"recording"`
+	Captions         string            `json:"captions" enum:"off,on-demand,always" doc:"Live captions; their transcript is stored unless recording is off"`
 	Calls            []string          `json:"calls,omitempty" doc:"Numbers that the room dials out to when its conference begins"`
 	Schedule         *RoomSchedule     `json:"schedule,omitempty" doc:"Absent: callers may join at any time"`
 	CallBack         bool              `json:"callBack" doc:"Call back participants whose calls were lost"`
@@ -109,6 +110,7 @@ type RoomSettings struct {
 	Language         *string            `json:"language,omitempty" maxLength:"35" doc:"BCP 47"`
 	Interpretation   *[]string          `json:"interpretation,omitempty" maxItems:"9" doc:"All language channels, as BCP 47 tags"`
 	Recording        *RoomRecordingEdit `json:"recording,omitempty" doc:"Only the given fields change"`
+	Captions         *string            `json:"captions,omitempty" enum:"off,on-demand,always" doc:"New room: on-demand"`
 	Calls            *[]string          `json:"calls,omitempty" maxItems:"100" doc:"All numbers that the room dials out to when its conference begins" example:"[\"+49 89 123456\"]"`
 	Schedule         *RoomScheduleEdit  `json:"schedule,omitempty" doc:"Only the given fields change. New room: none"`
 	CallBack         *bool              `json:"callBack,omitempty" doc:"Call back participants whose calls were lost. New room: false"`

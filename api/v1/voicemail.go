@@ -23,6 +23,7 @@ type VoiceMessage struct {
 	ReceivedAt    time.Time `json:"receivedAt"`
 	LengthSeconds float64   `json:"lengthSeconds"`
 	Heard         bool      `json:"heard"`
+	Text          string    `json:"text,omitempty" doc:"The recognized speech, for those who may download the audio"`
 }
 
 // VoiceMessageEdit changes a message.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/accesscode"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/focus"
@@ -54,6 +55,7 @@ type Config struct {
 	Dialer *outbound.Dialer
 	// Meetings returns an error until all nodes support the lobby and chat.
 	Meetings func() error
+	Captions *captions.Service
 }
 
 // Service serves the browsers of a node.

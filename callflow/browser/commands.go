@@ -58,6 +58,7 @@ var moderatorVerbs = map[string]conference.Verb{
 	"admit":    conference.Admit,
 	"deny":     conference.Deny,
 	"record":   conference.Record,
+	"captions": conference.SetCaptions,
 	"end":      conference.End,
 }
 

@@ -82,6 +82,7 @@ type self struct {
 	CanCall   bool                `json:"canCall,omitempty"`
 	CanChat   bool                `json:"canChat,omitempty"`
 	placement
+	captioning
 
 	CanSplit  bool         `json:"canSplit,omitempty"` // into breakout rooms
 	Rooms     roster.Group `json:"rooms,omitempty"`    // the number of open ones
@@ -141,8 +142,10 @@ func (p *page) Handle(e call.Event) bool {
 		p.receive(e.Body)
 	case member.Joined:
 		p.follow(member.Of(p.call))
+		p.followCaptions()
 	case member.Changed:
 		p.trackWaiting(e.State)
+		p.followCaptions()
 	case call.Closing:
 		if p.meeting != nil {
 			p.service.meetings.leave(p.meeting)
@@ -172,6 +175,7 @@ func (p *page) update(now time.Time) {
 	p.updating, p.updateAt = true, now.Add(updateInterval)
 	sent, next := p.sent, p.sent
 	next.self = selfOf(c, member.Of(c))
+	next.self.CanCaption = next.self.CanCaption && p.service.config.Captions.Offered()
 	next.self.CanChat = sent.self.CanChat // messages are queued while the focus is being replaced
 	next.self.Languages = sent.self.Languages
 	c.Node.Tasks.Notify(func(ctx context.Context) {
@@ -219,6 +223,7 @@ func selfOf(c *call.Call, m *member.Member) self {
 	s.Moderator, s.Locked, s.AllMuted = st.Role == store.RoleModerator, st.Locked, st.AllMuted
 	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
+	s.Captions, s.CanCaption = st.Captions != nil, s.Moderator && m.Room().Captions == store.CaptionsOnDemand
 	s.CanCall = s.Moderator && m.Policy().ConfirmsDialOut
 	s.CanSplit = s.Moderator && m.Policy().Keys == conference.KeysMenu
 	s.placement, s.Rooms, s.ClosesAt = placementOf(st.Placement), st.Breakout.Groups, st.Breakout.ClosesAt()

@@ -47,6 +47,8 @@ var errorCodes = []struct {
 	{roster.ErrNoRecording, "no-recording"},
 	{conference.ErrNoRecorder, "no-recording"},
 	{recording.ErrNoOpus, "no-recording"},
+	{conference.ErrNoCaptions, "no-captions"},
+	{conference.ErrNoRecognizer, "no-recognizer"},
 	{conference.ErrWaiting, "waiting"},
 	{conference.ErrOldNode, "upgrading"},
 	{outbound.ErrEmergency, "emergency"},

@@ -37,7 +37,7 @@
 //	call.go, party.go        a call, and the identity of its remote party
 //	answer.go, release.go    its beginning and its end; ending.go chooses the final status and the Q.850 cause
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video
-//	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for video
+//	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for extra services
 //	checkpoint.go            the saved state; failover.go resumes it, and ringing.go ends a call that was not answered
 //	live.go                  what the API and the event stream see of a call
 //	activity.go              what busy lamps, presence and pickup see of a SIP user's call

@@ -32,6 +32,7 @@ func Kinds() []Kind {
 		{store.EventSpeakerStopped, "A participant has stopped speaking.", Conference{}},
 		{store.EventRecordingStarted, "The recording of a conference has started.", Conference{}},
 		{store.EventRecordingStopped, "The recording has stopped.", Conference{}},
+		{store.EventCaptionAdded, "A sentence was recognized. Sent only to readers that ask for this type, and are not read-only.", Caption{}},
 		{store.EventQueueEntered, "A caller has entered a queue.", Queue{}},
 		{store.EventQueueLeft, "A caller has left a queue.", Queue{}},
 		{store.EventBalanceChanged, "A call was charged, or money was added or taken.", Balance{}},
@@ -80,6 +81,21 @@ type Conference struct {
 	Interpreter   bool                `json:"interpreter,omitempty" doc:"The participant speaks into that channel"`
 	RecordingID   store.RecordingID   `json:"recordingId,omitempty"`
 	Cause         string              `json:"cause,omitempty" doc:"Why a participant has left, or the conference or recording has ended"`
+}
+
+// Caption is the final text of something that a participant has said.
+type Caption struct {
+	ConferenceID  store.ConferenceID  `json:"conferenceId"`
+	RoomID        store.RoomID        `json:"roomId"`
+	CustomerID    store.CustomerID    `json:"customerId"`
+	AccountID     store.AccountID     `json:"accountId"`
+	ParticipantID store.ParticipantID `json:"participantId"`
+	Caller        string              `json:"caller"`
+	Text          string              `json:"text"`
+	Language      string              `json:"language"`
+	StartedAt     time.Time           `json:"startedAt"`
+	EndedAt       time.Time           `json:"endedAt"`
+	TranscriptID  store.TranscriptID  `json:"transcriptId,omitempty" doc:"Absent if the room keeps no transcripts"`
 }
 
 // Queue is a caller's time in a queue.

@@ -43,7 +43,7 @@ type Filter struct {
 	Customers store.CustomerSet // of a reseller; both fields are then those of its store.Scope
 	Account   store.AccountID
 	Numbers   []string          // forms of one number
-	Types     []store.EventType // none: all but those of speakers
+	Types     []store.EventType // none: all but those of speakers and captions
 }
 
 func (f Filter) scope() store.Scope {
@@ -61,7 +61,7 @@ func (f Filter) passes(e *Event) bool {
 	case len(f.Numbers) > 0 && !slices.Contains(f.Numbers, e.From) && !slices.Contains(f.Numbers, e.To):
 		return false
 	case len(f.Types) == 0:
-		return !ofSpeaker(e.Type)
+		return !ofSpeaker(e.Type) && e.Type != store.EventCaptionAdded
 	}
 	return slices.Contains(f.Types, e.Type)
 }

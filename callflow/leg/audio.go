@@ -21,7 +21,7 @@ func (l *Leg) Attach() {
 	if l.audio.own != nil {
 		return
 	}
-	l.audio.own = mixer.New(mixer.Config{})
+	l.audio.own = mixer.New(mixer.Config{Solo: true})
 	l.audio.own.Add(l.Port())
 	l.config.Media.Add(l.audio.own)
 }

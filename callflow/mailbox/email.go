@@ -106,6 +106,9 @@ func (e *Emailer) send(ctx context.Context, boxes *Mailboxes, d delivery) error 
 	}
 	text := fmt.Sprintf("%s has a new message of %v from %s, left at %s UTC. It is attached, and stays in the mailbox.\n",
 		m.To, m.Audio.Duration().Round(time.Second), m.From, m.At.UTC().Format(time.DateTime))
+	if m.Text != "" {
+		text += "\nAutomatic transcript:\n" + m.Text + "\n"
+	}
 	return e.config.Send(ctx, Email{
 		Customer: customer, To: user.Email, Subject: "Voice mail from " + m.From.String(), Text: text, WAV: soundfile.WAV(pcm, clips.Rate, true),
 	})

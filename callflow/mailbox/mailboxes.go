@@ -47,12 +47,15 @@ func (b Box) key(id string) officestate.Key {
 type Message struct {
 	ID    string `json:"-"`
 	Heard bool   `json:"-"`
+	Text  string `json:"-"` // recognized; it comes a while after the message, if at all
 
 	From  Caller
 	To    string // the name that the mailbox's user had
 	At    time.Time
 	Call  store.CallID
 	Audio clips.Ref
+	// Language is that of the prompts that the caller has heard.
+	Language string `json:",omitempty"`
 }
 
 // Caller has left a message. It is the zero value if the number was withheld.
@@ -88,6 +91,7 @@ type Mailboxes struct {
 	messages  officestate.Table[Message]
 	drafts    officestate.Table[draft]
 	heard     officestate.Table[bool]
+	texts     officestate.Table[string]
 	greetings officestate.Table[clips.Ref]
 	pins      officestate.Table[string]
 	used      officestate.Table[string]
@@ -101,6 +105,7 @@ func New(c Config) *Mailboxes {
 		messages:  officestate.NewTable[Message](c.State, "mailbox.message", officestate.Durable),
 		drafts:    officestate.NewTable[draft](c.State, "mailbox.draft", officestate.Durable),
 		heard:     officestate.NewTable[bool](c.State, "mailbox.heard", officestate.Durable),
+		texts:     officestate.NewTable[string](c.State, "mailbox.text", officestate.Durable),
 		greetings: officestate.NewTable[clips.Ref](c.State, "mailbox.greeting", officestate.Durable),
 		pins:      officestate.NewTable[string](c.State, "mailbox.pin", officestate.Durable),
 		used:      officestate.NewTable[string](c.State, "mailbox.used", officestate.Durable),
@@ -127,6 +132,7 @@ func (m *Mailboxes) Messages(b Box) (list []Message) {
 	for _, e := range m.messages.List(b.Customer, b.Owner) {
 		e.Value.ID = e.ID
 		e.Value.Heard, _ = m.heard.Get(e.Key)
+		e.Value.Text, _ = m.texts.Get(e.Key)
 		list = append(list, e.Value)
 	}
 	slices.SortStableFunc(list, func(a, b Message) int { return a.At.Compare(b.At) })
@@ -141,6 +147,7 @@ func (m *Mailboxes) Message(b Box, id string) (Message, error) {
 	}
 	message.ID = id
 	message.Heard, _ = m.heard.Get(b.key(id))
+	message.Text, _ = m.texts.Get(b.key(id))
 	return message, nil
 }
 
@@ -179,7 +186,7 @@ func (m *Mailboxes) Delete(b Box, id string) error {
 	if _, err := m.Message(b, id); err != nil {
 		return err
 	}
-	return errors.Join(m.messages.Delete(b.key(id)), m.heard.Delete(b.key(id)))
+	return errors.Join(m.messages.Delete(b.key(id)), m.heard.Delete(b.key(id)), m.texts.Delete(b.key(id)))
 }
 
 // Audio returns the samples of a message or a greeting, at clips.Rate. Its error is clips.ErrUnavailable.

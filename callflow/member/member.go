@@ -192,13 +192,22 @@ func (m *Member) onHold() bool { return m.call.Leg.OnHold() || m.Options.Held }
 // MakeAudible reports whether this node can play to the caller and listen to it. It cannot while it relays the caller's RTP, so a
 // relayed caller takes its seat anew, with a short gap in its audio. That is not done where the reconnection would be announced.
 func (m *Member) MakeAudible() bool {
-	relayed := func() bool { return m.seat != nil && m.audio.mixed == nil }
-	if relayed() && m.Joined() && !m.Options.Audible && !m.Policy().Announce && m.service.config.Host.Linked() {
+	if !m.Policy().Announce {
+		m.StopRelaying()
+	}
+	return m.seat == nil || m.audio.mixed != nil
+}
+
+// StopRelaying makes a relayed caller take its seat anew, so that this node mixes it. It tries once in a call.
+func (m *Member) StopRelaying() {
+	if m.Joined() && m.audio.mixed == nil && !m.Options.Audible && m.service.config.Host.Linked() {
 		m.Options.Audible = true
 		m.route.move(store.CauseMoved)
 	}
-	return !relayed()
 }
+
+// Mixed returns the caller in this node's mixer of its conference. It is nil if the caller is in none, or is relayed.
+func (m *Member) Mixed() *conference.Caller { return m.audio.mixed }
 
 // SendDTMF sends a digit to the endpoint of an audible caller.
 func (m *Member) SendDTMF(digit byte) { conference.PressAt(m.call.Leg.Port(), digit) }
@@ -236,6 +245,9 @@ func (m *Member) changed(st roster.Standing) {
 	}
 	if stay := c.Charge.Stay; st.Open && !st.InLobby && stay != nil && stay.Waits() {
 		m.startCharging(stay)
+	}
+	if st.Captions != nil {
+		m.service.config.Caption(c)
 	}
 	c.Emit(Changed{st})
 	c.Failover.Save()

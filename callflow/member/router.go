@@ -262,7 +262,8 @@ func (r *router) reserve(ctx context.Context, node store.Place, a conference.Adm
 		return focus.Reserved{}, err
 	}
 	want := focus.Reservation{Admission: a, Name: spokenname.Encode(r.member.Options.Name), Term: term}
-	want.Mixes = config.Host.Mixes(r.member.Options.Audible || r.member.Options.Video && r.member.Policy().Video)
+	captioned := a.Room.Captions == store.CaptionsAlways || a.Standing != nil && a.Standing.Captions != nil
+	want.Mixes = config.Host.Mixes(r.member.Options.Audible || r.member.Options.Video && r.member.Policy().Video || captioned)
 	got, err := config.Foci.Reserve(ctx, node, want)
 	if err != nil {
 		r.noteTimeout(node, err)

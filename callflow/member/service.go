@@ -62,6 +62,8 @@ type Config struct {
 	CallOut func(conference.CallOut)
 	// MeterVideo runs before each VideoChanged, so that only calls with video need a part that charges it.
 	MeterVideo func(*call.Call)
+	// Caption does the same before each Changed with captions.
+	Caption func(*call.Call)
 
 	Foci      Foci
 	Handovers focus.Handovers

@@ -12,6 +12,9 @@ import (
 
 // Do executes a command. Long-running work, such as speech or an outbound call, has only begun when it returns.
 func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome, err error) {
+	if err := s.config.refuseSpeech(k.Verbs); err != nil {
+		return o, invalid(err)
+	}
 	switch k.Verb {
 	case control.Redirect, control.Deflect, control.Stream, control.Open, control.Enter, control.Leave, control.Record, control.Coach:
 		if err := s.line.Steerable(); err != nil {

@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -33,7 +34,8 @@ func (iv *ivr) buffer(digit byte) {
 // typeAhead is how long before a gather a digit may have been pressed to count for it.
 const typeAhead = 2 * time.Second
 
-func (iv *ivr) gather(ctx context.Context, v *verb.Gather) ([]verb.Verb, error) {
+// gather asks for digits and, unless withSpeech is nil, for speech.
+func (iv *ivr) gather(ctx context.Context, v *verb.Gather, withSpeech *verb.SpeechGather) ([]verb.Verb, error) {
 	if err := iv.answerUnless(v.Say != nil && v.Say.EarlyMedia || v.Play != nil && v.Play.EarlyMedia); err != nil {
 		return nil, err
 	}
@@ -48,16 +50,35 @@ func (iv *ivr) gather(ctx context.Context, v *verb.Gather) ([]verb.Verb, error) 
 		<-spoken
 		since = iv.now()
 	}
-	digits, complete := iv.collect(ctx, v, since, spoken, hush)
+	var outcome object
+	if withSpeech == nil {
+		outcome = iv.collect(ctx, v, since, spoken, hush, nil)
+	} else {
+		outcome = iv.collectWithSpeech(ctx, withSpeech, since, spoken, hush)
+	}
 	hush()
 	<-spoken
-	switch {
-	case ctx.Err() != nil:
+	if ctx.Err() != nil {
 		return nil, nil
-	case complete:
-		return iv.client.actionHook(ctx, v.ActionHook, object{"reason": "dtmfDetected", "digits": digits})
 	}
-	return iv.client.actionHook(ctx, v.ActionHook, object{"reason": "timeout"})
+	return iv.client.actionHook(ctx, v.ActionHook, outcome)
+}
+
+// collectWithSpeech is collect with a recognizer. If that is refused, digits may still do.
+func (iv *ivr) collectWithSpeech(ctx context.Context, v *verb.SpeechGather, since time.Time, spoken <-chan struct{}, hush func()) object {
+	source, err := iv.recognize(v.Recognizer)
+	if err != nil {
+		if iv.client.reportIfFailed(fmt.Errorf("gather: %w", err)); !v.TakesDigits() {
+			return speechFailure(err)
+		}
+		return iv.collect(ctx, &v.Gather, since, spoken, hush, nil)
+	}
+	speech := &speechInput{speechSource: source, verb: v, partial: newResultHook(iv.client, v.PartialHook)}
+	defer speech.partial.requests.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer source.close()
+	return iv.collect(ctx, &v.Gather, since, spoken, hush, speech)
 }
 
 // playPrompt plays the prompt of a gather.
@@ -75,12 +96,16 @@ func (iv *ivr) playPrompt(ctx context.Context, v *verb.Gather) {
 	}
 }
 
-// collect reads digits until there are enough or a timeout expires. The first timeout starts when the prompt has ended.
-func (iv *ivr) collect(
-	ctx context.Context, v *verb.Gather, since time.Time, spoken <-chan struct{}, hush func(),
-) (digits string, complete bool) {
-	began := iv.now()
+// collect reads digits until there are enough or a timeout expires, and returns the outcome. The first timeout starts when the prompt
+// has ended. Before the first digit, speech counts too, unless it is nil; the timeout waits for the text of an utterance that has begun.
+func (iv *ivr) collect(ctx context.Context, v *verb.Gather, since time.Time, spoken <-chan struct{}, hush func(), speech *speechInput) object {
+	began, digits, expired := iv.now(), "", false
 	var late <-chan time.Time
+	var heard <-chan speechEvent
+	var refused <-chan error
+	if speech != nil {
+		heard, refused = speech.events, speech.refused
+	}
 	for {
 		select {
 		case <-spoken:
@@ -90,25 +115,43 @@ func (iv *ivr) collect(
 			}
 		case k := <-iv.keys:
 			finishes := strings.Contains(v.FinishOnKey, string(k.digit))
-			if k.at.Before(since) || finishes && digits == "" && k.at.Before(began) { // that was for the gather before
+			if !v.TakesDigits() || k.at.Before(since) || finishes && digits == "" && k.at.Before(began) { // that was for the gather before
 				continue
 			}
 			if v.BargeIn == nil || *v.BargeIn {
 				hush()
 			}
 			if finishes {
-				return digits, digits == "" || len(digits) >= v.MinDigits
+				return digitsOutcome(digits, digits == "" || len(digits) >= v.MinDigits)
 			}
 			if digits += string(k.digit); len(digits) >= v.MaxDigits {
-				return digits, true
+				return digitsOutcome(digits, true)
 			}
-			late = iv.config.Clock.After(v.Between.Duration())
+			late, heard, refused = iv.config.Clock.After(v.Between.Duration()), nil, nil
+		case e := <-heard:
+			if outcome := speech.handle(ctx, e, spoken != nil, hush); outcome != nil {
+				return outcome
+			}
+			if expired && e.done {
+				return digitsOutcome("", false)
+			}
+		case err := <-refused:
+			return speechFailure(err)
 		case <-late:
-			return digits, len(digits) >= v.MinDigits
+			if expired = heard != nil && speech.pending > 0; !expired {
+				return digitsOutcome(digits, len(digits) >= v.MinDigits)
+			}
 		case <-ctx.Done():
-			return "", false
+			return nil
 		}
 	}
+}
+
+func digitsOutcome(digits string, complete bool) object {
+	if !complete {
+		return object{"reason": "timeout"}
+	}
+	return object{"reason": "dtmfDetected", "digits": digits}
 }
 
 // timeoutOf returns how long a gather waits for its first digit, or 0 for no limit.

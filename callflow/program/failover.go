@@ -66,7 +66,9 @@ func (s *Session) resumeStream(st State) {
 
 // resume finishes the verb that the previous node had consumed.
 func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
-	s.resumeStream(st)
+	if s.resumeStream(st); st.Transcribe != nil {
+		s.transcription.setBackground(st.Transcribe)
+	}
 	if seat := s.line.Seat(); seat != nil {
 		if st.Place != nil {
 			s.client.reportIfFailed(s.line.Stand(st.Place, ""))

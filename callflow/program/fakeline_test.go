@@ -29,6 +29,7 @@ type fakeLine struct {
 	entry  Entry
 	place  *control.Place
 	wire   mixer.Wire
+	speech *Recognition
 	rings  map[string]Ring // by target
 	notify chan int        // statuses of the transfer
 	trace  []string

@@ -200,6 +200,9 @@ func (cl *client) request(ctx context.Context, kind string, hook verb.Hook, data
 // an error page, and a verb outside of an array is an error: only the jambonz dialect ignores those too.
 func (cl *client) parse(kind string, answer []byte) ([]verb.Verb, error) {
 	verbs, err := verb.Parse(answer)
+	if err := cl.config.refuseSpeech(verbs); err != nil {
+		return nil, err
+	}
 	if err == nil || kind != verbHook || bytes.HasPrefix(bytes.TrimLeft(answer, "\ufeff \t\r\n"), []byte("[")) {
 		return verbs, err
 	}

@@ -118,6 +118,14 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		s.client.notify(verbStatus, verb.Hook{}, object{"event": "starting", "verb": v.Name, "name": v.Name, "id": v.ID})
 		defer s.client.notify(verbStatus, verb.Hook{}, object{"event": "finished", "verb": v.Name, "name": v.Name, "id": v.ID})
 	}
+	if s.config.Recognizer.Check() == nil {
+		var err error
+		if v, err = v.WithSpeech(); err != nil {
+			return nil, verbError{err}
+		}
+	} else if err := verb.RefuseSpeech([]verb.Verb{v}); err != nil { // after a failover from a node with a recognizer
+		return nil, err
+	}
 	NoteIgnored(s.line.Note, v.Name, v.Ignored)
 	ctx = context.WithValue(ctx, verbID{}, v.ID)
 	switch does := v.Does.(type) {
@@ -128,7 +136,11 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 	case *verb.Play:
 		return s.ivr.play(ctx, does)
 	case *verb.Gather:
-		return s.ivr.gather(ctx, does)
+		return s.ivr.gather(ctx, does, nil)
+	case *verb.SpeechGather:
+		return s.ivr.gather(ctx, &does.Gather, does)
+	case *verb.Transcribe:
+		return s.transcription.transcribe(ctx, does)
 	case *verb.Pause:
 		s.sleep(ctx, does.Length.Duration())
 	case *verb.DTMF:
@@ -157,6 +169,9 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		return nil, s.dubs.dub(*does)
 	case *verb.Config:
 		return nil, s.configure(does)
+	case *verb.SpeechConfig:
+		s.transcription.configure(does)
+		return nil, s.configure(&does.Config)
 	case *verb.Tag:
 		s.change(func(st *State) { st.Tag = does.Data })
 	case *verb.Hangup:

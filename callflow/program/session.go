@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/recognizer"
 	"github.com/conclave-voice/conclave/callflow/socket"
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
@@ -35,6 +36,9 @@ type Config struct {
 
 	Sounds *sounds.Library
 	Audio  *audiostream.Intake
+	// Recognizer may be nil.
+	Recognizer *recognizer.Service
+
 	Board  *control.Board
 	Clock  clockwork.Clock
 	Logger hclog.Logger
@@ -63,6 +67,9 @@ type State struct {
 	Tag      json.RawMessage `json:",omitempty"`
 	Voice    verb.Voice      `json:",omitzero"`
 	Notify   bool            `json:",omitempty"` // the application is notified of each verb
+
+	Transcribe     *verb.Transcribe `json:",omitempty"` // that runs beside the verbs
+	SpeechLanguage string           `json:",omitempty"` // the default of the recognizer
 }
 
 // Due is the action hook to call, with its data, when a consumed verb ends.
@@ -73,7 +80,7 @@ type Due struct {
 
 // Brief returns the state without its large fields. A node that resumes from it requests the application's first verbs again.
 func (st State) Brief() State {
-	st.Begun, st.Verbs, st.Stream, st.Consumed, st.Tracks = false, nil, nil, nil, nil
+	st.Begun, st.Verbs, st.Stream, st.Consumed, st.Tracks, st.Transcribe = false, nil, nil, nil, nil, nil
 	return st
 }
 
@@ -84,14 +91,15 @@ type Session struct {
 	flow   *flow
 
 	// Each of these implements a group of verbs.
-	ivr         *ivr
-	streams     *streams
-	conferences *conferences
-	dialer      *dialer
-	queues      *queues
-	voiceMail   *voiceMail
-	dubs        *dubs
-	bridgeHooks *bridgeHooks
+	ivr           *ivr
+	streams       *streams
+	conferences   *conferences
+	dialer        *dialer
+	queues        *queues
+	voiceMail     *voiceMail
+	dubs          *dubs
+	transcription *transcription
+	bridgeHooks   *bridgeHooks
 
 	captured recentDigits // see CaptureDigit
 	requests atomic.Int32 // see commandedRequest
@@ -118,6 +126,7 @@ func New(config *Config, line Line) *Session {
 	s.queues = &queues{core: c, client: s.client, flow: s.flow, ivr: s.ivr, conferences: s.conferences, redirected: s.redirected}
 	s.voiceMail = &voiceMail{core: c, client: s.client, flow: s.flow, ivr: s.ivr, streams: s.streams, conferences: s.conferences}
 	s.dubs = &dubs{core: c, client: s.client, ivr: s.ivr, tracks: map[string]*track{}}
+	s.transcription = &transcription{core: c, client: s.client}
 	s.bridgeHooks = &bridgeHooks{core: c, client: s.client, perform: s.perform, redirected: s.redirected}
 	return s
 }

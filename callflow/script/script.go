@@ -111,6 +111,9 @@ func (s *Script) check(step step, f *filler) (size int, err error) {
 	if err := v.UnmarshalJSON(text); err != nil {
 		return 0, err
 	}
+	if verb.RefuseSpeech([]verb.Verb{v}) != nil {
+		return 0, fmt.Errorf("%s: a script cannot use speech input; that needs an application with a URL", v.Name)
+	}
 	if len(v.Ignored) > 0 {
 		return 0, fmt.Errorf("%s has no property %s", v.Name, strings.Join(v.Ignored, ", "))
 	}

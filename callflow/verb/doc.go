@@ -5,6 +5,7 @@
 //	verbs.go   each verb, with its supported properties
 //	headers.go custom SIP headers
 //	sip.go     alert and sip:request; dub.go has dub
+//	speech.go  speech input and transcribe
 //	values.go  property types that have several JSON forms
 //	ignored.go finds the properties that have no effect
 //

@@ -28,7 +28,7 @@ func ignored(text []byte, does Action) []string {
 	list := IgnoredIn(text, does)
 	switch does := does.(type) {
 	case *Gather:
-		if slices.Contains(does.Input, "speech") {
+		if does.takesSpeech() {
 			list = append(list, "input by speech")
 		}
 	case *Conference:

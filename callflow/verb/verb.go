@@ -55,7 +55,12 @@ func (v *Verb) UnmarshalJSON(text []byte) error {
 		return fmt.Errorf("unknown verb %.40q; the verbs are %s", v.Name, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
 	}
 	v.Does = blank()
-	err := json.Unmarshal(text, v.Does)
+	return v.decode()
+}
+
+// decode fills in a blank Does, and Ignored.
+func (v *Verb) decode() error {
+	err := json.Unmarshal(v.raw, v.Does)
 	if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) {
 		err = fmt.Errorf("%s is %s, and must be %s", wrong.Field, article(wrong.Value), kindOf(wrong.Type))
 	}
@@ -65,7 +70,7 @@ func (v *Verb) UnmarshalJSON(text []byte) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", v.Name, err)
 	}
-	v.Ignored = ignored(text, v.Does)
+	v.Ignored = ignored(v.raw, v.Does)
 	return nil
 }
 

@@ -25,7 +25,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		`[{"verb":"pause","length":-1}]`:                                     "not a duration",
 		`[{"verb":"pause","length":"NaN"}]`:                                  "not a duration",
 		`[{"verb":"gather","numDigits":"four"}]`:                             "numDigits is a string, and must be a whole number",
-		`[{"verb":"gather","input":["speech"]}]`:                             "speech is not recognized",
+		`[{"verb":"gather","input":["thoughts"]}]`:                           `input must have "digits" or "speech"`,
 		`[{"verb":"gather","play":{}}]`:                                      "gather: play: it needs",
 		`[{"verb":"dial","target":[]}]`:                                      "1 to 10 in target",
 		`[{"verb":"dial","target":[{"type":"teams"}]}]`:                      `unknown target type "teams"`,

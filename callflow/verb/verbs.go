@@ -18,7 +18,7 @@ var known = map[string]func() Action{
 	"listen": blank[Listen], "stream": blank[Listen], "redirect": blank[Redirect], "hangup": blank[Hangup],
 	"sip:decline": blank[Decline], "sip:refer": blank[Refer],
 	"config": blank[Config], "tag": blank[Tag], "callback": blank[Callback], "voicemail": blank[VoiceMail],
-	"alert": blank[Alert], "sip:request": blank[Request], "dub": blank[Dub],
+	"alert": blank[Alert], "sip:request": blank[Request], "dub": blank[Dub], "transcribe": blank[Transcribe],
 }
 
 func blank[T any, P interface {
@@ -93,7 +93,7 @@ type Play struct {
 
 func (p *Play) check() error { return needs("1 to 20 URLs in url", len(p.URL) > 0 && len(p.URL) <= 20) }
 
-// Gather asks for keys.
+// Gather asks for keys. See SpeechGather for speech.
 type Gather struct {
 	ActionHook  Hook     `json:"actionHook"`
 	Input       []string `json:"input"`
@@ -112,8 +112,8 @@ type Gather struct {
 const maxDigits = 64
 
 func (g *Gather) check() error {
-	if len(g.Input) > 0 && !slices.Contains(g.Input, "digits") {
-		return errors.New(`speech is not recognized here; add "digits" to input, or send the audio to a recognizer by listen`)
+	if !g.TakesDigits() && !g.takesSpeech() {
+		return errors.New(`input must have "digits" or "speech"`)
 	}
 	if min(g.NumDigits, g.MinDigits, g.MaxDigits) < 0 || max(g.NumDigits, g.MinDigits, g.MaxDigits) > maxDigits {
 		return fmt.Errorf("it takes 1 to %d digits", maxDigits)

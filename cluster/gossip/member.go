@@ -46,7 +46,7 @@ type Addresses struct {
 //	9  the office phone system
 //	10 switchboards, billed ad-hoc conferences, tokens for accounts and resellers, more of jambonz's protocol
 //	11 meetings: video, the lobby and chat
-//	12 breakout rooms and interpreters
+//	12 breakout rooms and interpreters; captions and speech recognition
 const Level = 12
 
 // Load describes how busy a node is.

@@ -6,6 +6,7 @@ const lines = {
   home: 'M4 11l8-7 8 7v9h-5v-6H9v6H4z',
   room: 'M6 21V4h12v17M3.5 21h17M14.5 12.5v.01',
   conference: 'M4 10v4M8 6.5v11M12 9.5v5M16 4v16M20 10v4',
+  transcript: 'M3 5h18v14H3zM6.5 12h3M12.5 12h5M6.5 15.5h7M16.5 15.5h1',
   recording: 'M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM6 11a6 6 0 0 0 12 0M12 17v4',
   voicemail: 'M6.5 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM17.5 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM6.5 16h11',
   group: 'M9.5 3.5h5v5h-5zM3 15.5h5v5H3zM16 15.5h5v5h-5zM12 8.5V12M5.5 15.5V12h13v3.5',

@@ -20,6 +20,7 @@ export const pages = Object.entries({
     { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },
     { name: 'conferences', title: 'Conferences', icon: 'conference', roles: all, module: () => import('./views/conferences.js') },
     { name: 'recordings', title: 'Recordings', icon: 'recording', roles: all, module: () => import('./views/recordings.js') },
+    { name: 'transcripts', title: 'Transcripts', icon: 'transcript', roles: all, module: () => import('./views/transcripts.js') },
     { name: 'prompts', title: 'Prompts', icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
   ],
   'Phone system': [

@@ -24,6 +24,7 @@ const paths = {
   invite: `${bust}M16 10h6M19 7v6`,
   remove: `${bust}M16 10h6`,
   chat: 'M4 4h16v13H8l-4 4zM8 9h8M8 12.5h5',
+  captions: 'M3 5h18v14H3zM6.5 12h3M12.5 12h5M6.5 15.5h7M16.5 15.5h1',
   moderation: 'M12 3l8 3v6c0 4.5-3.5 7.7-8 9-4.5-1.3-8-4.5-8-9V6zM9 12l2 2 4-4',
   breakout: 'M3 5h8v6H3zM13 5h8v6h-8zM8 14h8v6H8z',
   help: 'M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0M9.5 9.5a2.5 2.5 0 1 1 3.5 2.3c-.7.4-1 1-1 1.7M12 17h.1',

@@ -115,6 +115,7 @@ export class Line extends EventTarget {
 
   #info({ contentType, body }) {
     if (contentType === 'application/conclave-video+json') this.#tell('video', JSON.parse(body));
+    else if (contentType === 'application/conclave-captions+json') this.#tell('captions', JSON.parse(body));
     else this.#news(JSON.parse(body));
   }
 

@@ -7,6 +7,7 @@ import { Panels } from './panels.js';
 import { Room } from './room.js';
 import { Toolbar } from './toolbar.js';
 import { breakoutView } from './views/breakout.js';
+import { captionsView } from './views/captions.js';
 import { chatView } from './views/chat.js';
 import { controlsView } from './views/controls.js';
 import { interpretationView } from './views/interpretation.js';
@@ -30,8 +31,8 @@ const panels = new Panels(toolbar, redraw);
 
 // In the order of their buttons.
 const views = [
-  prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, inviteView,
-  keypadView, settingsView, shortcutsView,
+  prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
+  inviteView, keypadView, settingsView, shortcutsView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
 
 function redraw() {

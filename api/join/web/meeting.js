@@ -6,19 +6,20 @@ import { Video } from './video.js';
 
 /**
  * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'
- *   | 'listener' | 'whispers' | 'canSplit'} OwnFlag
- * @typedef {'recording' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
+ *   | 'listener' | 'whispers' | 'canSplit' | 'canCaption'} OwnFlag
+ * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string} & Placement
  *   & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string}} Message
+ * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
  * @typedef {{do: string, number?: string, error?: string, text?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
  *   now?: string}} Update
  * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
- * @typedef {{change: undefined, message: Message, result: Result, end: Ending}} Events
+ * @typedef {{change: undefined, message: Message, captions: Caption[], result: Result, end: Ending}} Events
  */
 
 /** Meeting lasts as long as the page, through any number of calls. */
@@ -81,6 +82,7 @@ export class Meeting {
     this.video.addEventListener('change', () => this.#emit('change'));
     listen(line, 'audio', stream => this.#devices.play(stream));
     listen(line, 'news', update => this.#update(update));
+    listen(line, 'captions', captions => this.#emit('captions', captions));
     listen(line, 'over', ending => this.#end(ending));
     listen(line, 'away', away => {
       this.connected = !away;

@@ -32,7 +32,9 @@ func (r *recorder) delivered() bool {
 
 func (r *recorder) beginMessage() {
 	v, row := r.visit, &r.call.Row
-	r.message = r.boxes.Record(v.Box, mailbox.Message{ID: r.id(), From: *v.Caller, To: v.User, At: row.StartedAt.UTC(), Call: row.ID})
+	r.message = r.boxes.Record(v.Box, mailbox.Message{
+		ID: r.id(), From: *v.Caller, To: v.User, At: row.StartedAt.UTC(), Call: row.ID, Language: r.call.Audio.Language(),
+	})
 }
 
 func (r *recorder) recordMessage() {

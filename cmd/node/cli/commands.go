@@ -10,6 +10,7 @@ func Commands() []*cobra.Command {
 		groupsCommand(),
 		presenceCommand(),
 		voiceMailCommand(),
+		transcriptsCommand(),
 		roomsCommand(), conferencesCommand(), recordingsCommand(), accountsCommand(), xdrsCommand(), callsCommand(), callbacksCommand(), applicationsCommand(), queuesCommand(), eventsCommand(),
 		customersCommand(), tariffsCommand(), carriersCommand(), routesCommand(), productsCommand(), billingCommand(), numbersCommand(), rulesCommand(), usersCommand(), peopleCommand(), tokensCommand(), webhooksCommand(), auditCommand(), nodesCommand(), sitesCommand(), journalCommand(), codecsCommand(), promptsCommand(),
 	}

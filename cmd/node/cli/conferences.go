@@ -19,7 +19,7 @@ func conferencesCommand() *cobra.Command {
 it is active, by its room's name. Name a participant by id or by caller.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{listConferences(c), showConference(c), conferenceQuality(c), history(c), muteCommand(c, true), muteCommand(c, false),
-				listAdHocConferences(c), lobbyCommand(c), admitCommand(c), denyCommand(c),
+				listAdHocConferences(c), lobbyCommand(c), admitCommand(c), denyCommand(c), captionsCommand(c),
 				breakoutCommand(c), recallCommand(c), moveCommand(c), broadcastCommand(c), languageCommand(c),
 				roleCommand(c), talkCommand(c), kick(c), lockCommand(c, true), lockCommand(c, false), endCommand(c)}
 		})

@@ -38,8 +38,8 @@ func listVoiceMail(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) (err error) {
 			if len(t.args) == 1 {
 				messages := client.List[v1.VoiceMessage](t, t.node, t.mailboxPath("messages"), newQuery().Values)
-				return table(t.printer, messages, "ID RECEIVED FROM NAME SECONDS HEARD", func(v v1.VoiceMessage) []any {
-					return []any{v.ID, v.ReceivedAt, v.From, v.FromName, fmt.Sprintf("%.0f", v.LengthSeconds), v.Heard}
+				return table(t.printer, messages, "ID RECEIVED FROM NAME SECONDS HEARD TEXT", func(v v1.VoiceMessage) []any {
+					return []any{v.ID, v.ReceivedAt, v.From, v.FromName, fmt.Sprintf("%.0f", v.LengthSeconds), v.Heard, v.Text}
 				})
 			}
 			q := query{longPages()}

@@ -15,6 +15,7 @@ const (
 	levelCallControl  = 10
 	levelMeetings     = 11
 	levelGroups       = 12
+	levelRecognition  = 12
 )
 
 // Features gates features during a rolling upgrade. Each method returns an error until all live nodes support one.
@@ -52,3 +53,6 @@ func (f Features) Meetings() error { return f.view.Supports(levelMeetings) }
 
 // Groups gates breakout rooms and interpreters. An older node would let its callers hear one another across rooms.
 func (f Features) Groups() error { return f.view.Supports(levelGroups) }
+
+// Recognition gates captions, which an older node would not announce, and the verbs that recognize speech.
+func (f Features) Recognition() error { return f.view.Supports(levelRecognition) }

@@ -6,6 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/events"
@@ -51,6 +52,9 @@ func (c *Cluster) ServeMixing(host Mixing, voices *link.Hub) {
 
 // ServeVideo accepts video links.
 func (c *Cluster) ServeVideo(links *link.Hub) { peers.ServeVideo(c.server, links) }
+
+// ServeCaptions accepts the captions of other nodes' speakers.
+func (c *Cluster) ServeCaptions(pages *captions.Service) { peers.ServeCaptions(c.server, pages) }
 
 // mixers lists the nodes known to have callers in a room's conference.
 func (c *Cluster) mixers(room store.RoomID) []store.Place {

@@ -49,6 +49,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ServeMixing(nil, &link.Hub{})
 	c.Serve(nil, nil, nil)
 	c.ServeRecordings(nil)
+	c.ServeCaptions(nil)
 	c.Copying().Serve(nil, nil)
 	c.ShareGuesses(nil)
 	c.SharePhones(noPhones{})

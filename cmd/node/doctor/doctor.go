@@ -59,7 +59,8 @@ func Examine(ctx context.Context, config server.Config) []Finding {
 	checks := []func(context.Context, *patient){limits, kernel, clock, codecs}
 	if err == nil {
 		checks = append([]func(context.Context, *patient){data, address, ports}, checks...)
-		checks = append(checks, database, recordingBucket, prompts, certificates, raftLeader, encryption, carriers, exposures, checklist)
+		checks = append(checks, database, recordingBucket, speechRecognizer, prompts, certificates, raftLeader, encryption, carriers,
+			exposures, checklist)
 	}
 	for _, check := range checks {
 		within, cancel := context.WithTimeout(ctx, each)

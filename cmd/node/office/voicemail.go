@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/callflow/mailbox/mwi"
+	"github.com/conclave-voice/conclave/callflow/recognizer"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -20,6 +21,8 @@ type VoiceMailConfig struct {
 	MinFree uint64
 	// Email is as mailbox.EmailConfig.Send.
 	Email func(context.Context, mailbox.Email) error
+	// Recognizer gives messages their text. It may be nil.
+	Recognizer *recognizer.Service
 }
 
 func (s *System) addVoiceMail() {
@@ -30,9 +33,11 @@ func (s *System) addVoiceMail() {
 		audio.Peers = c.Peers.ServeClips(audio)
 	}
 	emailer := mailbox.NewEmailer(mailbox.EmailConfig{User: core.Directory.User, Send: c.VoiceMail.Email, Clock: clock, Logger: logger})
-	s.Mailboxes = mailbox.New(mailbox.Config{State: s.State, Clips: audio, Delivered: emailer.Queue, Clock: clock, Logger: logger})
+	transcriber := mailbox.NewTranscriber(c.VoiceMail.Recognizer, emailer.Queue)
+	s.Mailboxes = mailbox.New(mailbox.Config{State: s.State, Clips: audio, Delivered: transcriber.Queue, Clock: clock, Logger: logger})
 	s.background(s.Mailboxes.Run)
 	s.background(func(ctx context.Context) error { return emailer.Run(ctx, s.Mailboxes) })
+	s.background(func(ctx context.Context) error { return transcriber.Run(ctx, s.Mailboxes) })
 	app := &voicemail.Application{Mailboxes: s.Mailboxes, Directory: core.Directory, Guard: core.Codes.Guard}
 	core.Register(store.ApplicationVoiceMail, app)
 	s.background(mwi.New(mwi.Config{

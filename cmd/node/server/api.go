@@ -62,6 +62,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		PhoneServer:      n.phoneServer(),
 		CustomerSIPUsers: n.config.CustomerSIPUsers,
 		Speech:           n.speech.Configured(),
+		Captions:         n.host.CheckCaptions,
 
 		Events:   n.events,
 		Sockets:  n.sockets,

@@ -27,7 +27,8 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 		Place: n.run.Place, Incarnation: n.run.Incarnation, Clock: n.clock, Logger: n.logger.Named("call"),
 		Catalogue: n.reader, Billing: n.billing, Locator: l, Host: n.host, Prompts: prompts, Trunks: n.trunks, Carriers: n.desk,
 		Legs: leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media}, MediaTimeout: n.config.MediaTimeout,
-		Tracing: call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
+		Captions: n.stt.Captions,
+		Tracing:  call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
 		Admission: callflow.Admission{
 			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
 			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses, Logins: n.replica.Logins(),
@@ -78,7 +79,7 @@ func (n *Node) registerApplications(s settings) {
 // openOffice gives the call core the office phone system.
 func (n *Node) openOffice() (err error) {
 	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, DataDir: n.config.DataDir, StateBytes: n.config.OfficeMemory << 20}
-	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.RecordingMinFree) << 20}
+	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.RecordingMinFree) << 20, Recognizer: n.stt.VoiceMail}
 	if n.mail.Sends() {
 		c.VoiceMail.Email = n.emailMessage
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -23,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/cmd/node/speech"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/store/money"
@@ -93,6 +95,7 @@ type Config struct {
 	OfficeMemory     int    // MiB
 
 	Speech, SpeechKeyFile string // how programs have texts spoken; empty: not at all
+	Recognition           speech.Settings
 	EventsKept            int
 	WebhookPrivate        bool // webhooks may go to private networks and this machine, without TLS
 
@@ -159,6 +162,7 @@ func DevConfig() Config {
 		Site: "local", Node: "node1", DataDir: defaultDataDir(),
 		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5", MaxVideoRate: 500,
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
+		Recognition:     speech.Defaults(),
 		SocketHeartbeat: controlsocket.DefaultHeartbeat, SocketTimeout: controlsocket.DefaultTimeout,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
@@ -257,7 +261,7 @@ func (c Config) check() (settings, error) {
 	if s.speech, err = c.speech(); err != nil {
 		return s, err
 	}
-	if err = c.checkPhones(); err != nil {
+	if err = cmp.Or(c.checkPhones(), c.Recognition.Check()); err != nil {
 		return s, err
 	}
 	if c.OfficeMemory < 256 || c.OfficeMemory > 65536 {

@@ -53,7 +53,7 @@ func (n *Node) programs(s settings) program.Config {
 		Clients: n.clients, Clock: n.clock, Logger: n.logger.Named("program"),
 		Client: &http.Client{Transport: n.outward,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
-		Audio: audiostream.NewIntake(n.parsers, n.customerShare),
+		Audio: audiostream.NewIntake(n.parsers, n.customerShare), Recognizer: n.stt.Recognizer,
 		Sounds: sounds.New(sounds.Config{Client: &http.Client{Transport: n.outward}, Speech: s.speech, Workers: n.parsers,
 			ProcessorShare: quota.ProcessorShare(n.customerShare).Twice(), Clock: n.clock, Logger: n.logger.Named("program")})}
 }

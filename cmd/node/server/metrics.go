@@ -63,6 +63,7 @@ func (n *Node) metrics() *prometheus.Registry {
 	n.recordingMetrics(gauge, counter)
 	n.voiceMetrics(gauge, counter)
 	n.video.Metrics(gauge, counter)
+	n.stt.Metrics(gauge, counter)
 	gauge("event_readers", "WebSockets that read events at this node.", func() float64 { return float64(n.events.Stats().Readers) })
 	counter("events_published_total", "Events of this node that its site has accepted.",
 		func() float64 { return float64(n.events.Stats().Published) })

@@ -43,6 +43,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/office"
+	"github.com/conclave-voice/conclave/cmd/node/speech"
 	"github.com/conclave-voice/conclave/cmd/node/video"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -99,6 +100,7 @@ type Node struct {
 	sockets    *controlsocket.Server
 	parsers    *isolate.Workers
 	speech     sounds.Speech
+	stt        *speech.System
 	outward    *http.Transport // to the programs of customers
 	clients    *tunnel.Hub
 	host       *conference.Host
@@ -221,11 +223,16 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if err != nil {
 		return err
 	}
+	n.stt, err = speech.New(speech.Config{Settings: n.config.Recognition, Place: n.run.Place, Cluster: n.cluster, Events: n.events,
+		Journal: n.journal, Store: n.store, RetentionDays: n.config.RecordingRetention, Clock: n.clock, Logger: n.logger.Named("speech")})
+	if err != nil {
+		return err
+	}
 	n.ports.Hold()
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
 		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.overloaded.Load, Video: n.video.Router,
-		Clock: n.clock, Logger: n.logger.Named("conference"),
+		Clock: n.clock, Logger: n.logger.Named("conference"), Recognition: n.stt.Recognition,
 		Mixing:   mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
 		Happened: n.events.Decided,
 		Closed:   func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },

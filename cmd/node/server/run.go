@@ -79,7 +79,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	parts = append(parts, part{name: "events", run: n.events.Run}, part{name: "events for webhooks", run: n.feedWebhooks},
 		part{name: "speakers", run: func(ctx context.Context) error { return n.events.WatchSpeakers(ctx, n.host) }},
-		part{name: "conferences", run: n.host.Run}, part{name: "HTTP", run: n.serveAPI})
+		part{name: "speech recognition", run: n.stt.Run}, part{name: "conferences", run: n.host.Run}, part{name: "HTTP", run: n.serveAPI})
 	if n.telephone != nil {
 		parts = append(parts, part{name: "test phone", run: n.telephone.Run})
 	}

@@ -25,8 +25,9 @@ const (
 // demoRooms are the rooms of the demo account.
 func demoRooms() []store.Room {
 	return []store.Room{
-		{Name: "Demo room", HostCode: "987654", GuestCode: "123456", Video: true},
-		{Name: "Board", HostCode: "876543", GuestCode: "234567", Video: true, Moderated: true, EndGrace: 30 * time.Second},
+		{Name: "Demo room", HostCode: "987654", GuestCode: "123456", Video: true, Captions: store.CaptionsOnDemand},
+		{Name: "Board", HostCode: "876543", GuestCode: "234567", Video: true, Moderated: true, EndGrace: 30 * time.Second,
+			Captions: store.CaptionsOnDemand},
 	}
 }
 

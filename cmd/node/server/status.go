@@ -27,7 +27,7 @@ func (n *Node) status() v1.NodeStatus {
 	s.Unencrypted = n.unencrypted()
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
-	s.Recordings = n.copies.status()
+	s.Recordings, s.RecognizerProblem = n.copies.status(), n.stt.Recognizer.Problem()
 	s.Carriers = carrierHealth(n.desk.Problems())
 	return s
 }

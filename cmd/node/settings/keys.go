@@ -33,6 +33,7 @@ const (
 	sectionCalls    = "Calls"
 	sectionAudio    = "Conference audio"
 	sectionRecord   = "Recordings"
+	sectionSpeech   = "Speech recognition"
 	sectionPeople   = "Portal sign-in and e-mail"
 	sectionObserve  = "Tracing and SIP capture"
 	sectionLog      = "Logs"
@@ -248,7 +249,7 @@ func keys() []key {
 
 		text(sectionRecord, "recordings", "`DIRECTORY` for recording files, best on a separate disk; empty: recordings in the data directory",
 			func(c *server.Config) *string { return &c.Recordings }),
-		number(sectionRecord, "recording-retention", "`DAYS` to keep recordings after they end, unless their room sets its own "+
+		number(sectionRecord, "recording-retention", "`DAYS` to keep recordings and transcripts, unless their room sets its own "+
 			"retention; the same at all nodes. 0: until they are removed", func(c *server.Config) *int { return &c.RecordingRetention }),
 		number(sectionRecord, "recording-min-free", "`MEBIBYTES` to leave free on the recording disk; below that, recordings stop "+
 			"and calls continue", func(c *server.Config) *int { return &c.RecordingMinFree }),
@@ -264,6 +265,24 @@ func keys() []key {
 			func(c *server.Config) *string { return &c.RecordingBucketRegion }),
 		text(sectionRecord, "recording-bucket-key-file", "`FILE` with the key for the bucket, as one line: ACCESS-KEY-ID:SECRET",
 			func(c *server.Config) *string { return &c.RecordingBucketKeyFile }),
+
+		text(sectionSpeech, "recognizer", "`URL` or command for captions and speech input: ws://HOST/PATH for jambonz's custom recognizer "+
+			"protocol, http://HOST/v1/audio/transcriptions?model=MODEL, or a command that reads WAV and writes text. Set it at every node. "+
+			"Empty: none", func(c *server.Config) *string { return &c.Recognition.Recognizer }),
+		text(sectionSpeech, "recognizer-key-file", "`FILE` with the API key of that server",
+			func(c *server.Config) *string { return &c.Recognition.KeyFile }),
+		text(sectionSpeech, "recognizer-fallback", "`URL` or command that takes over when recognizer fails. Empty: none",
+			func(c *server.Config) *string { return &c.Recognition.Fallback }),
+		text(sectionSpeech, "recognizer-fallback-key-file", "`FILE` with the API key of the fallback",
+			func(c *server.Config) *string { return &c.Recognition.FallbackKeyFile }),
+		duration(sectionSpeech, "recognizer-timeout", "`TIME` after the end of an utterance at which a recognizer counts as failed",
+			func(c *server.Config) *time.Duration { return &c.Recognition.Timeout }),
+		number(sectionSpeech, "recognizer-sessions", "maximum `NUMBER` of utterances that the node has recognized at once; one customer "+
+			"gets half of them", func(c *server.Config) *int { return &c.Recognition.Sessions }),
+		{section: sectionSpeech, name: "recognize-voice-mail", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
+			f.BoolVar(&c.Recognition.VoiceMail, "recognize-voice-mail", c.Recognition.VoiceMail, "add the text to new messages in "+
+				"mailboxes, if there is a recognizer; false: never send voice mail to it")
+		}},
 
 		text(sectionPeople, "portal-url", "public `URL` of the portal, such as https://conferences.example.com, for links in e-mails "+
 			"and for OpenID Connect; the same at all nodes. Empty: links can be copied, but not sent",

@@ -7,23 +7,24 @@ import { head, panel, facts, link } from '../parts.js';
 import { since, span, telephone, exact, money } from '../words.js';
 import { quality } from './quality.js';
 import { recordings } from './player.js';
+import { transcripts } from './transcripts.js';
 
 export async function load(c) {
   const to = new Date(new Date(c.endedAt).getTime() + 60000).toISOString(); // stays end a moment after their conference
   const filter = query({ conference: c.id, from: c.startedAt, to, ...c.roomId ? { room: c.roomId } : { customer: c.customerId } });
-  const [people, records, usage, kept] = await Promise.all([
+  const [people, records, usage, kept, texts] = await Promise.all([
     all(path('conferences', c.id, 'participants') + '?left=true'), all('/xdrs' + filter, 5000), get('/usage' + filter),
-    get('/recordings?conference=' + encodeURIComponent(c.id))]);
-  return { ...c, people, records, totals: usage.totals, recordings: kept.items };
+    get('/recordings?conference=' + encodeURIComponent(c.id)), get('/transcripts' + query({ conference: c.id }))]);
+  return { ...c, people, records, totals: usage.totals, recordings: kept.items, transcripts: texts.items };
 }
 
-/** charges lists a participant's stay, its video, and the call that ended with it if that has a record of its own. */
+/** charges lists a participant's stay, its extra services, and the call that ended with it if that has a record of its own. */
 function charges(records, p) {
   const stay = records.find(x => x.id === p.id);
   if (!stay) return '';
   const amount = x => exact(x.correction?.amount ?? x.amount, x.currency);
   const calls = records.filter(x => x !== stay && x.callId === stay.callId && x.service !== stay.service &&
-    (x.endedAt === stay.endedAt || x.service === 'video'));
+    (x.endedAt === stay.endedAt || x.service === 'video' || x.service === 'transcription'));
   return h('span', null, amount(stay), calls.map(x => h('small', null, `+ ${amount(x)} ${x.service}`)));
 }
 
@@ -37,6 +38,7 @@ export function draw(c) {
       ['Started', time(c.startedAt)], ['Duration', since(c.startedAt, c.endedAt)], ['Charged', total], ['People', c.people.length],
       me.role === 'operator' && ['Where', `${c.focus.site} ${c.focus.node}`]].filter(Boolean))),
     c.recordings.length > 0 && panel('Recordings', recordings(c.recordings)),
+    c.transcripts.length > 0 && panel('Transcripts', transcripts(c.transcripts)),
     panel('Participants', table('', [
       ['Who', p => [telephone(p.caller) || 'Number withheld', h('small', null, roles[p.role])]],
       ['Joined', p => time(p.joinedAt)],

@@ -34,7 +34,7 @@ const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listen
 
 export function draw(c) {
   const may = me.role !== 'readonly', silent = c.participants.some(m => m.mutedByModerator || m.muted);
-  const state = [c.phase === 'waiting' ? 'waiting for a moderator' : 'open', c.locked && 'locked', c.allMuted && 'all muted', c.recordingId && 'recorded', breakoutState(c)].filter(Boolean).join(', ');
+  const state = [c.phase === 'waiting' ? 'waiting for a moderator' : 'open', c.locked && 'locked', c.allMuted && 'all muted', c.recordingId && 'recorded', c.captions && 'transcribed', breakoutState(c)].filter(Boolean).join(', ');
   return [
     head(c.roomName || 'Two-party call', may && [
       button(c.locked ? 'Unlock' : 'Lock', () => edit(path('conferences', c.id), { locked: !c.locked }), { title: 'Nobody else can join a locked conference' }),
@@ -43,6 +43,7 @@ export function draw(c) {
       breakoutButtons(c),
       button(c.allMuted ? 'Unmute all' : 'Mute all', () => edit(path('conferences', c.id), { allMuted: !c.allMuted }), { title: 'All but moderators' }),
       button(c.recordingId ? 'Stop recording' : 'Record', () => (c.recordingId ? remove : post)(path('conferences', c.id, 'recording')), { class: c.recordingId && 'danger' }),
+      c.roomId && button(c.captions ? 'Stop captions' : 'Start captions', () => (c.captions ? remove : post)(path('conferences', c.id, 'captions'))),
       button('End', () => end(c), { class: 'danger' })]),
     source(c.fromNodes),
     h('p', { class: 'soft' }, word(count(c.participants.length, 'person', 'people'), 'on'), ` for ${since(c.startedAt)}, `, state,

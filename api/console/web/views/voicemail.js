@@ -29,6 +29,7 @@ import { backTo, customerOf, emptyList, mayChange, officeTabs, pageOf, tabs, tit
  * @property {string} receivedAt
  * @property {number} lengthSeconds
  * @property {boolean} heard
+ * @property {string} [text]
  */
 
 /** @typedef {{page: import('../listing.js').Page<Mailbox>, customer?: import('./office/frame.js').Customer}} List */
@@ -123,7 +124,8 @@ function drawMessage(user, message) {
   const at = mailboxPath(user, 'messages', message.id);
   const number = message.fromExtension ?? (message.from ? telephone(message.from) : 'Unknown number');
   const name = message.fromName ?? (message.fromExtension && message.from);
-  const detail = [!message.heard && [word('New', 'good'), ', '], span(message.lengthSeconds), ', ', time(message.receivedAt)];
+  const detail = [!message.heard && [word('New', 'good'), ', '], span(message.lengthSeconds), ', ', time(message.receivedAt),
+    message.text && [h('br', null), h('q', { dir: 'auto' }, message.text)]];
   const mark = (/** @type {boolean} */ heard) => edit(at, { heard });
   return row(message.id, name ? `${name} (${number})` : number, detail, mayChange() && [
     playButton(at + '/audio', 'Play', () => mark(true)),

@@ -5,7 +5,9 @@ import { t } from '../i18n.js';
 import { toast } from './status.js';
 
 /** Each switch has a command, and the flag by which the node reports its state. */
-const switches = /** @type {const} */ ([['mute-all', 'allMuted'], ['lobby', 'lobby'], ['lock', 'locked'], ['record', 'recording']]);
+const switches = /** @type {const} */ ([
+  ['mute-all', 'allMuted'], ['lobby', 'lobby'], ['lock', 'locked'], ['record', 'recording'], ['captions', 'captions'],
+]);
 
 /** @param {import('../main.js').Page} page */
 export function moderationView({ meeting, panels }) {
@@ -23,7 +25,7 @@ export function moderationView({ meeting, panels }) {
       setText(title, t(`moderation.${verb}`));
       setText(hint, t(`moderation.${verb}-hint`));
       input.checked = Boolean(meeting.self[flag]);
-      label.hidden = verb === 'record' && !meeting.self.canRecord;
+      label.hidden = verb === 'record' && !meeting.self.canRecord || verb === 'captions' && !meeting.self.canCaption;
     };
   });
 

@@ -28,7 +28,7 @@ import { count, exact, span } from '../../words.js';
 const titles = {
   'opening-balance': 'Opening balance', 'top-ups': 'Top-ups', charges: 'Other charges', corrections: 'Corrections of charges',
   refunds: 'Refunds', adjustments: 'Adjustments', rounding: 'Rounding', 'closing-balance': 'Closing balance',
-  conferencing: 'Conferencing', incoming: 'Incoming calls', outgoing: 'Outgoing calls', video: 'Video',
+  conferencing: 'Conferencing', incoming: 'Incoming calls', outgoing: 'Outgoing calls', video: 'Video', transcription: 'Transcription',
   'top-up': 'Top-up', refund: 'Refund', adjustment: 'Adjustment',
 };
 
@@ -73,7 +73,7 @@ function lines({ currency, digits, lines }, showExact) {
 /** @param {Line} line */
 function detail({ kind, service, count: n = 0, billedSeconds = 0 }) {
   const seconds = billedSeconds > 60 && billedSeconds % 60 ? ` ${billedSeconds % 60} s` : '';
-  const unit = service === 'video' ? 'period' : 'call';
+  const unit = service === 'video' || service === 'transcription' ? 'period' : 'call';
   const text = kind === 'charges' ? `${count(n, unit)}, ${span(billedSeconds)}${seconds} billed` : count(n, 'entry', 'entries');
   return n > 0 && h('small', null, text);
 }

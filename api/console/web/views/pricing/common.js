@@ -9,7 +9,9 @@ import { link } from '../../parts.js';
 /** @typedef {import('../../editor.js').Field} Field */
 
 /** @type {Record<string, string>} */
-export const services = { conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls', video: 'Video' };
+export const services = {
+  conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls', video: 'Video', transcription: 'Transcription',
+};
 
 export const serviceField = select('Service', 'service', Object.entries(services));
 

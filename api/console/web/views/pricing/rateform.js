@@ -81,7 +81,7 @@ const withdraw = (t, r) => remove(ratesOf(t) + query({ ...keyOf(r), from: r.from
  */
 export async function addRate(t, service) {
   const prefix = text('Prefix', 'prefix', { type: 'tel', maxlength: 64, autocomplete: 'off', placeholder: 'All numbers',
-    says: 'With the country code, such as +49 151. For conferencing, video and inbound calls, that of the access number.' });
+    says: 'With the country code, such as +49 151. For all but outbound calls, that of the access number.' });
   const initial = { service, firstSeconds: 60, nextSeconds: 60 };
   const added = await editObject('New rate', [serviceField, prefix, ...priceFields(t)], initial, v => put(ratesOf(t), filled(v)), 'Add');
   if (added) toast(`Set the rate for ${prefixText(added.prefix).toLowerCase()}.`);
@@ -125,7 +125,8 @@ export async function removeRate(t, r) {
     return toast('Withdrew the scheduled change.');
   }
   const [question, verb] = r.state === 'blocked' ? [`Unblock ${what}?`, 'Unblock'] : [`Remove the rate for ${what}?`, 'Remove'];
-  const without = { incoming: 'the calls are free', video: 'video is free' }[r.service] ?? 'the calls are refused';
+  const without = { incoming: 'the calls are free', video: 'video is free', transcription: 'transcription is free' }[r.service]
+    ?? 'the calls are refused';
   const consequence = `From now on, the longest other prefix that matches applies. Without one, ${without}.`;
   if (!await ask(question, consequence, verb, true)) return false;
   await put(ratesOf(t), { ...keyOf(r), ...noPrice, name: r.name, state: 'removed' });
