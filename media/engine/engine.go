@@ -43,7 +43,7 @@ type Engine struct {
 	keep     func(time.Duration)  // see alarm
 
 	ticks, late, skipped atomic.Uint64
-	own                  atomic.Uint64
+	own, delayed         atomic.Uint64
 	worst                atomic.Int64 // ns, the largest lateness so far
 	busy                 atomic.Int64 // ns spent in ticks, over all workers
 }
@@ -92,6 +92,9 @@ func (e *Engine) Active() bool {
 	last := time.Duration(e.lastTick.Load())
 	return last > 0 && e.Now()-last < time.Second
 }
+
+// Delayed counts the ticks that began late although their worker was idle for most of the time.
+func (e *Engine) Delayed() uint64 { return e.delayed.Load() }
 
 // Add starts ticking t, on the worker with the fewest tickers.
 func (e *Engine) Add(t Ticker) {
@@ -164,6 +167,9 @@ func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Du
 	if late := begun - due; late > lateAfter {
 		e.late.Add(1)
 		unpunctual++
+		if w.takes < FrameTime/2 {
+			e.delayed.Add(1)
+		}
 		if int64(late) > e.worst.Load() {
 			e.worst.Store(int64(late))
 		}

@@ -153,9 +153,9 @@ func TestATickerThatPanicsLeavesAlone(t *testing.T) {
 func TestWhoseLatenessItIs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
-			takes time.Duration
-			own   uint64
-		}{{FrameTime / 100, 0}, {FrameTime / 2, 50 * 3}} {
+			takes        time.Duration
+			own, delayed uint64
+		}{{FrameTime / 100, 0, 50}, {FrameTime / 4, 50 * 3, 50}, {FrameTime * 3 / 4, 50 * 3, 0}} {
 			e := New(1)
 			e.spent = e.Now // nobody else is there
 			w, by := e.workers[0], session.NewTraffic(sockets.OneByOne)
@@ -168,8 +168,8 @@ func TestWhoseLatenessItIs(t *testing.T) {
 				time.Sleep(3 * FrameTime)
 				e.tick(w, e.Now()-2*FrameTime, by) // late, with two left out
 			}
-			if l := e.Load(); l.Late != 50 || l.Skipped != 100 || l.Own != c.own {
-				t.Errorf("ticks of %v: %+v, want %d of its own", c.takes, l, c.own)
+			if l := e.Load(); l.Late != 50 || l.Skipped != 100 || l.Own != c.own || e.Delayed() != c.delayed {
+				t.Errorf("ticks of %v: %+v and %d delayed, want %d of its own and %d", c.takes, l, e.Delayed(), c.own, c.delayed)
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -15,19 +16,32 @@ const (
 	// allowed is the garbage that starts a collection, in percent of the memory in use. With Go's default of 100, garbage would be
 	// half of a caller's resident memory. Frequent collections cost little, because calls make garbage mostly during their setup.
 	allowed = 25
-	// backstop is the runtime's own limit while there is audio. It slows down goroutines that outrun a collection.
-	backstop = 2 * allowed
+	// backstop is the runtime's own limit while there is audio. The nearer a collection comes to it, the more marking the runtime
+	// demands of goroutines that allocate, ticks among them. So it is far above what the quotas let customers allocate meanwhile.
+	backstop = 16 * allowed
 	// least is the garbage that is always allowed. Otherwise each API request would cause a collection on a node with few callers.
 	least = 32 << 20
 	// checkInterval is how often the garbage is measured while there is audio, and idleInterval how often Run looks for audio.
-	checkInterval, idleInterval = 100 * time.Millisecond, time.Second
-	// calmTime is how long after a collection the time slices stay short. A flood causes the next one sooner.
-	calmTime = 10 * time.Second
+	checkInterval, idleInterval = 50 * time.Millisecond, time.Second
 )
 
-// Run sets the limit on garbage until ctx is done, and starts the collections while hasAudio returns true. If the environment
+// Audio is the node's media clock.
+type Audio interface {
+	Active() bool
+	// Delayed counts the ticks that other work has delayed.
+	Delayed() uint64
+}
+
+// Collector runs the garbage collections of a node. The zero value is ready.
+type Collector struct{ crowded atomic.Bool }
+
+// Crowded reports whether a collection runs on a node whose audio has been delayed lately. Work that can wait should then do so:
+// the collector leaves goroutines in its own run queues, and only a processor with nothing else to do takes them from there.
+func (c *Collector) Crowded() bool { return c.crowded.Load() }
+
+// Run sets the limit on garbage until ctx is done, and starts the collections while audio is active. If the environment
 // sets GOGC, it leaves both to the runtime.
-func Run(ctx context.Context, hasAudio func() bool) error {
+func (c *Collector) Run(ctx context.Context, audio Audio) error {
 	if os.Getenv("GOGC") != "" {
 		<-ctx.Done()
 		return nil
@@ -37,27 +51,27 @@ func Run(ctx context.Context, hasAudio func() bool) error {
 	beat := newMetronome()
 	defer beat.close()
 	for pause(ctx, idleInterval) {
-		if hasAudio() {
-			collectBesideAudio(ctx, hasAudio, beat)
+		if audio.Active() {
+			c.collectBesideAudio(ctx, audio, beat)
 		}
 	}
 	return nil
 }
 
-func collectBesideAudio(ctx context.Context, hasAudio func() bool, beat *metronome) {
+func (c *Collector) collectBesideAudio(ctx context.Context, audio Audio, beat *metronome) {
 	defer debug.SetGCPercent(debug.SetGCPercent(backstop))
-	defer beat.shortenSlices(false)
-	heap := newGauge()
-	var collected time.Time
-	for hasAudio() && pause(ctx, checkInterval) {
+	defer beat.setPace(calm)
+	heap, load := newGauge(), congestion{delays: audio.Delayed()}
+	for audio.Active() && pause(ctx, checkInterval) {
 		if heap.due() {
-			beat.shortenSlices(true)
-			beat.during(runtime.GC)
+			c.crowded.Store(beat.pace == congested)
+			beat.setPace(collecting)
+			runtime.GC()
+			c.crowded.Store(false)
 			heap.due() // notes the end of the collection
-			collected = time.Now()
-		} else if time.Since(collected) > calmTime {
-			beat.shortenSlices(false)
+			load.collectedAt = time.Now()
 		}
+		beat.setPace(load.pace(time.Now(), audio.Delayed()))
 	}
 }
 

@@ -53,31 +53,37 @@ func metric(name string) uint64 {
 	return sample[0].Value.Uint64()
 }
 
+type switchedAudio struct {
+	on    atomic.Bool
+	asked chan struct{}
+}
+
+func (a *switchedAudio) Delayed() uint64 { return 0 }
+
+func (a *switchedAudio) Active() bool {
+	select {
+	case a.asked <- struct{}{}:
+	default:
+	}
+	return a.on.Load()
+}
+
 func TestRunStartsCollectionsOnlyBesideAudio(t *testing.T) {
 	t.Setenv("GOGC", "")
 	const all, forced, limit = "/gc/cycles/total:gc-cycles", "/gc/cycles/forced:gc-cycles", "/gc/gogc:percent"
 	percent := metric(limit)
-	var audio atomic.Bool
-	asked := make(chan struct{}, 1)
+	audio := &switchedAudio{asked: make(chan struct{}, 1)}
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
-	go func() {
-		ended <- Run(ctx, func() bool {
-			select {
-			case asked <- struct{}{}:
-			default:
-			}
-			return audio.Load()
-		})
-	}()
-	<-asked
+	go func() { ended <- new(Collector).Run(ctx, audio) }()
+	<-audio.asked
 	runtime.GC()
 	cycles, started := metric(all), metric(forced)
 	if litter(4 * least); metric(all)-cycles > 5 || metric(forced) != started || metric(limit) != allowed {
 		t.Errorf("without audio: %d collections for %d MiB, %d of them by Run; the runtime's limit is %d %%",
 			metric(all)-cycles, 4*least>>20, metric(forced)-started, metric(limit))
 	}
-	for audio.Store(true); metric(forced) == started; {
+	for audio.on.Store(true); metric(forced) == started; {
 		rubbish = make([]byte, 256)
 	}
 	if got := metric(limit); got != backstop {
@@ -99,19 +105,19 @@ func wakeUps(t *testing.T, thread int) int {
 	return count
 }
 
-func TestMetronomeWakesAThreadOnEachCPUDuringTheWork(t *testing.T) {
+func TestMetronomeWakesAThreadOnEachCPUWhileItBeats(t *testing.T) {
 	cpus := crowdedCPUs()
 	m := newMetronome()
 	defer m.close()
 	if len(m.timers) != len(cpus) {
 		t.Fatalf("%d timers for the CPUs %v", len(m.timers), cpus)
 	}
-	m.during(func() {
-		for _, timer := range m.timers {
-			for enough := wakeUps(t, timer.thread) + 20; wakeUps(t, timer.thread) < enough; {
-			}
+	m.setPace(collecting)
+	for _, timer := range m.timers {
+		for enough := wakeUps(t, timer.thread) + 20; wakeUps(t, timer.thread) < enough; {
 		}
-	})
+	}
+	m.setPace(calm)
 	for i, timer := range m.timers {
 		var set unix.CPUSet
 		if err := unix.SchedGetaffinity(timer.thread, &set); err != nil || set.Count() != 1 || !set.IsSet(cpus[i]) {
@@ -120,7 +126,7 @@ func TestMetronomeWakesAThreadOnEachCPUDuringTheWork(t *testing.T) {
 		var left unix.ItimerSpec
 		_, _, errno := unix.RawSyscall(unix.SYS_TIMER_GETTIME, uintptr(timer.id), uintptr(unsafe.Pointer(&left)), 0)
 		if errno != 0 || left != (unix.ItimerSpec{}) {
-			t.Errorf("after the work, the timer of CPU %d is at %+v: %v", cpus[i], left, errno)
+			t.Errorf("without a beat, the timer of CPU %d is at %+v: %v", cpus[i], left, errno)
 		}
 	}
 }
@@ -136,7 +142,7 @@ func TestShortTimeSlicesKeepThePriorityAndEnd(t *testing.T) {
 	}
 	m := newMetronome()
 	defer m.close()
-	m.shortenSlices(true)
+	m.setPace(busy)
 	want := *before
 	if before.Runtime != 0 && before.Policy == unix.SCHED_NORMAL && len(crowdedCPUs()) > 0 { // older kernels report no slice
 		want.Runtime = uint64(timeSlice)
@@ -144,7 +150,7 @@ func TestShortTimeSlicesKeepThePriorityAndEnd(t *testing.T) {
 	if after, err := unix.SchedGetAttr(0, 0); err != nil || *after != want {
 		t.Errorf("the thread has %+v, want %+v: %v", after, want, err)
 	}
-	m.shortenSlices(false)
+	m.setPace(calm)
 	if after, err := unix.SchedGetAttr(0, 0); err != nil || *after != *before {
 		t.Errorf("afterwards the thread has %+v, want %+v: %v", after, before, err)
 	}

@@ -11,8 +11,6 @@ import (
 )
 
 const (
-	// beatInterval is how often the metronome interrupts each CPU. On a virtual machine that can take a sixth of its time.
-	beatInterval = 500 * time.Microsecond
 	// timeSlice has run out by the next beat.
 	timeSlice = 400 * time.Microsecond
 	// maxCPUs is the size of the largest node that needs a metronome. On larger ones, few threads share a CPU.
@@ -27,7 +25,7 @@ const (
 // ignores one that it has not sent. So a beat needs no processor of Go's scheduler, and goes on while the world is stopped.
 type metronome struct {
 	timers  []timer
-	short   bool // see shortenSlices
+	pace    pace
 	closed  chan struct{}
 	threads sync.WaitGroup
 }
@@ -63,26 +61,21 @@ func (m *metronome) park(cpu int, created chan<- timer) {
 	<-m.closed
 }
 
-// during beats while work runs.
-func (m *metronome) during(work func()) {
-	m.set(beatInterval)
-	defer m.set(0)
-	work()
-}
-
-func (m *metronome) set(interval time.Duration) {
-	for _, t := range m.timers {
-		t.repeat(interval)
+func (m *metronome) setPace(p pace) {
+	if p.shortSlices != m.pace.shortSlices && len(m.timers) > 0 {
+		shortenSlices(p.shortSlices)
 	}
+	if p.beat != m.pace.beat {
+		for _, t := range m.timers {
+			t.repeat(p.beat)
+		}
+	}
+	m.pace = p
 }
 
 // shortenSlices lets the kernel switch between the threads of this process at each beat, or restores its default. Their share of
 // the CPUs stays the same, and new threads inherit the setting. Linux before 6.12 ignores it, and switches after 1 to 3 ms.
-func (m *metronome) shortenSlices(short bool) {
-	if short == m.short || len(m.timers) == 0 {
-		return
-	}
-	m.short = short
+func shortenSlices(short bool) {
 	var slice time.Duration
 	if short {
 		slice = timeSlice

@@ -79,6 +79,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		KeepAlive:      connections.KeepAlive,
 		Workers:        n.parsers,
 		ProcessorShare: n.customerShare,
+		Crowded:        n.garbage.Crowded,
 
 		Place:     n.run.Place,
 		Realm:     n.config.Realm,

@@ -51,6 +51,7 @@ import (
 	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
+	"github.com/conclave-voice/conclave/media/garbage"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/sockets"
@@ -88,6 +89,7 @@ type Node struct {
 	recovery   *billing.Recovery
 	codecs     *codec.Registry
 	media      *engine.Engine
+	garbage    garbage.Collector
 	ports      *sockets.Ports
 	billing    *billing.Service
 	radius     *radius.Client // nil: there is no external billing

@@ -3,8 +3,6 @@ package server
 import (
 	"context"
 	"io"
-
-	"github.com/conclave-voice/conclave/media/garbage"
 )
 
 // TakeProcessors helps audio to be on time. It is for the only node of a program, before Run.
@@ -21,7 +19,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	n.logger.Info("ready", "site", n.run.Site, "node", n.run.Node, "sip", n.sip.Addrs()[0].Addr.String(), "http", n.web.Addr().String())
 	parts := []part{
-		{name: "garbage collection", run: func(ctx context.Context) error { return garbage.Run(ctx, n.media.Active) }},
+		{name: "garbage collection", run: func(ctx context.Context) error { return n.garbage.Run(ctx, n.media) }},
 		{name: "store", run: n.breaker.Run},
 		{name: "database of the API", run: n.database.Run},
 		{name: "schema", run: n.migrate},
