@@ -127,6 +127,8 @@ const (
 	Referred Verb = "referred" // Data: the callee of this call's dial has sent a REFER; the outcome's Data is the status to report
 	AskHold  Verb = "ask-hold" // Data: that callee asks the onHoldHook; the outcome has Data
 	Adopt    Verb = "adopt"    // Data: the state with which that callee leaves the dial, and runs verbs of its own
+
+	Transcribed Verb = "transcribed" // Data: text of that callee's speech, for the dial's transcriptionHook
 )
 
 // Command is what a program or the API wants of a call. It names what is to be, and not a change.

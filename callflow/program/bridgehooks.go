@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
@@ -129,14 +128,6 @@ func (bh *bridgeHooks) referByParent(data object) (status int) {
 		return referFailed
 	}
 	return status
-}
-
-func (bh *bridgeHooks) askParent(ctx context.Context, what control.Verb, data object) (json.RawMessage, error) {
-	me := bh.line.Call()
-	all := Facts(me)
-	maps.Copy(all, data)
-	o, err := bh.config.Board.Do(ctx, control.Command{Verb: what, Call: me.Parent, From: me.ID, Account: me.Account, Data: encode(all)})
-	return o.Data, err
 }
 
 // serveCallee is the parent's side of askParent.

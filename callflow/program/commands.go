@@ -78,6 +78,8 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 		return o, s.commandedRequest(k.Verbs)
 	case control.Referred, control.AskHold:
 		return s.bridgeHooks.serveCallee(ctx, k)
+	case control.Transcribed:
+		return o, s.transcription.serveCallee(ctx, k)
 	case control.Adopt:
 		return o, s.bridgeHooks.adopt(k.Data)
 	default:

@@ -2,10 +2,13 @@ package program
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"maps"
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -55,6 +58,15 @@ func (c *core) current() State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state
+}
+
+// askParent sends a command to the call whose dial has made this one.
+func (c *core) askParent(ctx context.Context, what control.Verb, data object) (json.RawMessage, error) {
+	me := c.line.Call()
+	all := Facts(me)
+	maps.Copy(all, data)
+	o, err := c.config.Board.Do(ctx, control.Command{Verb: what, Call: me.Parent, From: me.ID, Account: me.Account, Data: encode(all)})
+	return o.Data, err
 }
 
 func (c *core) now() time.Time { return c.config.Clock.Now() }

@@ -18,11 +18,12 @@ import (
 // that answers takes the other seat.
 type dialer struct {
 	*core
-	client      *client
-	flow        *flow
-	ivr         *ivr
-	streams     *streams
-	conferences *conferences
+	client        *client
+	flow          *flow
+	ivr           *ivr
+	streams       *streams
+	conferences   *conferences
+	transcription *transcription
 }
 
 // defaultRingTimeout applies to a dial without a timeout.
@@ -92,7 +93,7 @@ func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room store.Room, seat 
 	defer stop()
 	var answered atomic.Bool
 	ring := Ring{Room: room, Shown: v.CallerID, Over: ctx.Done(), AnsweredElsewhere: answered.Load, Parallel: len(v.Targets) > 1}
-	ring.Name, ring.Hooks, ring.Background = v.CallerName, hooksOf(v), dl.calleeTracks(v)
+	ring.Name, ring.Hooks, ring.Background = v.CallerName, hooksOf(v), dl.transcription.forCallee(dl.calleeTracks(v))
 	if v.Music != "" {
 		dl.background(func() { dl.dialMusic(ctx, v.Music) })
 	}
@@ -208,6 +209,7 @@ func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other c
 		}
 		defer dl.streams.setBackground(nil)
 	}
+	defer dl.transcription.beside(ctx, dl.transcription.ofDial(verb.CallerChannel))()
 	if len(v.Capture.Caller) > 0 && v.DTMFHook.URL != "" {
 		watching, stop := context.WithCancel(ctx)
 		watched := make(chan struct{})

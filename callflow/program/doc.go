@@ -21,7 +21,7 @@
 // Each group of verbs has its own type:
 //
 //	ivr.go, dtmf.go  say, play, gather, dtmf, and the treatment of waiting callers
-//	speech.go        speech input for gather, and transcribe
+//	speech.go        speech input for gather; transcription.go has transcribe
 //	dialing.go       dial, sip:refer; capture.go reports the callee's DTMF
 //	split.go         the command that redirects both parties of a dial
 //	bridgehooks.go   referHook and onHoldHook

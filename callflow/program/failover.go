@@ -43,18 +43,19 @@ func (st State) consumedVerb() Consumed {
 
 // Background returns the part of the state that runs beside the verbs, or nil if nothing does. A call without verbs may have it too.
 func (st State) Background() *State {
-	if st.Stream == nil && len(st.Tracks) == 0 && st.Voice.Language == "" && st.Voice.Name == nil {
+	if st.Stream == nil && len(st.Tracks) == 0 && st.ForParent == nil && st.Voice.Language == "" && st.Voice.Name == nil {
 		return nil
 	}
-	return &State{Stream: st.Stream, Paused: st.Paused, Tracks: st.Tracks, Voice: st.Voice}
+	return &State{Stream: st.Stream, Paused: st.Paused, Tracks: st.Tracks, Voice: st.Voice, ForParent: st.ForParent, SpeechLanguage: st.SpeechLanguage}
 }
 
-// StartBackground starts what State.Background has returned at another node, or the tracks of a dialled call. It does not block.
+// StartBackground starts what State.Background has returned at another node, or what a dial wants of its callee. It does not block.
 func (s *Session) StartBackground(st State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.state.Stream, s.state.Paused, s.state.Voice = st.Stream, st.Paused, st.Voice
+	s.state.Stream, s.state.Paused, s.state.Voice, s.state.SpeechLanguage = st.Stream, st.Paused, st.Voice, st.SpeechLanguage
 	s.dubs.restore(st.Tracks)
+	s.transcription.setForParent(st.ForParent)
 	s.spawn(func() { s.resumeStream(st) })
 }
 

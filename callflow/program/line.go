@@ -52,9 +52,9 @@ type Line interface {
 	Press(key byte) error
 	// Wire has a program hear the caller, and be heard, which answers the call; nil ends that.
 	Wire(w mixer.Wire) error
-	// Recognize answers the call, and recognizes the caller's speech until stop is called. Its errors are also those of the recognizer
-	// and of billing.
-	Recognize(r Recognition) (stop func(), err error)
+	// Recognize answers the call, and recognizes the caller's speech until stop is called. Utterances that have begun are still
+	// recognized, unless it is called with discard. The errors are also those of the recognizer and of billing.
+	Recognize(r Recognition) (stop func(discard bool), err error)
 
 	// Enter sets out for a conference. The call leaves the one that it is in.
 	Enter(e Entry) (*Seat, error)

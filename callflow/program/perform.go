@@ -147,6 +147,8 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		return nil, s.ivr.sendDTMF(ctx, does.Keys)
 	case *verb.Dial:
 		return s.dialer.dial(ctx, does)
+	case *verb.SpeechDial:
+		return s.dialer.dial(ctx, &does.Dial)
 	case *verb.Refer:
 		return s.dialer.refer(ctx, does)
 	case *verb.Conference:
@@ -157,6 +159,9 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 		return s.queues.dequeue(ctx, does)
 	case *verb.Listen:
 		return s.streams.listen(ctx, does)
+	case *verb.SpeechListen:
+		defer s.transcription.beside(ctx, does.Transcribe)()
+		return s.streams.listen(ctx, &does.Listen)
 	case *verb.VoiceMail:
 		return s.voiceMail.record(ctx, does)
 	case *verb.Redirect:

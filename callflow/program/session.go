@@ -69,6 +69,7 @@ type State struct {
 	Notify   bool            `json:",omitempty"` // the application is notified of each verb
 
 	Transcribe     *verb.Transcribe `json:",omitempty"` // that runs beside the verbs
+	ForParent      *verb.Transcribe `json:",omitempty"` // of the dial that has made this call
 	SpeechLanguage string           `json:",omitempty"` // the default of the recognizer
 }
 
@@ -122,11 +123,11 @@ func New(config *Config, line Line) *Session {
 	s.ivr = &ivr{core: c, client: s.client, perform: s.perform, keys: make(chan keyPress, maxKeys), pressed: make(chan struct{}, 1)}
 	s.streams = &streams{core: c, client: s.client, ivr: s.ivr}
 	s.conferences = &conferences{core: c, client: s.client, flow: s.flow, ivr: s.ivr, perform: s.perform}
-	s.dialer = &dialer{core: c, client: s.client, flow: s.flow, ivr: s.ivr, streams: s.streams, conferences: s.conferences}
+	s.transcription = &transcription{core: c, client: s.client}
+	s.dialer = &dialer{c, s.client, s.flow, s.ivr, s.streams, s.conferences, s.transcription}
 	s.queues = &queues{core: c, client: s.client, flow: s.flow, ivr: s.ivr, conferences: s.conferences, redirected: s.redirected}
 	s.voiceMail = &voiceMail{core: c, client: s.client, flow: s.flow, ivr: s.ivr, streams: s.streams, conferences: s.conferences}
 	s.dubs = &dubs{core: c, client: s.client, ivr: s.ivr, tracks: map[string]*track{}}
-	s.transcription = &transcription{core: c, client: s.client}
 	s.bridgeHooks = &bridgeHooks{core: c, client: s.client, perform: s.perform, redirected: s.redirected}
 	return s
 }
@@ -136,6 +137,7 @@ func (s *Session) Start(app store.Program, st State, resumed bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.dubs.restore(st.Tracks)
+	s.transcription.setForParent(nil) // a callee with verbs of its own has left the dial
 	s.app, s.state = app, st
 	if s.state.StatusHook.URL == "" {
 		s.state.StatusHook.URL = app.StatusURL

@@ -3,8 +3,6 @@ package program
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"strings"
 	"sync"
 	"time"
@@ -48,10 +46,11 @@ type speechEvent struct {
 // speechSource delivers the caller's speech to one verb. It is the recognizer.Sink of all its utterances.
 type speechSource struct {
 	language string
+	channel  int // verb.CallerChannel or verb.CalleeChannel
 	events   chan speechEvent
 	refused  chan error // of size 1
 	closed   chan struct{}
-	stop     func()
+	stop     func(discard bool)
 }
 
 // recognize answers the call, and starts the recognizer. Close the source.
@@ -60,8 +59,8 @@ func (c *core) recognize(options verb.Recognizer) (_ *speechSource, err error) {
 		options.Language = ""
 	}
 	s := &speechSource{
-		language: cmp.Or(options.Language, c.current().SpeechLanguage, c.line.Language(), "en"),
-		events:   make(chan speechEvent, maxSpeechEvents), refused: make(chan error, 1), closed: make(chan struct{}),
+		language: cmp.Or(options.Language, c.current().SpeechLanguage, c.line.Language(), "en"), channel: verb.CallerChannel,
+		events: make(chan speechEvent, maxSpeechEvents), refused: make(chan error, 1), closed: make(chan struct{}),
 	}
 	s.stop, err = c.line.Recognize(Recognition{
 		Language: s.language, Hints: options.Hints, Refused: func(err error) { s.refused <- err },
@@ -72,7 +71,7 @@ func (c *core) recognize(options verb.Recognizer) (_ *speechSource, err error) {
 
 func (s *speechSource) close() {
 	close(s.closed)
-	s.stop()
+	s.stop(true)
 }
 
 func (s *speechSource) put(e speechEvent) {
@@ -94,7 +93,7 @@ func (s *speechSource) Recognized(r recognizer.Result) {
 // payload returns a result as the property speech of a hook.
 func (s *speechSource) payload(r recognizer.Result) object {
 	return object{
-		"language_code": s.language, "channel_tag": 1, "is_final": r.Final,
+		"language_code": s.language, "channel_tag": s.channel, "is_final": r.Final,
 		"alternatives": []object{{"transcript": r.Text, "confidence": r.Confidence}},
 	}
 }
@@ -102,14 +101,17 @@ func (s *speechSource) payload(r recognizer.Result) object {
 // resultHook sends results to a hook in order, without depending on its responses.
 type resultHook struct {
 	client   *client
-	hook     verb.Hook
+	request  func(ctx context.Context, data object) ([]verb.Verb, error)
 	verbs    chan []verb.Verb // of size 1: the first response that has any
 	requests sync.WaitGroup
 	failure  sync.Once
 }
 
 func newResultHook(cl *client, hook verb.Hook) *resultHook {
-	return &resultHook{client: cl, hook: hook, verbs: make(chan []verb.Verb, 1)}
+	request := func(ctx context.Context, data object) ([]verb.Verb, error) {
+		return cl.request(ctx, verbHook, hook, data)
+	}
+	return &resultHook{client: cl, request: request, verbs: make(chan []verb.Verb, 1)}
 }
 
 // send waits for hookPatience at most. That also bounds the requests in flight, because each ends after hookTimeout.
@@ -117,7 +119,7 @@ func (h *resultHook) send(ctx context.Context, speech object) {
 	waiting, answered := h.client.withTimeout(ctx, hookPatience)
 	h.requests.Go(func() {
 		defer answered()
-		verbs, err := h.client.request(ctx, verbHook, h.hook, object{"speech": speech})
+		verbs, err := h.request(ctx, object{"speech": speech})
 		if _, socket := h.client.currentPeer().(*socketPeer); err != nil && !socket && ctx.Err() == nil {
 			h.failure.Do(func() { h.client.report(err) })
 		}
@@ -167,84 +169,4 @@ func speechFailure(err error) object {
 		return nil
 	}
 	return object{"reason": "error", "details": err.Error()}
-}
-
-// transcription implements the verb transcribe, and the property of config that runs it beside other verbs.
-type transcription struct {
-	*core
-	client *client
-	stop   context.CancelFunc // of the one in the background; guarded by core.mu
-}
-
-// transcribe runs until the hook responds with verbs.
-func (t *transcription) transcribe(ctx context.Context, v *verb.Transcribe) ([]verb.Verb, error) {
-	source, err := t.recognize(v.Recognizer.Recognizer)
-	var next []verb.Verb
-	if err == nil {
-		next, err = t.forward(ctx, source, v, true)
-	}
-	if err != nil && !errors.Is(err, ErrEnded) {
-		err = verbError{fmt.Errorf("transcribe: %w", err)}
-	}
-	return next, err
-}
-
-// forward sends results to the hook, and closes the source. A failed utterance is reported, and the next one is tried.
-func (t *transcription) forward(ctx context.Context, source *speechSource, v *verb.Transcribe, steers bool) ([]verb.Verb, error) {
-	hook := newResultHook(t.client, v.Hook)
-	defer hook.requests.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer source.close()
-	for {
-		select {
-		case e := <-source.events:
-			if e.err != nil {
-				t.client.reportIfFailed(fmt.Errorf("transcribe: %w", e.err))
-			} else if e.result.Final || e.result.Text != "" && v.Recognizer.Interim && len(source.events) == 0 {
-				hook.send(ctx, source.payload(e.result))
-			}
-		case verbs := <-hook.verbs:
-			if steers {
-				return verbs, nil
-			}
-		case err := <-source.refused:
-			return nil, err
-		case <-ctx.Done():
-			return nil, nil
-		}
-	}
-}
-
-// configure applies the properties of config for speech.
-func (t *transcription) configure(c *verb.SpeechConfig) {
-	if c.Recognizer != nil {
-		t.change(func(st *State) { st.SpeechLanguage = fmt.Sprintf("%.35s", c.Recognizer.Language) })
-	}
-	if c.Transcribe != nil {
-		t.setBackground(c.Transcribe)
-	}
-}
-
-// setBackground replaces or stops the transcription that runs beside the verbs.
-func (t *transcription) setBackground(v *verb.Transcribe) {
-	t.change(func(st *State) {
-		if t.stop != nil {
-			t.stop()
-		}
-		if t.stop, st.Transcribe = nil, nil; !v.Enabled() {
-			return
-		}
-		ctx, stop := context.WithCancel(t.ctx)
-		t.stop, st.Transcribe = stop, v
-		t.spawn(func() {
-			source, err := t.recognize(v.Recognizer.Recognizer)
-			if err == nil {
-				_, err = t.forward(ctx, source, v, false)
-			}
-			if err != nil {
-				t.client.reportIfFailed(fmt.Errorf("transcribe: %w", err))
-			}
-		})
-	})
 }

@@ -4,18 +4,20 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/recognizer"
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (l *fakeLine) Recognize(r Recognition) (stop func(), err error) {
+func (l *fakeLine) Recognize(r Recognition) (stop func(bool), err error) {
 	if err := l.Answer(); err != nil {
 		return nil, err
 	}
 	err = l.do("Recognize", "recognize "+r.Language+" "+strings.Join(r.Hints, ","), func() { l.speech = &r })
-	return func() { _ = l.do("", "stop recognizing", nil) }, err
+	stopped := sync.OnceFunc(func() { _ = l.do("", "stop recognizing", nil) })
+	return func(bool) { stopped() }, err
 }
 
 func (l *fakeLine) recognition() *Recognition {
@@ -157,6 +159,45 @@ func TestTranscribe(t *testing.T) {
 				1s stop recognizing
 				1s error transcribe: *funds*
 				1s end program`,
+		},
+		"the last words outlast the call": {
+			setup: withRecognizer, verbs: `[{"verb": "transcribe", "transcriptionHook": "/text"}]`,
+			during: func(_ *testing.T, n *testNode, call *fakeLine) {
+				n.at(1)
+				sink := call.recognition().Begin()
+				n.at(2)
+				call.hangUp()
+				n.at(3)
+				sink.Recognized(recognizer.Result{Text: "goodbye", Final: true})
+				sink.Done(nil)
+			},
+			want: `
+				0s answer
+				0s recognize en
+				2s end hangup
+				3s hook /text speech=*goodbye*`,
+		},
+		"during a dial, through a failover": {
+			setup: withRecognizer, verbs: dialBob(`, "transcribe": {"transcriptionHook": "/text", "channel": 1}`),
+			hooks: map[string]string{"/text": `[{"verb": "hangup"}]`}, concurrent: true,
+			during: func(t *testing.T, n *testNode, call *fakeLine) {
+				n.at(2)
+				call.calleeAnswers("bob")
+				n.at(3)
+				call = n.failover(t, call)
+				says(4, "hello")(t, n, call)
+				n.at(9)
+				call.release()
+			},
+			want: ringsBob + `
+				2s recognize en
+				3s failover
+				3s recognize en
+				5s hook /text speech=*hello*channel_tag:1*
+				9s released
+				9s stop recognizing
+				9s hook /dialed *
+				9s end program`,
 		},
 		"in the background, through a failover": {
 			setup: withRecognizer,

@@ -68,6 +68,8 @@ type Transcribe struct {
 	Recognizer struct {
 		Recognizer
 		Interim bool `json:"interim,omitempty"`
+		// Separate is for a dial: false leaves the callee out.
+		Separate *bool `json:"separateRecognitionPerChannel,omitempty"`
 	} `json:"recognizer"`
 	Enable *bool `json:"enable,omitempty"` // in config: false ends the one that runs
 }
@@ -77,6 +79,57 @@ func (t *Transcribe) Enabled() bool { return t.Enable == nil || *t.Enable }
 
 func (t *Transcribe) check() error {
 	return errors.Join(needs("a transcriptionHook", t.Hook.URL != "" || !t.Enabled()), t.Recognizer.check())
+}
+
+// The parties of a dial, as jambonz numbers them.
+const (
+	CallerChannel = 1
+	CalleeChannel = 2
+)
+
+// DialTranscribe is the property transcribe of a dial.
+type DialTranscribe struct {
+	Transcribe
+	Channel int `json:"channel"` // 0: both
+}
+
+// Of returns the transcription of one party, or nil if there is none. t may be nil.
+func (t *DialTranscribe) Of(channel int) *Transcribe {
+	if t == nil || !t.Enabled() {
+		return nil
+	}
+	wanted := t.Channel
+	if separate := t.Recognizer.Separate; wanted == 0 && separate != nil && !*separate {
+		wanted = CallerChannel
+	}
+	if wanted != 0 && wanted != channel {
+		return nil
+	}
+	return &t.Transcribe
+}
+
+func (t *DialTranscribe) check() error {
+	return errors.Join(t.Transcribe.check(), needs("1 or 2 as channel", t.Channel >= 0 && t.Channel <= CalleeChannel))
+}
+
+// SpeechDial is a dial with its property for speech.
+type SpeechDial struct {
+	Dial
+	Transcribe *DialTranscribe `json:"transcribe"`
+}
+
+func (d *SpeechDial) check() error {
+	return errors.Join(d.Dial.check(), within("transcribe", d.Transcribe))
+}
+
+// SpeechListen is a listen with its property for speech.
+type SpeechListen struct {
+	Listen
+	Transcribe *Transcribe `json:"transcribe"`
+}
+
+func (l *SpeechListen) check() error {
+	return errors.Join(l.Listen.check(), within("transcribe", l.Transcribe))
 }
 
 // SpeechConfig is a config with its properties for speech.
@@ -92,14 +145,21 @@ func (c *SpeechConfig) check() error {
 	return errors.Join(c.Config.check(), within("transcribe", c.Transcribe))
 }
 
-// WithSpeech returns the verb as a node with a recognizer performs it: a Gather with speech input becomes a SpeechGather, and a Config
-// a SpeechConfig.
+// WithSpeech returns the verb as a node with a recognizer performs it: with one of this file's types, if it has one.
 func (v Verb) WithSpeech() (Verb, error) {
-	if g, is := v.Does.(*Gather); is && g.takesSpeech() {
+	switch does := v.Does.(type) {
+	case *Gather:
+		if !does.takesSpeech() {
+			return v, nil
+		}
 		v.Does = new(SpeechGather)
-	} else if _, is := v.Does.(*Config); is {
+	case *Config:
 		v.Does = new(SpeechConfig)
-	} else {
+	case *Dial:
+		v.Does = new(SpeechDial)
+	case *Listen:
+		v.Does = new(SpeechListen)
+	default:
 		return v, nil
 	}
 	err := v.decode()

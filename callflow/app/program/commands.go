@@ -69,7 +69,7 @@ func mayCommand(k control.Command, c *control.Call) bool {
 		return k.Room != nil && conference.PolicyOf(*k.Room).AppControlled && k.Room.AccountID == c.Account
 	case control.Deflect, control.Refer: // by the other party of its bridge
 		return k.Room != nil && k.Room.ID == control.BridgeOf(*c)
-	case control.Ask, control.AskHold, control.Referred:
+	case control.Ask, control.AskHold, control.Referred, control.Transcribed:
 		return true
 	case control.Enter, control.Open:
 		return false

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (l line) Recognize(r interp.Recognition) (stop func(), err error) {
+func (l line) Recognize(r interp.Recognition) (stop func(discard bool), err error) {
 	var session *transcriber.Session
 	err = l.ifAudible(func() (err error) {
 		if err := l.answer(); err != nil { // the caller's audio is not free
@@ -21,7 +21,13 @@ func (l line) Recognize(r interp.Recognition) (stop func(), err error) {
 		})
 		return l.forCustomer(err)
 	})
-	return func() { l.call.Do(session.Abort) }, err
+	return func(discard bool) {
+		if discard {
+			l.call.Do(session.Abort)
+		} else {
+			l.call.Do(session.Close)
+		}
+	}, err
 }
 
 // forCustomer reduces an error of recognition to what an application may know.

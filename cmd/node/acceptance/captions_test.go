@@ -278,3 +278,46 @@ func TestSpeechInputAndVoiceMailText(t *testing.T) {
 		return out, strings.Contains(out, stt.Text(1))
 	})
 }
+
+// A dial transcribes both parties, at an edge that is then killed. A callee that leaves the dial is no longer transcribed.
+func TestSpeechOfBothPartiesOfADial(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 4*time.Minute)
+	server := stt.Start(t)
+	c := startClusterWith(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms...), []string{"inside1", "edge1", "edge2"})
+	n, p := c.nodes["inside1"], startProgram(t, ctx, map[string]string{
+		"/": `[{"verb": "dial", "target": [{"type": "phone", "number": "+49891234567"}], "referHook": "/refer",
+			"transcribe": {"transcriptionHook": "/text", "recognizer": {"language": "de"}}}]`,
+		"/refer": `[{"verb": "play", "url": "/tone/5", "loop": 0}]`,
+	})
+	lead(t, ctx, n, "acme-1", "4930111", "--url", p.ws("/"))
+	ann, bob := phone(t, 0, baresip.Options{}), outside(t, ctx, n, "acme-1", "49891234567", 1, true)
+	must(t, ann.Call(ctx, "4930111", c.nodes["edge1"].SIP()))
+	anns := p.call("/", ann.Name())
+	bothAreTranscribed := func() {
+		p.mu.Lock()
+		p.heard = nil
+		p.mu.Unlock()
+		for nth := range 2 {
+			p.told("/text", "call_sid", anns, "speech", stt.Text(nth), "speech", fmt.Sprint("channel_tag:", nth+1), "speech", "language_code:de")
+		}
+	}
+	bothAreTranscribed()
+	c.nodes["edge1"].Kill9()
+	p.told("session:reconnect", "call_sid", anns)
+	inConference(t, ctx, n, 2)
+	talk(t, ctx, ann, 0, bob, 1)
+	bothAreTranscribed()
+
+	must(t, ann.Transfer(ctx, "sip:survey@example.com"))
+	must(t, bob.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
+	for _, name := range []string{"inside1", "edge2"} {
+		must(t, c.nodes[name].AwaitMetric(ctx, "conclave_recognizer_sessions", nil, func(v float64) bool { return v == 0 }))
+	}
+	must(t, bob.Hangup(ctx))
+	noCalls(t, ctx, n)
+	must(t, c.nodes["edge1"].StartAgain())
+	c.balanced()
+}
