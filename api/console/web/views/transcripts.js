@@ -10,7 +10,12 @@ import { since, telephone } from '../words.js';
 /**
  * @typedef {{id: string, roomName: string, language: string, startedAt: string, endedAt: string}} Transcript
  * @typedef {{id: string, speaker: string, startedAt: string, text: string}} Line
- * @typedef {{page: import('../listing.js').Page<Transcript>} | {transcript: Transcript, page: import('../listing.js').Page<Line>}} Data
+ * @typedef {{page: Page<Transcript>} | {transcript: Transcript, page: Page<Line>}} Data
+ */
+
+/**
+ * @template T
+ * @typedef {import('../listing.js').Page<T>} Page
  */
 
 const listing = new Listing('transcripts'), lines = new Listing('lines');
@@ -22,9 +27,9 @@ export const every = 0; // each reading of the lines is audited
  * @returns {Promise<Data>}
  */
 export async function load(id) {
-  if (!id) return { page: await listing.load('/transcripts', { newest: 'true' }) };
+  if (!id) return { page: /** @type {Page<Transcript>} */ (await listing.load('/transcripts', { newest: 'true' })) };
   const [transcript, page] = await Promise.all([get(path('transcripts', id)), lines.load(path('transcripts', id, 'lines'))]);
-  return { transcript, page };
+  return { transcript, page: /** @type {Page<Line>} */ (page) };
 }
 
 /** @param {Data} data */
@@ -46,7 +51,7 @@ export const transcripts = list => table('', columns, list, '');
 
 /**
  * @param {Transcript} t
- * @param {import('../listing.js').Page<Line>} page
+ * @param {Page<Line>} page
  */
 const drawLines = (t, page) => [
   head(`Transcript of ${t.roomName}`, [
