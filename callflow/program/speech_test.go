@@ -179,7 +179,7 @@ func TestTranscribe(t *testing.T) {
 		},
 		"during a dial, through a failover": {
 			setup: withRecognizer, verbs: dialBob(`, "transcribe": {"transcriptionHook": "/text", "channel": 1}`),
-			hooks: map[string]string{"/text": `[{"verb": "hangup"}]`}, concurrent: true,
+			hooks: map[string]string{"/text": `[{"verb": "hangup"}]`, "/dialed": `[{"verb": "pause", "length": 1}]`}, concurrent: true,
 			during: func(t *testing.T, n *testNode, call *fakeLine) {
 				n.at(2)
 				call.calleeAnswers("bob")
@@ -197,7 +197,7 @@ func TestTranscribe(t *testing.T) {
 				9s released
 				9s stop recognizing
 				9s hook /dialed *
-				9s end program`,
+				10s end program`,
 		},
 		"in the background, through a failover": {
 			setup: withRecognizer,

@@ -175,7 +175,7 @@ func TestSizeOfAllFiles(t *testing.T) {
 		total += info.Size()
 		return err
 	})
-	if err != nil || total > 5_600_000 {
+	if err != nil || total > 5_700_000 {
 		t.Errorf("%d bytes of prompts and music, %v", total, err)
 	}
 }

@@ -77,7 +77,7 @@ address that they can reach.`,
 		"rtp", "max-speakers", "auto-gain", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent",
 		"hep-key-file",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
-		"max-video-rate", "log-level", "log-json")
+		"max-video-rate", "recognizer", "recognizer-key-file", "log-level", "log-json")
 	return cmd
 }
 
