@@ -214,3 +214,23 @@ func TestBreakoutOnThePageAndInThePortal(t *testing.T) {
 	portal.Click("main", "Close breakout rooms")
 	hearsExactly(t, ctx, caller, 3, 1)
 }
+
+func TestBreakoutWithVideoPhones(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 2*time.Minute)
+	n := startNode(t, ctx)
+	red, blue := phone(t, 0, baresip.Options{Camera: baresip.Red}), phone(t, 1, baresip.Options{Camera: baresip.Blue})
+	dialIn(t, ctx, n, red, guestCode)
+	dialIn(t, ctx, n, blue, guestCode)
+	seeEachOther(t, ctx, red, blue)
+	for range 2 {
+		command(t, ctx, n, "conferences", "breakout", "Demo room", "2", "--distribute")
+		must(t, red.SeesNothing(ctx, time.Second))
+		command(t, ctx, n, "conferences", "move", "Demo room", "caller1", "1")
+		seeEachOther(t, ctx, red, blue)
+		command(t, ctx, n, "conferences", "move", "Demo room", "caller1", "main")
+		must(t, blue.SeesNothing(ctx, time.Second))
+		command(t, ctx, n, "conferences", "recall", "Demo room")
+		seeEachOther(t, ctx, red, blue)
+	}
+}

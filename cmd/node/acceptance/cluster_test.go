@@ -93,6 +93,14 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 	return c
 }
 
+// awaitVoters waits until a site of three nodes can lose one. Its first Raft leader is the only voter for a few seconds.
+func (c *cluster) awaitVoters(site ...string) {
+	c.Helper()
+	for _, name := range site {
+		must(c.T, c.nodes[name].AwaitMetric(c.ctx, "conclave_raft_voters", nil, func(v float64) bool { return v == 3 }))
+	}
+}
+
 // call lets a phone call a node and key the room's code.
 func (c *cluster) call(n int, at string) *baresip.Phone {
 	c.Helper()
