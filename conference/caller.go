@@ -3,6 +3,7 @@ package conference
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -34,6 +35,7 @@ type Caller struct {
 	port     *mixer.Port
 	told     roster.Standing // what went into standing last
 	bridging bool            // it comes from a local conference, and this one has decided nothing about it since
+	arrived  time.Time       // when it came
 	handset
 }
 
@@ -60,7 +62,7 @@ type handset struct {
 
 func newCaller(a Admission, b *Branch, v *view, give func(Command) error) *Caller {
 	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, give: give, voice: b.announce.in(a.Chosen), had: a.Standing, unheard: a.Keys, from: a.From,
-		standing: make(chan roster.Standing, 1), bridging: a.Standing != nil && a.Standing.Bridged,
+		standing: make(chan roster.Standing, 1), bridging: a.Standing != nil && a.Standing.Bridged, arrived: b.host.config.Clock.Now(),
 		handset: handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On(),
 			toldTranscribed: a.Standing != nil && a.Standing.Captions != nil && !a.Standing.InLobby && a.Standing.Open}}
 }

@@ -3,6 +3,7 @@ package conference
 import (
 	"context"
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -272,4 +273,52 @@ func TestRemoteFocusOfABridgeGetsAudioOnceAskedForSpeakers(t *testing.T) {
 	one.knows(t, "it may forward", func(r *roster.Roster) bool { return r.Len() == 2 && b.selfContained() })
 	one.seat.Conference().Speakers()
 	one.knows(t, "it must mix", func(*roster.Roster) bool { return !b.selfContained() })
+}
+
+// returnsToKeptSeat has a caller of node 2 in a breakout room go through a cut, which the focus has not noticed.
+func returnsToKeptSeat(t *testing.T, hs *halls, meanwhile func()) (back *away, main *Conference) {
+	main = hs.join("first", "home", "home", 7, nil).seat.Conference()
+	w := hs.join("a", "2", "home", 7, nil)
+	if err := main.Do(Command{Verb: OpenBreakout, Breakout: roster.BreakoutPlan{Groups: 1, Distribute: true}, By: By{API: "test"}}); err != nil {
+		t.Fatal(err)
+	}
+	w.knows(t, "it is in a room", func(r *roster.Roster) bool { return r.PresentIn(1) == 2 })
+	local := hs.join("a", "2", "2", 8, w)
+	local.local = true
+	w.caller.Rise()
+	meanwhile()
+	return hs.join("a", "2", "home", 7, local), main
+}
+
+// The return changes nothing in the roster, so no event tells the node about it.
+func TestNodeGetsTheRosterWhenItsCallerReturnsToAKeptSeat(t *testing.T) {
+	back, _ := returnsToKeptSeat(t, newHalls(t, "home", "2"), func() {})
+	back.knows(t, "both are in", func(r *roster.Roster) bool { return r.Len() == 2 })
+}
+
+// The first roster that the node gets may already differ from what the caller has brought, as if the focus had yet to learn that.
+func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
+	var lost atomic.Bool
+	hs := newHallsWith(t, func(c *Config, _ *store.Room) {
+		tell := c.Tell
+		c.Tell = func(ctx context.Context, node store.Place, n News) error {
+			if lost.Load() {
+				return ErrNoSuch
+			}
+			return tell(ctx, node, n)
+		}
+	}, "home", "2")
+	back, main := returnsToKeptSeat(t, hs, func() { lost.Store(true) })
+	if err := main.Do(Command{Verb: CloseBreakout, By: By{API: "test"}}); err != nil {
+		t.Fatal(err)
+	}
+	lost.Store(false)
+	hs.all[main.row.Focus].clock.Advance(tellAgain)
+	hs.join("third", "home", "home", 7, nil)
+	back.knows(t, "the rooms are closed", func(r *roster.Roster) bool { return r.PresentIn(0) == 3 })
+	node := hs.all[store.Place{Site: "a", Node: "2"}]
+	node.clock.Advance(overTime)
+	if node.host.tidy(); !back.mode().Speaks {
+		t.Error("it is not heard")
+	}
 }

@@ -88,6 +88,9 @@ func (s *Seat) Enter(port *mixer.Port, name mixer.Sound) error {
 		events = append(events, r.CompleteTransfer(now)...)
 		c.callOther(s)
 		if s.Caller == nil {
+			if before != nil && s.follower != nil { // a return may cause no event, and that node has forgotten the roster
+				c.tell(s.follower)
+			}
 			c.branch.name(s.id, name)
 			return events, nil
 		}

@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -109,8 +110,15 @@ func (b *Branch) tidy(now time.Time) {
 	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= overTime {
 		first++
 	}
-	if first > 0 {
-		b.views = append([]*view(nil), b.views[first:]...)
+	changed := first > 0
+	for _, c := range b.callers {
+		// By now the focus has taken in what the caller has brought. A roster that differs from that is newer.
+		if c.bridging && now.Sub(c.arrived) >= overTime && c.view.roster.Member(c.id) != nil {
+			c.bridging, changed = false, true
+		}
+	}
+	if changed {
+		b.views = slices.Clone(b.views[first:])
 		b.settle()
 	}
 }
