@@ -1,7 +1,7 @@
 // Package recognizer turns speech into text, with the speech recognizer that the operator has plugged in.
 //
-// A [Listener] takes one caller's audio from the mixer. It cuts that into utterances at the pauses, and has them recognized one
-// after the other. Each utterance is a session of its own with the recognizer, so silence costs nothing, and any session can fail
+// A [Listener] takes one caller's audio from the mixer. It cuts that into utterances at the pauses, and has them recognized in
+// order. Each utterance is a session of its own with the recognizer, so silence costs nothing, and any session can fail
 // by itself: the utterance is kept until it is done, and is replayed to the fallback.
 //
 //	mixer tick ──► segmenter ──► channel ──► collect ──► queue ──► work ──► protocol ──► Sink

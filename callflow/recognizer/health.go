@@ -134,7 +134,7 @@ func (s *Service) Working() bool {
 func (s *Service) Problem() string {
 	now := s.config.Clock.Now()
 	if at := s.missedAt.Load(); at != nil && now.Sub(*at) < problemTime {
-		return "its callers are in a conference with captions, but it has no recognizer"
+		return "its callers are in a conference that should have captions, but it has no recognizer"
 	}
 	var problems []string
 	for _, e := range s.engines {

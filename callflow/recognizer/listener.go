@@ -5,14 +5,20 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/conclave-voice/conclave/contain"
 )
 
 const (
 	// maxBuffered frames wait between the tick and a listener's goroutine.
 	maxBuffered = 64
-	// maxQueued utterances of one speaker wait for the one that is being recognized.
+	// maxQueued utterances of one speaker wait for those that are being recognized.
 	maxQueued = 4
+	// An utterance holds up the next one for orderTime after its end. So results are in order, unless a recognizer is slow, or says
+	// nothing about a noise. Up to maxOverlap are then recognized at once.
+	orderTime  = 1500 * time.Millisecond
+	maxOverlap = 4
 	// idleTimeout ends an utterance whose port is no longer ticked.
 	idleTimeout = time.Second
 )
@@ -49,7 +55,7 @@ type job struct {
 // Listen returns a listener, or an error of Check. begin is called at the start of each utterance; nil skips that one.
 func (s *Service) Listen(r Request, begin func() Sink) (*Listener, error) {
 	if !s.Configured() {
-		s.missedAt.Store(new(s.config.Clock.Now()))
+		s.NoteMissed()
 		return nil, ErrNone
 	}
 	if err := s.Check(); err != nil {
@@ -161,14 +167,29 @@ func (l *Listener) enqueue() (j job, queued bool) {
 	return j, true
 }
 
-// work recognizes the utterances in order.
+// work recognizes the utterances, and returns when the last is done.
 func (l *Listener) work(ctx context.Context) {
-	avoid := avoided{}
+	var avoid avoided
+	var running errgroup.Group
+	running.SetLimit(maxOverlap)
 	for j := range l.queue {
-		_ = contain.Do("recognizer", l.service.config.Logger, func() error {
+		done := make(chan struct{})
+		running.Go(func() error {
+			defer close(done)
 			defer j.release()
-			j.sink.Done(l.service.recognize(ctx, j.utterance, l.request, avoid, j.sink.Recognized))
-			return nil
+			return contain.Do("recognizer", l.service.config.Logger, func() error {
+				j.sink.Done(l.service.recognize(ctx, j.utterance, l.request, &avoid, j.sink.Recognized))
+				return nil
+			})
 		})
+		select {
+		case <-done:
+		case <-j.ended:
+		}
+		select {
+		case <-done:
+		case <-time.After(orderTime):
+		}
 	}
+	_ = running.Wait() // a panic has been logged
 }

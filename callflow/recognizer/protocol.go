@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/conclave-voice/conclave/store"
@@ -24,6 +25,8 @@ type Request struct {
 	Call     store.CallID
 	Language string   // a BCP 47 tag; English if it is empty or malformed
 	Hints    []string // likely words and phrases
+
+	timeout time.Duration // Config.Timeout
 }
 
 // hypothesis is what a recognizer has made of the audio since its last final one.
@@ -75,9 +78,9 @@ func cleanLanguage(tag string) string {
 	return tag
 }
 
-// cleanText makes a recognizer's text one line of bounded length, which any database can store.
+// cleanText makes a recognizer's text one line of bounded length, which any database can store. It cannot reverse the text around it.
 func cleanText(text string) string {
-	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
+	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.In(r, unicode.White_Space, unicode.Cc, unicode.Bidi_Control) })
 	line := []rune(strings.Join(words, " "))
 	return string(line[:min(len(line), maxText)])
 }

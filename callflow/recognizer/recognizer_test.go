@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -108,6 +109,7 @@ func TestCommand(t *testing.T) {
 		{"head -c 4", "", "RIFF"},
 		{"echo in {language}", "de-CH", "in de-ch"},
 		{"echo in {language}", "--model /etc/passwd", "in en"},
+		{"echo a\u202eb", "", "a b"},
 		{`printf a\000\n\377b`, "", "a \uFFFDb"},
 	} {
 		sp := listen(t, start(t, c.setting, "", nil), Request{Language: c.language})
@@ -122,7 +124,23 @@ func TestLastInterimResultBecomesFinal(t *testing.T) {
 	t.Parallel()
 	server := stt.Start(t)
 	server.Set(stt.NeverFinal)
-	listen(t, start(t, server.WebSocket(), "", nil), Request{}).isUnderstood(t, 1)
+	listen(t, start(t, server.WebSocket(), "", func(c *Config) { c.Timeout = 6 * time.Second }), Request{}).isUnderstood(t, 1)
+}
+
+func TestLateResultIsKeptAndHoldsUpNoOther(t *testing.T) {
+	t.Parallel()
+	server := stt.Start(t)
+	server.Set(stt.Slow)
+	sp := listen(t, start(t, server.WebSocket(), "", func(c *Config) { c.Timeout = time.Minute }), Request{})
+	for sp.say(1); !server.Heard(1); {
+		runtime.Gosched()
+	}
+	server.Set(stt.Works)
+	sp.isUnderstood(t, 2)
+	server.Release()
+	if texts, err := sp.finals(); err != nil || len(texts) != 1 || !strings.HasPrefix(texts[0], stt.Text(1)) {
+		t.Errorf("%q, %v", texts, err)
+	}
 }
 
 func TestFallbackGetsTheWholeUtterance(t *testing.T) {

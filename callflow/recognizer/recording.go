@@ -27,7 +27,7 @@ func (s *Service) Transcribe(ctx context.Context, r Request, pcm []int16, sample
 	}
 	r.Language = cleanLanguage(r.Language)
 	var lines []string
-	avoid := avoided{}
+	avoid := new(avoided)
 	for _, u := range utterances {
 		err := s.recognize(ctx, u, r, avoid, func(result Result) {
 			if result.Final {

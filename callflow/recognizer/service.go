@@ -120,6 +120,9 @@ func (s *Service) Check() error {
 	return nil
 }
 
+// NoteMissed makes it a Problem for a while that the node has no recognizer.
+func (s *Service) NoteMissed() { s.missedAt.Store(new(s.config.Clock.Now())) }
+
 // Stats returns the counters.
 func (s *Service) Stats() Stats {
 	return Stats{Sessions: s.sessions.Used(), Done: s.done.Load(), Failures: s.failures.Load(), Lost: s.lost.Load()}
@@ -136,13 +139,31 @@ func (s *Service) takeSession(customer store.CustomerID) (release func(), err er
 
 // avoided has the recognizers that have failed for one speaker, and when. A failure may be due to that speaker's language, so it
 // does not move everybody to the fallback: only a failed probe does.
-type avoided map[*engine]time.Time
+type avoided struct {
+	mu    sync.Mutex
+	since map[*engine]time.Time
+}
+
+func (a *avoided) add(e *engine, now time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.since == nil {
+		a.since = map[*engine]time.Time{}
+	}
+	a.since[e] = now
+}
+
+func (a *avoided) has(e *engine, now time.Time) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return now.Sub(a.since[e]) < retryInterval
+}
 
 // ranked returns the recognizers in the order in which to try them.
-func (s *Service) ranked(avoid avoided) []*engine {
+func (s *Service) ranked(avoid *avoided) []*engine {
 	var good, bad []*engine
 	for _, e := range s.engines {
-		if e.isDown() || s.config.Clock.Since(avoid[e]) < retryInterval {
+		if e.isDown() || avoid.has(e, s.config.Clock.Now()) {
 			bad = append(bad, e)
 		} else {
 			good = append(good, e)
@@ -152,7 +173,7 @@ func (s *Service) ranked(avoid avoided) []*engine {
 }
 
 // recognize gives an utterance to one recognizer after the other. Each continues after the last final result.
-func (s *Service) recognize(ctx context.Context, u *utterance, r Request, avoid avoided, report func(Result)) error {
+func (s *Service) recognize(ctx context.Context, u *utterance, r Request, avoid *avoided, report func(Result)) error {
 	p := progress{report: report}
 	for _, e := range s.ranked(avoid) {
 		p.audio, p.interim = &reader{u, p.recognized}, hypothesis{}
@@ -169,8 +190,9 @@ func (s *Service) recognize(ctx context.Context, u *utterance, r Request, avoid 
 		}
 		s.failures.Add(1)
 		s.config.Logger.Debug("speech recognition failed", "by", e.name, "call", r.Call, "error", err)
-		avoid[e] = s.config.Clock.Now()
-		e.failed(avoid[e], err)
+		now := s.config.Clock.Now()
+		avoid.add(e, now)
+		e.failed(now, err)
 	}
 	s.lost.Add(1)
 	return ErrFailed
@@ -193,6 +215,7 @@ func (s *Service) attempt(ctx context.Context, e *engine, audio *reader, r Reque
 		case <-ctx.Done():
 		}
 	})
+	r.timeout = s.config.Timeout
 	err := contain.Do("recognizer", s.config.Logger, func() error { return e.protocol.recognize(ctx, audio, r, report) })
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

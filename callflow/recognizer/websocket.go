@@ -24,10 +24,9 @@ const (
 	maxChunk = rate / 10
 
 	// Several servers drop their pending results at stop. So an utterance is followed by silence, which ends the sentence, and
-	// stop waits until the server has been quiet for afterFinal or, while a final result is outstanding, for awaitFinal.
+	// stop waits until the server has been quiet for afterFinal or, while a final result is outstanding, for half of the timeout.
 	trailingSilence = rate // samples
 	afterFinal      = 200 * time.Millisecond
-	awaitFinal      = 1500 * time.Millisecond
 	// awaitClose follows stop if the server owes no result.
 	awaitClose = 500 * time.Millisecond
 )
@@ -69,7 +68,7 @@ func (s webSocket) recognize(ctx context.Context, audio *reader, r Request, repo
 	if err != nil {
 		return err
 	}
-	x := &exchange{conn: conn, audio: audio, report: report, messages: make(chan []byte)}
+	x := &exchange{conn: conn, audio: audio, report: report, messages: make(chan []byte), awaitFinal: r.timeout / 2}
 	var reading sync.WaitGroup
 	defer reading.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -108,13 +107,14 @@ func withRegion(tag string) string {
 
 // exchange is the session of one utterance.
 type exchange struct {
-	conn     *socket.Conn
-	audio    *reader
-	report   func(hypothesis)
-	messages chan []byte // closed when the connection has ended, with readErr set
-	readErr  error
-	settled  bool // the latest result was final
-	answered bool // there has been a result
+	conn       *socket.Conn
+	audio      *reader
+	report     func(hypothesis)
+	messages   chan []byte // closed when the connection has ended, with readErr set
+	readErr    error
+	awaitFinal time.Duration
+	settled    bool // the latest result was final
+	answered   bool // there has been a result
 }
 
 func (x *exchange) read(ctx context.Context) {
@@ -186,10 +186,12 @@ func (x *exchange) patience(stopped bool) <-chan time.Time {
 	switch {
 	case stopped && !x.answered:
 		return nil
-	case !x.settled:
-		return time.After(awaitFinal)
-	case stopped:
+	case stopped && x.settled:
 		return time.After(awaitClose)
+	case stopped:
+		return time.After(x.awaitFinal / 2) // within the timeout, so that the last interim result counts
+	case !x.settled:
+		return time.After(x.awaitFinal)
 	}
 	return time.After(afterFinal)
 }

@@ -40,6 +40,8 @@ const (
 	Fails
 	// NeverFinal streams only interim results.
 	NeverFinal
+	// Slow holds back the results of a stream until Release.
+	Slow
 )
 
 // Request is what a client has sent besides the audio.
@@ -50,8 +52,8 @@ type Request struct {
 
 // Server is a recognizer on loopback.
 type Server struct {
-	server *httptest.Server
-	closed chan struct{}
+	server           *httptest.Server
+	closed, released chan struct{}
 
 	mu        sync.Mutex
 	behaviour Behaviour
@@ -61,7 +63,7 @@ type Server struct {
 
 // Start starts a server that ends with the test.
 func Start(t testing.TB) *Server {
-	s := &Server{closed: make(chan struct{}), sent: map[string]time.Time{}}
+	s := &Server{closed: make(chan struct{}), released: make(chan struct{}), sent: map[string]time.Time{}}
 	s.server = httptest.NewServer(http.HandlerFunc(s.serve))
 	t.Cleanup(s.Close)
 	return s
@@ -87,6 +89,9 @@ func (s *Server) Set(b Behaviour) {
 	defer s.mu.Unlock()
 	s.behaviour = b
 }
+
+// Release sends the results that Slow has held back. Call it once.
+func (s *Server) Release() { close(s.released) }
 
 // SentAt returns when the server made a text, or zero if it did not.
 func (s *Server) SentAt(text string) time.Time {
@@ -212,6 +217,12 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, request Req
 			"language": start.Language, "alternatives": []any{map[string]any{"transcript": text, "confidence": 0.9}}}
 		if b == Fails {
 			reply = map[string]any{"type": "error", "error": "out of memory"}
+		}
+		if b == Slow {
+			select {
+			case <-s.released:
+			case <-s.closed:
+			}
 		}
 		message, _ := json.Marshal(reply)
 		_ = wsutil.WriteServerText(conn, message) // the next read fails too
