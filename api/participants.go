@@ -24,6 +24,8 @@ func (s *server) participants() {
 		summary: "Show a participant", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, s.getParticipant)
 	register(s, endpoint{method: http.MethodPatch, path: "/participants/{participant}", id: "control-participant", tag: "Participants",
 		summary: "Admit, mute or move a participant, or change its role or language", access: auth.Manager,
+		doc: "The changes are made in this order: role, muted, admit, breakoutRoom, broadcasting, language, talksTo. If one is refused, " +
+			"the earlier ones stay.",
 		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlParticipant)
 	register(s, endpoint{method: http.MethodDelete, path: "/participants/{participant}", id: "eject-participant", tag: "Participants",
 		summary: "Eject a participant", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},

@@ -23,16 +23,16 @@ func (h transcripts) register() {
 	notFound, refused := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
 	register(h.s, endpoint{method: http.MethodPost, path: "/conferences/{conference}/captions", id: "start-captions", tag: tag,
 		summary: "Start the captions of a conference",
-		doc:     "They are announced like a recording. Nothing changes if they are already running.",
+		doc:     "They are announced like a recording. If they are already running, only another language starts them anew.",
 		access:  auth.Manager, status: http.StatusNoContent, errors: refused, asks: true}, h.start)
 	register(h.s, endpoint{method: http.MethodDelete, path: "/conferences/{conference}/captions", id: "stop-captions", tag: tag,
 		summary: "Stop the captions of a conference", access: auth.Manager, errors: refused, asks: true}, h.stop)
 	register(h.s, endpoint{method: http.MethodGet, path: "/transcripts", id: "list-transcripts", tag: tag, summary: "List transcripts",
-		doc: "search covers the room's name and, unless the token is read-only, the text.", access: auth.Reader}, h.list)
+		doc: "search covers the room's name and, unless the token is read-only, the text and its speakers.", access: auth.Reader}, h.list)
 	register(h.s, endpoint{method: http.MethodGet, path: one, id: "get-transcript", tag: tag, summary: "Show a transcript without its text",
 		access: auth.Reader, errors: notFound}, h.get)
 	register(h.s, endpoint{method: http.MethodGet, path: one + "/lines", id: "list-transcript-lines", tag: tag,
-		summary: "List the lines of a transcript", doc: "The earliest is first. search covers their text.",
+		summary: "List the lines of a transcript", doc: "The earliest is first. search covers their text and speaker.",
 		access: auth.Manager, entered: true, errors: notFound}, h.lines)
 	register(h.s, endpoint{method: http.MethodGet, path: one + "/file", id: "download-transcript", tag: tag,
 		summary: "Download a transcript as WebVTT or text", doc: "Times count from its start.",

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -52,7 +53,15 @@ func (c *Conference) decideCaptions(r *roster.Roster, now time.Time, k Command) 
 	if err := c.host.CheckCaptions(); err != nil {
 		return nil, err
 	}
-	return r.StartCaptions(now, c.newCaptions(k.Language), k.By)
+	var stopped []roster.Event
+	if running := r.Captions(); running != nil && k.Language != "" && !strings.EqualFold(k.Language, running.Language) {
+		var err error
+		if stopped, err = r.StopCaptions(now, k.By); err != nil {
+			return nil, err
+		}
+	}
+	started, err := r.StartCaptions(now, c.newCaptions(k.Language), k.By)
+	return append(stopped, started...), err
 }
 
 // captionAlways starts the captions of a room that always has them. The lock is held.
@@ -61,6 +70,9 @@ func (c *Conference) captionAlways(r *roster.Roster, now time.Time) []roster.Eve
 		return nil
 	}
 	if err := c.host.CheckCaptions(); err != nil {
+		if missed := c.host.config.CaptionsMissed; missed != nil && errors.Is(err, ErrNoRecognizer) {
+			missed()
+		}
 		if r.Len() == 1 {
 			c.host.config.Logger.Warn("the conference starts without its captions", "room", c.room.ID, "error", err)
 		}

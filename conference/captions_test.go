@@ -134,3 +134,27 @@ func TestCaptionsFollowAMove(t *testing.T) {
 		t.Errorf("at the other node: %v", at)
 	}
 }
+
+func TestAnotherLanguageRestartsTheCaptions(t *testing.T) {
+	c := newHall(t, withCaptions(store.CaptionsAlways)).join(store.RoleModerator).seat.Conference()
+	start := func(language string) roster.Captions {
+		if err := c.Do(Command{Verb: SetCaptions, On: true, Language: language, By: By{API: "test"}}); err != nil {
+			t.Fatal(err)
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return *c.roster.Captions()
+	}
+	first, same, french := start(""), start("EN"), start("fr")
+	if same != first || french.Language != "fr" || french.Transcript == first.Transcript {
+		t.Errorf("at first %+v, then %+v and %+v", first, same, french)
+	}
+}
+
+func TestRoomWithoutItsCaptionsIsReported(t *testing.T) {
+	missed := 0
+	h := newHall(t, func(c *Config, r *store.Room) { c.CaptionsMissed, r.Captions = func() { missed++ }, store.CaptionsAlways })
+	if h.join(store.RoleSpeaker); missed != 1 {
+		t.Errorf("reported %d times", missed)
+	}
+}

@@ -79,6 +79,8 @@ type Config struct {
 	Groups func() error
 	// Recognition does the same for captions. It is nil if this node has no speech recognizer.
 	Recognition func() error
+	// CaptionsMissed is called when a room that always has captions gets none for lack of a recognizer. It may be nil.
+	CaptionsMissed func()
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
 	CallOut func(CallOut)
 	// Invitees may be nil if no calls are added to ad-hoc conferences.

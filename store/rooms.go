@@ -198,7 +198,7 @@ func interpreted(languages []string) error {
 	}
 	for i, tag := range languages {
 		if len(tag) > maxLanguageTag || !languageTag.MatchString(tag) {
-			return invalid("language channel", tag, "write its letters, such as de or pt-BR")
+			return invalid("language channel", tag, "write a language tag, such as es for Spanish, or pt-BR")
 		}
 		if slices.ContainsFunc(languages[:i], func(other string) bool { return strings.EqualFold(other, tag) }) {
 			return invalid("language channel", tag, "it is listed twice; leave one out")

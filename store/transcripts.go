@@ -69,7 +69,7 @@ func (l SpokenLine) Validate() error {
 type TranscriptFilter struct {
 	RoomID       RoomID
 	ConferenceID ConferenceID // in which a line was spoken
-	// SearchLines extends Page.Search from the room's name to the text. Set it only for those who may read the text.
+	// SearchLines extends Page.Search from the room's name to the text and its speakers. Set it only for those who may read the text.
 	SearchLines bool
 }
 
@@ -77,7 +77,7 @@ type TranscriptFilter struct {
 type Transcripts interface {
 	Transcript(ctx context.Context, s Scope, id TranscriptID) (Transcript, error)
 	ListTranscripts(ctx context.Context, s Scope, f TranscriptFilter, p Page) ([]Transcript, error)
-	// TranscriptLines lists lines in the order in which they began. Page.Search selects by their text.
+	// TranscriptLines lists lines in the order in which they began. Page.Search selects by their text and speaker.
 	TranscriptLines(ctx context.Context, s Scope, id TranscriptID, p Page) ([]TranscriptLine, error)
 	// RemoveTranscript deletes the text. A tombstone keeps out the lines that arrive later.
 	RemoveTranscript(ctx context.Context, s Scope, id TranscriptID, at time.Time) error

@@ -19,8 +19,9 @@ const (
 
 // captioning is the part of self about captions.
 type captioning struct {
-	Captions   bool `json:"captions,omitempty"`
-	CanCaption bool `json:"canCaption,omitempty"`
+	Captions    bool `json:"captions,omitempty"`
+	CanCaption  bool `json:"canCaption,omitempty"`
+	Uncaptioned bool `json:"uncaptioned,omitempty"` // its own speech is refused
 }
 
 // captionFeed is the call.Part that pushes captions to a page. They do not wait for the page's updates, which need the focus.

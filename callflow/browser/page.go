@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/pagevideo"
 	"github.com/conclave-voice/conclave/callflow/turn"
@@ -224,6 +225,7 @@ func selfOf(c *call.Call, m *member.Member) self {
 	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
 	s.Captions, s.CanCaption = st.Captions != nil, s.Moderator && m.Room().Captions == store.CaptionsOnDemand
+	s.Uncaptioned = captions.Refused(c)
 	s.CanCall = s.Moderator && m.Policy().ConfirmsDialOut
 	s.CanSplit = s.Moderator && m.Policy().Keys == conference.KeysMenu
 	s.placement, s.Rooms, s.ClosesAt = placementOf(st.Placement), st.Breakout.Groups, st.Breakout.ClosesAt()

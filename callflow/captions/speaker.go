@@ -43,6 +43,12 @@ func (s *Service) Attach(c *call.Call) {
 	}
 }
 
+// Refused reports whether a participant's speech should be captioned, and is not, as for lack of funds. Call it on the call's turn.
+func Refused(c *call.Call) bool {
+	p, found := call.Find[*speaker](c)
+	return found && p.refusal != "" && p.member.State().Captions != nil
+}
+
 func (p *speaker) Handle(e call.Event) bool {
 	switch e.(type) {
 	case member.Joined, member.Changed:

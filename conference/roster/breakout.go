@@ -175,8 +175,10 @@ func (r *Roster) MoveTo(now time.Time, id store.ParticipantID, g Group, by By) (
 	switch err := r.mayModerate(by); {
 	case err != nil && (r.ended || by.Participant != id || g != 0):
 		return nil, err
-	case m == nil || m.InLobby:
+	case m == nil:
 		return nil, ErrNotIn
+	case m.InLobby:
+		return nil, fmt.Errorf("%w: it is in the lobby; admit it first", ErrUnsuitable)
 	case g > r.breakout.Groups:
 		return nil, fmt.Errorf("%w: %d are open", ErrNoGroup, r.breakout.Groups)
 	case m.Program && g != 0:

@@ -51,7 +51,9 @@ func (r *Roster) SetLanguage(now time.Time, id store.ParticipantID, language str
 		return nil, err
 	case known >= 0:
 		language = r.Languages()[known]
-	case language != "" || interprets:
+	case language == "" && interprets:
+		return nil, fmt.Errorf("%w: an interpreter cannot speak into the floor; name one of %q", ErrNoLanguage, r.Languages())
+	case language != "":
 		return nil, fmt.Errorf("%w: it has %q", ErrNoLanguage, r.Languages())
 	}
 	if interprets && (m.InLobby || m.Program || m.Role == store.RoleListenOnly) {

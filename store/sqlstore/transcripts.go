@@ -69,8 +69,8 @@ func (s *Store) ListTranscripts(ctx context.Context, sc store.Scope, f store.Tra
 	}
 	if f.SearchLines && p.Search.Text != "" {
 		contains := w.contains(p.Search.Text)
-		w.is("(" + contains("room_name") + " OR EXISTS (SELECT 1 FROM transcript_line WHERE transcript_id = transcript.id AND " +
-			contains("said") + "))")
+		w.is("(" + contains("room_name") + " OR EXISTS (SELECT 1 FROM transcript_line WHERE transcript_id = transcript.id AND (" +
+			contains("said") + " OR " + contains("speaker") + ")))")
 	} else {
 		w.search(p.Search, sc, "transcript", inRoomName)
 	}
@@ -81,7 +81,7 @@ func (s *Store) TranscriptLines(ctx context.Context, sc store.Scope, id store.Tr
 	if _, err := s.Transcript(ctx, sc, id); err != nil {
 		return nil, err
 	}
-	w := new(where).and("transcript_id = ?", id).search(p.Search, sc, "transcript_line", searched{texts: []string{"said"}})
+	w := new(where).and("transcript_id = ?", id).search(p.Search, sc, "transcript_line", searched{texts: []string{"said", "speaker"}})
 	return list(ctx, s, "lines of transcript "+string(id), scanLine, lineColumns, "transcript_line", *w, p)
 }
 

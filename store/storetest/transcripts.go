@@ -56,6 +56,8 @@ func testTranscripts(f *fixture) {
 		{f.own, store.TranscriptFilter{RoomID: moved.RoomID}, "", 0},
 		{f.own, store.TranscriptFilter{SearchLines: true}, "übermorgen", 1},
 		{f.own, store.TranscriptFilter{SearchLines: true}, "1%", 0},
+		{f.own, store.TranscriptFilter{SearchLines: true}, first.Line.Speaker, 1},
+		{f.own, store.TranscriptFilter{}, first.Line.Speaker, 0},
 		{f.own, store.TranscriptFilter{}, "übermorgen", 0},
 		{store.Scope{CustomerID: c.CustomerID, AccountID: c.AccountID}, store.TranscriptFilter{}, "", 1},
 		{store.Scope{CustomerID: c.CustomerID, AccountID: store.NewAccountID()}, store.TranscriptFilter{}, "", 0},

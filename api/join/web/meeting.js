@@ -6,7 +6,7 @@ import { Video } from './video.js';
 
 /**
  * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'
- *   | 'listener' | 'whispers' | 'canSplit' | 'canCaption'} OwnFlag
+ *   | 'listener' | 'whispers' | 'canSplit' | 'canCaption' | 'uncaptioned'} OwnFlag
  * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string} & Placement

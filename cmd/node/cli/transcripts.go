@@ -68,7 +68,7 @@ func listTranscripts(c *connection) *cobra.Command {
 				})
 		})}
 	cmd.Flags().StringVar(&room, "room", "", "only transcripts of this `ROOM`: id or name")
-	cmd.Flags().StringVar(&search, "search", "", "only transcripts with this `TEXT` in a line, or in the room's name")
+	cmd.Flags().StringVar(&search, "search", "", "only transcripts with this `TEXT` in a line, a speaker's name or the room's name")
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number to list; 0: all")
 	return cmd
 }

@@ -234,7 +234,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
 		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.overloaded.Load, Video: n.video.Router,
-		Clock: n.clock, Logger: n.logger.Named("conference"), Recognition: n.stt.Recognition,
+		Clock: n.clock, Logger: n.logger.Named("conference"), Recognition: n.stt.Recognition, CaptionsMissed: n.stt.Recognizer.NoteMissed,
 		Mixing:   mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
 		Happened: n.events.Decided,
 		Closed:   func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },

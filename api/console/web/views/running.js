@@ -56,7 +56,7 @@ export function draw(c) {
       ['Quality', m => quality(m.media?.inbound?.mos || undefined, m.media?.outbound?.mos || undefined)],
       me.role === 'operator' && ['Codec', m => m.media?.codec],
       ['Duration', m => since(m.joinedAt)],
-      may && ['', m => m.inLobby ? lobbyActions(m) : h('div', { class: 'actions' },
+      may && ['', m => m.inLobby ? lobbyActions(m) : h('div', { class: c.breakout || c.languages ? 'actions many' : 'actions' },
         button(m.mutedByModerator || m.muted && !c.roomId ? 'Unmute' : m.muted ? 'Ask to unmute' : 'Mute', () => edit(path('participants', m.id), { muted: !(m.mutedByModerator || m.muted) })),
         m.talksTo ? button('End whisper', () => edit(path('participants', m.id), { talksTo: '' }), { title: 'Everybody hears this participant again' })
           : c.participants.length > 1 && button('Whisper', () => aside(c, m), { title: 'Only one other participant hears this one' }),

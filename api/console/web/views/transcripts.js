@@ -59,7 +59,7 @@ const drawLines = (t, page) => [
   ]),
   h('p', { class: 'soft' }, time(t.startedAt), '. The text is automatic, and may have mistakes.'),
   lines.draw(page, [
-    ['Time', l => new Date(l.startedAt).toLocaleTimeString()],
+    ['Time', l => h('time', { datetime: l.startedAt }, new Date(l.startedAt).toLocaleTimeString())],
     ['Speaker', l => telephone(l.speaker)],
     ['Text', l => h('span', { dir: 'auto' }, l.text)],
   ], 'Nothing was recognized.'),

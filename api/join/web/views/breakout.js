@@ -7,6 +7,8 @@ import { toast } from './status.js';
 
 /** @typedef {import('../meeting.js').Meeting} Meeting */
 
+const warningTime = 60000; // ms
+
 /** @param {number} room 0 is the main room */
 const roomName = room => room ? t('breakout.room', { room }) : t('breakout.main');
 
@@ -21,7 +23,7 @@ const needsHelp = meeting => meeting.self.moderator ? meeting.everybody.filter(p
 
 /** @param {import('../main.js').Page} page */
 export function breakoutView(page) {
-  const { meeting, toolbar } = page;
+  const { meeting, panels, toolbar } = page;
   const drawPanel = breakoutPanel(page);
   toolbar.add({
     id: 'ask-help', place: 'wide',
@@ -38,8 +40,13 @@ export function breakoutView(page) {
   });
   element('help-visit').addEventListener('click', () => move(meeting, needsHelp(meeting)[0]?.breakoutRoom ?? 0));
   element('broadcast-stop').addEventListener('click', () => meeting.command('broadcast', { id: meeting.self.id, on: false }));
-  setInterval(() => drawTimer(meeting), 1000);
-  let room = 0;
+  let room = 0, warned = false;
+  setInterval(() => {
+    const ending = Boolean(meeting.closesAt) && meeting.closesAt - performance.now() <= warningTime;
+    if (ending && !warned) toast(t('breakout.ending'));
+    warned = ending;
+    drawTimer(meeting);
+  }, 1000);
 
   return () => {
     const { breakoutRoom = 0, rooms, broadcasts } = meeting.self, [asks] = needsHelp(meeting);
@@ -48,7 +55,7 @@ export function breakoutView(page) {
     element('breakout-badge').hidden = !rooms;
     setText(element('breakout-name'), roomName(room));
     element('broadcast-notice').hidden = !broadcasts;
-    element('help-notice').hidden = !asks;
+    element('help-notice').hidden = !asks || Boolean(panels.current); // it would cover a panel, and the menu has a badge
     if (asks) setText(element('help-text'), t('breakout.help-needed', { name: asks.name, room: roomName(asks.breakoutRoom ?? 0) }));
     drawTimer(meeting);
     drawPanel();

@@ -1,6 +1,6 @@
 // Live captions over the stage.
 
-import { create, element } from '../dom.js';
+import { create, element, setText } from '../dom.js';
 import { t } from '../i18n.js';
 import { preference, remember } from '../preferences.js';
 import { displayName } from './people.js';
@@ -47,6 +47,7 @@ export function captionsView({ meeting, toolbar }) {
 
   return () => {
     element('transcribing').hidden = !meeting.self.captions;
+    setText(element('transcribing'), t(meeting.self.uncaptioned ? 'status.uncaptioned' : 'status.transcribing'));
     box.hidden = !wanted() || !meeting.self.captions;
   };
 }

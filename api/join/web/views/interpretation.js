@@ -31,6 +31,7 @@ export function interpretationView({ meeting, panels }) {
     setText(element('interpreter-notice'), interprets && !breakoutRoom && !broadcasts ? t(status, { language: languageName(own) }) : '');
     if (panels.current !== 'interpretation') return;
     element('channel-field').hidden = Boolean(interprets);
+    setText(element('interpretation-hint'), t(interprets ? status : 'interpretation.hint', { language: interprets ? languageName(own) : '' }));
     setOptions(channel, choices(meeting, t('interpretation.original')), own);
     element('interpreters-section').hidden = !moderator;
     drawInterpreters(moderator ? meeting.everybody.filter(p => !p.listener) : []);

@@ -15,11 +15,13 @@ export function peopleView({ meeting, panels }) {
   element('lobby-view').addEventListener('click', () => panels.open('people'));
   const drawPeople = keyedList(element('people'), () => participantRow(meeting));
   const drawLobby = keyedList(element('lobby'), () => lobbyRow(meeting));
-  let announced = meeting.people;
+  let announced = meeting.people, announcedRoom = meeting.self.breakoutRoom;
 
   return () => {
     const { people, lobby, count } = meeting;
-    if (people !== announced && people.length && announced.length) announce(announced, people);
+    const room = meeting.self.breakoutRoom; // in another room there are other people, who have not come or gone
+    if (people !== announced && people.length && announced.length && room === announcedRoom) announce(announced, people);
+    if (people !== announced) announcedRoom = room;
     announced = people;
     element('lobby-notice').hidden = !lobby.length || panels.current === 'people';
     if (lobby.length) setText(element('lobby-text'), t('lobby.waiting', { count: lobby.length, name: lobby[0].name }));
