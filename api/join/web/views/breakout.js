@@ -23,7 +23,7 @@ const needsHelp = meeting => meeting.self.moderator ? meeting.everybody.filter(p
 
 /** @param {import('../main.js').Page} page */
 export function breakoutView(page) {
-  const { meeting, panels, toolbar } = page;
+  const { meeting, toolbar } = page;
   const drawPanel = breakoutPanel(page);
   toolbar.add({
     id: 'ask-help', place: 'wide',
@@ -55,7 +55,7 @@ export function breakoutView(page) {
     element('breakout-badge').hidden = !rooms;
     setText(element('breakout-name'), roomName(room));
     element('broadcast-notice').hidden = !broadcasts;
-    element('help-notice').hidden = !asks || Boolean(panels.current); // it would cover a panel, and the menu has a badge
+    element('help-notice').hidden = !asks;
     if (asks) setText(element('help-text'), t('breakout.help-needed', { name: asks.name, room: roomName(asks.breakoutRoom ?? 0) }));
     drawTimer(meeting);
     drawPanel();
