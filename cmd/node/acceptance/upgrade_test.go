@@ -1,7 +1,9 @@
 package acceptance
 
 import (
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,4 +35,35 @@ func TestUpgradeUnderAnAdHocConference(t *testing.T) {
 	o.othersHangUp()
 	o.charged(map[string]int{"alice incoming 0.20": 1, "alice outgoing 0.50": 2, "bob incoming 0.20": 1, "carol incoming 0.20": 1})
 	o.run("tokens", "add", "desk", "--role", "account", "--account", "alice")
+}
+
+// A conference goes through a rolling upgrade from a release without breakout rooms. It can be split once the last older node is gone.
+func TestUpgradeToBreakoutRooms(t *testing.T) {
+	previous := os.Getenv("CONCLAVE_TEST_PREVIOUS")
+	if previous == "" {
+		t.Skip("CONCLAVE_TEST_PREVIOUS names no build of a release without breakout rooms")
+	}
+	t.Parallel()
+	ctx, current := within(t, 8*time.Minute), node.Several(t)
+	c := startClusterOf(t, ctx, node.Options{Path: previous}, []string{"a1", "a2", "a3"})
+	c.awaitVoters("a1", "a2", "a3")
+	first, second := c.call(0, "a1"), c.call(1, "a2")
+	talk(t, ctx, first, 0, second, 1)
+
+	n := c.nodes["a2"]
+	must(t, n.Upgrade(ctx, current))
+	talk(t, ctx, first, 0, second, 1)
+	out, err := n.Command(ctx, "conferences", "breakout", "Weekly", "2", "--distribute")
+	if err == nil || !strings.Contains(fmt.Sprint(out, err), "upgrade") {
+		t.Fatalf("beside older nodes: %s, %v", out, err)
+	}
+	for _, name := range []string{"a3", "a1"} {
+		must(t, c.nodes[name].Upgrade(ctx, current))
+		talk(t, ctx, first, 0, second, 1)
+	}
+	command(t, ctx, n, "conferences", "breakout", "Weekly", "1")
+	command(t, ctx, n, "conferences", "move", "Weekly", "caller1", "1")
+	hearsExactly(t, ctx, first, 2)
+	command(t, ctx, n, "conferences", "recall", "Weekly")
+	talk(t, ctx, first, 0, second, 1)
 }
