@@ -23,12 +23,13 @@ type Caller struct {
 	room  *room
 	id    int
 
-	group  atomic.Int64  // in which it speaks
-	since  atomic.Int64  // UNIX time in ns at which it had heard the room, or was heard in it; 0: not yet
-	joined chan struct{} // closed when it is in
-	ended  chan struct{} // closed by over
-	over   func()
-	mutes  atomic.Bool // it is to press *6
+	group        atomic.Int64  // in which it speaks
+	since        atomic.Int64  // UNIX time in ns at which it had heard the room, or was heard in it; 0: not yet
+	joined       chan struct{} // closed when it is in
+	ended        chan struct{} // closed by over
+	over         func()
+	mutes        atomic.Bool // it is to press *6
+	hearsChannel atomic.Bool
 
 	mu      sync.Mutex
 	call    *caller.Call // once answered
@@ -132,6 +133,7 @@ func TalkInPrivate(a, b *Caller, from time.Time) {
 func (c *Caller) TakePlace(p history.Placed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.hearsChannel.Store(p.Language != "" && !p.Interprets)
 	if c.record.Placed = p; p.Interprets {
 		c.mutes.Store(true)
 	}

@@ -104,6 +104,9 @@ func (h *listener) hear(l *line) {
 	l.looked = to
 
 	present := h.chord.Tones()
+	if l.caller.hearsChannel.Load() {
+		present = h.chord.TonesOfChannel()
+	}
 	in := !l.caller.in().IsZero()
 	var explained signature.Set
 	var who, doubtful []*Caller

@@ -56,17 +56,24 @@ func (c *Chord) Power(tone uint8) float32 {
 const (
 	least = 1e-5     // of a tone's power: -50 dB under that of a sine at full scale
 	under = 1.0 / 30 // of the loudest tone's power, 15 dB: where many speak, the limiter makes others of -20 dB
+	// softFloor lowers both in a language channel, whose floor is 15 dB softer than the interpreter.
+	softFloor = 1.0 / 30
 )
 
 // Tones are those that are in what was heard.
-func (c *Chord) Tones() (s Set) {
+func (c *Chord) Tones() Set { return c.tones(1) }
+
+// TonesOfChannel is Tones for a listener of a language channel.
+func (c *Chord) TonesOfChannel() Set { return c.tones(softFloor) }
+
+func (c *Chord) tones(scale float32) (s Set) {
 	var power [highest + 1]float32
 	loudest := float32(0)
 	for tone := lowest; tone <= highest; tone++ {
 		power[tone] = c.Power(uint8(tone))
 		loudest = max(loudest, power[tone])
 	}
-	enough := max(least, loudest*under)
+	enough := scale * max(least, loudest*under)
 	for tone := lowest; tone <= highest; tone++ {
 		if power[tone] >= enough {
 			s.Add(uint8(tone))
