@@ -153,7 +153,9 @@ func TestAnotherLanguageRestartsTheCaptions(t *testing.T) {
 
 func TestRoomWithoutItsCaptionsIsReported(t *testing.T) {
 	missed := 0
-	h := newHall(t, func(c *Config, r *store.Room) { c.CaptionsMissed, r.Captions = func() { missed++ }, store.CaptionsAlways })
+	h := newHall(t, func(c *Config, r *store.Room) {
+		c.CaptionsMissed, r.Captions = func() { missed++ }, store.CaptionsAlways
+	})
 	if h.join(store.RoleSpeaker); missed != 1 {
 		t.Errorf("reported %d times", missed)
 	}
