@@ -109,6 +109,9 @@ func TestBreakoutRoomsAtSeveralNodes(t *testing.T) {
 	for i, w := range []**away{&c, &a, &b} {
 		*w = hs.join((*w).id, []string{"4", "2", "3"}[i], "3", 8, *w)
 		(*w).knows(t, "it is there", func(r *roster.Roster) bool { return r.Len() == i+1 })
-		apart("after "+string((*w).id)+" has moved", 2)
+		if i > 0 {
+			a.knows(t, "it is there", func(r *roster.Roster) bool { return r.Len() == i+1 })
+		}
+		apart("after "+string((*w).id)+" has moved", []int{2, 2, 1}[i]) // in the end, the node of b is the focus
 	}
 }
