@@ -24,7 +24,7 @@
 //	free.go                   calls without carrier charges, and calls transferred by REFER
 //	ledger.go                 top-ups and corrections
 //
-// Package rating calculates prices; docs/billing.md has examples. A stay keeps the prices that were in force when it
+// Package rating calculates prices; docs/operator/billing.md has examples. A stay keeps the prices that were in force when it
 // began, so a new tariff changes no active stay, and recovery charges what the node would have charged. Amounts are
 // exact (package store/money), in the account's currency.
 //

@@ -1,5 +1,5 @@
 // Package webhook delivers events to customers as HTTP requests, signed according to Standard Webhooks 1.0
-// (https://www.standardwebhooks.com). docs/webhooks.md describes the receiver's side.
+// (https://www.standardwebhooks.com). docs/integrator/webhooks.md describes the receiver's side.
 //
 // The store writes an event in the same transaction as the change that causes it (store.Webhooks). A [Deliverer] runs on each node.
 // One of them claims the event, sends it and records the result. If that node fails, the claim expires and another node sends the

@@ -5,7 +5,7 @@
 //	troubles_test.go  the injected faults
 //	caller_test.go    a caller; moving_test.go: failover of its call
 //	truth_test.go     the true course of a stay, compared with its records
-//	model_test.go     prices, by docs/billing.md
+//	model_test.go     prices, by docs/operator/billing.md
 //	accounts_test.go  which callers pay, and which are refused
 //	node_test.go      a node: the real billing, journal, local replica and recovery
 //	site_test.go      the state that a site's nodes share: calls and conferences

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// price is what docs/billing.md describes. Durations are in seconds.
+// price is what docs/operator/billing.md describes. Durations are in seconds.
 type price struct {
 	minute, night        money.Amount // the night is from 20:00 to 08:00 in Berlin
 	first, next          int
@@ -69,7 +69,7 @@ func (p price) stored() store.Price {
 	return s
 }
 
-// Some of the examples of docs/billing.md.
+// Some of the examples of docs/operator/billing.md.
 func TestModel(t *testing.T) {
 	all := price{minute: 3 * cent, night: 3 * cent, first: 60, next: 60, connect: 10 * cent, free: 60, grace: 5, least: 12 * cent, most: 100 * cent}
 	night := price{minute: 3 * cent, night: cent, first: 60, next: 60}

@@ -1,5 +1,5 @@
 // Package radius is the client of an external billing system. It authorizes callers with RADIUS servers (RFC 2865), and
-// sends them accounting for each stay (RFC 2866), with the attributes of Cisco's voice gateways. docs/radius.md lists
+// sends them accounting for each stay (RFC 2866), with the attributes of Cisco's voice gateways. docs/integrator/radius.md lists
 // the messages for operators.
 //
 //	Authorize ──► a server's response ──► Grant, ErrRefused, or ErrNoAnswer

@@ -1,7 +1,7 @@
 // Package rating calculates what a call or a stay costs, and how long given funds last. It is pure and exact: no clock,
 // no floating point.
 //
-// The rules, with examples in docs/billing.md:
+// The rules, with examples in docs/operator/billing.md:
 //
 //  1. Whole seconds count; a fraction is not charged. A call that ends within the grace time, its last second included,
 //     costs nothing.

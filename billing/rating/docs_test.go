@@ -11,9 +11,9 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// The charges that were worked out by hand in docs/billing.md, for all who read it.
+// The charges that were worked out by hand in docs/operator/billing.md, for all who read it.
 func TestHandComputedCharges(t *testing.T) {
-	text, err := os.ReadFile("../../docs/billing.md")
+	text, err := os.ReadFile("../../docs/operator/billing.md")
 	if err != nil {
 		t.Fatal(err)
 	}

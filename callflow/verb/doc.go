@@ -13,5 +13,5 @@
 //
 //  1. In verbs.go, add its type with a check method, and an entry in known.
 //  2. In package program, add its case to Session.perform, and a scenario to the tests.
-//  3. Add it to the table in docs/applications.md.
+//  3. Add it to the table in docs/integrator/applications.md.
 package verb

@@ -24,7 +24,7 @@ metadata:
     app.kubernetes.io/name: conclave
     app.kubernetes.io/instance: "munich"
 data:
-  node.yaml: | # keys of docs/configuration.md
+  node.yaml: | # keys of docs/operator/configuration.md
     site: "munich"
     founders: "munich-0,munich-1,munich-2"
     join: "munich-0.munich:7940,munich-1.munich:7940,munich-2.munich:7940"

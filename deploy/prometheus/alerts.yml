@@ -16,7 +16,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "All nodes of {{ $labels.site }} are down"
-          runbook: "See docs/operations.md, Site failure. conclave sites list at another site shows whether it is down, or only unreachable from here."
+          runbook: "See docs/operator/operations.md, Site failure. conclave sites list at another site shows whether it is down, or only unreachable from here."
       - alert: CallersRefused
         expr: conclave_overloaded == 1
         for: 1m
@@ -36,14 +36,14 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} reduces video to protect audio"
-          runbook: "See docs/video.md, Overload. The node's log tells whether its CPUs or max-video-rate are the cause; otherwise a link from another node is congested."
+          runbook: "See docs/customer/video.md, Overload. The node's log tells whether its CPUs or max-video-rate are the cause; otherwise a link from another node is congested."
       - alert: PoorQuality
         expr: sum by (site, direction) (rate(conclave_stay_mos_sum[15m])) / sum by (site, direction) (rate(conclave_stay_mos_count[15m])) < 3.4
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: "Calls of {{ $labels.site }} ({{ $labels.direction }}) have a mean opinion score of {{ $value | humanize }}"
-          runbook: "See docs/quality.md. inbound: the network from the callers; outbound: to them. conclave conferences quality shows the figures of an active conference."
+          runbook: "See docs/operator/quality.md. inbound: the network from the callers; outbound: to them. conclave conferences quality shows the figures of an active conference."
       - alert: CallsFail
         expr: sum by (site) (rate(conclave_sip_requests_total{method="INVITE",status=~"5.."}[5m])) / sum by (site) (rate(conclave_sip_requests_total{method="INVITE"}[5m])) > 0.05
         for: 5m
@@ -142,7 +142,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.node }} has lost the database {{ $value | printf \"%.0f\" }} times within 15 minutes"
-          runbook: "Queries fail or exceed --store-timeout; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB is throttled to five concurrent transactions until it has a valid licence; see docs/cockroachdb.md."
+          runbook: "Queries fail or exceed --store-timeout; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB is throttled to five concurrent transactions until it has a valid licence; see docs/operator/cockroachdb.md."
       # Needs the metrics of CockroachDB itself: see prometheus.yml. A single server needs no licence.
       - alert: CockroachDBLicence
         expr: max(seconds_until_enterprise_license_expiry) < 14 * 86400 and count(seconds_until_enterprise_license_expiry) > 1
@@ -150,7 +150,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "CockroachDB has no licence, or one that expires within two weeks"
-          runbook: "Install a licence key in time: docs/cockroachdb.md. Without a valid one it is throttled to five concurrent transactions, and nodes continue without the database."
+          runbook: "Install a licence key in time: docs/operator/cockroachdb.md. Without a valid one it is throttled to five concurrent transactions, and nodes continue without the database."
       # A healthy journal holds 1 to 2 s of records at a round trip of 300 ms. A full outage is left to DatabaseAway;
       # min_over_time keeps the alert up while the database comes and goes.
       - alert: JournalBehind
@@ -231,13 +231,13 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "Recordings fail at {{ $labels.node }}"
-          runbook: "See docs/recording.md. The disk has less free space than --recording-min-free (for video, four times that), or is slow."
+          runbook: "See docs/customer/recording.md. The disk has less free space than --recording-min-free (for video, four times that), or is slow."
       - alert: RecordingsHaveOneCopy
         expr: conclave_recording_single_copy_seconds >= 1800
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} has the only available copy of some recordings"
-          runbook: "docs/recording.md. conclave cluster alarms shows the last error. Another node must be up and upgraded, and have free disk space."
+          runbook: "docs/customer/recording.md. conclave cluster alarms shows the last error. Another node must be up and upgraded, and have free disk space."
       - alert: RecordingUploadsFail
         expr: conclave_recording_bucket_failing_seconds >= 1800
         labels: {severity: ticket}

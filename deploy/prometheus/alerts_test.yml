@@ -73,7 +73,7 @@ tests:
           - exp_labels: {severity: page, site: munich, node: m1}
             exp_annotations:
               summary: "m1 has lost the database 60 times within 15 minutes"
-              runbook: "Queries fail or exceed --store-timeout; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB is throttled to five concurrent transactions until it has a valid licence; see docs/cockroachdb.md."
+              runbook: "Queries fail or exceed --store-timeout; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB is throttled to five concurrent transactions until it has a valid licence; see docs/operator/cockroachdb.md."
 
   - name: CockroachDB has no licence, which its metric says with 0
     interval: 15s
@@ -87,7 +87,7 @@ tests:
           - exp_labels: {severity: ticket}
             exp_annotations:
               summary: "CockroachDB has no licence, or one that expires within two weeks"
-              runbook: "Install a licence key in time: docs/cockroachdb.md. Without a valid one it is throttled to five concurrent transactions, and nodes continue without the database."
+              runbook: "Install a licence key in time: docs/operator/cockroachdb.md. Without a valid one it is throttled to five concurrent transactions, and nodes continue without the database."
 
   - name: a single CockroachDB server needs no licence
     interval: 15s
@@ -108,7 +108,7 @@ tests:
           - exp_labels: {severity: page, site: munich, node: m1}
             exp_annotations:
               summary: "m1 has lost the database 3 times within 15 minutes"
-              runbook: "Queries fail or exceed --store-timeout; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB is throttled to five concurrent transactions until it has a valid licence; see docs/cockroachdb.md."
+              runbook: "Queries fail or exceed --store-timeout; journalctl -u conclave has the errors. Check the database's load and the round trip to it. XXC02: CockroachDB is throttled to five concurrent transactions until it has a valid licence; see docs/operator/cockroachdb.md."
       - {eval_time: 22m, alertname: DatabaseComesAndGoes}
 
   - name: a journal is behind while the database is up (m1) or flaps (m2); not in an outage (m3), nor at a distant database (m4)

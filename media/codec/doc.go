@@ -10,7 +10,7 @@
 //     system, call it through package native, as package speex does.
 //  2. Describe the codec in a file standard_NAME.go, here. Its Golden audio is the input of its self-test.
 //  3. Add it to standard in standard.go or, if it needs a library, to All in native.go.
-//  4. Add its E-model impairment to the table in media/quality/codecs.go, and list it in docs/codecs.md.
+//  4. Add its E-model impairment to the table in media/quality/codecs.go, and list it in docs/operator/codecs.md.
 //
 // SDP, RTP and the mixer take all that they need from the Format. A stateful codec should implement [StateCopier], so
 // that the mixer can encode once for many listeners.

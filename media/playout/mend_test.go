@@ -76,7 +76,7 @@ func TestCodecConcealsPackets(t *testing.T) {
 }
 
 // What Opus gains by its copies, through a jitter buffer. The figures are in
-// docs/codecs.md.
+// docs/operator/codecs.md.
 func TestOpusThroughLoss(t *testing.T) {
 	opus := codec.Opus(16000)
 	if opus.Missing != nil {

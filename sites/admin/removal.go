@@ -114,7 +114,7 @@ func (r *Remover) abandon(node string) error {
 	r.abandoned[node] = true
 	noQuorum := fmt.Errorf("%w: the site has no quorum without node %s", membership.ErrNotNow, node)
 	if len(r.otherRaftMembers()) > 0 {
-		return fmt.Errorf("%w. If it is permanently lost, re-create the site from the remaining nodes, as docs/operations.md describes, "+
+		return fmt.Errorf("%w. If it is permanently lost, re-create the site from the remaining nodes, as docs/operator/operations.md describes, "+
 			"and then remove it", noQuorum)
 	}
 	voters := slices.DeleteFunc(r.group.Status().Voters, func(v string) bool { return v == r.self.Node || r.abandoned[v] })

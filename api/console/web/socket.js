@@ -1,4 +1,4 @@
-// The API's WebSocket for commands and events (docs/switchboard.md). It reconnects by itself, resumes the events at its cursor,
+// The API's WebSocket for commands and events (docs/integrator/switchboard.md). It reconnects by itself, resumes the events at its cursor,
 // and repeats the commands that have had no response.
 
 import { Refused, token } from './api.js';

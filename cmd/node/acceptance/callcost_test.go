@@ -18,7 +18,7 @@ import (
 // statisticsDelay is how long an idle PostgreSQL session may hold its statistics back.
 const statisticsDelay = 11 * time.Second
 
-// TestCostOfACall measures the figures per call from which docs/sizing.md computes, and fails if they outgrow its planning values.
+// TestCostOfACall measures the figures per call from which docs/operator/sizing.md computes, and fails if they outgrow its planning values.
 func TestCostOfACall(t *testing.T) {
 	testenv.Long(t)
 	node.Several(t)
@@ -51,7 +51,7 @@ func TestCostOfACall(t *testing.T) {
 			each := (cost[name] - idle[name]*took/idleTime) / costCalls
 			table += fmt.Sprintf("\n  %-18s %8.1f", name, each)
 			if most, planned := plannedCosts[name]; planned && (each <= 0 || each > most*costMargin) {
-				t.Errorf("%s: %.1f %s per call; docs/sizing.md plans with %v", kind.name, each, name, most)
+				t.Errorf("%s: %.1f %s per call; docs/operator/sizing.md plans with %v", kind.name, each, name, most)
 			}
 		}
 	}

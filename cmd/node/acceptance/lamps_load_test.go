@@ -47,7 +47,7 @@ type lampChange struct {
 	at, from, until time.Time
 }
 
-// TestLampsUnderLoad reports how soon lamps follow. docs/measuring.md has the method.
+// TestLampsUnderLoad reports how soon lamps follow. docs/contributor/measuring.md has the method.
 func TestLampsUnderLoad(t *testing.T) {
 	testenv.Long(t)
 	node.Several(t)

@@ -37,7 +37,7 @@ type storm struct {
 }
 
 // TestRegistrationStorm reports what registered phones cost, and how soon they are back after their site restarts. It fails only if a
-// phone or a call is lost, because times depend on the machine. docs/measuring.md has the method.
+// phone or a call is lost, because times depend on the machine. docs/contributor/measuring.md has the method.
 func TestRegistrationStorm(t *testing.T) {
 	testenv.Long(t)
 	node.Several(t)

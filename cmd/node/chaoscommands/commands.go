@@ -60,7 +60,7 @@ func runCommand() *cobra.Command {
 promises were kept. Ctrl-C ends the run and cleans up.
 
 With --inventory, faults are injected into an existing cluster that nobody else uses:
-docs/chaos.md explains how to describe it. The scenario's first site then maps to the
+docs/contributor/chaos.md explains how to describe it. The scenario's first site then maps to the
 inventory's first site, and so on.`,
 		Example: `  conclave chaos run focus-killed
   conclave chaos run all

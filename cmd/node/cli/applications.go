@@ -25,7 +25,7 @@ func applicationsCommand() *cobra.Command {
 	return group("applications", "Manage the applications and scripts that answer calls",
 		`An application controls a call, as in an IVR. It is a customer's server at a URL that speaks the jambonz
 protocol, or a script. "conclave numbers add NUMBER --application NAME" routes a number to it.
-See docs/applications.md.`,
+See docs/integrator/applications.md.`,
 		func(c *connection) []*cobra.Command {
 			list := &cobra.Command{Use: "list", Short: "List applications", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {

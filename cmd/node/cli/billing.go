@@ -44,7 +44,7 @@ func verifyLedgers(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "verify", Short: "Reconcile balances, reservations and charges", Args: cobra.NoArgs,
 		Long: `Compares each account's balance with the sum of its ledger, its reserved funds with its open
 stays, and each usage record with its charge. It exits with an error if anything does not add up,
-which means that rows were changed or lost in the database. docs/billing.md explains each finding.
+which means that rows were changed or lost in the database. docs/operator/billing.md explains each finding.
 It also shows the carrier's books (double entry): each ledger entry debits one of them by the
 amount that it credits to an account, and the other way round.`,
 		RunE: c.run(func(t task) error {
@@ -63,7 +63,7 @@ amount that it credits to an account, and the other way round.`,
 				err = showAudit(t, a)
 			}
 			if len(a.Wrong) > 0 {
-				err = errors.Join(err, fmt.Errorf("%w: see above; rows were changed or lost in the database, and docs/billing.md says what to do", ErrLedger))
+				err = errors.Join(err, fmt.Errorf("%w: see above; rows were changed or lost in the database, and docs/operator/billing.md says what to do", ErrLedger))
 			}
 			return err
 		})}

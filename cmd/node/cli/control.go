@@ -117,7 +117,7 @@ func eventsCommand() *cobra.Command {
 	var types []string
 	var customer, account, number, cursor string
 	cmd := &cobra.Command{Use: "events", Short: "Stream the events of calls, conferences, queues and balances", Args: cobra.NoArgs,
-		Long:    "Prints one JSON event per line until it is stopped. See docs/events.md.",
+		Long:    "Prints one JSON event per line until it is stopped. See docs/integrator/events.md.",
 		Example: "  conclave events --type call,queue --account conf1234",
 		RunE: c.run(func(t task) error {
 			id, err := t.customer(customer)

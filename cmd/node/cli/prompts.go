@@ -17,7 +17,7 @@ import (
 func promptsCommand() *cobra.Command {
 	return group("prompts", "Manage voice prompts: languages and custom recordings",
 		`Builds and checks the prompts of each language on this machine, and uploads a customer's own
-recordings. See docs/prompts.md.`,
+recordings. See docs/operator/prompts.md.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{buildPrompts(), checkPrompts(), promptTexts(), uploadPrompt(c), listPrompts(c), playPrompt(c), removePrompt(c)}
 		})

@@ -16,7 +16,7 @@ import (
 func voiceMailCommand() *cobra.Command {
 	return group("voicemail", "Manage the mailboxes of SIP users",
 		`Lists, downloads and deletes messages, and sets PINs and greetings. Every SIP user has a
-mailbox. See docs/office.md.`,
+mailbox. See docs/customer/office.md.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{
 				listVoiceMail(c), showMailbox(c), downloadMessage(c), markMessage(c), setMailboxPIN(c), uploadGreeting(c),

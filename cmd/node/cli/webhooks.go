@@ -14,7 +14,7 @@ import (
 func webhooksCommand() *cobra.Command {
 	return group("webhooks", "Manage the webhooks that notify customers of events, such as a low balance",
 		`A webhook sends a customer's events to the customer's URL as signed HTTP requests. Failed
-deliveries are retried for about three days. docs/webhooks.md describes how to write a receiver.
+deliveries are retried for about three days. docs/integrator/webhooks.md describes how to write a receiver.
 
 The low-balance threshold is set on the account:
 conclave accounts edit ACCOUNT --low-balance AMOUNT.`,

@@ -170,7 +170,7 @@ func TestLicence(t *testing.T) {
 	for onlyWarns, level := range map[bool]Level{true: Warning, false: Error} {
 		c := config(t)
 		c.Store = sqltest.Unlicensed(t, postgres.Start(t), onlyWarns)
-		expect(t, Examine(t.Context(), c), "database", level, "license", "docs/cockroachdb.md")
+		expect(t, Examine(t.Context(), c), "database", level, "license", "docs/operator/cockroachdb.md")
 	}
 }
 

@@ -186,7 +186,7 @@ func codecs(_ context.Context, p *patient) {
 		switch {
 		case !s.Available && !slices.Contains(off, s.Name):
 			off = append(off, s.Name)
-			p.add("codecs", Warning, "if callers use the codec, install it on all nodes: docs/codecs.md", "without %s: %v", s.Name, s.Reason)
+			p.add("codecs", Warning, "if callers use the codec, install it on all nodes: docs/operator/codecs.md", "without %s: %v", s.Name, s.Reason)
 		case s.Available && !slices.Contains(on, s.Name):
 			on = append(on, s.Name)
 		}

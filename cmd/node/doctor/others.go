@@ -46,11 +46,11 @@ func database(ctx context.Context, p *patient) {
 	known, _ := p.config.KnownGeneration() // a user who may not read the data directory gets the other checks
 	s, err := sqlstore.Open(ctx, p.places.Store, sqlstore.Knowing(known))
 	if errors.Is(err, store.ErrSuperseded) {
-		p.add("database", Error, "point --store to the current primary: docs/database-failover.md", "%v", err)
+		p.add("database", Error, "point --store to the current primary: docs/operator/database-failover.md", "%v", err)
 		return
 	}
 	if errors.Is(err, store.ErrReadOnly) {
-		p.add("database", Error, "name the primary in --store, or promote this replica: docs/database-failover.md", "%v", err)
+		p.add("database", Error, "name the primary in --store, or promote this replica: docs/operator/database-failover.md", "%v", err)
 		return
 	}
 	if err != nil {
@@ -81,7 +81,7 @@ func database(ctx context.Context, p *patient) {
 	licence(ctx, p, s)
 	if p.config.StoreRegion != "" {
 		if err := s.CheckRegion(ctx, p.config.StoreRegion); err != nil {
-			p.add("database", Warning, "docs/cockroachdb.md", "%v", err)
+			p.add("database", Warning, "docs/operator/cockroachdb.md", "%v", err)
 		} else {
 			localities(ctx, p, s)
 		}
@@ -92,7 +92,7 @@ func database(ctx context.Context, p *patient) {
 func localities(ctx context.Context, p *patient, s *sqlstore.Store) {
 	const fix = "a node sets their localities when it starts; if that has failed, run conclave init with this configuration"
 	if tables, err := s.Unlocalized(ctx); err != nil {
-		p.add("database", Warning, "docs/cockroachdb.md", "%v", err)
+		p.add("database", Warning, "docs/operator/cockroachdb.md", "%v", err)
 	} else if len(tables) > 0 {
 		p.add("database", Warning, fix, "these tables are still in the primary region: %s", strings.Join(tables, ", "))
 	}
@@ -100,7 +100,7 @@ func localities(ctx context.Context, p *patient, s *sqlstore.Store) {
 
 // licence looks at whether CockroachDB takes as many transactions as nodes need.
 func licence(ctx context.Context, p *patient, s *sqlstore.Store) {
-	const fix = "give CockroachDB a licence key, or let it send telemetry if its licence asks for that: docs/cockroachdb.md"
+	const fix = "give CockroachDB a licence key, or let it send telemetry if its licence asks for that: docs/operator/cockroachdb.md"
 	if warning, err := s.CheckLicence(ctx); err != nil {
 		p.add("database", Error, fix, "%v", err)
 	} else if warning != "" {

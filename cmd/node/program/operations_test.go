@@ -12,7 +12,7 @@ import (
 func TestCommandsForOperatorsExist(t *testing.T) {
 	root := rootCommand()
 	commands := regexp.MustCompile("(?m)(?:^|[`\"]|[.:;] |-- )conclave ([^`\"#;|,\n]*)")
-	for file, least := range map[string]int{"../../../docs/operations.md": 15, "../../../deploy/prometheus/alerts.yml": 5} {
+	for file, least := range map[string]int{"../../../docs/operator/operations.md": 15, "../../../deploy/prometheus/alerts.yml": 5} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -44,10 +44,11 @@ func TestCommandsForOperatorsExist(t *testing.T) {
 // Every command and flag in the manual's shell examples exists.
 func TestCommandsInExamplesExist(t *testing.T) {
 	root := rootCommand()
-	pages, err := filepath.Glob("../../../docs/*.md")
+	pages, err := filepath.Glob("../../../docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	pages = append(pages, "../../../docs/tutorial.md")
 	quoted := regexp.MustCompile(`'[^']*'`)
 	found := 0
 	for _, page := range pages {

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/server"
 )
 
-// Document is docs/configuration.md.
+// Document is docs/operator/configuration.md.
 func Document() string {
 	var b strings.Builder
 	b.WriteString(`# Configuration

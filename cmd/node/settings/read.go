@@ -181,7 +181,7 @@ func similar(name string, names []string) string {
 		}
 	}
 	if best == "" {
-		return "; the keys are in docs/configuration.md and in conclave run --help"
+		return "; the keys are in docs/operator/configuration.md and in conclave run --help"
 	}
 	return fmt.Sprintf("; did you mean %s?", best)
 }

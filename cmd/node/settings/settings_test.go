@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/server"
 )
 
-var update = flag.Bool("update", false, "write docs/configuration.md")
+var update = flag.Bool("update", false, "write docs/operator/configuration.md")
 
 // read reads settings as conclave run does.
 func read(t *testing.T, file string, env map[string]string, args ...string) (server.Config, error) {
@@ -84,7 +84,7 @@ func TestErrorsNameKeyValueAndFix(t *testing.T) {
 		`line 3: heartbeat: "5": write a duration with its unit`,
 		`line 4: site: write one value`,
 		`line 6: node: it is there twice`,
-		`line 7: colour: there is no such key; the keys are in docs/configuration.md`,
+		`line 7: colour: there is no such key; the keys are in docs/operator/configuration.md`,
 		`CONCLAVE_MAX_PARTICIPANTS: "-": write a whole number`,
 	} {
 		if !strings.Contains(err.Error(), want) {
@@ -119,9 +119,9 @@ func TestErrorsNameKeyValueAndFix(t *testing.T) {
 	}
 }
 
-// Docs/configuration.md is what the program does. After a change: go test -update.
+// docs/operator/configuration.md is what the program does. After a change: go test -update.
 func TestDocumentIsTrue(t *testing.T) {
-	const name = "../../../docs/configuration.md"
+	const name = "../../../docs/operator/configuration.md"
 	if *update {
 		if err := os.WriteFile(name, []byte(Document()), 0o644); err != nil {
 			t.Fatal(err)
@@ -129,6 +129,6 @@ func TestDocumentIsTrue(t *testing.T) {
 	}
 	text, err := os.ReadFile(name)
 	if err != nil || string(text) != Document() {
-		t.Errorf("docs/configuration.md differs from the keys (%v); go test ./cmd/node/settings -update", err)
+		t.Errorf("docs/operator/configuration.md differs from the keys (%v); go test ./cmd/node/settings -update", err)
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// callsPerSecond begin at each node. That is the busy hour of docs/sizing.md.
+	// callsPerSecond begin at each node. That is the busy hour of docs/operator/sizing.md.
 	callsPerSecond = 3
 	// stepTime is how long a call rings, and talks. Its cost here does not depend on that.
 	stepTime = 500 * time.Millisecond

@@ -55,6 +55,6 @@ func expectHeap(t *testing.T, item string, most uint64, add func()) {
 	runtime.KeepAlive(add)
 	each := (after.HeapAlloc - before.HeapAlloc) / items
 	if t.Logf("a %s takes %d bytes", item, each); each > most {
-		t.Errorf("docs/sizing.md plans with %d", most)
+		t.Errorf("docs/operator/sizing.md plans with %d", most)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // figures are rates by name. Traffic is what is sent, in kbit/s.
 type figures map[string]float64
 
-// claims are the planning values of docs/sizing.md for the busy hour of 100 nodes, and how much each may grow from 30 to 100 nodes.
+// claims are the planning values of docs/operator/sizing.md for the busy hour of 100 nodes, and how much each may grow from 30 to 100 nodes.
 // A node follows the calls of 4.5 times as many other sites then, so that is linear growth.
 var claims = []struct {
 	name         string
@@ -53,7 +53,7 @@ func TestSizing(t *testing.T) {
 				for _, claim := range claims {
 					got := busy[nodes][claim.name]
 					if t.Logf("%-25s idle %7.0f, busy %7.0f", claim.name, idle[claim.name], got); got > claim.most {
-						t.Errorf("%s: docs/sizing.md plans with %v", claim.name, claim.most)
+						t.Errorf("%s: docs/operator/sizing.md plans with %v", claim.name, claim.most)
 					}
 				}
 				if c.loseNode(); nodes > nodesPerSite {

@@ -71,7 +71,7 @@ func parseBackend(flag, setting, keyFile string) (b recognizer.Backend, err erro
 		}
 	}
 	if b, err = recognizer.ParseBackend(setting, strings.TrimSpace(string(key))); err != nil {
-		return b, fmt.Errorf("%s: %w; name a URL or a command, as in docs/captions.md", flag, err)
+		return b, fmt.Errorf("%s: %w; name a URL or a command, as in docs/customer/captions.md", flag, err)
 	}
 	return b, nil
 }

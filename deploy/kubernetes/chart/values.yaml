@@ -20,14 +20,14 @@ ports:
   http: 8080 # API, portal, and the WebSocket of browsers
   monitoring: 0 # health and metrics. 0: at the port http, or at 8081 if that has TLS
   cluster: 7940 # the first of four
-  rtp: 20000-29999 # eight are enough with hostSettings: docs/operations.md, "RTP ports"
+  rtp: 20000-29999 # eight are enough with hostSettings: docs/operator/operations.md, "RTP ports"
 
 # HTTPS, secure WebSocket and SIP over TLS. Nodes take a renewed certificate while they run.
 tls:
   secret: "" # of the type kubernetes.io/tls
   hostname: "" # a name in the certificate that leads to the nodes, for commands run by kubectl exec
 
-# Any other keys of docs/configuration.md, such as {max-calls: 500, country: DE}.
+# Any other keys of docs/operator/configuration.md, such as {max-calls: 500, country: DE}.
 settings:
   log-json: true
 

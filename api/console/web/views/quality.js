@@ -1,4 +1,4 @@
-// How good a call was, in a word. The figures are mean opinion scores, of which docs/quality.md tells.
+// How good a call was, in a word. The figures are mean opinion scores, of which docs/operator/quality.md tells.
 
 import { h } from '../dom.js';
 

@@ -4,5 +4,5 @@ kind: ConfigMap
 metadata:
   {{- include "conclave.metadata" . | nindent 2 }}
 data:
-  node.yaml: | # keys of docs/configuration.md
+  node.yaml: | # keys of docs/operator/configuration.md
     {{- include "conclave.config" . | nindent 4 }}

@@ -33,7 +33,7 @@ variable "nodes_per_site" {
 }
 
 variable "settings" {
-  description = "Further keys of docs/configuration.md for all nodes. The firewall follows them."
+  description = "Further keys of docs/operator/configuration.md for all nodes. The firewall follows them."
   type        = map(string)
   default     = {}
 }

@@ -78,7 +78,7 @@ variable "database_password" {
 }
 
 variable "settings" {
-  description = "Further keys of docs/configuration.md for all nodes, such as { log-level = \"debug\" }."
+  description = "Further keys of docs/operator/configuration.md for all nodes, such as { log-level = \"debug\" }."
   type        = map(string)
   default     = {}
 }

@@ -68,7 +68,7 @@ variable "store_region" {
 }
 
 variable "settings" {
-  description = "Further keys of docs/configuration.md, such as { max-calls = \"500\" }. They override the module's own."
+  description = "Further keys of docs/operator/configuration.md, such as { max-calls = \"500\" }. They override the module's own."
   type        = map(string)
   default     = {}
   validation {

@@ -40,7 +40,7 @@ variable "store_region" {
 }
 
 variable "settings" {
-  description = "Further keys of docs/configuration.md for all nodes of the site."
+  description = "Further keys of docs/operator/configuration.md for all nodes of the site."
   type        = map(string)
   default     = {}
 }
