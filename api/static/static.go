@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"path"
 	"strings"
+	"sync"
 )
 
 // policy lets a page load what is served here, ask the API of the same node, play what that sends, and nothing
@@ -37,8 +38,9 @@ type Site struct {
 }
 
 type page struct {
-	kind        string
-	text, small []byte // small is the text by gzip
+	kind    string
+	text    []byte
+	gzipped func() []byte // on first use, because all pages together would delay a node's start
 }
 
 // File is a generated file that is served as if it were in the folder web.
@@ -86,16 +88,17 @@ func load(files fs.FS, prefix string, generated ...File) (*Site, error) {
 	first := strings.Replace(string(texts[firstPage]), `<link rel="stylesheet" href="style.css">`, "<style>"+string(style)+"</style>", 1)
 	texts[firstPage] = []byte(strings.NewReplacer(`src="`, `src="`+s.version+"/", `rel="modulepreload" href="`, `rel="modulepreload" href="`+s.version+"/").Replace(first))
 	for name, text := range texts {
-		var small bytes.Buffer
-		w, err := gzip.NewWriterLevel(&small, gzip.BestCompression)
-		if err != nil {
-			return nil, err
-		}
-		_, _ = w.Write(text) // a buffer takes all
-		_ = w.Close()
-		s.pages[name] = page{mime.TypeByExtension(path.Ext(name)), text, small.Bytes()}
+		s.pages[name] = page{mime.TypeByExtension(path.Ext(name)), text, sync.OnceValue(func() []byte { return compress(text) })}
 	}
 	return s, nil
+}
+
+func compress(text []byte) []byte {
+	var small bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&small, gzip.BestCompression) // fails only for an unknown level
+	_, _ = w.Write(text)                                      // a buffer takes all
+	_ = w.Close()
+	return small.Bytes()
 }
 
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -122,7 +125,7 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Vary", "Accept-Encoding")
 	if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		h.Set("Content-Encoding", "gzip")
-		p.text = p.small
+		p.text = p.gzipped()
 	}
 	h.Set("Content-Length", fmt.Sprint(len(p.text)))
 	if r.Method != http.MethodHead {

@@ -15,8 +15,8 @@
 // sox command converts them. So a wrong file is found when the node starts, and not when somebody calls. A truncated
 // file is played as far as it goes, and [Library.Notes] reports it.
 //
-// A [Library] never changes after Load, so any number of goroutines may read it. It holds all clips decoded, at both
-// rates: about 50 kB for each second.
+// A [Library] never changes after Load, so any number of goroutines may read it. It holds clips decoded, at both
+// rates: about 50 kB for each second. A built-in clip is decoded when it is first played.
 //
 // README.md says how to add a built-in prompt.
 package prompt

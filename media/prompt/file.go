@@ -42,30 +42,53 @@ func stem(name string) string {
 // longest bounds what a wrong file can cost.
 const longest = 20 * time.Minute
 
-// read reads one sound file at both rates. What is there of one that is cut short is
-// taken, and noted.
-func (l *loader) read(tree fs.FS, name string, edge edge) (recording, error) {
-	content, err := readBounded(tree, name)
-	if err != nil {
-		return recording{}, fmt.Errorf("%s: %w", name, err)
+// read returns the recording of a sound file. An operator's file is decoded now, so that a wrong one stops the start, and a
+// truncated one is noted.
+func (l *loader) read(tree fs.FS, name string, e edge) (recording, error) {
+	if l.known == nil {
+		return builtInRecording(tree, name, e), nil
 	}
-	s, err := soundfile.Decode(name, content, longest)
+	s, err := decodeFile(tree, name)
 	if err != nil {
-		return recording{}, fmt.Errorf("%s %w", name, err)
+		return recording{}, err
 	}
 	if s.Wanted > s.Duration() {
 		l.note("%s is truncated: its header says %.2f s, and it holds %.2f s; copy it again", name, s.Wanted.Seconds(), s.Duration().Seconds())
 	}
-	return recordingOf(s, edge), nil
+	narrow, wide := bothRates(s, e)
+	return newRecording(narrow, wide, e), nil
 }
 
-func recordingOf(s soundfile.Sound, edge edge) recording {
-	if s.Rate == Narrowband {
-		pcm := s.PCM()
-		return newRecording(pcm, upsample(pcm, edge), edge)
+// builtInRecording decodes its file on first use: a node plays few of the built-in prompts, and all of them would delay its start.
+func builtInRecording(tree fs.FS, name string, e edge) recording {
+	return lazyRecording(func() (narrow, wide []int16) {
+		s, err := decodeFile(tree, name)
+		if err != nil {
+			panic(fmt.Errorf("decode a built-in prompt: %w", err)) // the file is part of the program, and a test decodes each
+		}
+		return bothRates(s, e)
+	}, e)
+}
+
+func decodeFile(tree fs.FS, name string) (soundfile.Sound, error) {
+	content, err := readBounded(tree, name)
+	if err != nil {
+		return soundfile.Sound{}, fmt.Errorf("%s: %w", name, err)
 	}
-	pcm := s.At(Wideband, edge == loop).PCM()
-	return newRecording(downsample(pcm, edge), pcm, edge)
+	s, err := soundfile.Decode(name, content, longest)
+	if err != nil {
+		return soundfile.Sound{}, fmt.Errorf("%s %w", name, err)
+	}
+	return s, nil
+}
+
+func bothRates(s soundfile.Sound, e edge) (narrow, wide []int16) {
+	if s.Rate == Narrowband {
+		narrow = s.PCM()
+		return narrow, upsample(narrow, e)
+	}
+	wide = s.At(Wideband, e == loop).PCM()
+	return downsample(wide, e), wide
 }
 
 func readBounded(tree fs.FS, name string) ([]byte, error) {

@@ -33,35 +33,41 @@ func (c Clip) Duration() time.Duration {
 	return time.Duration(len(c.PCM)) * time.Second / time.Duration(c.Rate)
 }
 
-// recording is one clip at all rates. Copies share what is made later.
-type recording struct {
-	narrow, wide []int16
-	full         *fullband
-}
+// recording is one clip at all rates; the zero value is no clip. Copies share the samples, which may be computed on first use.
+type recording struct{ *rates }
 
-// fullband is a clip at that rate, which few need: it takes three times the memory.
-type fullband struct {
-	once sync.Once
-	pcm  []int16
-	edge edge
+type rates struct {
+	narrowAndWide func() (narrow, wide []int16)
+	full          func() []int16 // few callers need it, and it takes three times the memory
 }
 
 func newRecording(narrow, wide []int16, e edge) recording {
-	return recording{narrow: narrow, wide: wide, full: &fullband{edge: e}}
+	return lazyRecording(func() ([]int16, []int16) { return narrow, wide }, e)
 }
 
-// at is the clip at a rate; nil at one that there is none of.
-func (r recording) at(rate int) []int16 {
+// lazyRecording calls decode once, when the samples are first needed.
+func lazyRecording(decode func() (narrow, wide []int16), e edge) recording {
+	decoded := sync.OnceValues(decode)
+	return recording{&rates{narrowAndWide: decoded, full: sync.OnceValue(func() []int16 {
+		_, wide := decoded()
+		return triple(wide, e)
+	})}}
+}
+
+func (r recording) exists() bool { return r.rates != nil }
+
+// at returns the samples at a rate, or nil for an unsupported rate.
+func (r recording) at(rate int) (pcm []int16) {
 	switch {
+	case !r.exists():
 	case rate == Narrowband:
-		return slices.Clip(r.narrow)
+		pcm, _ = r.narrowAndWide()
 	case rate == Wideband:
-		return slices.Clip(r.wide)
-	case rate == Fullband && r.full != nil:
-		r.full.once.Do(func() { r.full.pcm = triple(r.wide, r.full.edge) })
-		return slices.Clip(r.full.pcm)
+		_, pcm = r.narrowAndWide()
+	case rate == Fullband:
+		pcm = r.full()
 	}
-	return nil
+	return slices.Clip(pcm)
 }
 
 func (r recording) clip(rate int) Clip {
@@ -154,7 +160,7 @@ func (l *Library) musicHere() recording {
 		if r, ok := at.uploads.find("", Music); ok {
 			return r
 		}
-		if len(at.music.narrow) > 0 {
+		if at.music.exists() {
 			return at.music
 		}
 	}

@@ -162,6 +162,32 @@ func TestLevels(t *testing.T) {
 	}
 }
 
+// A node's start reads no built-in sound, and a sound that is played is read once.
+func TestBuiltInPromptsAreDecodedOnFirstUse(t *testing.T) {
+	files := &countingFS{FS: builtIn}
+	l, err := load(files)
+	if err != nil || !l.Has("en", Welcome) || files.sounds != 0 {
+		t.Fatalf("loading has read %d sounds: %v", files.sounds, err)
+	}
+	for _, rate := range []int{Narrowband, Wideband, Fullband, Narrowband} {
+		if l.Clip("en", Welcome, rate).Duration() == 0 || files.sounds != 1 {
+			t.Errorf("at %d Hz, %d sounds were read for one prompt", rate, files.sounds)
+		}
+	}
+}
+
+type countingFS struct {
+	fs.FS
+	sounds int
+}
+
+func (c *countingFS) Open(name string) (fs.File, error) {
+	if isSound(name) {
+		c.sounds++
+	}
+	return c.FS.Open(name)
+}
+
 func TestSizeOfAllFiles(t *testing.T) {
 	total := int64(0)
 	err := fs.WalkDir(builtIn, ".", func(name string, entry fs.DirEntry, err error) error {

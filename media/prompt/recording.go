@@ -9,7 +9,7 @@ type Recording struct {
 }
 
 // PCM is the whole sound at Narrowband, Wideband or Fullband, shared and not to be written
-// to; nil at any other rate. The first call at Fullband takes some milliseconds for each
+// to; nil at any other rate. The first call may take up to some milliseconds for each
 // second of sound.
 func (r Recording) PCM(rate int) []int16 { return r.r.at(rate) }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/conclave-voice/conclave/media/resample"
+	"github.com/conclave-voice/conclave/media/vector"
 )
 
 // edge says what lies beyond the ends of a clip.
@@ -44,6 +45,18 @@ func lowPass() []float64 {
 	return taps
 }
 
+// tapBlock is the number of taps that vector.Product takes at once.
+const tapBlock = 8
+
+// inBlocks pads taps with zeros to whole blocks.
+func inBlocks(taps []float64) []float32 {
+	padded := make([]float32, (len(taps)+tapBlock-1)/tapBlock*tapBlock)
+	for i, tap := range taps {
+		padded[i] = float32(tap)
+	}
+	return padded
+}
+
 // bessel is the modified Bessel function of the first kind and order zero.
 func bessel(x float64) float64 {
 	sum, term := 1.0, 1.0
@@ -56,10 +69,10 @@ func bessel(x float64) float64 {
 
 // downsample turns 16 kHz into 8 kHz, without delay.
 func downsample(pcm []int16, e edge) []int16 {
-	taps, out := lowPass(), make([]int16, (len(pcm)+1)/2)
+	taps, out := inBlocks(lowPass()), make([]int16, (len(pcm)+1)/2)
 	for from, padded := range widened(pcm, halfTaps, e) {
 		for i := from; i < min(from+piece, len(pcm)); i += 2 {
-			out[i/2] = saturate(dot(taps, padded[i-from:]))
+			out[i/2] = saturate(float64(vector.Product(taps, padded[i-from:])))
 		}
 	}
 	return out
@@ -77,11 +90,11 @@ func upsample(pcm []int16, e edge) []int16 {
 			odd = append(odd, 2*tap)
 		}
 	}
-	out := make([]int16, 2*len(pcm))
+	evenTaps, oddTaps, out := inBlocks(even), inBlocks(odd), make([]int16, 2*len(pcm))
 	for from, padded := range widened(pcm, halfTaps/2, e) {
 		for i := from; i < min(from+piece, len(pcm)); i++ {
-			out[2*i] = saturate(dot(even, padded[i-from:]))
-			out[2*i+1] = saturate(dot(odd, padded[i-from+1:]))
+			out[2*i] = saturate(float64(vector.Product(evenTaps, padded[i-from:])))
+			out[2*i+1] = saturate(float64(vector.Product(oddTaps, padded[i-from+1:])))
 		}
 	}
 	return out
@@ -110,38 +123,21 @@ func triple(pcm []int16, e edge) []int16 {
 	return out[3*delay:]
 }
 
-// dot is most of what a node computes as it starts. It keeps four sums, so that no addition waits for the one before.
-// The race detector would take twenty times as long over it.
-//
-//go:norace
-func dot(taps, samples []float64) float64 {
-	var a, b, c, d float64
-	i := 0
-	for ; i+4 <= len(taps); i += 4 {
-		t, s := (*[4]float64)(taps[i:i+4]), (*[4]float64)(samples[i:i+4])
-		a, b, c, d = a+t[0]*s[0], b+t[1]*s[1], c+t[2]*s[2], d+t[3]*s[3]
-	}
-	for ; i < len(taps); i++ {
-		a += taps[i] * samples[i]
-	}
-	return a + b + c + d
-}
-
 // piece is how many samples are filtered at a time. It is even.
 const piece = 8192
 
 // widened yields each piece of the clip by its offset, as floats, with n samples of its surroundings on either side and
-// one more at the end. A whole clip as floats would take four times its memory.
-func widened(pcm []int16, n int, e edge) iter.Seq2[int, []float64] {
-	return func(yield func(int, []float64) bool) {
-		padded := make([]float64, min(piece, len(pcm))+2*n+1)
+// a block more at the end. A whole clip as floats would take twice its memory.
+func widened(pcm []int16, n int, e edge) iter.Seq2[int, []float32] {
+	return func(yield func(int, []float32) bool) {
+		padded := make([]float32, min(piece, len(pcm))+2*n+tapBlock)
 		for from := 0; from < len(pcm); from += piece {
 			for i := range padded {
 				switch k := from + i - n; {
 				case k >= 0 && k < len(pcm):
-					padded[i] = float64(pcm[k])
+					padded[i] = float32(pcm[k])
 				case e == loop:
-					padded[i] = float64(pcm[(k%len(pcm)+len(pcm))%len(pcm)])
+					padded[i] = float32(pcm[(k%len(pcm)+len(pcm))%len(pcm)])
 				default:
 					padded[i] = 0
 				}

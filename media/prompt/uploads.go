@@ -87,7 +87,7 @@ func (l *Library) Fetch(ctx context.Context, customer string, needed ...ID) erro
 		return fmt.Errorf("prompts of customer %s: %w", customer, err)
 	}
 	l.shelf.tidy(customer)
-	if _, has := u.find("", Music); has && len(before.narrow) == 0 && l.shelf.gotMusic != nil {
+	if _, has := u.find("", Music); has && !before.exists() && l.shelf.gotMusic != nil {
 		l.shelf.gotMusic(customer)
 	}
 	return nil
@@ -220,7 +220,7 @@ func (u *uploads) refresh(ctx context.Context, from Uploads, customer string, ne
 			r = newRecording(downsample(pcm, e), pcm, e)
 		}
 		now[upload] = r
-		size += len(r.wide)
+		size += len(r.at(Wideband))
 	}
 	u.sound.Store(&now)
 	u.size.Store(int64(size))
