@@ -26,6 +26,8 @@ type dialect struct {
 	goose      goose.Dialect
 	migrations func(fs.FS) fs.FS
 	locker     func() (lock.Locker, error)
+	// baseline, unless it is empty, creates the schema of an empty database without the steps that led to it.
+	baseline string
 }
 
 // class is what an error of a database means.

@@ -20,6 +20,9 @@
 //     table to a list in regions.go, unless it belongs in the primary region.
 //  4. Test it in package storetest, which runs on every database.
 //
+// A new SQLite file starts from baseline.sql, and gets only the later migrations. Before a release, move the baseline up:
+// CONCLAVE_UPDATE_GOLDEN=1 go test -run TestBaseline ./store/sqlstore.
+//
 // # Transactions
 //
 // The database may be distant, so round trips count. Each write that calls depend on is one [pipeline]: reservations

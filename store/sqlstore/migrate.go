@@ -42,6 +42,9 @@ func (s *Store) Migrate(ctx context.Context) error {
 }
 
 func (s *Store) migrate(ctx context.Context, tellEvery time.Duration) error {
+	if err := s.createBaseline(ctx); err != nil {
+		return fmt.Errorf("create the tables: %w", err)
+	}
 	steps, err := s.steps()
 	if err != nil {
 		return err

@@ -45,7 +45,7 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 	s.dialect = dialect{name: "SQLite", classify: classifySQLite, isolation: &sql.TxOptions{},
 		manyRows: manyRows{parameters: 500, unnumbered: true}, // their cost grows with their square
 		goose:    goose.DialectSQLite3, migrations: func(files fs.FS) fs.FS { return strict{files} },
-		locker: func() (lock.Locker, error) { return &fileLocker{path: path + ".migrating"}, nil }}
+		locker: func() (lock.Locker, error) { return &fileLocker{path: path + ".migrating"}, nil }, baseline: sqliteBaseline}
 	ctx, cancel := context.WithTimeout(ctx, openTime)
 	defer cancel()
 	if err := s.answers(ctx); err != nil {
