@@ -20,14 +20,19 @@ type Room struct {
 	Code string // the access code
 }
 
-// AddRooms makes rooms without announcements or music, and money for all who will be in
-// them. What is recorded is not announced, for a voice is no caller's tone.
-func (t *Target) AddRooms(ctx context.Context, n int) (rooms []Room, err error) {
-	if err := t.call(ctx, http.MethodPost, "/accounts/conf1234/top-ups", map[string]any{"amount": "100000.00", "reason": "load"}, nil); err != nil {
+// AddRooms is like [Target.AddFundedRooms], and raises the offline credit as well: callers may come faster than the store lets
+// them in, and some 130 of them would then use up the default.
+func (t *Target) AddRooms(ctx context.Context, n int) ([]Room, error) {
+	if err := t.call(ctx, http.MethodPatch, "/accounts/conf1234", map[string]any{"offlineCredit": "100000.00"}, nil); err != nil {
 		return nil, err
 	}
-	// Callers may come faster than the store lets them in. The usual offline credit would then be used up by some 130 of them.
-	if err := t.call(ctx, http.MethodPatch, "/accounts/conf1234", map[string]any{"offlineCredit": "100000.00"}, nil); err != nil {
+	return t.AddFundedRooms(ctx, n)
+}
+
+// AddFundedRooms makes rooms without announcements or music, and money for all who will be in
+// them. What is recorded is not announced, for a voice is no caller's tone.
+func (t *Target) AddFundedRooms(ctx context.Context, n int) (rooms []Room, err error) {
+	if err := t.call(ctx, http.MethodPost, "/accounts/conf1234/top-ups", map[string]any{"amount": "100000.00", "reason": "load"}, nil); err != nil {
 		return nil, err
 	}
 	for i := range n {

@@ -254,7 +254,7 @@ func (a *audio) receive(ctx context.Context) error {
 			}
 		}
 		a.mu.Unlock()
-		if n < len(list) && sleep(ctx, gather) != nil {
+		if n < len(list) && Sleep(ctx, gather) != nil {
 			return nil
 		}
 	}

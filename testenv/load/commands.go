@@ -69,7 +69,7 @@ func (t *Target) Command(ctx context.Context, rates Commands, d time.Duration) (
 		for range min(rate, connections) {
 			all.Go(func() error {
 				for n := int(next.Add(1) - 1); time.Since(began) < d; n = int(next.Add(1) - 1) {
-					if err := sleep(ctx, time.Until(began.Add(time.Duration(n)*time.Second/time.Duration(rate)))); err != nil {
+					if err := Sleep(ctx, time.Until(began.Add(time.Duration(n)*time.Second/time.Duration(rate)))); err != nil {
 						return err
 					}
 					if err := program.call(ctx, method, paths[n%len(paths)], map[string]bool{field: n/len(paths)%2 == 0}, nil); err != nil {

@@ -84,7 +84,7 @@ func (c *Crowd) Enter(ctx context.Context) error {
 	if err := c.joined(ctx); err != nil {
 		return err
 	}
-	return sleep(ctx, c.options.Settle)
+	return Sleep(ctx, c.options.Settle)
 }
 
 // Leave hangs up all calls and waits for the responses.
@@ -113,7 +113,7 @@ func (c *Crowd) atPace(ctx context.Context, do func(*seat)) error {
 // settled waits until no request waits for its response: [maxTries] bounds that.
 func (c *Crowd) settled(ctx context.Context) error {
 	for c.phone.pending() > 0 {
-		if err := sleep(ctx, 50*time.Millisecond); err != nil {
+		if err := Sleep(ctx, 50*time.Millisecond); err != nil {
 			return err
 		}
 		c.phone.repeat(time.Now())
@@ -140,7 +140,7 @@ func (c *Crowd) joined(ctx context.Context) error {
 			c.phone.outside(up-n, up)
 			return nil
 		}
-		if err := sleep(ctx, 200*time.Millisecond); err != nil {
+		if err := Sleep(ctx, 200*time.Millisecond); err != nil {
 			return err
 		}
 	}

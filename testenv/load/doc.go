@@ -24,4 +24,6 @@
 //	commands.go  a customer application beside the callers
 //	bare.go      what a bare loop costs on this machine
 //	other.go     the same callers on another mixer (load/janus)
+//
+// Package load/compare runs the same loads on two builds.
 package load

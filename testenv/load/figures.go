@@ -15,6 +15,7 @@ import (
 // Figures are what the node says of itself, and the system of it.
 type Figures struct {
 	Participants int
+	Admitted     int // callers who are in a conference and paid for; a participant has its seat a little earlier
 	LateTicks    uint64
 	SkippedTicks uint64
 	CPU          time.Duration // since its start
@@ -51,6 +52,7 @@ func (t *Target) Figures(ctx context.Context) (f Figures, err error) {
 	seconds := func(name string) time.Duration { return time.Duration(value(name) * float64(time.Second)) }
 	f = Figures{
 		Participants: int(value("conclave_participants")),
+		Admitted:     int(value("conclave_calls_in_conferences")),
 		LateTicks:    uint64(value("conclave_media_ticks_late_total")),
 		SkippedTicks: uint64(value("conclave_media_ticks_skipped_total")),
 		CPU:          seconds("process_cpu_seconds_total"),

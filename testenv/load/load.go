@@ -121,7 +121,7 @@ func (a *audio) measure(ctx context.Context) (Window, error) {
 	if a.options.Begun != nil {
 		a.options.Begun()
 	}
-	err := sleep(ctx, a.options.Hold)
+	err := Sleep(ctx, a.options.Hold)
 	window := a.cut()
 	if a.options.Done != nil {
 		a.options.Done()
@@ -129,7 +129,8 @@ func (a *audio) measure(ctx context.Context) (Window, error) {
 	return window, err
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
+// Sleep waits for d, or returns the error of ctx.
+func Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

@@ -35,7 +35,7 @@ func RunOther(ctx context.Context, o Options, m Mixer) (w Window, err error) {
 		}
 		a.add(s, path{addressOf(s.n), port}, nil, time.Now())
 	}
-	if err := sleep(ctx, o.Settle); err != nil {
+	if err := Sleep(ctx, o.Settle); err != nil {
 		return w, err
 	}
 	return a.measure(ctx)

@@ -103,7 +103,7 @@ func (t *Target) awaitFiles(ctx context.Context, one *recording) error {
 		if time.Now().After(deadline) {
 			return errors.New("timeout: it is not finished after 30 s")
 		}
-		if err := sleep(ctx, 200*time.Millisecond); err != nil {
+		if err := Sleep(ctx, 200*time.Millisecond); err != nil {
 			return err
 		}
 	}

@@ -19,7 +19,8 @@ import (
 // and a fresh store.
 type Target struct {
 	SIP    netip.AddrPort
-	client *http.Client // each question has a connection of its own: none stays open in the node, to be counted
+	Start  time.Duration // from the start of its process until it was ready
+	client *http.Client  // each question has a connection of its own: none stays open in the node, to be counted
 	api    string
 	pprof  string
 	dir    string
@@ -35,6 +36,7 @@ type TargetOptions struct {
 	SIP, HTTP netip.AddrPort // on the port after that of HTTP there are profiles
 	RTP       string         // ports, "FIRST-LAST"
 	Flags     []string       // further ones
+	Defaults  bool           // it runs as a user starts it: with its full log, and GOMAXPROCS left to the node
 }
 
 // StartTarget starts a node and waits until it is ready. Rooms are made for it with
@@ -51,14 +53,18 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 		return nil, fmt.Errorf("make the node's log: %w", err)
 	}
 	args := []string{o.Program, "dev", "--data", filepath.Join(dir, "data"), "--sip", o.SIP.String(), "--http", o.HTTP.String(), "--rtp", o.RTP,
-		"--log-level", "warn", "--profiling", profiles}
+		"--profiling", profiles}
+	env := os.Environ()
+	if !o.Defaults {
+		args, env = append(args, "--log-level", "warn"), append(env, "GOMAXPROCS=1")
+	}
 	args = append(args, o.Flags...)
 	if o.CPU >= 0 {
 		args = append([]string{"taskset", "-c", strconv.Itoa(o.CPU)}, args...)
 	}
 	t.cmd = exec.Command(args[0], args[1:]...)
-	t.cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
-	t.cmd.Stdout, t.cmd.Stderr = t.log, t.log
+	t.cmd.Env, t.cmd.Stdout, t.cmd.Stderr = env, t.log, t.log
+	began := time.Now()
 	if err := child.Start(t.cmd, t.cmd.Start, func(err error) { t.done <- err }); err != nil {
 		t.remove()
 		return nil, fmt.Errorf("start the node: %w", err)
@@ -68,6 +74,7 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 		t.Stop()
 		return nil, fmt.Errorf("%w: %s", err, said)
 	}
+	t.Start = time.Since(began)
 	return t, nil
 }
 
@@ -88,7 +95,7 @@ func (t *Target) awaitReady(ctx context.Context) error {
 		if time.Now().After(deadline) {
 			return fmt.Errorf("timeout: the node is not ready after 30 s")
 		}
-		if err := sleep(ctx, 50*time.Millisecond); err != nil {
+		if err := Sleep(ctx, 5*time.Millisecond); err != nil {
 			return err
 		}
 	}
@@ -116,6 +123,13 @@ func (t *Target) Stop() {
 		_ = t.cmd.Process.Kill()
 		<-t.done
 	}
+	t.remove()
+}
+
+// Kill is like Stop, but does not wait for the node's calls.
+func (t *Target) Kill() {
+	_ = t.cmd.Process.Kill() // or it has ended
+	<-t.done
 	t.remove()
 }
 
