@@ -210,7 +210,6 @@ func TestCaptionsOutliveTheFocus(t *testing.T) {
 	}
 	bothAreCaptioned()
 	transcriptWith(t, ctx, b1, "txt", texts...)
-	c.awaitVoters("a1", "a2", "edge")
 	c.nodes[focus].Kill9()
 	bothAreCaptioned()
 	transcriptWith(t, ctx, b1, "txt", texts...)
@@ -306,7 +305,6 @@ func TestSpeechOfBothPartiesOfADial(t *testing.T) {
 		}
 	}
 	bothAreTranscribed()
-	c.awaitVoters("inside1", "edge1", "edge2")
 	c.nodes["edge1"].Kill9()
 	p.told("session:reconnect", "call_sid", anns)
 	inConference(t, ctx, n, 2)

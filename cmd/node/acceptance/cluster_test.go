@@ -33,7 +33,7 @@ type flags []string
 
 // startCluster sets a cluster up from nothing with the program's commands: sites with
 // the names of their nodes, the first site first.
-// Those named "edge…" have that role, and "inside…" are behind them. Each node is ready.
+// Those named "edge…" have that role, and "inside…" are behind them. Each node is ready, and a site of three can lose one.
 func startCluster(t *testing.T, ctx context.Context, sites ...[]string) *cluster {
 	t.Helper()
 	return startClusterWith(t, ctx, nil, sites...)
@@ -90,6 +90,11 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 		must(t, n.WaitReady(ctx))
 	}
 	furnish(t, ctx, c.nodes[sites[0][0]])
+	for _, site := range sites {
+		if len(site) >= 3 {
+			c.awaitVoters(site...)
+		}
+	}
 	return c
 }
 

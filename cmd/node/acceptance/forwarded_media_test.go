@@ -206,9 +206,6 @@ func TestForwardedMediaFailsOver(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
 	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
-	for _, n := range c.nodes {
-		must(t, n.AwaitMetric(ctx, "conclave_raft_voters", nil, func(v float64) bool { return v == 3 }))
-	}
 	// The desk phone also has PCMU. It would stop recording, and so hear nothing, if the failover changed its codec.
 	from, desk := callDesk(t, ctx, c.nodes["a1"], "acme-1", baresip.Options{Codecs: []baresip.Codec{baresip.G722}})
 	forwardsCalls(t, ctx, c.nodes["a1"], 2)

@@ -118,7 +118,6 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	p.told("/held", "hold_detail", "from:+49891234567")
 	must(t, ann.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 
-	c.awaitVoters("inside1", "edge1", "edge2")
 	c.nodes["edge1"].Kill9()
 	p.told("session:reconnect", "call_sid", anns)
 	inConference(t, ctx, n, 2)

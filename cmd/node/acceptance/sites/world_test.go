@@ -107,7 +107,18 @@ func newWorldBy(t *testing.T, program string, spec lab.Spec, change func(lab.Nod
 	w := &world{T: t, Lab: l, ctx: ctx, operator: operator}
 	w.openDatabase()
 	w.must(l.WaitReady(ctx), operator.Open(ctx, l, "alpha-1", number), operator.AddRoom(ctx, l, "alpha-1", "alpha", code))
+	w.awaitVoters()
 	return w
+}
+
+// awaitVoters waits until each site of three nodes can lose one. Its first Raft leader is the only voter for a few seconds.
+func (w *world) awaitVoters() {
+	w.Helper()
+	for _, site := range w.Sites {
+		for _, n := range site.Nodes {
+			w.until(n.Name+" knows three voters", func() bool { return len(site.Nodes) < 3 || w.metrics(n.Name)["conclave_raft_voters"] >= 3 })
+		}
+	}
 }
 
 // maxTold is how many lines of a node's log a test tells that has failed.
