@@ -29,6 +29,7 @@
 //	load       load on one node: capacity, audio quality, soak tests
 //	lab        several sites on one machine, made of all these
 //	wiretest   golden files of the JSON between nodes
+//	summary    the list of slow, skipped and failed tests that ends scripts/test
 //	invariants whether a cluster has kept its promises
 //
 // Nothing that lab consists of takes a *testing.T, because conclave lab gives it to users.

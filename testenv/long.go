@@ -1,12 +1,21 @@
 package testenv
 
-import "testing"
+import (
+	"flag"
+	"testing"
+)
 
-// Long leaves a test to scripts/test --long, where there is time for it. What it proves must be
-// proven by a shorter test, too.
+// LongRun reports whether long tests and long variants run: when go test selects tests with -run, and has no -short.
+// A plain go test ./... leaves them out, because some packages would exceed its default timeout.
+func LongRun() bool { return !testing.Short() && flag.Lookup("test.run").Value.String() != "" }
+
+// Long leaves a test to scripts/test --long, or to a go test that selects it with -run. A shorter test must cover the same behaviour.
 func Long(t testing.TB) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("left to scripts/test --long")
+	if !LongRun() {
+		t.Skip(LeftToLongRun)
 	}
 }
+
+// LeftToLongRun is the reason with which [Long] skips a test.
+const LeftToLongRun = "left to scripts/test --long"

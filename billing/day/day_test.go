@@ -74,7 +74,7 @@ func (d *day) must(err error) {
 // what it is to cost, and all money adds up.
 func TestDay(t *testing.T) {
 	n := 10_000
-	if testing.Short() {
+	if !testenv.LongRun() {
 		n = 600
 	}
 	dir := storetest.Folder(t)

@@ -16,6 +16,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv"
 )
 
 // world is sites whose nodes are in one process. Its lock stands for their Raft groups.
@@ -207,7 +208,7 @@ func (m *member) emit(list []string, n int) []string {
 // Nodes are replaced, sites are cut off, and the reader is, at any place. It has each event once, in the order of its site.
 func TestReaderGoesOnAtAnyNode(t *testing.T) {
 	seeds := uint64(20)
-	if testing.Short() {
+	if !testenv.LongRun() {
 		seeds = 2
 	}
 	for seed := range seeds {

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // The tap neither allocates nor waits, also when nobody takes what it puts.
@@ -148,7 +149,7 @@ func TestTooSlow(t *testing.T) {
 func TestDiskFull(t *testing.T) {
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=256k"); err != nil {
-		t.Skip("needs root, for a small file system: ", err)
+		tools.MissingPrivilege(t, "a small file system", err)
 	}
 	t.Cleanup(func() {
 		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {

@@ -2,7 +2,6 @@ package soundfile
 
 import (
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -12,14 +11,13 @@ import (
 
 	"github.com/conclave-voice/conclave/isolate"
 	"github.com/conclave-voice/conclave/media/codec/g729"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 func TestRawG729IsConvertedByAChild(t *testing.T) {
 	library, err := g729.Open()
-	if err != nil && os.Getenv("CI") != "" {
-		t.Fatal(err)
-	} else if err != nil {
-		t.Skip(err)
+	if err != nil {
+		tools.Missing(t, "%v", err)
 	}
 	encoder, err := library.NewEncoder(false)
 	if err != nil {

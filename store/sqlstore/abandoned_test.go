@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"testing"
 
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
@@ -20,7 +21,7 @@ func TestAbandonedTransaction(t *testing.T) {
 	if err := s.read.QueryRowContext(t.Context(), "SHOW idle_in_transaction_session_timeout").Scan(&limit); err != nil || limit != "1min" {
 		t.Errorf("the server waits %q for a transaction to go on, want a minute: %v", limit, err)
 	}
-	if testing.Short() {
+	if !testenv.LongRun() {
 		return // that takes as long
 	}
 	if _, err := s.write.ExecContext(t.Context(), "CREATE TABLE held (i INTEGER)"); err != nil {

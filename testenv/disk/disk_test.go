@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -36,6 +38,7 @@ func must(t *testing.T, errs ...error) {
 
 func newDisk(t *testing.T) *Disk {
 	t.Helper()
+	tools.NeedRoot(t, "a disk with faults")
 	if err := Check(); err != nil {
 		t.Skip(err)
 	}

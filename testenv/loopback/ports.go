@@ -1,16 +1,14 @@
 package loopback
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"os"
-	"path/filepath"
 	"sync"
 	"syscall"
 	"testing"
-
-	"golang.org/x/sys/unix"
 )
 
 const (
@@ -46,7 +44,7 @@ var dealer ports
 
 // claim is a locked block.
 type claim struct {
-	lock  *os.File // held until the process ends
+	lock  net.Listener // held until the process ends
 	first int
 	taken [blockSize]bool
 	next  int // where to look first, so that a port rests before it is dealt again
@@ -87,24 +85,20 @@ func (p *ports) giveBack(first, n int) {
 // claimBlock locks a block that no process has, beginning at a random one so that
 // ports of an earlier run have time to come to rest.
 func (p *ports) claimBlock() (*claim, error) {
-	dir := filepath.Join(os.TempDir(), "conclave-test-ports")
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return nil, err
-	}
 	forkForTheFirstTime()
 	start := rand.IntN(blocks)
 	for i := range blocks {
-		block := (start + i) % blocks
-		file, err := os.OpenFile(filepath.Join(dir, fmt.Sprintf("%d.lock", block)), os.O_CREATE|os.O_RDWR, 0o666)
+		first := firstPort + (start+i)%blocks*blockSize
+		lock, err := net.Listen("unix", fmt.Sprintf("@conclave-test-ports/%d", first))
+		if errors.Is(err, syscall.EADDRINUSE) {
+			continue // another process's, or ours already
+		}
 		if err != nil {
 			return nil, err
 		}
-		if unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil {
-			c := &claim{lock: file, first: firstPort + block*blockSize}
-			p.claims = append(p.claims, c)
-			return c, nil
-		}
-		file.Close() // another process's, or ours already
+		c := &claim{lock: lock, first: first}
+		p.claims = append(p.claims, c)
+		return c, nil
 	}
 	return nil, fmt.Errorf("all %d blocks between %d and %d are claimed", blocks, firstPort, firstPort+blocks*blockSize-1)
 }

@@ -35,6 +35,24 @@ func TestPortsComeBack(t *testing.T) {
 	}
 }
 
+// A second dealer stands for another test process.
+func TestAClaimedBlockIsNotClaimedAgain(t *testing.T) {
+	ours := Ports(t, 2)
+	var other ports
+	c, err := other.claimBlock()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.lock.Close()
+	if ours >= c.first && ours < c.first+blockSize {
+		t.Errorf("the block of port %d is claimed twice", ours)
+	}
+	if second, err := net.Listen("unix", c.lock.Addr().String()); err == nil {
+		second.Close()
+		t.Error("a claim does not exclude others")
+	}
+}
+
 func TestABoundPortIsNotDealt(t *testing.T) {
 	first := Ports(t, 2)
 	dealer.giveBack(first, 2)

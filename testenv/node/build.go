@@ -1,20 +1,23 @@
 package node
 
 import (
+	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
+	"syscall"
 )
 
 // program is the package of the real program, from the root of the module.
 const program = "./cmd/conclave"
 
-// builds are the programs that this test process has built: one for each package, with
-// and without the race detector, and faults.
-// Building is the process's, as a cache is, so this is a variable of the package.
+// builds are the programs that this test process has looked up or built.
 var builds sync.Map // of variant to func() (string, error)
 
 type variant struct {
@@ -25,7 +28,7 @@ type variant struct {
 
 // build returns the path of the program, built at the first call.
 func (v variant) build() (string, error) {
-	once, _ := builds.LoadOrStore(v, sync.OnceValues(func() (string, error) { return v.compile() }))
+	once, _ := builds.LoadOrStore(v, sync.OnceValues(v.compile))
 	return once.(func() (string, error))()
 }
 
@@ -34,46 +37,77 @@ func (v variant) build() (string, error) {
 // the telephones beside them no time: CONCLAVE_RACE_NODES=1 has it all the same.
 func RaceSeveral() bool { return Race && os.Getenv("CONCLAVE_RACE_NODES") != "" }
 
-// compile puts the program where the next test process of this module's copy puts it too, so
-// that they do not pile up, and no other copy's program is run. Each writes to a name of its own and renames it, since another
-// process may be running the one that is there.
+// compile returns the program's path in Go's build cache, where go run keeps executables. So all test processes of a user share
+// one build, and Go removes it when it is no longer used.
 func (v variant) compile() (string, error) {
 	root, err := moduleRoot()
 	if err != nil {
 		return "", err
 	}
-	name := "conclave-" + filepath.Base(v.pkg)
-	args := []string{"build", "-ldflags=-w"}
-	cgo := "CGO_ENABLED=0" // as in a release
-	if v.race {
-		cgo = "CGO_ENABLED=1"
-		name += "-race"
-		args = append(args, "-race")
-		for _, pkg := range []string{"modernc.org/sqlite/lib", "modernc.org/libc/...", "modernc.org/memory", "golang.org/x/crypto/blowfish"} {
-			args = append(args, "-gcflags="+pkg+"=-race=false -dwarf=false") // as scripts/test does, which says why
+	dependOnSources(root)
+	lock, err := os.Open(root)
+	if err != nil {
+		return "", err
+	}
+	defer lock.Close()
+	_ = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX) // without the lock, processes only repeat one another's work
+	// After a link, go run names a temporary file. The next run names the cached one.
+	for range 2 {
+		path, err := v.goRun(root)
+		if err != nil {
+			return "", err
+		}
+		if _, err := os.Stat(path); err == nil {
+			return path, nil
 		}
 	}
+	return "", fmt.Errorf("build %s: go run has not kept it in the build cache", v.pkg)
+}
+
+// goRun builds the program, and returns the path that go run would execute.
+func (v variant) goRun(root string) (string, error) {
+	args := []string{"run", "-exec=echo", "-ldflags=-s=false"} // a test reads the symbols
+	if builtWith("-trimpath") {
+		args = append(args, "-trimpath") // to reuse the packages that were compiled for this test
+	}
+	env := os.Environ()
+	switch {
+	case v.race:
+		env = append(env, "CGO_ENABLED=1")
+		args = append(args, "-race")
+		for _, pkg := range []string{"modernc.org/sqlite/lib", "modernc.org/libc/...", "modernc.org/memory", "golang.org/x/crypto/blowfish"} {
+			args = append(args, "-gcflags="+pkg+"=-race=false") // as scripts/test does, which says why
+		}
+	case Race:
+		env = append(env, "CGO_ENABLED=0") // it shares no package with this test, so it is built as a release is
+	}
 	if v.faults {
-		name += "-faults"
 		args = append(args, "-tags", "faults")
 	}
-	dir := filepath.Join(os.TempDir(), "conclave-test-programs", strings.ReplaceAll(root, string(filepath.Separator), "-"))
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
+	var stderr bytes.Buffer
+	command := exec.Command("go", append(args, v.pkg)...)
+	command.Dir, command.Env, command.Stderr = root, env, &stderr
+	output, err := command.Output()
+	if err != nil {
+		return "", fmt.Errorf("build %s: %w\n%s", v.pkg, err, &stderr)
 	}
-	fresh := filepath.Join(dir, fmt.Sprintf("%s.%d", name, os.Getpid()))
-	path := filepath.Join(dir, name)
-	_ = os.Link(path, fresh) // if it is there and up to date, go need not link it again
-	defer os.Remove(fresh)   // a file that is renamed to itself keeps both names
-	command := exec.Command("go", append(args, "-o", fresh, v.pkg)...)
-	command.Dir, command.Env = root, append(os.Environ(), cgo)
-	if output, err := command.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building %s: %w\n%s", v.pkg, err, output)
-	}
-	if err := os.Rename(fresh, path); err != nil {
-		return "", err
-	}
-	return path, nil
+	return strings.TrimSpace(string(output)), nil
+}
+
+func builtWith(flag string) bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: flag, Value: "true"})
+}
+
+// dependOnSources reads the module's directories. go test notes that, and so reuses a test's result only while no file has changed:
+// the test does not import the code that it runs.
+func dependOnSources(root string) {
+	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && path != root && strings.HasPrefix(entry.Name(), ".") {
+			return fs.SkipDir
+		}
+		return nil // an unreadable directory is the compiler's to report
+	})
 }
 
 // moduleRoot is the directory of the go.mod that holds the test.

@@ -1,4 +1,4 @@
-// Package node runs the real conclave executable for tests. It builds it once for each test process, with the race
+// Package node runs the real conclave executable for tests. All test processes share one build, with the race
 // detector if the test has it. Each node has ports and a data directory of its own, and can be killed, stopped and
 // started again.
 //

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/testenv/postgres/server"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // shared starts the process's server. It is global because the server outlives each test
@@ -23,10 +24,7 @@ func Start(t testing.TB) (dsn string) {
 func require(t testing.TB) {
 	t.Helper()
 	if err := server.Check(); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
+		tools.Missing(t, "%v", err)
 	}
 }
 

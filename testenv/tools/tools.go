@@ -2,6 +2,7 @@ package tools
 
 import (
 	"crypto/rand"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -66,51 +67,58 @@ func NeedFile(t testing.TB, pattern, debianPackage string) {
 func missing(t testing.TB, packages ...string) {
 	t.Helper()
 	slices.Sort(packages)
-	const format = "programs are missing: apt-get install -y --no-install-recommends %s"
+	Missing(t, "programs are missing: apt-get install -y --no-install-recommends %s", strings.Join(slices.Compact(packages), " "))
+}
+
+// Missing skips the test because the machine lacks something, or fails it in CI.
+func Missing(t testing.TB, format string, args ...any) {
+	t.Helper()
 	if os.Getenv("CI") != "" {
-		t.Fatalf(format, strings.Join(slices.Compact(packages), " "))
+		t.Fatalf(format, args...)
 	}
-	t.Skipf(format, strings.Join(slices.Compact(packages), " "))
+	t.Skipf(format, args...)
 }
 
 // NeedRoot skips the test, or fails it in CI, unless it runs as root. why says
 // what for.
 func NeedRoot(t testing.TB, why string) {
 	t.Helper()
-	if os.Geteuid() == 0 {
-		return
+	if os.Geteuid() != 0 {
+		Missing(t, "root is needed (%s): run the test with sudo", why)
 	}
-	const format = "root is needed (%s): run the test with sudo"
-	if os.Getenv("CI") != "" {
-		t.Fatalf(format, why)
-	}
-	t.Skipf(format, why)
 }
 
 // WithoutNamespaces is the variable that says that tests at several sites are not to be run: the
 // machine has no network namespaces or TUN devices, which no test command could install.
 const WithoutNamespaces = "CONCLAVE_WITHOUT_NAMESPACES"
 
-// NeedNamespaces fails the test where network namespaces and TUN devices cannot be made. Outside of
-// CI, or if WithoutNamespaces is set, it skips the test.
+// MissingPrivilege is like [Missing] for something that a container may forbid even to root, such as a mount. If
+// WithoutNamespaces is set, it skips the test in CI too.
+func MissingPrivilege(t testing.TB, what string, err error) {
+	t.Helper()
+	const format = "cannot make %s here (run as root with CAP_SYS_ADMIN, or set " + WithoutNamespaces + "=true): %v"
+	if os.Getenv(WithoutNamespaces) != "" {
+		t.Skipf(format, what, err)
+	}
+	NeedRoot(t, what)
+	Missing(t, format, what, err)
+}
+
+// NeedNamespaces skips or fails the test, as [MissingPrivilege] does, where network namespaces and TUN devices cannot be made.
 func NeedNamespaces(t testing.TB) {
 	t.Helper()
-	missing := t.Fatalf
-	if os.Getenv("CI") == "" || os.Getenv(WithoutNamespaces) != "" {
-		missing = t.Skipf
-	}
 	// Tests that run side by side look at once; and a lab that starts sweeps away what has
 	// the name of a lab.
 	name := "probe-" + rand.Text()
 	if out, err := exec.Command("ip", "netns", "add", name).CombinedOutput(); err != nil {
-		missing("network namespaces cannot be made here (root and CAP_SYS_ADMIN are needed; "+WithoutNamespaces+"=true goes without): %v: %s", err, out)
+		MissingPrivilege(t, "network namespaces", fmt.Errorf("%w: %s", err, out))
 	}
 	if out, err := exec.Command("ip", "netns", "del", name).CombinedOutput(); err != nil {
 		t.Fatalf("removing a network namespace: %v: %s", err, out)
 	}
 	f, err := os.OpenFile("/dev/net/tun", os.O_RDWR, 0)
 	if err != nil {
-		missing("TUN devices cannot be made here (modprobe tun; in a container: --device /dev/net/tun --cap-add NET_ADMIN; "+WithoutNamespaces+"=true goes without): %v", err)
+		MissingPrivilege(t, "TUN devices", fmt.Errorf("%w (modprobe tun; in a container: --device /dev/net/tun --cap-add NET_ADMIN)", err))
 	}
 	_ = f.Close()
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // Tap counts since it was started.
@@ -25,13 +26,14 @@ func Start(t testing.TB) *Tap {
 // listen passes each UDP packet to take, cut to size with its IP header, until the test ends.
 func listen(t testing.TB, size int, take func(udp []byte)) {
 	t.Helper()
+	tools.NeedRoot(t, "a raw socket")
 	address, _, err := net.SplitHostPort(loopback.Address(0))
 	if err != nil {
 		t.Fatal(err)
 	}
 	conn, err := net.ListenPacket("ip4:udp", address)
 	if err != nil {
-		t.Fatalf("listen to all UDP packets, which needs root: %v", err)
+		t.Fatalf("listen to all UDP packets: %v", err)
 	}
 	done := make(chan struct{})
 	go func() {

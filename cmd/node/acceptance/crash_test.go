@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/sipp"
@@ -116,7 +117,7 @@ func TestManyCallsLeaveNothing(t *testing.T) {
 	files, err := n.FDs()
 	must(t, err)
 	many := 500
-	if testing.Short() {
+	if !testenv.LongRun() {
 		many = 60
 	}
 	call(many)

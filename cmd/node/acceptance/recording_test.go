@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // recorded is what `conclave recordings show` tells.
@@ -181,7 +182,7 @@ func TestRecordingDiskFull(t *testing.T) {
 	ctx := within(t, 240*time.Second)
 	disk := t.TempDir()
 	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=192k"); err != nil {
-		t.Skip("needs root, for a small file system: ", err)
+		tools.MissingPrivilege(t, "a small file system", err)
 	}
 	t.Cleanup(func() { must(t, syscall.Unmount(disk, syscall.MNT_DETACH)) })
 	n, w := startRun(t, ctx, "--recordings", disk, "--recording-min-free", "0"), loadWords(t)

@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/pcap"
 	"github.com/conclave-voice/conclave/testenv/postgres"
 	"github.com/conclave-voice/conclave/testenv/sipp"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // coast is a lab whose store is a PostgreSQL that can be cut off.
@@ -334,7 +335,7 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := syscall.Mount("none", dir, "tmpfs", 0, "size=80m"); err != nil {
-		t.Skip("a small disk cannot be made here: ", err)
+		tools.MissingPrivilege(t, "a small file system", err)
 	}
 	t.Cleanup(func() {
 		if err := syscall.Unmount(dir, 0); err != nil {

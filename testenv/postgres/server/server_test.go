@@ -4,15 +4,14 @@ import (
 	"database/sql"
 	"os"
 	"testing"
+
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // The shell that watches the process is the only thing that must end the server.
 func TestServerEndsWithItsPipe(t *testing.T) {
 	if err := Check(); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
+		tools.Missing(t, "%v", err)
 	}
 	server, err := Local(nil)
 	if err != nil {

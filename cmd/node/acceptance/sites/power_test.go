@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/disk"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // While the database is cut off, the power of two nodes is cut just when calls
@@ -15,6 +16,7 @@ import (
 func TestPowerIsCut(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
+	tools.NeedRoot(t, "a disk with faults")
 	if err := disk.Check(); err != nil {
 		t.Skip(err)
 	}
