@@ -59,7 +59,7 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 var core = []string{
 	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "callflow/verb",
 	"callflow/dialplan", "callflow/identity", "callflow/mailbox/menu",
-	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach",
+	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
 	"media/video", "media/video/stream", "media/video/selection", "media/video/bandwidth", "media/video/frame",
 }

@@ -1,5 +1,5 @@
 // Package callflow screens the SIP requests of a node and dispatches them. It assembles the call core, and gives each admitted
-// INVITE to the application of the called number. It imports no application: cmd/node/server registers them.
+// INVITE to the application of the called number. It imports no application: cmd/node/server and cmd/node/office register them.
 //
 //	app/*  ──►  member, outbound, transfer  ──►  call  ──►  leg  ──►  signaling
 //
@@ -10,7 +10,15 @@
 //	transfer, subscription, registrar, browser
 //	               REFER, SUBSCRIBE, REGISTER, and the join page
 //	app/conferencing, app/bridge, app/callback, app/program
-//	               the applications; ARCHITECTURE.md has the recipe for a new one
+//	               the applications for rooms, two-party calls, callback and customers' call control
+//	app/park, app/pickup, app/queue, app/agentcodes, app/voicemail, app/forwardcodes
+//	               the office's applications; docs/contributor/recipes.md says how to add one
+//	activity, officestate, officesync
+//	               the office's live calls, the state that phones change, and their replication
+//	forwarding, speeddial, groups, mailbox, messaging
+//	               the office's features on that state
+//	notifier, lamps, presence
+//	               phones' subscriptions, and their event packages
 //
 // The tests of this package run the whole core, with all applications, on three nodes.
 //

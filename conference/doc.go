@@ -42,7 +42,7 @@
 //
 // A room maps keys to the actions of store.KeyActions. A key is one to three DTMF digits, such as *6. It acts as soon as it is
 // complete, so a key with another one as its prefix, as *10 has *1, could never be pressed; store.ValidateNewKeys refuses it.
-// "Recipes" in ARCHITECTURE.md says how to add an action.
+// docs/contributor/recipes.md says how to add an action.
 //
 // # Locks
 //

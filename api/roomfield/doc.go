@@ -2,5 +2,5 @@
 // the spreadsheet's columns and the portal's form are derived from [All]. [View] and [Apply] convert between the API's room and
 // the store's.
 //
-// "Recipes" in ARCHITECTURE.md says how to add a field.
+// docs/contributor/recipes.md says how to add a field.
 package roomfield
