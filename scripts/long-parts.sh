@@ -7,6 +7,7 @@ rules='
 media       ^(media|conference)(/|$)        .
 store       ^(store|billing)(/|$)           .
 release     ^cmd/node/acceptance$           ^TestRelease
+upgrade     ^cmd/node/acceptance$           ^TestUpgrade
 sdk         ^cmd/node/acceptance$           ^TestSDK
 video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
 meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
@@ -32,7 +33,7 @@ long_parts+=(fuzz-media fuzz benchmarks chaos simulation)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
-	run -vet=off -count=1 ./media/codec/native
+	run -count=1 -run . ./media/codec/native
 }
 
 step_node() {
@@ -47,7 +48,7 @@ step_packages() {
 
 step_release() {
 	say "the program without any library"
-	"${hastily[@]}" go build -tags static -ldflags=-w -o /dev/null ./cmd/conclave
+	CGO_ENABLED=0 "${hastily[@]}" go build -tags static -ldflags=-w -o /dev/null ./cmd/conclave
 	say "deployments"
 	deploy/terraform/tests/run
 }
@@ -65,12 +66,12 @@ step_benchmarks() {
 
 step_simulation() {
 	say "100 nodes in one process, which is too much for the race detector"
-	run -vet=off -count=1 -timeout 30m ./cmd/node/simulation
+	run -count=1 -run . -timeout 30m ./cmd/node/simulation
 }
 
 step_chaos() {
 	say "a random walk over what can break"
-	go build -o "$work/conclave" ./cmd/conclave
+	CGO_ENABLED=0 go build -o "$work/conclave" ./cmd/conclave
 	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "${TMPDIR:-/tmp}/conclave-chaos"
 }
 
@@ -91,12 +92,12 @@ select_tests() { # PART
 		END { for (patterns in packages) print patterns packages[patterns] }'
 }
 
-# The tests build the program themselves, so go test cannot know whether a cached result still holds.
-run_raced() { CGO_ENABLED=1 run "${race[@]}" -vet=off -count=1 -timeout 20m "$@"; }
+# Long tests run only with -run (testenv.Long).
+run_raced() { CGO_ENABLED=1 run "${race[@]}" -count=1 -timeout 20m "$@"; }
 
 # A test that had to compile the program from scratch would miss its deadline.
 compile_ahead() { # PACKAGE...
-	"${hastily[@]}" go list -export ./cmd/conclave >/dev/null
+	CGO_ENABLED=0 "${hastily[@]}" go list -export ./cmd/conclave >/dev/null
 	CGO_ENABLED=1 "${hastily[@]}" go list "${race[@]}" -export -test ./cmd/conclave "$@" >/dev/null
 }
 
@@ -124,29 +125,13 @@ fuzz() { # PATHSPEC...
 		out=$(go test -vet=off -run='^$' -fuzz="^$target\$" -fuzztime="${FUZZTIME:-20s}" "./${file%/*}" </dev/null 2>&1) && continue
 		if grep -q 'context deadline exceeded' <<<"$out" && ! grep -qE 'Failing input|panic' <<<"$out"; then continue; fi
 		tail -n 40 <<<"$out"
-		touch "$work/failed"
+		fail_stage
 	done <<<"$targets"
 }
 
-# Runs parts, and goes on after a failure, to report all that is wrong.
-run_parts() { # PART...
-	local part start result seconds status=0
-	for part in "$@"; do
-		say "part $part"
-		start=$SECONDS result=passed
-		rm -f "$work/failed"
-		# Bash would ignore errors inside the subshell if it were followed by ||.
-		set +e
-		(
-			set -e
-			run_tests_of "$part"
-			if declare -F "step_$part" >/dev/null; then "step_$part"; fi
-		)
-		[ $? -eq 0 ] && [ ! -e "$work/failed" ] || result=FAILED status=1
-		set -e
-		seconds=$((SECONDS - start))
-		[ "$seconds" -lt 1200 ] || result+=", and took over 20 minutes: split it in scripts/long-parts.sh"
-		printf '%-11s %2d min %02d s  %s\n' "$part" $((seconds / 60)) $((seconds % 60)) "$result" | tee -a "$work/parts"
-	done
-	[ "$status" -eq 0 ] || exit 1
+run_part() { # PART
+	local start=$SECONDS
+	run_tests_of "$1"
+	if declare -F "step_$1" >/dev/null; then "step_$1"; fi
+	[ $((SECONDS - start)) -lt 1200 ] || echo "this part took over 20 minutes: split it in scripts/long-parts.sh"
 }

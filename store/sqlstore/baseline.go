@@ -16,7 +16,15 @@ func (s *Store) createBaseline(ctx context.Context) error {
 	if s.dialect.baseline == "" {
 		return nil
 	}
-	t, err := s.write.BeginTx(ctx, nil) // takes the write lock, so only one of several processes finds the file empty
+	locker, err := s.dialect.locker()
+	if err != nil {
+		return err
+	}
+	if err := locker.Lock(ctx, s.write); err != nil {
+		return err
+	}
+	defer locker.Unlock(ctx, s.write)
+	t, err := s.write.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}

@@ -154,7 +154,7 @@ func (p *Process) Tail(lines int) string {
 	return strings.Join(all[max(0, len(all)-lines):], "\n")
 }
 
-// Poll calls look every 20 ms until it returns nil, and returns its last error
+// Poll calls look, with a [Backoff] from 20 ms, until it returns nil, and returns its last error
 // when ctx ends first, or at once when the process has ended (nil *Process: is
 // not watched). It is for what gives no event: a file, a port, a page.
 func (p *Process) Poll(ctx context.Context, look func() error) error {
@@ -162,19 +162,24 @@ func (p *Process) Poll(ctx context.Context, look func() error) error {
 	if p != nil {
 		ended = p.ended
 	}
-	ticker := time.NewTicker(20 * time.Millisecond)
-	defer ticker.Stop()
 	for {
+		began := time.Now()
 		err := look()
 		if err == nil {
 			return nil
 		}
 		select {
-		case <-ticker.C:
+		case <-time.After(Backoff(began, 20*time.Millisecond)):
 		case <-ended:
 			return fmt.Errorf("%s has ended: %w; its last words:\n%s", p.name, err, p.Tail(15))
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", context.Cause(ctx), err)
 		}
 	}
+}
+
+// Backoff returns the pause after a poll that began at a time: ten times as long as the poll took, within shortest and ten
+// times that. Otherwise polls that run a command or analyse audio would take the CPU from the programs that they wait for.
+func Backoff(began time.Time, shortest time.Duration) time.Duration {
+	return min(max(10*time.Since(began), shortest), 10*shortest)
 }

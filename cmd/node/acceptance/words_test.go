@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -91,15 +92,14 @@ func closedByNode(t *testing.T, ctx context.Context, p *baresip.Phone) {
 // and returns it.
 func await[T any](t *testing.T, ctx context.Context, what string, read func() (T, bool)) T {
 	t.Helper()
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
 	for {
+		began := time.Now()
 		v, ok := read()
 		if ok {
 			return v
 		}
 		select {
-		case <-tick.C:
+		case <-time.After(process.Backoff(began, 50*time.Millisecond)):
 		case <-ctx.Done():
 			t.Fatalf("%s: not so: %+v", what, v)
 		}

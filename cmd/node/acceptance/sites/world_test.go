@@ -20,6 +20,7 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/tools"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
@@ -196,13 +197,11 @@ func (w *world) untilAtMost(patience time.Duration, what string, so func() bool)
 	w.Helper()
 	within, cancel := context.WithTimeout(w.ctx, patience)
 	defer cancel()
-	ticker := time.NewTicker(100 * time.Millisecond)
-	defer ticker.Stop()
-	for !so() {
+	for began := time.Now(); !so(); began = time.Now() {
 		select {
 		case <-within.Done():
 			w.Fatalf("in %v it did not come about that %s", patience, what)
-		case <-ticker.C:
+		case <-time.After(process.Backoff(began, 50*time.Millisecond)):
 		}
 	}
 }
