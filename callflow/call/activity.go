@@ -18,8 +18,8 @@ type userDialog struct {
 	withdrawn bool
 }
 
-// savedActivity has what the rest of a checkpoint does not say of a userDialog. Its field names are the format between nodes.
-type savedActivity struct {
+// SavedActivity has what the rest of a checkpoint does not say of a userDialog. Its field names are the format between nodes.
+type SavedActivity struct {
 	ActivityParty activity.Party `json:",omitzero"` // if it is not the call's Party
 	ShownName     string         `json:",omitempty"`
 	ShownNumber   string         `json:",omitempty"` // if it is not the one that was dialled
@@ -62,7 +62,7 @@ func (to Connected) showFor(c *Call) {
 // restoreActivity publishes an answered call that fails over to this node. It does not wait until the phone is reached, which may take
 // longer than the lost node's dialogs are kept.
 func (c *Call) restoreActivity(cp *Checkpoint) {
-	var saved savedActivity
+	var saved SavedActivity
 	if err := cp.Decode(&saved); err != nil || strings.EqualFold(c.Row.Transport, signaling.Internal) {
 		return
 	}
@@ -114,7 +114,7 @@ func (u *userDialog) Describe(v *control.Call) {
 }
 
 func (u *userDialog) Save() any {
-	saved := savedActivity{ShownName: u.dialog.RemoteName}
+	saved := SavedActivity{ShownName: u.dialog.RemoteName}
 	if u.dialog.Party != u.call.Party.user() {
 		saved.ActivityParty = u.dialog.Party
 	}

@@ -2,6 +2,7 @@ package events
 
 import (
 	"encoding/json"
+	"reflect"
 	"testing"
 	"time"
 
@@ -49,4 +50,12 @@ func TestJSONBetweenNodesIsFrozen(t *testing.T) {
 		event(typeStopMarker, NodeRun{Node: "west-1", Incarnation: 7}), event(TypeLost, Lost{Site: "west", Until: at, Cause: causeNodeFailure}),
 	})
 	wiretest.Frozen(t, "wish", Wish{Speakers: []store.CustomerID{"customer"}})
+}
+
+func TestEventDataFormat(t *testing.T) {
+	types := map[string]reflect.Type{string(TypeLost): reflect.TypeFor[Lost](), string(typeStopMarker): reflect.TypeFor[NodeRun]()}
+	for _, kind := range Kinds() {
+		types[string(kind.Type)] = reflect.TypeOf(kind.Data)
+	}
+	wiretest.Check(t, "testdata/data.golden", types)
 }

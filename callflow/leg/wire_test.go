@@ -32,3 +32,12 @@ func TestStateJSONIsFrozen(t *testing.T) {
 		Keys: []byte{1, 2, 3},
 	})
 }
+
+func TestSealedLoginFormat(t *testing.T) {
+	l := &Leg{config: Config{ClusterKeys: func() [][]byte { return [][]byte{[]byte("the cluster's secret")} }}}
+	login := signaling.Credentials{Username: "trunk", Password: "password"}
+	got, err := l.unsealLogin(wiretest.Recorded(t, "login", (&negotiation{leg: l}).sealLogin(&login)))
+	if err != nil || *got != login {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}

@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/media/video"
 )
 
-// saved is the part's share of a checkpoint. Its field names are the format between nodes.
-type saved struct {
+// Saved is the part's share of a checkpoint. Its field names are the format between nodes.
+type Saved struct {
 	VideoLine  *offeranswer.VideoLine `json:",omitempty"`
 	VideoCodec video.Codec            `json:",omitempty"`
 	VideoOn    bool                   `json:",omitempty"`
@@ -19,7 +19,7 @@ type saved struct {
 
 func (p *part) Save() any {
 	s := p.state()
-	return saved{s.line, s.preferred, s.peer != nil, p.call.Node.Legs.Seal(s.keys)}
+	return Saved{s.line, s.preferred, s.peer != nil, p.call.Node.Legs.Seal(s.keys)}
 }
 
 func (p *part) saveChanges(s state) {
@@ -31,7 +31,7 @@ func (p *part) saveChanges(s state) {
 
 // Restore gives a call that fails over its video, so that one re-INVITE moves it with the audio. The call must have its member.
 func (s Service) Restore(c *call.Call, cp *call.Checkpoint) error {
-	var from saved
+	var from Saved
 	if err := cp.Decode(&from); err != nil || from.VideoCodec == 0 {
 		return err
 	}

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"reflect"
 	"testing"
@@ -19,15 +17,7 @@ import (
 func Frozen[T any](t testing.TB, name string, value T) (decoded T) {
 	t.Helper()
 	path := filepath.Join("testdata", name+".json")
-	frozen, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		frozen = encode(t, value)
-		err = errors.Join(os.MkdirAll("testdata", 0o755), os.WriteFile(path, frozen, 0o644))
-		t.Errorf("%s was missing and has been written: review and commit it", path)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	frozen := readOrCreate(t, name+".json", encode(t, value))
 	if err := contains("", tree(t, encode(t, value)), tree(t, frozen)); err != nil {
 		t.Errorf("%s: the encoding has changed: %v", path, err)
 	}

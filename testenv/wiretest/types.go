@@ -2,9 +2,12 @@ package wiretest
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -23,6 +26,9 @@ func Check(t testing.TB, golden string, types map[string]reflect.Type) {
 	for _, name := range slices.Sorted(maps.Keys(types)) {
 		sample := reflect.New(types[name])
 		fill(sample.Elem(), nil)
+		for _, key := range omitted(sample) {
+			lines = append(lines, name+" omits "+key)
+		}
 		text, err := json.Marshal(sample.Interface())
 		var decoded any
 		if err == nil {
@@ -40,7 +46,8 @@ func Check(t testing.TB, golden string, types map[string]reflect.Type) {
 func CheckLines(t testing.TB, golden string, lines []string) {
 	t.Helper()
 	if os.Getenv(updateVariable) != "" {
-		if err := os.WriteFile(golden, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
+		text := []byte(strings.Join(lines, "\n") + "\n")
+		if err := errors.Join(os.MkdirAll(filepath.Dir(golden), 0o755), os.WriteFile(golden, text, 0o644)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -80,6 +87,37 @@ func flatten(path string, value any) (lines []string) {
 	return lines
 }
 
+// omitted lists the keys that a sample's JSON lacks: those of optional fields that fill cannot set.
+func omitted(v reflect.Value) (keys []string) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		keys = omitted(v.Elem())
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for _, item := range v.Seq2() {
+			keys = append(keys, omitted(item)...)
+		}
+	case reflect.Struct:
+		for f, field := range v.Fields() {
+			empty := field.IsZero() || field.Kind() == reflect.Slice && field.Len() == 0
+			if isEncoded(f) && empty && strings.Contains(f.Tag.Get("json"), ",omit") {
+				keys = append(keys, keyOf(f))
+			} else if (isEncoded(f) || isFlattened(f)) && !encodesItself(v.Type()) {
+				keys = append(keys, omitted(field)...)
+			}
+		}
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// samples are the values of types without exported fields.
+var samples = map[reflect.Type]any{
+	reflect.TypeFor[time.Time]():      time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC),
+	reflect.TypeFor[netip.Addr]():     netip.MustParseAddr("192.0.2.1"),
+	reflect.TypeFor[netip.AddrPort](): netip.MustParseAddrPort("192.0.2.1:5060"),
+	reflect.TypeFor[netip.Prefix]():   netip.MustParsePrefix("192.0.2.0/24"),
+}
+
 // fill sets all exported fields of v to values that depend only on their types. parents ends the recursion.
 func fill(v reflect.Value, parents []reflect.Type) {
 	if slices.Contains(parents, v.Type()) || !v.CanSet() && v.Kind() != reflect.Struct {
@@ -87,9 +125,9 @@ func fill(v reflect.Value, parents []reflect.Type) {
 	}
 	parents = append(parents, v.Type())
 	switch {
-	case v.Type() == reflect.TypeFor[time.Time]():
+	case samples[v.Type()] != nil:
 		if v.CanSet() {
-			v.Set(reflect.ValueOf(time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)))
+			v.Set(reflect.ValueOf(samples[v.Type()]))
 		}
 	case v.Type() == reflect.TypeFor[json.RawMessage]():
 		v.SetBytes([]byte("{}"))

@@ -44,7 +44,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 
 // Restore publishes a parked call at once, so that its slot is never seen empty.
 func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, error) {
-	var s saved
+	var s Saved
 	if err := cp.Decode(&s); err != nil || s.Parked == nil {
 		return &retriever{app: a, call: c}, err
 	}

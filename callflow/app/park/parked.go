@@ -16,8 +16,8 @@ import (
 // joinTime is how soon after its claim a retriever must begin to join.
 const joinTime = conference.ArrivalTimeout / 2
 
-// saved is the application's share of a checkpoint. Its field names are the format between nodes.
-type saved struct {
+// Saved is the application's share of a checkpoint. Its field names are the format between nodes.
+type Saved struct {
 	Parked *state `json:",omitempty"`
 }
 
@@ -76,7 +76,7 @@ func (p *parked) Describe(v *control.Call) {
 	}
 }
 
-func (p *parked) Save() any { return saved{&p.state} }
+func (p *parked) Save() any { return Saved{&p.state} }
 
 func (p *parked) Due() time.Time {
 	switch {

@@ -58,7 +58,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 
 // Restore publishes a waiting call at once, so that no later caller overtakes it.
 func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, error) {
-	var s saved
+	var s Saved
 	if err := cp.Decode(&s); err != nil {
 		return nil, err
 	} else if s.InQueue == nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 )
 
-// saved is the application's share of a checkpoint. Its field names are the format between nodes.
-type saved struct {
+// Saved is the application's share of a checkpoint. Its field names are the format between nodes.
+type Saved struct {
 	InQueue *state `json:",omitempty"`
 }
 
@@ -63,7 +63,7 @@ func (w *waiting) leaveLine() {
 	w.call.Node.Activity.Remove(w.call.Row.ID)
 }
 
-func (w *waiting) Save() any { return saved{&w.state} }
+func (w *waiting) Save() any { return Saved{&w.state} }
 
 // propose is for the dispatcher's goroutine. A later proposal replaces one that the call has not seen yet.
 func (w *waiting) propose(p *proposal) {

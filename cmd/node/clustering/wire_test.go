@@ -1,10 +1,14 @@
 package clustering
 
 import (
+	"go/ast"
+	gotypes "go/types"
 	"maps"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,6 +52,7 @@ func TestRPCWireFormat(t *testing.T) {
 	defer c.Close()
 	c.ServeMixing(nil, &link.Hub{})
 	c.Serve(nil, nil, nil)
+	c.ServeVideo(nil)
 	c.ServeRecordings(nil)
 	c.ServeCaptions(nil)
 	c.Copying().Serve(nil, nil)
@@ -69,6 +74,64 @@ func TestRPCWireFormat(t *testing.T) {
 		types[method+" request"], types[method+" response"] = s.Request, s.Response
 	}
 	wiretest.Check(t, "testdata/rpc.golden", types)
+
+	methods := declaredMethods(t)
+	for _, method := range methods {
+		if types[method+" request"] == nil {
+			t.Errorf("the RPC method %s is not frozen: register it in this test", method)
+		}
+	}
+	for method := range c.server.Signatures() {
+		if !slices.Contains(methods, method) {
+			t.Errorf("the RPC method %s has no constant whose name begins with \"method\"", method)
+		}
+	}
+}
+
+// declaredMethods lists the values of the constants methodX in the packages that register RPC methods.
+func declaredMethods(t *testing.T) (methods []string) {
+	serving := map[string]bool{}
+	wiretest.Sources(t, "rpc.Handle(", func(dir string, _ *ast.File) { serving[dir] = true })
+	wiretest.Sources(t, "method", func(dir string, file *ast.File) {
+		for node := range ast.Preorder(file) {
+			spec, is := node.(*ast.ValueSpec)
+			if !is || !serving[dir] {
+				continue
+			}
+			for i, value := range spec.Values {
+				if text, is := value.(*ast.BasicLit); is && strings.HasPrefix(spec.Names[i].Name, "method") {
+					methods = append(methods, strings.Trim(text.Value, `"`))
+				}
+			}
+		}
+	})
+	return methods
+}
+
+// Each table of the office state keeps its name and its reach, and its package freezes its JSON.
+func TestOfficeTableFormats(t *testing.T) {
+	var tables []string
+	wiretest.Sources(t, "officestate.NewTable[", func(dir string, file *ast.File) {
+		for node := range ast.Preorder(file) {
+			call, is := node.(*ast.CallExpr)
+			if !is || !strings.HasPrefix(gotypes.ExprString(call.Fun), "officestate.NewTable[") {
+				continue
+			}
+			kind, table := strings.Trim(gotypes.ExprString(call.Args[1]), `"`), call.Fun.(*ast.IndexExpr)
+			line := kind + " " + strings.TrimPrefix(gotypes.ExprString(call.Args[2]), "officestate.")
+			if value := gotypes.ExprString(table.Index); value == "bool" || value == "string" {
+				tables = append(tables, line+" "+value)
+				continue
+			}
+			tables = append(tables, line)
+			golden, _ := os.ReadFile(filepath.Join(wiretest.Root(t), dir, "testdata", "office.golden"))
+			if !strings.Contains("\n"+string(golden), "\n"+kind+" $") {
+				t.Errorf("%s: freeze the records of the table %q in testdata/office.golden, with wiretest.Check", dir, kind)
+			}
+		}
+	})
+	slices.Sort(tables)
+	wiretest.CheckLines(t, "testdata/tables.golden", tables)
 }
 
 func TestRPCErrorCodes(t *testing.T) {

@@ -1,0 +1,17 @@
+package presence
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/conclave-voice/conclave/testenv/wiretest"
+)
+
+// Records of the office state travel between nodes.
+func TestRecordFormat(t *testing.T) {
+	wiretest.Check(t, "testdata/office.golden", map[string]reflect.Type{
+		"presence.announcement": reflect.TypeFor[announcement](),
+		"presence.publication":  reflect.TypeFor[publication](),
+		"presence.registration": reflect.TypeFor[registration](),
+	})
+}
