@@ -48,9 +48,9 @@ const updateEvery = 5 * time.Minute
 
 // granted is the external system's authorization of one session. The zero value means that it was not asked.
 type granted struct {
-	Most    time.Duration // the longest duration; 0: no limit
-	Class   [][]byte      // is echoed in every record
-	Updates time.Duration // the interval of interim updates
+	Most    time.Duration `json:"Most"`    // the longest duration; 0: no limit
+	Class   [][]byte      `json:"Class"`   // is echoed in every record
+	Updates time.Duration `json:"Updates"` // the interval of interim updates
 }
 
 func (g granted) given() bool { return g.Updates != 0 }

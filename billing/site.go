@@ -15,8 +15,8 @@ import (
 // CallUsage is the part of an account's call limits that nodes use, as far as the local replica does not show it. Its field names are
 // the format between nodes.
 type CallUsage struct {
-	Calls int          // concurrent outbound calls
-	Spend money.Amount // reserved or spent since the replica's balances were copied
+	Calls int          `json:"Calls"` // concurrent outbound calls
+	Spend money.Amount `json:"Spend"` // reserved or spent since the replica's balances were copied
 }
 
 // SiteUsage returns the sum of an account's CallUsage at the other nodes of the site.

@@ -11,16 +11,16 @@ import (
 
 // StayState is the checkpoint of an active stay, from which another node resumes it after a failover.
 type StayState struct {
-	Participant store.Participant
-	Account     store.Account
-	RoomName    string
-	Reserved    money.Amount // a lower bound: later reservations are in the database
+	Participant store.Participant `json:"Participant"`
+	Account     store.Account     `json:"Account"`
+	RoomName    string            `json:"RoomName"`
+	Reserved    money.Amount      `json:"Reserved"` // a lower bound: later reservations are in the database
 	// Lasted is the duration of the stay so far. It is measured, because the clocks of two nodes differ and may be changed.
-	Lasted    time.Duration
-	Granted   granted `json:"granted,omitzero"` // by an external billing system, for the time in a conference
-	CallGrant granted `json:",omitzero"`        // by the same, for the call
-	Half      bool    `json:",omitzero"`        // one of two legs that end together
-	Unpaid    bool    `json:",omitzero"`        // see Service.Unpaid
+	Lasted    time.Duration `json:"Lasted"`
+	Granted   granted       `json:"granted,omitzero"`   // by an external billing system, for the time in a conference
+	CallGrant granted       `json:"CallGrant,omitzero"` // by the same, for the call
+	Half      bool          `json:"Half,omitzero"`      // one of two legs that end together
+	Unpaid    bool          `json:"Unpaid,omitzero"`    // see Service.Unpaid
 }
 
 // State returns the stay's current checkpoint.

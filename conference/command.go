@@ -47,22 +47,22 @@ const (
 // Command is a request of a participant or of the API to a conference. It states the desired result rather than a change, so it
 // is idempotent. PassKey is the exception.
 type Command struct {
-	Verb        Verb
-	Conference  store.ConferenceID
-	Participant store.ParticipantID `json:",omitempty"`
-	To          store.ParticipantID `json:",omitempty"`
-	On          bool                `json:",omitempty"`
-	Digit       byte                `json:",omitempty"`
-	Role        store.Role          `json:",omitempty"`
-	Recording   RecordingOptions    `json:",omitzero"`
-	Schedule    schedule.Schedule   `json:",omitzero"`
-	Messages    []textlog.Message   `json:",omitempty"`
-	Breakout    roster.BreakoutPlan `json:",omitzero"`
-	Group       roster.Group        `json:",omitempty"`
-	Language    string              `json:",omitempty"`
-	By          By
+	Verb        Verb                `json:"Verb"`
+	Conference  store.ConferenceID  `json:"Conference"`
+	Participant store.ParticipantID `json:"Participant,omitempty"`
+	To          store.ParticipantID `json:"To,omitempty"`
+	On          bool                `json:"On,omitempty"`
+	Digit       byte                `json:"Digit,omitempty"`
+	Role        store.Role          `json:"Role,omitempty"`
+	Recording   RecordingOptions    `json:"Recording,omitzero"`
+	Schedule    schedule.Schedule   `json:"Schedule,omitzero"`
+	Messages    []textlog.Message   `json:"Messages,omitempty"`
+	Breakout    roster.BreakoutPlan `json:"Breakout,omitzero"`
+	Group       roster.Group        `json:"Group,omitempty"`
+	Language    string              `json:"Language,omitempty"`
+	By          By                  `json:"By"`
 	// Application is set if the command comes from the application that controls the call of By.Participant.
-	Application bool `json:",omitempty"`
+	Application bool `json:"Application,omitempty"`
 }
 
 // Refuses reports whether err is a conference's final answer to a command, so that the command must not be tried elsewhere.

@@ -15,9 +15,9 @@ import (
 // Audience is a node's reply to an offer of early media.
 type Audience struct {
 	// Listens is set if the node mixes a caller of the room, and now expects the audio.
-	Listens bool `json:",omitempty"`
+	Listens bool `json:"Listens,omitempty"`
 	// Others are the nodes that may mix further callers, as far as it knows.
-	Others []store.Place `json:",omitempty"`
+	Others []store.Place `json:"Others,omitempty"`
 }
 
 // EarlyMediaStream returns the name of a call's early media on a media link.

@@ -16,21 +16,21 @@ import (
 // News is a roster update, which the focus sends to each node that mixes callers of the conference. Duplicate and outdated
 // updates are harmless.
 type News struct {
-	Conference store.Conference
-	Alone      bool `json:",omitempty"` // see Admission
+	Conference store.Conference `json:"Conference"`
+	Alone      bool             `json:"Alone,omitempty"` // see Admission
 	// Events start at sequence number First. If Whole is set, they are a snapshot of the current state (roster.Summary) rather
 	// than the actual history.
-	First    int64
-	Events   []store.ConferenceEvent
-	Whole    bool        `json:",omitempty"`
-	Leaving  bool        `json:",omitempty"` // the conference is moving to another node
-	Homeward bool        `json:",omitempty"` // it is merging into its room's main conference
-	Next     *store.Room `json:",omitempty"` // see roster.Standing
-	Keys     []PassedKey `json:",omitempty"`
+	First    int64                   `json:"First"`
+	Events   []store.ConferenceEvent `json:"Events"`
+	Whole    bool                    `json:"Whole,omitempty"`
+	Leaving  bool                    `json:"Leaving,omitempty"`  // the conference is moving to another node
+	Homeward bool                    `json:"Homeward,omitempty"` // it is merging into its room's main conference
+	Next     *store.Room             `json:"Next,omitempty"`     // see roster.Standing
+	Keys     []PassedKey             `json:"Keys,omitempty"`
 	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio. An older focus never sets it.
-	Unwatched bool `json:",omitempty"`
+	Unwatched bool `json:"Unwatched,omitempty"`
 	// Failure is as in roster.Standing.
-	Failure roster.TransferFailure `json:",omitzero"`
+	Failure roster.TransferFailure `json:"Failure,omitzero"`
 	// Names are the recorded names, at 8 kHz, of the participants that the events concern.
 	Names map[store.ParticipantID][]int16 `json:"-"`
 }

@@ -178,41 +178,41 @@ func (h *Host) Run(ctx context.Context) error {
 
 // Admission is a request to join a conference.
 type Admission struct {
-	Room        store.Room
-	Role        store.Role
-	Participant store.ParticipantID
-	Caller      string
-	Language    string
+	Room        store.Room          `json:"Room"`
+	Role        store.Role          `json:"Role"`
+	Participant store.ParticipantID `json:"Participant"`
+	Caller      string              `json:"Caller"`
+	Language    string              `json:"Language"`
 	// Identity is that of a bridge's party, for the target of a transfer.
-	Identity store.CallerIdentity `json:",omitzero"`
+	Identity store.CallerIdentity `json:"Identity,omitzero"`
 	// Chosen is the language of the prompts that only this participant hears. If it is empty, the conference's language is used.
-	Chosen string `json:",omitempty"`
-	Kind   store.ConferenceKind
-	Epoch  uint64
+	Chosen string               `json:"Chosen,omitempty"`
+	Kind   store.ConferenceKind `json:"Kind"`
+	Epoch  uint64               `json:"Epoch"`
 	// Run is the incarnation of this node that the room was assigned to; 0 if unknown.
-	Run uint64 `json:",omitempty"`
+	Run uint64 `json:"Run,omitempty"`
 	// Alone is set if this node issued the epoch itself (see sites.Assignment).
-	Alone bool `json:",omitempty"`
+	Alone bool `json:"Alone,omitempty"`
 	// Standing is the participant's state in the conference that this one replaces; nil for a new participant. If the
 	// participant still has a seat here from another call, that seat is released without an announcement when it enters.
-	Standing *roster.Standing
+	Standing *roster.Standing `json:"Standing"`
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
 	// lock, the lobby and the participant limit then apply.
-	Newcomer bool `json:",omitempty"`
+	Newcomer bool `json:"Newcomer,omitempty"`
 	// From is the rejoining participant's previous Caller; nil if this node did not mix it.
 	From *Caller `json:"-"`
 	// Mixer is the node that mixes the participant. The zero value means the focus.
 	Mixer store.Place `json:"-"`
 	// Keys are the DTMF digits of a rejoining participant that no conference has processed.
-	Keys string `json:",omitempty"`
+	Keys string `json:"Keys,omitempty"`
 	// Traits and Muted are the initial state of a new participant.
-	Traits roster.Traits `json:",omitzero"`
-	Muted  bool          `json:",omitempty"`
+	Traits roster.Traits `json:"Traits,omitzero"`
+	Muted  bool          `json:"Muted,omitempty"`
 	// CallsPeer is set if the ingress of a bridge's first party calls the second one, so that the focus must not.
-	CallsPeer bool `json:",omitempty"`
+	CallsPeer bool `json:"CallsPeer,omitempty"`
 	// AccountLimit is the account's limit of conference participants; 0 means no limit. The Host counts those on this node. The
 	// store counts all of them when the stay begins (store.Usage).
-	AccountLimit int
+	AccountLimit int `json:"AccountLimit"`
 }
 
 // Admit reserves a seat, and opens the conference if necessary. The seat counts toward all limits at once, but the participant

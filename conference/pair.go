@@ -79,9 +79,9 @@ func (s *Seat) PassOn(q850 store.Q850) {
 // PassedKey is a DTMF digit from one party of a bridge to the other. It is not a roster event, because events are stored and the
 // digit may be part of a PIN.
 type PassedKey struct {
-	Number int64 // sequence number, from 1
-	By     store.ParticipantID
-	Digit  byte
+	Number int64               `json:"Number"` // sequence number, from 1
+	By     store.ParticipantID `json:"By"`
+	Digit  byte                `json:"Digit"`
 }
 
 // maxPassed is how many keys may wait to be told to one node. Further ones are dropped.

@@ -25,8 +25,8 @@ type Recorder interface {
 
 // RecordingOptions override the room's settings for one recording. Zero fields keep the room's setting.
 type RecordingOptions struct {
-	Format store.RecordingFormat `json:",omitempty"`
-	Tracks *bool                 `json:",omitempty"`
+	Format store.RecordingFormat `json:"Format,omitempty"`
+	Tracks *bool                 `json:"Tracks,omitempty"`
 }
 
 // newRecordingAs is a recording with options; else it is as the room's settings say. The errors are ErrNoRecorder

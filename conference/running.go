@@ -11,20 +11,20 @@ import (
 
 // Question is a query for running conferences. An empty field matches all.
 type Question struct {
-	Scope       store.Scope         `json:",omitzero"`
-	Room        store.RoomID        `json:",omitempty"`
-	Conference  store.ConferenceID  `json:",omitempty"`
-	Participant store.ParticipantID `json:",omitempty"` // a current participant
-	Page        store.Page          `json:",omitzero"`  // of conferences, ordered by id
+	Scope       store.Scope         `json:"Scope,omitzero"`
+	Room        store.RoomID        `json:"Room,omitempty"`
+	Conference  store.ConferenceID  `json:"Conference,omitempty"`
+	Participant store.ParticipantID `json:"Participant,omitempty"` // a current participant
+	Page        store.Page          `json:"Page,omitzero"`         // of conferences, ordered by id
 	// AdHocOf selects the conferences that were made from live calls, and asks for their Events. Older nodes ignore it.
-	AdHocOf *AdHocFilter `json:",omitempty"`
+	AdHocOf *AdHocFilter `json:"AdHocOf,omitempty"`
 	// ChatAfter asks for the chat messages after a cursor.
-	ChatAfter *textlog.Cursor `json:",omitempty"`
+	ChatAfter *textlog.Cursor `json:"ChatAfter,omitempty"`
 }
 
 // AdHocFilter narrows a list of ad-hoc conferences. An empty field matches all.
 type AdHocFilter struct {
-	Owner store.AccountID `json:",omitempty"`
+	Owner store.AccountID `json:"Owner,omitempty"`
 }
 
 func (f *AdHocFilter) matches(room *store.Room) bool {
@@ -36,13 +36,13 @@ func (q Question) One() bool { return q.Conference != "" || q.Participant != "" 
 
 // Running is a running conference as its focus reports it, in the form that the store would return.
 type Running struct {
-	Row   store.Conference
-	Seats int `json:",omitempty"` // occupied seats; 0 from nodes of the previous release
+	Row   store.Conference `json:"Row"`
+	Seats int              `json:"Seats,omitempty"` // occupied seats; 0 from nodes of the previous release
 	// Events are a snapshot of the roster (roster.Summary), and Speakers are the active speakers. Lists omit both.
-	Events   []store.ConferenceEvent `json:",omitempty"`
-	Speakers []Speaker               `json:",omitempty"`
+	Events   []store.ConferenceEvent `json:"Events,omitempty"`
+	Speakers []Speaker               `json:"Speakers,omitempty"`
 	// Chat answers Question.ChatAfter. It is nil while older nodes run.
-	Chat *textlog.Batch `json:",omitempty"`
+	Chat *textlog.Batch `json:"Chat,omitempty"`
 }
 
 // Running answers a query about this node's conferences. A conference that is moving is left for its new focus to report.

@@ -11,9 +11,9 @@ import (
 
 // Speaker is an active speaker, or one who has just stopped. Speaker changes are too frequent to be stored in the history.
 type Speaker struct {
-	Participant store.ParticipantID
-	Talking     bool
-	Level       float64 // recent speech level in dBFS, above 200 Hz
+	Participant store.ParticipantID `json:"Participant"`
+	Talking     bool                `json:"Talking"`
+	Level       float64             `json:"Level"` // recent speech level in dBFS, above 200 Hz
 }
 
 // Speakers returns the active speakers.

@@ -17,37 +17,38 @@ const (
 	ArrivalTimeout = 10 * time.Second
 )
 
-// Transfer is a participant's request to change the parties of its call. Its field names are the format between nodes.
+// Transfer is a participant's request to change the parties of its call. Its JSON is the format between nodes.
 type Transfer struct {
 	// Attempt begins a transfer whose outcome the transferor waits for. With Next, both parties move to that bridge.
-	Attempt *Attempt `json:",omitempty"`
+	Attempt *Attempt `json:"Attempt,omitempty"`
 	// Without an Attempt, the participant leaves at once. The other party moves to the bridge Next, or stays for a call to a Number
 	// with country code or to a Contact (SIP URI), or stays for the party of another bridge.
-	Number, Contact string
-	Next            *store.Room
+	Number  string      `json:"Number"`
+	Contact string      `json:"Contact"`
+	Next    *store.Room `json:"Next"`
 	// Both moves both parties to the conference Next, and nobody leaves.
-	Both bool `json:",omitempty"`
+	Both bool `json:"Both,omitempty"`
 	// Out names the participant that a moderator removes from a conference, by id or by the number that others see.
-	Out string `json:",omitempty"`
+	Out string `json:"Out,omitempty"`
 }
 
-// Attempt is a transfer that may fail. Its field names are the format between nodes.
+// Attempt is a transfer that may fail. Its JSON is the format between nodes.
 type Attempt struct {
-	ID uint32 // not 0
+	ID uint32 `json:"ID"` // not 0
 	// Transferor is the participant that is replaced. If that is not the sender, it is the same phone in another bridge: the sender
 	// leaves, the parties of that bridge join, and the call that already rings is the target.
-	Transferor store.ParticipantID
+	Transferor store.ParticipantID `json:"Transferor"`
 	// User is the transferor's SIP user, if any. It is called back if it hangs up and the transfer then fails.
-	User string `json:",omitempty"`
+	User string `json:"User,omitempty"`
 	// Called is set if we have called the transferor. Its right to call outside numbers does not apply then.
-	Called bool `json:",omitempty"`
+	Called bool `json:"Called,omitempty"`
 	// Account pays for the call to the target, and Trusted are the SIP hosts that it may go to.
-	Account store.AccountID
-	Trusted []string `json:",omitempty"`
+	Account store.AccountID `json:"Account"`
+	Trusted []string        `json:"Trusted,omitempty"`
 	// To is the target as a phone names it. Into is a room to which the transferor has been admitted, by the access number To if
 	// that is set. Without either, the target is on its way.
-	To   string       `json:",omitempty"`
-	Into store.RoomID `json:",omitempty"`
+	To   string       `json:"To,omitempty"`
+	Into store.RoomID `json:"Into,omitempty"`
 }
 
 // Dials reports whether the attempt needs a new call.

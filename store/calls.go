@@ -9,8 +9,8 @@ import (
 
 // Place is where something runs.
 type Place struct {
-	Site string
-	Node string
+	Site string `json:"Site"`
+	Node string `json:"Node"`
 }
 
 // NodeRun is one life of a node's process. A stay whose node died is closed at
@@ -34,59 +34,59 @@ const (
 
 // Conference is one use of a room, from its first participant to its last.
 type Conference struct {
-	ID          ConferenceID
-	RoomID      RoomID
-	CustomerID  CustomerID
-	AccountID   AccountID
-	RoomName    string // as it was when the conference began
-	Kind        ConferenceKind
-	Focus       Place
-	Incarnation int64 // of the focus node's run
-	Epoch       uint64
-	StartedAt   time.Time
-	EndedAt     time.Time
-	EndReason   string
+	ID          ConferenceID   `json:"ID"`
+	RoomID      RoomID         `json:"RoomID"`
+	CustomerID  CustomerID     `json:"CustomerID"`
+	AccountID   AccountID      `json:"AccountID"`
+	RoomName    string         `json:"RoomName"` // as it was when the conference began
+	Kind        ConferenceKind `json:"Kind"`
+	Focus       Place          `json:"Focus"`
+	Incarnation int64          `json:"Incarnation"` // of the focus node's run
+	Epoch       uint64         `json:"Epoch"`
+	StartedAt   time.Time      `json:"StartedAt"`
+	EndedAt     time.Time      `json:"EndedAt"`
+	EndReason   string         `json:"EndReason"`
 }
 
 // Participant is one stay of one caller in one conference. While LeftAt is zero
 // the stay is open and charged.
 type Participant struct {
-	ID           ParticipantID
-	ConferenceID ConferenceID
-	RoomID       RoomID
-	CustomerID   CustomerID
-	AccountID    AccountID // who pays
-	CallID       CallID
-	Role         Role
-	Owner        bool
-	Caller       string // the number or user that called
-	Called       string // the access number
-	Ingress      Place  // where the caller's SIP dialog lives
-	IngressTerm  uint64 // how often the call has been taken over by another node
-	Focus        Place  // where the stay is mixed
-	Incarnation  int64  // of the ingress node's run
-	Epoch        uint64
-	JoinedAt     time.Time
-	Steady       time.Duration `json:",omitzero"` // of JoinedAt, by the ingress's run; 0: not told
-	LeftAt       time.Time     `json:",omitzero"`
-	Cause        ReleaseCause
-	Rate         Rate // as it was when the stay was authorized; later changes do not touch it
-	Currency     string
+	ID           ParticipantID `json:"ID"`
+	ConferenceID ConferenceID  `json:"ConferenceID"`
+	RoomID       RoomID        `json:"RoomID"`
+	CustomerID   CustomerID    `json:"CustomerID"`
+	AccountID    AccountID     `json:"AccountID"` // who pays
+	CallID       CallID        `json:"CallID"`
+	Role         Role          `json:"Role"`
+	Owner        bool          `json:"Owner"`
+	Caller       string        `json:"Caller"`      // the number or user that called
+	Called       string        `json:"Called"`      // the access number
+	Ingress      Place         `json:"Ingress"`     // where the caller's SIP dialog lives
+	IngressTerm  uint64        `json:"IngressTerm"` // how often the call has been taken over by another node
+	Focus        Place         `json:"Focus"`       // where the stay is mixed
+	Incarnation  int64         `json:"Incarnation"` // of the ingress node's run
+	Epoch        uint64        `json:"Epoch"`
+	JoinedAt     time.Time     `json:"JoinedAt"`
+	Steady       time.Duration `json:"Steady,omitzero"` // of JoinedAt, by the ingress's run; 0: not told
+	LeftAt       time.Time     `json:"LeftAt,omitzero"`
+	Cause        ReleaseCause  `json:"Cause"`
+	Rate         Rate          `json:"Rate"` // as it was when the stay was authorized; later changes do not touch it
+	Currency     string        `json:"Currency"`
 	// Waited is how long the participant has waited for the moderator from JoinedAt on, at no cost, in whole
 	// seconds. It pays Rate from then on.
-	Waited time.Duration `json:",omitzero"`
-	Leg    Leg           `json:",omitzero"`
+	Waited time.Duration `json:"Waited,omitzero"`
+	Leg    Leg           `json:"Leg,omitzero"`
 	// CalledOut: this system has called the participant. Until it is in a conference, Rate is that of the
 	// call, and there is no conference. It is false for a SIP user whom a running call has dialled: that counts toward no limit.
-	CalledOut bool     `json:",omitzero"`
-	Carriage  Carriage `json:",omitzero"` // of that call
+	CalledOut bool     `json:"CalledOut,omitzero"`
+	Carriage  Carriage `json:"Carriage,omitzero"` // of that call
 	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
 	// of calls counts the rest.
-	ReservedConferencing money.Amount `json:",omitzero"`
+	ReservedConferencing money.Amount `json:"ReservedConferencing,omitzero"`
 	// Opened is the conference as its focus has opened it, for a store that has not been told:
 	// it may still be in the focus's journal, or lost with its disk. Nil: it is not known, or was read from
 	// the store.
-	Opened *Conference `json:",omitempty"`
+	Opened *Conference `json:"Opened,omitempty"`
 	// Places is how many the account may have in conferences when the stay begins; 0: no limit. It is not kept.
 	Places int `json:"-"`
 }
@@ -106,16 +106,16 @@ func (p *Participant) In(c Conference) {
 // Leg is the voice call that a participant is in the conference by, where the account pays
 // for it apart. It ends with the stay. The zero value: there is nothing to pay.
 type Leg struct {
-	ID    ParticipantID // of its xDR
-	Since time.Time     // when it was answered
-	Rate  Rate          // Rate.Service says which way it went
+	ID    ParticipantID `json:"ID"`    // of its xDR
+	Since time.Time     `json:"Since"` // when it was answered
+	Rate  Rate          `json:"Rate"`  // Rate.Service says which way it went
 }
 
 // Carriage is what a carrier charges us for a call. The zero value: that is not known.
 type Carriage struct {
-	Carrier  string // its name
-	Rate     Rate
-	Currency string
+	Carrier  string `json:"Carrier"` // its name
+	Rate     Rate   `json:"Rate"`
+	Currency string `json:"Currency"`
 }
 
 // IsZero says that there is nothing to pay.
@@ -155,32 +155,34 @@ const (
 // conference, in order, give back who was in, in which role and mode, at every
 // instant (conference/roster folds them).
 type ConferenceEvent struct {
-	ConferenceID  ConferenceID
-	Seq           int64 // 1, 2, 3 … without gaps within the conference
-	At            time.Time
-	Kind          string
-	ParticipantID ParticipantID   // empty where the event is about the conference
-	By            string          // who caused it: a participant id, "api:TOKEN-NAME", or empty
-	Detail        json.RawMessage // an object; nil for none
+	ConferenceID  ConferenceID    `json:"ConferenceID"`
+	Seq           int64           `json:"Seq"` // 1, 2, 3 … without gaps within the conference
+	At            time.Time       `json:"At"`
+	Kind          string          `json:"Kind"`
+	ParticipantID ParticipantID   `json:"ParticipantID"` // empty where the event is about the conference
+	By            string          `json:"By"`            // who caused it: a participant id, "api:TOKEN-NAME", or empty
+	Detail        json.RawMessage `json:"Detail"`        // an object; nil for none
 }
 
 // Call is one call leg that reached this system, whatever became of it.
 type Call struct {
-	ID         CallID
-	SIPCallID  string
-	CustomerID CustomerID // of the room joined; empty until known
-	Direction  string     // "in" or "out"
-	From, To   string     // who called whom: numbers, or user names
-	Withheld   bool       `json:",omitzero"` // other callers are not told From, or To of an outgoing call; not kept
-	Source     string     // address and port
-	Transport  string
-	Node       Place
-	StartedAt  time.Time
-	AnsweredAt time.Time
-	EndedAt    time.Time `json:",omitzero"`
-	SIPStatus  int       // of the final response to the INVITE; 0 until there is one
-	Cause      ReleaseCause
-	Q850       Q850 `json:",omitzero"` // received with the end of the call, or passed on from its other leg
+	ID         CallID     `json:"ID"`
+	SIPCallID  string     `json:"SIPCallID"`
+	CustomerID CustomerID `json:"CustomerID"` // of the room joined; empty until known
+	Direction  string     `json:"Direction"`  // "in" or "out"
+	// From and To are numbers or user names.
+	From       string       `json:"From"`
+	To         string       `json:"To"`
+	Withheld   bool         `json:"Withheld,omitzero"` // other callers are not told From, or To of an outgoing call; not kept
+	Source     string       `json:"Source"`            // address and port
+	Transport  string       `json:"Transport"`
+	Node       Place        `json:"Node"`
+	StartedAt  time.Time    `json:"StartedAt"`
+	AnsweredAt time.Time    `json:"AnsweredAt"`
+	EndedAt    time.Time    `json:"EndedAt,omitzero"`
+	SIPStatus  int          `json:"SIPStatus"` // of the final response to the INVITE; 0 until there is one
+	Cause      ReleaseCause `json:"Cause"`
+	Q850       Q850         `json:"Q850,omitzero"` // received with the end of the call, or passed on from its other leg
 }
 
 // CallStep is one step of a call's trace: what was done, when, and its outcome.

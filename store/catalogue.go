@@ -20,35 +20,35 @@ type Customer struct {
 
 // Account owns rooms and pays for them.
 type Account struct {
-	ID         AccountID
-	CustomerID CustomerID
-	Name       string // unique, what people call the account: "conf1234"; as CleanName gives it
-	Currency   string // ISO 4217, three upper-case letters
+	ID         AccountID  `json:"ID"`
+	CustomerID CustomerID `json:"CustomerID"`
+	Name       string     `json:"Name"`     // unique, what people call the account: "conf1234"; as CleanName gives it
+	Currency   string     `json:"Currency"` // ISO 4217, three upper-case letters
 	// TariffID is what it pays by, where its product has no tariff.
-	TariffID TariffID
+	TariffID TariffID `json:"TariffID"`
 	// ProductID is the product that it has; empty: none.
-	ProductID   ProductID
-	Balance     money.Amount // always the sum of the account's ledger entries
-	CreditLimit money.Amount // how far below zero the balance may go, >= 0
-	Reserved    money.Amount // the sum of the account's open reservations
+	ProductID   ProductID    `json:"ProductID"`
+	Balance     money.Amount `json:"Balance"`     // always the sum of the account's ledger entries
+	CreditLimit money.Amount `json:"CreditLimit"` // how far below zero the balance may go, >= 0
+	Reserved    money.Amount `json:"Reserved"`    // the sum of the account's open reservations
 	// Leased is the part of its funds that nodes hold for stays to come. They give it back when it is needed.
 	Leased  money.Amount `json:"-"`
-	Blocked bool         // no new call may be charged to it
+	Blocked bool         `json:"Blocked"` // no new call may be charged to it
 	// LowBalance is what its owner is warned at, by webhooks, when the balance falls below
 	// it; nil: at nothing.
-	LowBalance *money.Amount
+	LowBalance *money.Amount `json:"LowBalance"`
 	// OfflineCredit is what it may use at each site while the store cannot be asked; nil: what
 	// the nodes give to every account.
-	OfflineCredit *money.Amount
+	OfflineCredit *money.Amount `json:"OfflineCredit"`
 	// MaxParticipants limits all conferences of the account together; 0 is no limit.
-	MaxParticipants int
-	Calls           CallLimits `json:",omitzero"`
-	AdHocOff        bool       `json:",omitzero"` // it may own no ad-hoc conferences
-	VideoOff        bool       `json:",omitzero"` // its calls have no video
+	MaxParticipants int        `json:"MaxParticipants"`
+	Calls           CallLimits `json:"Calls,omitzero"`
+	AdHocOff        bool       `json:"AdHocOff,omitzero"` // it may own no ad-hoc conferences
+	VideoOff        bool       `json:"VideoOff,omitzero"` // its calls have no video
 	// MaxVideoParticipants limits those who send or receive video at once; 0 is no limit.
-	MaxVideoParticipants int `json:",omitzero"`
-	CreatedAt            time.Time
-	RemovedAt            time.Time `json:",omitzero"` // as that of a Customer; a removed account is Blocked
+	MaxVideoParticipants int       `json:"MaxVideoParticipants,omitzero"`
+	CreatedAt            time.Time `json:"CreatedAt"`
+	RemovedAt            time.Time `json:"RemovedAt,omitzero"` // as that of a Customer; a removed account is Blocked
 }
 
 // ExtraLimit returns how many participants may use an extra service at once (0: no limit), and whether it is turned off.
@@ -64,14 +64,14 @@ func (a Account) ExtraLimit(s Service) (participants int, off bool) {
 type CallLimits struct {
 	// To is how numbers begin that may be called, with the code of their country; none: those of the
 	// node's country; AnyNumber: all.
-	To []string
+	To []string `json:"To"`
 	// Price is the highest of a minute.
-	Price money.Amount
+	Price money.Amount `json:"Price"`
 	// AtOnce is how many there may be at a time, and ADay what those of a day (UTC) may cost together.
-	AtOnce int
-	ADay   money.Amount
+	AtOnce int          `json:"AtOnce"`
+	ADay   money.Amount `json:"ADay"`
 	// From is the number that is shown: one that belongs to the account. Empty: the access number.
-	From string
+	From string `json:"From"`
 }
 
 // AnyNumber in CallLimits.To has all numbers called.
@@ -102,21 +102,21 @@ const ApplicationProgram Application = "program"
 
 // Forwarding is where the calls to an account's number go.
 type Forwarding struct {
-	AccountID AccountID // who pays, as for calls that come in
-	Contact   string    // a SIP URI, or the tel URI of ForwardingTo
+	AccountID AccountID `json:"AccountID"` // who pays, as for calls that come in
+	Contact   string    `json:"Contact"`   // a SIP URI, or the tel URI of ForwardingTo
 	// Trusted are the networks, addresses and names that the contact may redirect calls to; "*.example.com"
 	// is all names below one.
-	Trusted []string
+	Trusted []string `json:"Trusted"`
 	// Elsewhere: redirected to a number, the account calls that, and pays for it. Else such a call is refused.
-	Elsewhere bool
+	Elsewhere bool `json:"Elsewhere"`
 	// Hops is how often the call may still be passed on (Max-Forwards), of one that is being forwarded; not kept.
-	Hops int `json:",omitzero"`
+	Hops int `json:"Hops,omitzero"`
 	// Caller is the identity of the call that is being forwarded, or nil; not kept.
-	Caller *CallerIdentity `json:",omitzero"`
+	Caller *CallerIdentity `json:"Caller,omitzero"`
 	// AudioCodec is the one that this caller uses, by its name in SDP; not kept.
-	AudioCodec string `json:",omitempty"`
+	AudioCodec string `json:"AudioCodec,omitempty"`
 	// VideoCodecs are those that this caller has offered, by their names in SDP; not kept.
-	VideoCodecs []string `json:",omitempty"`
+	VideoCodecs []string `json:"VideoCodecs,omitempty"`
 }
 
 // ForwardingTo returns a forwarding to the digits of a telephone number.
@@ -134,29 +134,29 @@ func (f Forwarding) Number() string {
 
 // AccessNumber is a number that callers dial.
 type AccessNumber struct {
-	ID          AccessNumberID
-	Number      string // digits as the carrier sends them, no plus sign; unique
-	Application Application
+	ID          AccessNumberID `json:"ID"`
+	Number      string         `json:"Number"` // digits as the carrier sends them, no plus sign; unique
+	Application Application    `json:"Application"`
 	// CodeSpace is the set of access codes that this number accepts. Numbers of
 	// one service (a toll-free and fifty local ones) share a code space; a code
 	// is unique within it, hence on each of its numbers.
-	CodeSpace string
+	CodeSpace string `json:"CodeSpace"`
 	// RoomID, when set, is the number's own room: callers need no code and are guests.
-	RoomID RoomID
+	RoomID RoomID `json:"RoomID"`
 	// CustomerID, when set, keeps the number for the rooms of one customer.
-	CustomerID CustomerID
-	Language   string // BCP 47, selects the prompts: "en"
+	CustomerID CustomerID `json:"CustomerID"`
+	Language   string     `json:"Language"` // BCP 47, selects the prompts: "en"
 	// Languages are offered to the caller, by the keys 1, 2 and so on; fewer than two: there is no choice.
-	Languages []string `json:",omitempty"`
+	Languages []string `json:"Languages,omitempty"`
 	// Chosen is the one that a caller has chosen; not kept.
-	Chosen string `json:",omitempty"`
+	Chosen string `json:"Chosen,omitempty"`
 	// EarlyMedia has callers hear the prompts, and key in the code, before the call is
 	// answered, which it is when they go into the room.
-	EarlyMedia    bool          `json:",omitzero"`
-	Forwarding    Forwarding    `json:",omitzero"` // of ApplicationForward
-	ApplicationID ApplicationID `json:",omitzero"` // of ApplicationProgram
+	EarlyMedia    bool          `json:"EarlyMedia,omitzero"`
+	Forwarding    Forwarding    `json:"Forwarding,omitzero"`    // of ApplicationForward
+	ApplicationID ApplicationID `json:"ApplicationID,omitzero"` // of ApplicationProgram
 	// Feature is set by the dial plan for a feature code, and is not stored. Forwarding.AccountID is then the dialling account.
-	Feature FeatureCall `json:",omitzero"`
+	Feature FeatureCall `json:"Feature,omitzero"`
 }
 
 // RuleAction is how a call-handling rule authorizes the calls it matches.
@@ -250,14 +250,14 @@ type APIToken struct {
 
 // Page bounds a listing. Listings are ordered by id, hence by creation time.
 type Page struct {
-	After string // the last id of the page before; empty: from the start
-	Limit int    // 1 to 1000; 0 means 100
+	After string `json:"After"` // the last id of the page before; empty: from the start
+	Limit int    `json:"Limit"` // 1 to 1000; 0 means 100
 	// Newest lists from the end: After is then the first id of the page before. Conferences,
 	// calls and ledger entries can be listed so.
-	Newest bool `json:",omitzero"`
+	Newest bool `json:"Newest,omitzero"`
 	// Removed lists what has been removed, and not what is there. Customers, accounts and tariffs can
 	// be listed so.
-	Removed bool `json:",omitzero"`
+	Removed bool `json:"Removed,omitzero"`
 	// Search narrows the lists of named objects, conferences, recordings and transcripts. It is not sent to other nodes.
 	Search Search `json:"-"`
 }

@@ -26,11 +26,11 @@ func (q Q850) String() string {
 // about the called party, except for the two that report a missing route.
 func (q Q850) invitesRetry() bool { return q > 31 || q == 2 || q == 3 }
 
-// Ending is how one leg of a two-party call has ended. Its field names are the format between nodes.
+// Ending is how one leg of a two-party call has ended. Its JSON is the format between nodes.
 type Ending struct {
-	Cause  ReleaseCause
-	Status int  `json:",omitzero"` // of the final response that refused the call; 0 if there was none
-	Q850   Q850 `json:",omitzero"`
+	Cause  ReleaseCause `json:"Cause"`
+	Status int          `json:"Status,omitzero"` // of the final response that refused the call; 0 if there was none
+	Q850   Q850         `json:"Q850,omitzero"`
 }
 
 // Ending returns how a call has ended.

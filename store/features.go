@@ -110,6 +110,6 @@ func (c FeatureCode) Match(code, dialled string) (argument string, matches bool)
 
 // FeatureCall is a feature as it was dialled.
 type FeatureCall struct {
-	Feature  Feature
-	Argument string `json:",omitempty"`
+	Feature  Feature `json:"Feature"`
+	Argument string  `json:"Argument,omitempty"`
 }

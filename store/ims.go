@@ -1,25 +1,25 @@
 package store
 
 // IMSSession is a call that an S-CSCF has routed to us as an application server (3GPP TS 24.229 section 5.7.5). It travels with the
-// calls that are made on its behalf, and is not stored. Its field names are the format between nodes.
+// calls that are made on its behalf, and is not stored. Its JSON is the format between nodes.
 type IMSSession struct {
 	// Customer, User and Number are those of the served user. Number has digits only. Either it or User may be empty.
-	Customer CustomerID
-	User     string `json:",omitempty"`
-	Number   string `json:",omitempty"`
+	Customer CustomerID `json:"Customer"`
+	User     string     `json:"User,omitempty"`
+	Number   string     `json:"Number,omitempty"`
 	// Domain is the host in the served user's SIP URI, and empty for a tel URI.
-	Domain string `json:",omitempty"`
+	Domain string `json:"Domain,omitempty"`
 	// Terminating is set if the served user is called, and clear if it calls.
-	Terminating bool `json:",omitempty"`
+	Terminating bool `json:"Terminating,omitempty"`
 
 	// Route leads back to the S-CSCF. It has the original dialog identifier, so it must not be changed.
-	Route []string
+	Route []string `json:"Route"`
 	// RequestURI is the INVITE's, and Called has the digits of the number in it, if any.
-	RequestURI string
-	Called     string `json:",omitempty"`
+	RequestURI string `json:"RequestURI"`
+	Called     string `json:"Called,omitempty"`
 	// From is the INVITE's address without its tag, and Headers are those that return with it.
-	From    string
-	Headers []Header `json:",omitempty"`
+	From    string   `json:"From"`
+	Headers []Header `json:"Headers,omitempty"`
 }
 
 // Delivers reports whether a call to a SIP user continues the session to the served user. The session may be nil.

@@ -25,10 +25,10 @@ type Leases interface {
 
 // Allowance is an amount of each thing that is limited for an account in the whole cluster.
 type Allowance struct {
-	Money money.Amount // of its funds
-	Seats int64        // of Account.MaxParticipants
-	Calls int64        // of CallLimits.AtOnce
-	Spend money.Amount // of CallLimits.ADay
+	Money money.Amount `json:"Money"` // of its funds
+	Seats int64        `json:"Seats"` // of Account.MaxParticipants
+	Calls int64        `json:"Calls"` // of CallLimits.AtOnce
+	Spend money.Amount `json:"Spend"` // of CallLimits.ADay
 }
 
 // Plus is the sum of both.
@@ -61,16 +61,16 @@ func (a Allowance) IsZero() bool { return a == Allowance{} }
 // LeaseHolder is one run of a node.
 type LeaseHolder struct {
 	Place
-	Incarnation int64
+	Incarnation int64 `json:"Incarnation"`
 }
 
 // LeaseRequest says what a holder's lease of an account is to be.
 type LeaseRequest struct {
-	Account  AccountID
-	Holder   LeaseHolder
-	Revision int64     // grows with each request of the holder
-	Keep     Allowance // no more than the lease has: it is not checked against the account
-	More     Allowance
+	Account  AccountID   `json:"Account"`
+	Holder   LeaseHolder `json:"Holder"`
+	Revision int64       `json:"Revision"` // grows with each request of the holder
+	Keep     Allowance   `json:"Keep"`     // no more than the lease has: it is not checked against the account
+	More     Allowance   `json:"More"`
 }
 
 // Lease is what a holder has of an account.

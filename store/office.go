@@ -188,18 +188,18 @@ func (s Switch) Or(customer bool) bool { return s == SwitchOn || s == SwitchDefa
 // OfficeRecord is one value of package officestate: a setting or a message that phones change, with or without the database.
 type OfficeRecord struct {
 	OfficeKey
-	Value string `json:",omitempty"` // JSON; empty if the record was deleted
+	Value string `json:"Value,omitempty"` // JSON; empty if the record was deleted
 	// Version is the time of the change in microseconds, raised above that of the change before. The highest wins.
-	Version int64
-	Expires time.Time `json:",omitzero"`
+	Version int64     `json:"Version"`
+	Expires time.Time `json:"Expires,omitzero"`
 }
 
 // OfficeKey names an OfficeRecord.
 type OfficeKey struct {
-	Kind     string
-	Customer CustomerID
-	Owner    string // such as a SIPUser.Key
-	ID       string `json:",omitempty"`
+	Kind     string     `json:"Kind"`
+	Customer CustomerID `json:"Customer"`
+	Owner    string     `json:"Owner"` // such as a SIPUser.Key
+	ID       string     `json:"ID,omitempty"`
 }
 
 // OfficeRecords is the database's copy of the durable records.

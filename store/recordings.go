@@ -24,34 +24,34 @@ const (
 
 // RecordingSettings are what a room says of recordings. The zero value: there are none.
 type RecordingSettings struct {
-	Mode   RecordMode
-	Format RecordingFormat // empty: FormatWAV
-	Tracks bool            // each participant in a file of its own too
+	Mode   RecordMode      `json:"Mode"`
+	Format RecordingFormat `json:"Format"` // empty: FormatWAV
+	Tracks bool            `json:"Tracks"` // each participant in a file of its own too
 	// Silent: nobody is told that the conference is recorded. In many countries that is
 	// against the law.
-	Silent    bool
-	Retention int // days that recordings are kept after their end; 0: as long as the node's default says
+	Silent    bool `json:"Silent"`
+	Retention int  `json:"Retention"` // days that recordings are kept after their end; 0: as long as the node's default says
 }
 
 // Recording is a recording of a room's conference. It goes on where the conference does,
 // in segments, each of which is written by one node.
 type Recording struct {
-	ID           RecordingID
-	CustomerID   CustomerID
-	RoomID       RoomID
-	ConferenceID ConferenceID // in which it began
-	RoomName     string       // as it was then
-	Format       RecordingFormat
-	Tracks       bool
-	Announced    bool // the participants were told
-	Retention    int  // days; see RecordingSettings
-	StartedAt    time.Time
-	StartedBy    string    // a participant's id, "api:TOKEN-NAME", or empty: the room's settings
-	StoppedAt    time.Time // zero: it goes on
-	StoppedBy    string    // likewise
-	Reason       RecordingEnd
-	RemovedAt    time.Time // zero: it is kept. Its files, and then its rows, are removed soon after
-	RemovedBy    string    // "api:TOKEN-NAME", or RemovedByRetention
+	ID           RecordingID     `json:"ID"`
+	CustomerID   CustomerID      `json:"CustomerID"`
+	RoomID       RoomID          `json:"RoomID"`
+	ConferenceID ConferenceID    `json:"ConferenceID"` // in which it began
+	RoomName     string          `json:"RoomName"`     // as it was then
+	Format       RecordingFormat `json:"Format"`
+	Tracks       bool            `json:"Tracks"`
+	Announced    bool            `json:"Announced"` // the participants were told
+	Retention    int             `json:"Retention"` // days; see RecordingSettings
+	StartedAt    time.Time       `json:"StartedAt"`
+	StartedBy    string          `json:"StartedBy"` // a participant's id, "api:TOKEN-NAME", or empty: the room's settings
+	StoppedAt    time.Time       `json:"StoppedAt"` // zero: it goes on
+	StoppedBy    string          `json:"StoppedBy"` // likewise
+	Reason       RecordingEnd    `json:"Reason"`
+	RemovedAt    time.Time       `json:"RemovedAt"` // zero: it is kept. Its files, and then its rows, are removed soon after
+	RemovedBy    string          `json:"RemovedBy"` // "api:TOKEN-NAME", or RemovedByRetention
 }
 
 // RemovedByRetention is in Recording.RemovedBy where the time to keep it was over.
@@ -73,22 +73,22 @@ const (
 
 // RecordingSegment is one part of a recording, written by one node without a break.
 type RecordingSegment struct {
-	ID           SegmentID
-	RecordingID  RecordingID
-	Number       int // 1, 2, 3 … by time; two that went on in a partition may have the same
-	ConferenceID ConferenceID
-	Place        Place  // whose disk has the files
-	Incarnation  int64  // of the node's run
-	Path         string // of the folder with them, below the node's folder for recordings
-	StartedAt    time.Time
-	EndedAt      time.Time     // zero: it is being written
-	Length       time.Duration // of the audio, gaps included
-	Octets       int64         // of all files
-	Gaps         int           // how often audio was lost, for the disk was slow: silence in the files
-	GapTime      time.Duration // how much
-	Tracks       []ParticipantID
-	Reason       RecordingEnd // why it ended
-	Detail       string       // the error, where it failed
+	ID           SegmentID       `json:"ID"`
+	RecordingID  RecordingID     `json:"RecordingID"`
+	Number       int             `json:"Number"` // 1, 2, 3 … by time; two that went on in a partition may have the same
+	ConferenceID ConferenceID    `json:"ConferenceID"`
+	Place        Place           `json:"Place"`       // whose disk has the files
+	Incarnation  int64           `json:"Incarnation"` // of the node's run
+	Path         string          `json:"Path"`        // of the folder with them, below the node's folder for recordings
+	StartedAt    time.Time       `json:"StartedAt"`
+	EndedAt      time.Time       `json:"EndedAt"` // zero: it is being written
+	Length       time.Duration   `json:"Length"`  // of the audio, gaps included
+	Octets       int64           `json:"Octets"`  // of all files
+	Gaps         int             `json:"Gaps"`    // how often audio was lost, for the disk was slow: silence in the files
+	GapTime      time.Duration   `json:"GapTime"` // how much
+	Tracks       []ParticipantID `json:"Tracks"`
+	Reason       RecordingEnd    `json:"Reason"` // why it ended
+	Detail       string          `json:"Detail"` // the error, where it failed
 }
 
 // RecordingFilter selects recordings; zero fields select all.

@@ -37,63 +37,64 @@ const (
 
 // Room is the lasting record that codes lead to.
 type Room struct {
-	ID         RoomID
-	CustomerID CustomerID // of the account; kept here so that every scoped query is one lookup
-	AccountID  AccountID
-	Name       string
-	CodeSpace  string // which access numbers lead here; see AccessNumber.CodeSpace
-	HostCode   string // 4-12 digits, unique in the code space
-	GuestCode  string // likewise, and not HostCode
-	HomeSite   string // the site where the conference runs when all is well
+	ID         RoomID     `json:"ID"`
+	CustomerID CustomerID `json:"CustomerID"` // of the account; kept here so that every scoped query is one lookup
+	AccountID  AccountID  `json:"AccountID"`
+	Name       string     `json:"Name"`
+	CodeSpace  string     `json:"CodeSpace"` // which access numbers lead here; see AccessNumber.CodeSpace
+	HostCode   string     `json:"HostCode"`  // 4-12 digits, unique in the code space
+	GuestCode  string     `json:"GuestCode"` // likewise, and not HostCode
+	HomeSite   string     `json:"HomeSite"`  // the site where the conference runs when all is well
 
-	Moderated bool // guests wait with music until a moderator is in
+	Moderated bool `json:"Moderated"` // guests wait with music until a moderator is in
 	// Lobby makes each guest wait until a moderator admits it.
-	Lobby bool `json:",omitzero"`
+	Lobby bool `json:"Lobby,omitzero"`
 	// EndGrace is how long the conference goes on after the last moderator left
 	// a moderated room; LostGrace, after the last moderator could no longer be
 	// reached (which is not leaving). Both 0 to 24 h.
-	EndGrace, LostGrace time.Duration
-	MaxParticipants     int // 0: no limit of the room's own
-	GuestRole           Role
-	EntrySound          EntrySound
-	ExitSound           EntrySound
-	AnnounceCount       bool              // tell who joins how many are in
-	Music               bool              // while alone or waiting
-	Keys                map[string]Action // nil: DefaultKeys
-	Language            string            // empty: the access number's
-	Recording           RecordingSettings
-	Captions            CaptionMode `json:",omitzero"`
+	EndGrace        time.Duration     `json:"EndGrace"`
+	LostGrace       time.Duration     `json:"LostGrace"`
+	MaxParticipants int               `json:"MaxParticipants"` // 0: no limit of the room's own
+	GuestRole       Role              `json:"GuestRole"`
+	EntrySound      EntrySound        `json:"EntrySound"`
+	ExitSound       EntrySound        `json:"ExitSound"`
+	AnnounceCount   bool              `json:"AnnounceCount"` // tell who joins how many are in
+	Music           bool              `json:"Music"`         // while alone or waiting
+	Keys            map[string]Action `json:"Keys"`          // nil: DefaultKeys
+	Language        string            `json:"Language"`      // empty: the access number's
+	Recording       RecordingSettings `json:"Recording"`
+	Captions        CaptionMode       `json:"Captions,omitzero"`
 	// Calls are whom the room calls when its conference begins: numbers with the code of their country.
-	Calls []string `json:",omitempty"`
+	Calls []string `json:"Calls,omitempty"`
 	// Interpretation lists the language channels, as BCP 47 tags.
-	Interpretation []string `json:",omitempty"`
+	Interpretation []string `json:"Interpretation,omitempty"`
 	// MaxVideoSenders limits the cameras and screens that send at once. 0 means DefaultVideoSenders.
-	MaxVideoSenders int `json:",omitzero"`
+	MaxVideoSenders int `json:"MaxVideoSenders,omitzero"`
 	// Video allows cameras and screen sharing.
-	Video bool `json:",omitzero"`
+	Video bool `json:"Video,omitzero"`
 	// CallBack: who was lost in a conference is called, and may come back by a key.
-	CallBack bool     `json:",omitzero"`
-	AfterCut AfterCut `json:",omitempty"` // empty: AfterCutDrain
+	CallBack bool     `json:"CallBack,omitzero"`
+	AfterCut AfterCut `json:"AfterCut,omitempty"` // empty: AfterCutDrain
 	// Schedule is when its conferences take place.
-	Schedule schedule.Schedule `json:",omitzero"`
+	Schedule schedule.Schedule `json:"Schedule,omitzero"`
 	// Pair: this is no room that is kept, but what two telephones are connected in. The first one is the
 	// moderator, and has the other called, whom Calls names. Their conference ends when one of them has left.
-	Pair bool `json:",omitzero"`
+	Pair bool `json:"Pair,omitzero"`
 	// Forward is where the other one of a pair is, if it is not called by a number.
-	Forward Forwarding `json:",omitzero"`
+	Forward Forwarding `json:"Forward,omitzero"`
 	// Made: this is no room that is kept, but one that a program has made for its calls. Keys do nothing in it, and
 	// nothing is announced but recordings. Of a pair, the program has the other one called.
-	Made bool `json:",omitzero"`
+	Made bool `json:"Made,omitzero"`
 	// Opener is the call that has asked for a conference on the spot. Such a conference ends when one caller is left.
-	Opener CallID `json:",omitzero"`
+	Opener CallID `json:"Opener,omitzero"`
 	// Billed is set if AccountID pays for each participant's time in such a conference. It is not set while older nodes run.
-	Billed bool `json:",omitzero"`
+	Billed bool `json:"Billed,omitzero"`
 	// Prompts are those that the opener has chosen.
-	Prompts ConferencePrompts `json:",omitzero"`
+	Prompts ConferencePrompts `json:"Prompts,omitzero"`
 
-	Version   int64 // grows by one with every change; updates name the version they read
-	CreatedAt time.Time
-	UpdatedAt time.Time
+	Version   int64     `json:"Version"` // grows by one with every change; updates name the version they read
+	CreatedAt time.Time `json:"CreatedAt"`
+	UpdatedAt time.Time `json:"UpdatedAt"`
 }
 
 // Kept reports whether it is a stored room.
@@ -113,8 +114,8 @@ const (
 
 // CodeMatch is what an access code leads to.
 type CodeMatch struct {
-	Room Room
-	Role Role // RoleModerator for the host code, else the room's GuestRole
+	Room Room `json:"Room"`
+	Role Role `json:"Role"` // RoleModerator for the host code, else the room's GuestRole
 }
 
 // Why a conference ended at its node while its room's goes on at another, in

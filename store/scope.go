@@ -9,11 +9,11 @@ import (
 type Scope struct {
 	// CustomerID is the customer whose objects the scope has. In a reseller's scope it is a value that no customer has, so that code
 	// which ignores Customers finds nothing, and quotas by customer give the reseller a share of its own.
-	CustomerID CustomerID
+	CustomerID CustomerID `json:"CustomerID"`
 	// AccountID narrows the scope to one account of the customer. Objects that belong to no account are then not found.
-	AccountID AccountID `json:",omitempty"`
+	AccountID AccountID `json:"AccountID,omitempty"`
 	// Customers are those of a reseller.
-	Customers CustomerSet `json:",omitempty"`
+	Customers CustomerSet `json:"Customers,omitempty"`
 }
 
 // Covers reports whether an object of an account is in the scope. The account is empty for an object of the customer as a whole.

@@ -40,18 +40,18 @@ const ExtraHeadroomMinutes = 5
 // Rate is the price of a service within a tariff, from some time on. Of several rates that
 // fit, the one with the longest prefix counts, and of these the latest that has begun.
 type Rate struct {
-	TariffID TariffID
-	Service  Service
+	TariffID TariffID `json:"TariffID"`
+	Service  Service  `json:"Service"`
 	// Prefix limits the rate to numbers that begin with these digits: the number that was
 	// dialled to get in, which for conferencing is the access number, or the one that is
 	// called. Empty: all.
-	Prefix string
+	Prefix string `json:"Prefix"`
 	// From is when the rate begins; zero: it has always been. What began before keeps the
 	// price that it had then.
-	From  time.Time
-	State RateState `json:",omitempty"`
+	From  time.Time `json:"From"`
+	State RateState `json:"State,omitempty"`
 	// Name is that of the destination, such as "Germany Mobile". It is only for display, so RateFor leaves it out.
-	Name string `json:",omitempty"`
+	Name string `json:"Name,omitempty"`
 	Price
 	// FreeWaiting is what the tariff says. Only RateFor fills it in.
 	FreeWaiting bool `json:"-"`
@@ -93,26 +93,28 @@ const MaxUse = 365 * 24 * time.Hour
 // Price is how a use of a service is charged; package billing/rating does it. A stay keeps
 // the one that it began with. All durations are whole seconds.
 type Price struct {
-	PerMinute money.Amount
+	PerMinute money.Amount `json:"PerMinute"`
 	// First and Next are the billing intervals, at least 1 s: a use is charged First once it
 	// has begun and then every started Next.
-	First, Next time.Duration
-	Connect     money.Amount  // once, on top of the time
-	Free        time.Duration // at the beginning of a use that cost nothing but Connect
-	Grace       time.Duration // a use that ends within it costs nothing at all; 0: none
+	First   time.Duration `json:"First"`
+	Next    time.Duration `json:"Next"`
+	Connect money.Amount  `json:"Connect"` // once, on top of the time
+	Free    time.Duration `json:"Free"`    // at the beginning of a use that cost nothing but Connect
+	Grace   time.Duration `json:"Grace"`   // a use that ends within it costs nothing at all; 0: none
 	// Least and Most bound what a use costs that does not end within Grace. Most 0 is no bound.
-	Least, Most money.Amount
+	Least money.Amount `json:"Least"`
+	Most  money.Amount `json:"Most"`
 	// Periods are parts of the week with another price of a minute. The first that an
 	// interval begins in counts, by the clock of the time zone Zone (an IANA name such as
 	// "Europe/Berlin"; empty: UTC).
-	Periods []Period
-	Zone    string
+	Periods []Period `json:"Periods"`
+	Zone    string   `json:"Zone"`
 }
 
 // Period is a part of the week in which a minute has a price of its own.
 type Period struct {
-	When      week.Span
-	PerMinute money.Amount
+	When      week.Span    `json:"When"`
+	PerMinute money.Amount `json:"PerMinute"`
 }
 
 // Product is what an account can have besides its tariff: services, each with a tariff of its

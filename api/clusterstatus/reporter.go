@@ -20,23 +20,25 @@ const (
 )
 
 type statusRequest struct {
-	Site string // to give a verdict on
-	All  bool   // give verdicts on all other sites; older releases ignore it
+	Site string `json:"Site"` // to give a verdict on
+	All  bool   `json:"All"`  // give verdicts on all other sites; older releases ignore it
 }
 
 type statusResponse struct {
-	Status v1.NodeStatus
-	View   v1.SiteView
-	Raft   v1.SiteRaft
-	Views  map[string]v1.SiteView `json:",omitempty"`
+	Status v1.NodeStatus          `json:"Status"`
+	View   v1.SiteView            `json:"View"`
+	Raft   v1.SiteRaft            `json:"Raft"`
+	Views  map[string]v1.SiteView `json:"Views,omitempty"`
 }
 
-type historyRequest struct{ From int64 }
+type historyRequest struct {
+	From int64 `json:"From"`
+}
 
 // EncryptionReport lists a node's problems with TLS to other nodes.
 type EncryptionReport struct {
-	SIP      string // HOST:PORT
-	Problems []v1.TLSProblem
+	SIP      string          `json:"SIP"` // HOST:PORT
+	Problems []v1.TLSProblem `json:"Problems"`
 }
 
 // Reporter reports the status of this node.

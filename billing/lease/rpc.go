@@ -17,8 +17,8 @@ const methodRecall = "lease.recall"
 const leaseLevel = 5
 
 type recallRequest struct {
-	Holder  store.LeaseHolder
-	Account store.AccountID
+	Holder  store.LeaseHolder `json:"Holder"`
+	Account store.AccountID   `json:"Account"`
 }
 
 // Peers lets nodes recall one another's leases by RPC.

@@ -9,9 +9,9 @@ import (
 
 // Party is a SIP user, a park slot or a queue.
 type Party struct {
-	Customer store.CustomerID
+	Customer store.CustomerID `json:"Customer"`
 	// Name is a user name, or the result of Slot or Queue.
-	Name string
+	Name string `json:"Name"`
 }
 
 // Slot returns the Party.Name of a park slot. No user name has a colon.
@@ -31,23 +31,26 @@ func (p Party) Queue() (_ store.GroupID, is bool) {
 // IsUser reports whether the party is a SIP user.
 func (p Party) IsUser() bool { return !strings.Contains(p.Name, ":") }
 
-// Dialog is a call of a party. Its field names are the format between nodes.
+// Dialog is a call of a party. Its JSON is the format between nodes.
 type Dialog struct {
 	Party
-	Call store.CallID
-	Node store.Place // that has the call; the Board sets it
+	Call store.CallID `json:"Call"`
+	Node store.Place  `json:"Node"` // that has the call; the Board sets it
 	// Called is set if the party has received the call, and not made it.
-	Called   bool `json:",omitzero"`
-	Answered bool `json:",omitzero"`
+	Called   bool `json:"Called,omitzero"`
+	Answered bool `json:"Answered,omitzero"`
 	// Holds is set while the party has the call on hold.
-	Holds bool `json:",omitzero"`
+	Holds bool `json:"Holds,omitzero"`
 	// Offered is set while agents ring for the caller of a queue.
-	Offered bool `json:",omitzero"`
+	Offered bool `json:"Offered,omitzero"`
 	// The SIP dialog as the party's phone sees it. A tag may be empty before the answer.
-	SIPCallID, LocalTag, RemoteTag string `json:",omitempty"`
+	SIPCallID string `json:"SIPCallID,omitempty"`
+	LocalTag  string `json:"LocalTag,omitempty"`
+	RemoteTag string `json:"RemoteTag,omitempty"`
 	// Remote and RemoteName are the other party as this one is shown it.
-	Remote, RemoteName string `json:",omitempty"`
-	Since              time.Time
+	Remote     string    `json:"Remote,omitempty"`
+	RemoteName string    `json:"RemoteName,omitempty"`
+	Since      time.Time `json:"Since"`
 }
 
 // Ringing reports whether the party's phone rings.

@@ -13,11 +13,11 @@ import (
 // that node themselves.
 const maxSilence = 3 * feed.Wait
 
-// RelayPage has the changes at the nodes of one site. Its field names are the format between nodes.
+// RelayPage has the changes at the nodes of one site. Its JSON is the format between nodes.
 type RelayPage struct {
 	feed.Page[Dialog]
 	// Silence has the nodes that the relay covers, by name, with the time since it has heard from each.
-	Silence map[string]time.Duration
+	Silence map[string]time.Duration `json:"Silence"`
 }
 
 // report is one node's report of a call.

@@ -24,16 +24,16 @@ const (
 	updateInterval = 300 * time.Millisecond
 )
 
-// Saved is a page's share of its call's checkpoint. Its field names are the format between nodes.
+// Saved is a page's share of its call's checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Browser   *Identity `json:",omitempty"`
-	ChatSince time.Time `json:",omitzero"`
+	Browser   *Identity `json:"Browser,omitempty"`
+	ChatSince time.Time `json:"ChatSince,omitzero"`
 }
 
 // Identity is what admission has established about a page.
 type Identity struct {
-	Seat string // the hash of its secret
-	Role store.Role
+	Seat string     `json:"Seat"` // the hash of its secret
+	Role store.Role `json:"Role"`
 }
 
 // page is the call.Part and the call.Recovery of a call from the join page.

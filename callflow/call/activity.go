@@ -18,11 +18,11 @@ type userDialog struct {
 	withdrawn bool
 }
 
-// SavedActivity has what the rest of a checkpoint does not say of a userDialog. Its field names are the format between nodes.
+// SavedActivity has what the rest of a checkpoint does not say of a userDialog. Its JSON is the format between nodes.
 type SavedActivity struct {
-	ActivityParty activity.Party `json:",omitzero"` // if it is not the call's Party
-	ShownName     string         `json:",omitempty"`
-	ShownNumber   string         `json:",omitempty"` // if it is not the one that was dialled
+	ActivityParty activity.Party `json:"ActivityParty,omitzero"` // if it is not the call's Party
+	ShownName     string         `json:"ShownName,omitempty"`
+	ShownNumber   string         `json:"ShownNumber,omitempty"` // if it is not the one that was dialled
 }
 
 // ShowCaller publishes an inbound call as the call of a SIP user, until it ends. Call it before Accept.

@@ -21,35 +21,35 @@ import (
 // maxCheckpoint is the size that still fits into the Raft log after encryption.
 const maxCheckpoint = registry.MaxDialogState - envelope.Overhead
 
-// Snapshot is the call's own share of a checkpoint. Its field names are the format between nodes.
+// Snapshot is the call's own share of a checkpoint. Its JSON is the format between nodes.
 type Snapshot struct {
 	leg.State
-	Call     store.Call
-	Steps    int64 // of its trace
-	Number   store.AccessNumber
-	Hops     int
-	Stay     *billing.StayState `json:",omitempty"`
-	Leaving  store.ReleaseCause `json:",omitempty"` // set while the call is being released
-	Asserted bool               `json:",omitempty"`
-	User     string             `json:",omitempty"`
+	Call     store.Call         `json:"Call"`
+	Steps    int64              `json:"Steps"` // of its trace
+	Number   store.AccessNumber `json:"Number"`
+	Hops     int                `json:"Hops"`
+	Stay     *billing.StayState `json:"Stay,omitempty"`
+	Leaving  store.ReleaseCause `json:"Leaving,omitempty"` // set while the call is being released
+	Asserted bool               `json:"Asserted,omitempty"`
+	User     string             `json:"User,omitempty"`
 	// Conferencing is as in Charge. Only nodes of gossip level 10 know it.
-	Conferencing *billing.StayState `json:",omitempty"`
+	Conferencing *billing.StayState `json:"Conferencing,omitempty"`
 	// Extras are the open periods of extra services. Only nodes of gossip level 11 know them.
-	Extras []billing.StayState `json:",omitempty"`
+	Extras []billing.StayState `json:"Extras,omitempty"`
 	// As in Party. The names differ, because the fields of all parts share one object.
-	PartyName     string           `json:",omitempty"`
-	PartyCustomer store.CustomerID `json:",omitempty"`
-	PartyOutside  string           `json:",omitempty"`
+	PartyName     string           `json:"PartyName,omitempty"`
+	PartyCustomer store.CustomerID `json:"PartyCustomer,omitempty"`
+	PartyOutside  string           `json:"PartyOutside,omitempty"`
 	// Ringing is set instead of State until the call is answered. Nodes of release 0.1 do not know it.
-	Ringing *signaling.PendingInvite `json:",omitempty"`
+	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
 	// Forked is set if the checkpoint has only the Stay of a call to several phones. Those nodes do not know it either.
-	Forked bool `json:",omitempty"`
+	Forked bool `json:"Forked,omitempty"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,
 	// which the other nodes know by their own clocks.
-	Run      int64         // the incarnation of that process
-	Uptime   time.Duration // how long it had been running; 0 if unknown
-	Answered time.Duration // how long the call had been answered
+	Run      int64         `json:"Run"`      // the incarnation of that process
+	Uptime   time.Duration `json:"Uptime"`   // how long it had been running; 0 if unknown
+	Answered time.Duration `json:"Answered"` // how long the call had been answered
 }
 
 // Checkpoint is the replicated state of a call: one JSON object with the fields of the Snapshot and of every part.

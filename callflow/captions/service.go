@@ -24,8 +24,8 @@ type Caption struct {
 
 // Delivery is a caption for some participants at one node.
 type Delivery struct {
-	Caption Caption
-	To      []store.ParticipantID
+	Caption Caption               `json:"Caption"`
+	To      []store.ParticipantID `json:"To"`
 }
 
 // Config is what a Service depends on.

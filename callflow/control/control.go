@@ -45,54 +45,56 @@ const (
 
 // Call is a running call.
 type Call struct {
-	ID store.CallID
+	ID store.CallID `json:"ID"`
 	// Known is the id that programs know it by. It is another one than ID where one request has several telephones rung.
-	Known       store.CallID
-	Parent      store.CallID `json:",omitempty"`
-	Customer    store.CustomerID
-	Account     store.AccountID
-	Application store.ApplicationID `json:",omitempty"`
-	Direction   string
-	From, To    string
-	Name        string `json:",omitempty"` // of the caller
-	Verstat     string `json:",omitempty"` // the STIR/SHAKEN verdict about the caller's number
-	SIPCallID   string
-	Status      Status
-	SIPStatus   int
-	Cause       store.ReleaseCause `json:",omitempty"`
-	StartedAt   time.Time
-	AnsweredAt  time.Time `json:",omitzero"`
-	Node        store.Place
-	Tag         string `json:",omitempty"` // by which other calls in its conference address it
-	Queue       string `json:",omitempty"` // in which it waits
+	Known       store.CallID        `json:"Known"`
+	Parent      store.CallID        `json:"Parent,omitempty"`
+	Customer    store.CustomerID    `json:"Customer"`
+	Account     store.AccountID     `json:"Account"`
+	Application store.ApplicationID `json:"Application,omitempty"`
+	Direction   string              `json:"Direction"`
+	From        string              `json:"From"`
+	To          string              `json:"To"`
+	Name        string              `json:"Name,omitempty"`    // of the caller
+	Verstat     string              `json:"Verstat,omitempty"` // the STIR/SHAKEN verdict about the caller's number
+	SIPCallID   string              `json:"SIPCallID"`
+	Status      Status              `json:"Status"`
+	SIPStatus   int                 `json:"SIPStatus"`
+	Cause       store.ReleaseCause  `json:"Cause,omitempty"`
+	StartedAt   time.Time           `json:"StartedAt"`
+	AnsweredAt  time.Time           `json:"AnsweredAt,omitzero"`
+	Node        store.Place         `json:"Node"`
+	Tag         string              `json:"Tag,omitempty"`   // by which other calls in its conference address it
+	Queue       string              `json:"Queue,omitempty"` // in which it waits
 	Membership
 	Line
-	Payload  Payload  `json:",omitzero"`
-	Response Response `json:",omitzero"` // of a call that an application has made
+	Payload  Payload  `json:"Payload,omitzero"`
+	Response Response `json:"Response,omitzero"` // of a call that an application has made
 }
 
 // Membership is a call's place in a conference. It is the zero value outside of one.
 type Membership struct {
-	Room        store.RoomID        `json:",omitempty"`
-	RoomName    string              `json:",omitempty"`
-	Pair        bool                `json:",omitempty"` // the conference is a two-party call
-	Conference  store.ConferenceID  `json:",omitempty"`
-	Participant store.ParticipantID `json:",omitempty"`
-	Muted, Held bool                `json:",omitempty"`
+	Room        store.RoomID        `json:"Room,omitempty"`
+	RoomName    string              `json:"RoomName,omitempty"`
+	Pair        bool                `json:"Pair,omitempty"` // the conference is a two-party call
+	Conference  store.ConferenceID  `json:"Conference,omitempty"`
+	Participant store.ParticipantID `json:"Participant,omitempty"`
+	Muted       bool                `json:"Muted,omitempty"`
+	Held        bool                `json:"Held,omitempty"`
 }
 
 // Filter says which calls are wanted. An empty field leaves none out.
 type Filter struct {
-	Scope   store.Scope     `json:",omitzero"`
-	Account store.AccountID `json:",omitempty"`
-	Call    store.CallID    `json:",omitempty"`
-	Room    store.RoomID    `json:",omitempty"`
-	Numbers []string        `json:",omitempty"` // forms of one that calls or is called
-	After   store.CallID    `json:",omitempty"`
+	Scope   store.Scope     `json:"Scope,omitzero"`
+	Account store.AccountID `json:"Account,omitempty"`
+	Call    store.CallID    `json:"Call,omitempty"`
+	Room    store.RoomID    `json:"Room,omitempty"`
+	Numbers []string        `json:"Numbers,omitempty"` // forms of one that calls or is called
+	After   store.CallID    `json:"After,omitempty"`
 
-	User    string                `json:",omitempty"` // as in Line
-	Invited store.RoomID          `json:",omitempty"` // as in Line
-	Bridges map[store.RoomID]bool `json:",omitempty"` // as BridgeOf returns them
+	User    string                `json:"User,omitempty"`    // as in Line
+	Invited store.RoomID          `json:"Invited,omitempty"` // as in Line
+	Bridges map[store.RoomID]bool `json:"Bridges,omitempty"` // as BridgeOf returns them
 }
 
 // Verb says what a Command is about. Nodes of two versions know one another's.
@@ -133,37 +135,38 @@ const (
 
 // Command is what a program or the API wants of a call. It names what is to be, and not a change.
 type Command struct {
-	Verb  Verb
-	Call  store.CallID `json:",omitempty"`
-	Scope store.Scope  `json:",omitzero"`
+	Verb  Verb         `json:"Verb"`
+	Call  store.CallID `json:"Call,omitempty"`
+	Scope store.Scope  `json:"Scope,omitzero"`
 	// Account is whose call it must be; empty: anybody's in the scope.
-	Account store.AccountID `json:",omitempty"`
+	Account store.AccountID `json:"Account,omitempty"`
 	// By is the user who asks, for the trace. If none does, From is the call whose program does.
-	By   string       `json:",omitempty"`
-	From store.CallID `json:",omitempty"`
-	Key  Key          `json:",omitempty"`
+	By   string       `json:"By,omitempty"`
+	From store.CallID `json:"From,omitempty"`
+	Key  Key          `json:"Key,omitempty"`
 
-	On         bool               `json:",omitempty"`
-	Text       string             `json:",omitempty"`
-	Hook       verb.Hook          `json:",omitzero"`
-	Verbs      []verb.Verb        `json:",omitempty"`
-	Data       json.RawMessage    `json:",omitempty"`
-	Room       *store.Room        `json:",omitempty"`
-	Role       store.Role         `json:",omitempty"`
-	Conference store.ConferenceID `json:",omitempty"`
-	To         verb.Target        `json:",omitzero"` // of a Deflect, of a Redirect that is a transfer, or the first party to add after an Open
-	Slot       int                `json:",omitempty"`
-	AdHoc      AdHoc              `json:",omitzero"`
+	On         bool               `json:"On,omitempty"`
+	Text       string             `json:"Text,omitempty"`
+	Hook       verb.Hook          `json:"Hook,omitzero"`
+	Verbs      []verb.Verb        `json:"Verbs,omitempty"`
+	Data       json.RawMessage    `json:"Data,omitempty"`
+	Room       *store.Room        `json:"Room,omitempty"`
+	Role       store.Role         `json:"Role,omitempty"`
+	Conference store.ConferenceID `json:"Conference,omitempty"`
+	// To is the target of a Deflect or of a Redirect that is a transfer, or the first party to add after an Open.
+	To    verb.Target `json:"To,omitzero"`
+	Slot  int         `json:"Slot,omitempty"`
+	AdHoc AdHoc       `json:"AdHoc,omitzero"`
 }
 
 // Outcome is what has come of a command.
 type Outcome struct {
-	Call        store.CallID        `json:",omitempty"`
-	Room        *store.Room         `json:",omitempty"`
-	Participant store.ParticipantID `json:",omitempty"`
-	Data        json.RawMessage     `json:",omitempty"`
-	Slot        int                 `json:",omitempty"`
-	Status      int                 `json:",omitempty"` // of a Refer: 200, or 486 if its target is busy
+	Call        store.CallID        `json:"Call,omitempty"`
+	Room        *store.Room         `json:"Room,omitempty"`
+	Participant store.ParticipantID `json:"Participant,omitempty"`
+	Data        json.RawMessage     `json:"Data,omitempty"`
+	Slot        int                 `json:"Slot,omitempty"`
+	Status      int                 `json:"Status,omitempty"` // of a Refer: 200, or 486 if its target is busy
 }
 
 // Order asks for a call to be made.

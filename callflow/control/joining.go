@@ -25,9 +25,9 @@ func RoomOf(customer store.CustomerID, account store.AccountID, name, site strin
 
 // AdHoc is what a request wants of an ad-hoc conference. Each field may be empty.
 type AdHoc struct {
-	Name    string                  `json:",omitempty"`
-	Owner   store.AccountID         `json:",omitempty"` // an account of the call's customer
-	Prompts store.ConferencePrompts `json:",omitzero"`
+	Name    string                  `json:"Name,omitempty"`
+	Owner   store.AccountID         `json:"Owner,omitempty"` // an account of the call's customer
+	Prompts store.ConferencePrompts `json:"Prompts,omitzero"`
 }
 
 // PairOf is a new room in which a call talks to one other.

@@ -16,16 +16,17 @@ const (
 
 // Line is what a switchboard shows of a call.
 type Line struct {
-	User string `json:",omitempty"` // the SIP user whose phone has the call
-	Slot int    `json:",omitempty"` // the park slot that the call stands for
+	User string `json:"User,omitempty"` // the SIP user whose phone has the call
+	Slot int    `json:"Slot,omitempty"` // the park slot that the call stands for
 	// Remote and RemoteName are the other party as the phone or the slot's lamp shows it.
-	Remote, RemoteName string `json:",omitempty"`
-	Holds              bool   `json:",omitempty"` // the phone has put the call on hold
+	Remote     string `json:"Remote,omitempty"`
+	RemoteName string `json:"RemoteName,omitempty"`
+	Holds      bool   `json:"Holds,omitempty"` // the phone has put the call on hold
 	// Bridge is a two-party room that the call is not in: it rings for that room, or is a park slot whose Hairpin call is in it.
-	Bridge  store.RoomID `json:",omitempty"`
-	Hairpin store.CallID `json:",omitempty"`
+	Bridge  store.RoomID `json:"Bridge,omitempty"`
+	Hairpin store.CallID `json:"Hairpin,omitempty"`
 	// Invited is the ad-hoc conference's room for which an outbound call rings.
-	Invited store.RoomID `json:",omitempty"`
+	Invited store.RoomID `json:"Invited,omitempty"`
 }
 
 // BridgeOf returns the two-party room that a call is in or belongs to, or "".

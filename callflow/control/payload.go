@@ -8,19 +8,20 @@ import (
 
 // Payload is what only the messages to a customer application say about a call.
 type Payload struct {
-	Dialect store.Dialect `json:",omitempty"`
+	Dialect store.Dialect `json:"Dialect,omitempty"`
 	// From and To are the numbers as the INVITE or the application has written them. They may be empty.
-	From, To string `json:",omitempty"`
+	From string `json:"From,omitempty"`
+	To   string `json:"To,omitempty"`
 	// Source is the IP address of an inbound call's peer, unless that would reveal an anonymous caller.
-	Source string `json:",omitempty"`
+	Source string `json:"Source,omitempty"`
 }
 
 // Response is the latest response to the INVITE of an outbound call. It has the status 100 from the moment that the INVITE is sent.
 type Response struct {
-	SIPCallID string
-	Status    int
-	Phrase    string `json:",omitempty"`
-	Media     bool   `json:",omitempty"` // a provisional response with SDP
+	SIPCallID string `json:"SIPCallID"`
+	Status    int    `json:"Status"`
+	Phrase    string `json:"Phrase,omitempty"`
+	Media     bool   `json:"Media,omitempty"` // a provisional response with SDP
 }
 
 // Invite is what a customer application may know of the INVITE of an inbound call.

@@ -25,11 +25,11 @@ const (
 
 // Place is that of a call in a queue.
 type Place struct {
-	Queue    string
-	Call     store.CallID
-	Part     Part
-	Priority int `json:",omitempty"`
-	Since    time.Time
+	Queue    string       `json:"Queue"`
+	Call     store.CallID `json:"Call"`
+	Part     Part         `json:"Part"`
+	Priority int          `json:"Priority,omitempty"`
+	Since    time.Time    `json:"Since"`
 }
 
 // MaxPlaces is how many an account's queues have at one node.

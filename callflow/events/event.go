@@ -23,18 +23,20 @@ const noCustomer store.CustomerID = "none"
 
 // About is whom an event concerns.
 type About struct {
-	Customer store.CustomerID `json:",omitempty"` // empty: operators alone
-	Account  store.AccountID  `json:",omitempty"`
-	From, To string           `json:",omitempty"` // of its call, without a plus sign
+	Customer store.CustomerID `json:"Customer,omitempty"` // empty: operators alone
+	Account  store.AccountID  `json:"Account,omitempty"`
+	// From and To are those of its call, without a plus sign.
+	From string `json:"From,omitempty"`
+	To   string `json:"To,omitempty"`
 }
 
 // Event is something that has happened.
 type Event struct {
-	ID   store.EventID
-	Type store.EventType
-	At   time.Time
+	ID   store.EventID   `json:"ID"`
+	Type store.EventType `json:"Type"`
+	At   time.Time       `json:"At"`
 	About
-	Data json.RawMessage
+	Data json.RawMessage `json:"Data"`
 }
 
 // Filter says which events a reader wants. An empty field leaves none out.

@@ -25,8 +25,8 @@ const (
 
 // NodeRun is one run of a node.
 type NodeRun struct {
-	Node        string
-	Incarnation uint64
+	Node        string `json:"Node"`
+	Incarnation uint64 `json:"Incarnation"`
 }
 
 // runEnds follows the site's log to find out whether a notice is due.

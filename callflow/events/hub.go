@@ -159,7 +159,7 @@ func (h *Hub) next() <-chan struct{} {
 
 // Wish says that somebody wants events.
 type Wish struct {
-	Speakers []store.CustomerID `json:",omitempty"` // whose speakers are wanted too; "": those of all
+	Speakers []store.CustomerID `json:"Speakers,omitempty"` // whose speakers are wanted too; "": those of all
 }
 
 // Wish has this node publish its events without delay, and produce the optional ones.

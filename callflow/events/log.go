@@ -12,27 +12,27 @@ import (
 type Place struct {
 	// Era changes when a site counts anew: its Raft group has begun again, or a node without a cluster has. Empty: the reader
 	// has had nothing of the site yet.
-	Era  string `json:",omitempty"`
-	Next uint64 `json:",omitempty"` // the number of the next event
+	Era  string `json:"Era,omitempty"`
+	Next uint64 `json:"Next,omitempty"` // the number of the next event
 }
 
 // Ask asks for the events of a site from a place on or, if there is none, from a time on.
 type Ask struct {
 	Place
-	Since time.Time
-	Wait  bool `json:",omitempty"` // a while, if there are none yet
+	Since time.Time `json:"Since"`
+	Wait  bool      `json:"Wait,omitempty"` // a while, if there are none yet
 	// Customer is set if only that customer's events are needed. The answer may then come from the archive.
-	Customer store.CustomerID `json:",omitempty"`
+	Customer store.CustomerID `json:"Customer,omitempty"`
 }
 
 // Page has events that follow one another or, from the archive, those of one customer.
 type Page struct {
 	Place           // of the first; the zero value: nothing is known of the site
-	Events []*Event // shared
+	Events []*Event `json:"Events"` // shared
 	// Gap is set if events are missing before these: until when.
-	Gap time.Time `json:",omitzero"`
+	Gap time.Time `json:"Gap,omitzero"`
 	// Numbers are those of archived events; nil for any other page.
-	Numbers []uint64 `json:",omitempty"`
+	Numbers []uint64 `json:"Numbers,omitempty"`
 }
 
 // number is the sequence number of the ith event.

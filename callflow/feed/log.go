@@ -18,21 +18,21 @@ const (
 	minCompaction = 4096
 )
 
-// Cursor is a reader's position. The zero value is the beginning. Its field names are the format between nodes.
+// Cursor is a reader's position. The zero value is the beginning. Its JSON is the format between nodes.
 type Cursor struct {
-	Log      uint64 // differs between logs, and so between the runs of a node
-	Position uint64
+	Log      uint64 `json:"Log"` // differs between logs, and so between the runs of a node
+	Position uint64 `json:"Position"`
 	// Began is the log's end when the reader started from the beginning. Earlier deletions do not concern it.
-	Began uint64
+	Began uint64 `json:"Began"`
 }
 
-// Page is the answer to a poll. Its field names are the format between nodes.
+// Page is the answer to a poll. Its JSON is the format between nodes.
 type Page[T any] struct {
-	Items []T `json:",omitempty"`
-	Next  Cursor
+	Items []T    `json:"Items,omitempty"`
+	Next  Cursor `json:"Next"`
 	// Restart is set on the first page from the beginning. The reader has all items at the first page without More.
-	Restart bool `json:",omitzero"`
-	More    bool `json:",omitzero"`
+	Restart bool `json:"Restart,omitzero"`
+	More    bool `json:"More,omitzero"`
 }
 
 // Map converts the items of a page, and leaves out those that convert refuses.

@@ -56,8 +56,8 @@ type Reserved struct {
 
 // PeerReport is about the call to the second party of a bridge, from the node of a first party that has left by a transfer.
 type PeerReport struct {
-	Conference store.ConferenceID
-	Failure    *store.Ending `json:",omitempty"` // nil while it rings
+	Conference store.ConferenceID `json:"Conference"`
+	Failure    *store.Ending      `json:"Failure,omitempty"` // nil while it rings
 }
 
 // Handover is the content of the token in an INVITE between nodes: the ingress has reserved a seat for this call.

@@ -20,8 +20,8 @@ const (
 // Rule is a user's forwarding for one condition. Its field names are the stored format.
 type Rule struct {
 	// To is dialled as the user would dial it. It stays when the rule is turned off, so that a code can turn it on again.
-	To string
-	On bool `json:",omitzero"`
+	To string `json:"To"`
+	On bool   `json:"On,omitzero"`
 }
 
 // Settings is a view of the settings of all users. Any goroutine may use it.

@@ -38,11 +38,11 @@ func NewAttempt(m *member.Member) *conference.Attempt {
 }
 
 // Claim has the next party that joins a bridge replace the hairpin there, which leaves an ordinary two-party call. It is for an
-// application that keeps a caller waiting, and belongs in the checkpoint of the inbound call. Its field names are the format between nodes.
+// application that keeps a caller waiting, and belongs in the checkpoint of the inbound call. Its JSON is the format between nodes.
 type Claim struct {
 	// ClaimedIn is the conference whose transfer waits for that party until ClaimedUntil, or empty.
-	ClaimedIn    store.ConferenceID `json:",omitempty"`
-	ClaimedUntil time.Time          `json:",omitzero"`
+	ClaimedIn    store.ConferenceID `json:"ClaimedIn,omitempty"`
+	ClaimedUntil time.Time          `json:"ClaimedUntil,omitzero"`
 }
 
 // IsClaimed reports whether the bridge waits for a party.

@@ -18,9 +18,9 @@ var (
 	errNoPeer    = errors.New("the other end of the internal call has not failed over to this node")
 )
 
-// Saved is a hairpin's share of a checkpoint. Its field names are the format between nodes.
+// Saved is a hairpin's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Hairpin store.CallID `json:",omitempty"` // the call at the other end
+	Hairpin store.CallID `json:"Hairpin,omitempty"` // the call at the other end
 }
 
 // Restore lets a call that fails over find its other end, if it has one.

@@ -33,18 +33,18 @@ type Payer struct {
 // the format between nodes.
 type Presentation struct {
 	// Name and Number are for From. Without a number the call is anonymous.
-	Name   string `json:",omitempty"`
-	Number string `json:",omitempty"`
+	Name   string `json:"Name,omitempty"`
+	Number string `json:"Number,omitempty"`
 	// Asserted is for P-Asserted-Identity (RFC 3325). It may be set for a private call, but only for a carrier.
-	Asserted string `json:",omitempty"`
+	Asserted string `json:"Asserted,omitempty"`
 	// Private is set if the caller asks for privacy.
-	Private bool `json:",omitempty"`
+	Private bool `json:"Private,omitempty"`
 	// Verstat is the STIR/SHAKEN verdict about Asserted.
-	Verstat    string            `json:",omitempty"`
-	Diversions []store.Diversion `json:",omitempty"`
-	Headers    []store.Header    `json:",omitempty"`
+	Verstat    string            `json:"Verstat,omitempty"`
+	Diversions []store.Diversion `json:"Diversions,omitempty"`
+	Headers    []store.Header    `json:"Headers,omitempty"`
 	// IMS is set if the call returns to an S-CSCF. The session's From and headers then identify the caller.
-	IMS *store.IMSSession `json:",omitempty"`
+	IMS *store.IMSSession `json:"IMS,omitempty"`
 }
 
 // Present returns what a callee is shown of a caller.

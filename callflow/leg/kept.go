@@ -13,15 +13,15 @@ import (
 
 // State is what another node needs to go on with a leg. It encodes as JSON.
 type State struct {
-	Dialog  signaling.DialogState
-	Session uint64 // id of our session description (RFC 4566 section 5.2)
-	Version uint64 // of it
-	Held    bool
-	Peer    *session.Peer       `json:",omitempty"` // where its media is; nil: an older node has kept it
-	Profile offeranswer.Profile `json:",omitzero"`
-	Codec   string              `json:",omitempty"` // is offered first, so that a wideband call stays one
-	Keys    []byte              `json:",omitempty"` // sealed
-	Login   []byte              `json:",omitempty"` // Dialog.Credentials, sealed
+	Dialog  signaling.DialogState `json:"Dialog"`
+	Session uint64                `json:"Session"` // id of our session description (RFC 4566 section 5.2)
+	Version uint64                `json:"Version"` // of it
+	Held    bool                  `json:"Held"`
+	Peer    *session.Peer         `json:"Peer,omitempty"` // where its media is; nil: an older node has kept it
+	Profile offeranswer.Profile   `json:"Profile,omitzero"`
+	Codec   string                `json:"Codec,omitempty"` // is offered first, so that a wideband call stays one
+	Keys    []byte                `json:"Keys,omitempty"`  // sealed
+	Login   []byte                `json:"Login,omitempty"` // Dialog.Credentials, sealed
 }
 
 // State is the leg as data.

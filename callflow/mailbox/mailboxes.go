@@ -32,8 +32,8 @@ var (
 
 // Box names a mailbox.
 type Box struct {
-	Customer store.CustomerID
-	Owner    string // a store.SIPUser.Key
+	Customer store.CustomerID `json:"Customer"`
+	Owner    string           `json:"Owner"` // a store.SIPUser.Key
 }
 
 // Of returns a user's mailbox.
@@ -49,21 +49,21 @@ type Message struct {
 	Heard bool   `json:"-"`
 	Text  string `json:"-"` // recognized; it comes a while after the message, if at all
 
-	From  Caller
-	To    string // the name that the mailbox's user had
-	At    time.Time
-	Call  store.CallID
-	Audio clips.Ref
+	From  Caller       `json:"From"`
+	To    string       `json:"To"` // the name that the mailbox's user had
+	At    time.Time    `json:"At"`
+	Call  store.CallID `json:"Call"`
+	Audio clips.Ref    `json:"Audio"`
 	// Language is that of the prompts that the caller has heard.
-	Language string `json:",omitempty"`
+	Language string `json:"Language,omitempty"`
 }
 
 // Caller has left a message. It is the zero value if the number was withheld.
 type Caller struct {
-	Number string `json:",omitempty"` // or the user name of a colleague
-	Name   string `json:",omitempty"`
+	Number string `json:"Number,omitempty"` // or the user name of a colleague
+	Name   string `json:"Name,omitempty"`
 	// Extension is that of a colleague.
-	Extension string `json:",omitempty"`
+	Extension string `json:"Extension,omitempty"`
 }
 
 // String returns the caller as a person would write it.

@@ -27,7 +27,7 @@ var errSuperseded = errors.New("another node has continued the message, or its m
 // draft is a message that is being recorded. Its audio has no size yet.
 type draft struct {
 	Message
-	Started time.Time
+	Started time.Time `json:"Started"`
 }
 
 // Recording is a message that a caller is leaving. Attach its Tape to the call, and call Deliver or Abandon once in the end.

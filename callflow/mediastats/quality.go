@@ -63,13 +63,13 @@ type Claims struct {
 type Report struct {
 	Quality
 	// Source is the address whose packets are accepted. It is zero until one has arrived since the last negotiation.
-	Source netip.AddrPort `json:",omitzero"`
+	Source netip.AddrPort `json:"Source,omitzero"`
 	// Silence is how long expected packets have been missing.
-	Silence time.Duration
+	Silence time.Duration `json:"Silence"`
 	// Unheard is how much audio was sent since the last packet that the caller's reports confirm.
-	Unheard time.Duration `json:",omitzero"`
+	Unheard time.Duration `json:"Unheard,omitzero"`
 	// Untold is how long roster updates have failed to reach the node that mixes the caller.
-	Untold time.Duration `json:",omitempty"`
+	Untold time.Duration `json:"Untold,omitempty"`
 }
 
 // Of returns the quality of an RTP session so far.

@@ -16,15 +16,15 @@ import (
 // part is the call.Part of a Member.
 type part struct{ *Member }
 
-// Saved is a member's share of a checkpoint. Its field names are the format between nodes.
+// Saved is a member's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Found    *store.CodeMatch `json:",omitempty"` // the room and the role
-	Where    sites.Assignment
-	Standing roster.Standing
-	Stranger bool `json:",omitempty"` // the caller has been in local conferences only
-	Calling  bool `json:",omitempty"` // the node waits for the second party of the caller's bridge
+	Found    *store.CodeMatch `json:"Found,omitempty"` // the room and the role
+	Where    sites.Assignment `json:"Where"`
+	Standing roster.Standing  `json:"Standing"`
+	Stranger bool             `json:"Stranger,omitempty"` // the caller has been in local conferences only
+	Calling  bool             `json:"Calling,omitempty"`  // the node waits for the second party of the caller's bridge
 	// CallAccount pays for the call, if that is not the room's account.
-	CallAccount store.AccountID `json:",omitempty"`
+	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 }
 
 func (m part) Save() any {

@@ -95,11 +95,11 @@ type stayEntry struct {
 
 // Origin is the data of a stay that the ingress has and the focus lacks.
 type Origin struct {
-	Call     store.CallID
-	Caller   string // even if it is withheld from other participants
-	Called   string
-	Ingress  store.Place
-	JoinedAt time.Time
+	Call     store.CallID `json:"Call"`
+	Caller   string       `json:"Caller"` // even if it is withheld from other participants
+	Called   string       `json:"Called"`
+	Ingress  store.Place  `json:"Ingress"`
+	JoinedAt time.Time    `json:"JoinedAt"`
 }
 
 // New returns the ingress role of a node.

@@ -32,9 +32,9 @@ var validID = regexp.MustCompile(`^[A-Za-z0-9.!%*_+'~():/?{}@-]{1,128}$`)
 
 // content is the part of a message that its sender chooses. Its field names are the stored format.
 type content struct {
-	Body signaling.Body `json:",omitzero"`
+	Body signaling.Body `json:"Body,omitzero"`
 	// ID is the sender's own, or empty. Delivery receipts refer to it, and phones recognize a duplicate by it.
-	ID string `json:",omitempty"`
+	ID string `json:"ID,omitempty"`
 }
 
 func (c content) isNotice() bool { return slices.Contains(noticeTypes, c.Body.Type) }

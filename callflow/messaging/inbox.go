@@ -33,9 +33,11 @@ var (
 // message is an instant message. Its field names are the stored format.
 type message struct {
 	content
-	From, To string    `json:",omitempty"` // user names
-	FromName string    `json:",omitempty"`
-	Date     time.Time `json:",omitzero"`
+	// From and To are user names.
+	From     string    `json:"From,omitempty"`
+	To       string    `json:"To,omitempty"`
+	FromName string    `json:"FromName,omitempty"`
+	Date     time.Time `json:"Date,omitzero"`
 }
 
 // isDelivered reports whether this is the empty record that replaces a delivered message. That expires with the message, so it is

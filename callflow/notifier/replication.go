@@ -14,21 +14,24 @@ import (
 // reached the other nodes before the rest are.
 const reserved = 1000
 
-// record is a subscription as the nodes of a site share it. Its id is our tag. Its field names are the format between nodes.
+// record is a subscription as the nodes of a site share it. Its id is our tag. Its JSON is the format between nodes.
 type record struct {
-	Dialog      signaling.EventDialog
-	User, Proof string // as in registrar.Binding
-	Resource    string
-	Expires     time.Time
+	Dialog signaling.EventDialog `json:"Dialog"`
+	// User and Proof are as in registrar.Binding.
+	User     string    `json:"User"`
+	Proof    string    `json:"Proof"`
+	Resource string    `json:"Resource"`
+	Expires  time.Time `json:"Expires"`
 
-	Owner string // a node of the site
+	Owner string `json:"Owner"` // a node of the site
 	// The owner has begun at the version First, and stays below Ceiling.
-	First, Ceiling uint32 `json:",omitzero"`
+	First   uint32 `json:"First,omitzero"`
+	Ceiling uint32 `json:"Ceiling,omitzero"`
 
 	// Instance is that of the phone's registration, if it has one.
-	Instance string `json:",omitempty"`
+	Instance string `json:"Instance,omitempty"`
 	// Rerouted is the time of the registration from which Dialog.Flow was taken, if it was.
-	Rerouted time.Time `json:",omitzero"`
+	Rerouted time.Time `json:"Rerouted,omitzero"`
 }
 
 // changedKeys are the records that have changed since the service has looked. Its bound is the number of records.

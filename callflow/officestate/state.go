@@ -39,10 +39,10 @@ var (
 	ErrTooLarge = fmt.Errorf("%w record: it is larger than %d bytes", store.ErrInvalid, MaxValue)
 )
 
-// Record is a value with its key. Its field names are the format between nodes and on disk.
+// Record is a value with its key. Its JSON is the format between nodes and on disk.
 type Record struct {
 	store.OfficeRecord
-	Reach Reach
+	Reach Reach `json:"Reach"`
 	// Source identifies the run of the node from which this one has learned the record, and to which it need not be sent. It may be 0.
 	Source uint64 `json:"-"`
 }

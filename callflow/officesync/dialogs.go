@@ -26,8 +26,8 @@ const (
 const relayTimeout = 2500 * time.Millisecond
 
 type relayRequest struct {
-	Site  string
-	After feed.Cursor
+	Site  string      `json:"Site"`
+	After feed.Cursor `json:"After"`
 }
 
 // dialogFeed is the dialogs of a node, or those that it relays from a site.

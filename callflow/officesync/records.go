@@ -28,17 +28,17 @@ const (
 // stateRequest polls for records. An earlier release sends and reads only the cursor.
 type stateRequest struct {
 	feed.Cursor
-	Reader uint64 `json:",omitzero"` // the id of the sender's run
+	Reader uint64 `json:"Reader,omitzero"` // the id of the sender's run
 	// Reverse is set if the sender polls only because the receiver does.
-	Reverse bool `json:",omitzero"`
+	Reverse bool `json:"Reverse,omitzero"`
 }
 
 // stateResponse is its answer. An earlier release sends and reads only the page.
 type stateResponse struct {
 	feed.Page[officestate.Record]
-	Writer uint64 `json:",omitzero"` // the id of the sender's run
+	Writer uint64 `json:"Writer,omitzero"` // the id of the sender's run
 	// Isolated is set if the sender reaches no other site.
-	Isolated bool `json:",omitzero"`
+	Isolated bool `json:"Isolated,omitzero"`
 }
 
 // records replicates the office state.

@@ -12,12 +12,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Deflection sends a call that rings a user's phone elsewhere, as a redirect by that phone would. Its field names are the format between
+// Deflection sends a call that rings a user's phone elsewhere, as a redirect by that phone would. Its JSON is the format between
 // nodes.
 type Deflection struct {
-	Call store.CallID // to the phone
-	To   verb.Target
-	By   string // for the trace
+	Call store.CallID `json:"Call"` // to the phone
+	To   verb.Target  `json:"To"`
+	By   string       `json:"By"` // for the trace
 }
 
 var errOffered = notNow("a queue or a park slot offers this call; transfer the caller's call instead")

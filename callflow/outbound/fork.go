@@ -30,33 +30,34 @@ type Ringers interface {
 	Deflect(ctx context.Context, node store.Place, d Deflection) error
 }
 
-// Ringing asks a node to make one call of a fork. Its field names are the format between nodes.
+// Ringing asks a node to make one call of a fork. Its JSON is the format between nodes.
 type Ringing struct {
-	Call       store.CallID
-	Room       store.Room
-	By, Caller string
-	Phone      *registrar.Binding     // nil if the room is forwarded to a URI
-	Steering   *program.Steering      `json:",omitempty"`
-	Stay       *billing.StayState     `json:",omitempty"` // for the call that is answered; nil if the fork has no usage record
-	Shown      *identity.Presentation `json:",omitempty"` // an older node sends only Caller
-	Role       store.Role             `json:",omitempty"`
-	Parallel   bool                   `json:",omitempty"`
-	Agent      bool                   `json:",omitempty"` // see DeliverToAgent
+	Call     store.CallID           `json:"Call"`
+	Room     store.Room             `json:"Room"`
+	By       string                 `json:"By"`
+	Caller   string                 `json:"Caller"`
+	Phone    *registrar.Binding     `json:"Phone"` // nil if the room is forwarded to a URI
+	Steering *program.Steering      `json:"Steering,omitempty"`
+	Stay     *billing.StayState     `json:"Stay,omitempty"`  // for the call that is answered; nil if the fork has no usage record
+	Shown    *identity.Presentation `json:"Shown,omitempty"` // an older node sends only Caller
+	Role     store.Role             `json:"Role,omitempty"`
+	Parallel bool                   `json:"Parallel,omitempty"`
+	Agent    bool                   `json:"Agent,omitempty"` // see DeliverToAgent
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
 type Rung struct {
-	Call      store.CallID
-	Answered  bool               // the reply says whether it is the first
-	Cause     store.ReleaseCause // empty if the call has reached the caller
-	Status    int                `json:",omitzero"` // as in store.Ending
-	Q850      store.Q850         `json:",omitzero"`
-	HasStay   bool               `json:",omitempty"` // the call has taken Ringing.Stay over; an older node never does
-	Redirects []string           `json:",omitempty"` // the contacts of the phone's 3xx
-	Diverted  string             `json:",omitempty"` // its reason, if it names one
+	Call      store.CallID       `json:"Call"`
+	Answered  bool               `json:"Answered"`        // the reply says whether it is the first
+	Cause     store.ReleaseCause `json:"Cause"`           // empty if the call has reached the caller
+	Status    int                `json:"Status,omitzero"` // as in store.Ending
+	Q850      store.Q850         `json:"Q850,omitzero"`
+	HasStay   bool               `json:"HasStay,omitempty"`   // the call has taken Ringing.Stay over; an older node never does
+	Redirects []string           `json:"Redirects,omitempty"` // the contacts of the phone's 3xx
+	Diverted  string             `json:"Diverted,omitempty"`  // its reason, if it names one
 	// Picks is the call of the fork in whose place this one answers, at the node Picker.
-	Picks  store.CallID `json:",omitempty"`
-	Picker store.Place  `json:",omitzero"`
+	Picks  store.CallID `json:"Picks,omitempty"`
+	Picker store.Place  `json:"Picker,omitzero"`
 }
 
 func (r Rung) ending() store.Ending {

@@ -20,8 +20,8 @@ import (
 
 // Invitation asks to call somebody into a room. The fields that encode as JSON are part of the call's checkpoint.
 type Invitation struct {
-	Room store.Room `json:",omitzero"`
-	Role store.Role `json:",omitzero"` // empty means the room's guest role
+	Room store.Room `json:"Room,omitzero"`
+	Role store.Role `json:"Role,omitzero"` // empty means the room's guest role
 	// Origin and To are for the dial plan. Room.Forward has the trusted hosts and the hops.
 	Origin dialplan.Origin      `json:"-"`
 	To     dialplan.Destination `json:"-"`
@@ -31,17 +31,17 @@ type Invitation struct {
 	// Caller is the party on whose behalf the call is made, if any.
 	Caller store.CallerIdentity `json:"-"`
 	// By names the originator in the trace.
-	By string
+	By string `json:"By"`
 	// Inviter is the recorded name that the callee hears. Without one it hears the digits of InviterNumber, if any.
 	Inviter       mixer.Sound `json:"-"`
-	InviterNumber string
+	InviterNumber string      `json:"InviterNumber"`
 	// Told is called if the call does not reach its destination, and Joined if it does. Both may be nil.
 	Told   func(store.Ending) `json:"-"`
 	Joined func()             `json:"-"`
 	// Contact is the SIP URI or user that is called, and empty for a number. The Dialer sets it.
-	Contact string `json:",omitempty"`
+	Contact string `json:"Contact,omitempty"`
 	// Back is the participant state of a callee whose call to the conference was lost.
-	Back *roster.Standing `json:",omitempty"`
+	Back *roster.Standing `json:"Back,omitempty"`
 	// Over stops the ringing when it is closed. It may be nil.
 	Over <-chan struct{} `json:"-"`
 	// Reason returns that of the CANCEL, once Over is closed; see CancelReason. It may be nil.
@@ -157,9 +157,9 @@ func (in *Invitation) hops() int {
 	return cmp.Or(in.Room.Forward.Hops, initialHops) - len(in.passed.users)
 }
 
-// Saved is an outbound call's share of its checkpoint. Its field names are the format between nodes.
+// Saved is an outbound call's share of its checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Invited *Invitation `json:",omitempty"`
+	Invited *Invitation `json:"Invited,omitempty"`
 }
 
 // Greeter is an application that takes outbound calls.

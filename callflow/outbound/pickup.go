@@ -13,10 +13,10 @@ import (
 // ErrAnswered refuses a pickup that comes too late.
 var ErrAnswered = errors.New("the call has been answered, or has ended")
 
-// Branch is one call of a fork. Its field names are the format between nodes.
+// Branch is one call of a fork. Its JSON is the format between nodes.
 type Branch struct {
-	Fork    store.Place // the node that decides between the answers
-	Ringing Ringing
+	Fork    store.Place `json:"Fork"` // the node that decides between the answers
+	Ringing Ringing     `json:"Ringing"`
 }
 
 // Pickup lets an inbound call answer a fork in place of a phone that rings.

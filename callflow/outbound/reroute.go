@@ -30,23 +30,23 @@ type Sites interface {
 	Fate(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error
 }
 
-// Reroute is a call that another node is to make, with its trace and its stay. Its field names are the format between nodes.
+// Reroute is a call that another node is to make, with its trace and its stay. Its JSON is the format between nodes.
 type Reroute struct {
-	Call          store.Call
-	Steps         int64 // of its trace
-	Room          store.Room
-	Role          store.Role
-	By            string
-	Inviter       []int16 // the recorded name, at 8 kHz
-	InviterNumber string
-	Stay          billing.StayState
-	Tried         []string               // sites that could not make the call
-	Asked         bool                   // the sender wants the cause of a failure
-	Joins         bool                   `json:",omitempty"` // and also a success, as the empty cause
-	Back          *roster.Standing       `json:",omitempty"`
-	Steering      *program.Steering      `json:",omitempty"`
-	Shown         *identity.Presentation `json:",omitempty"` // an older node sends only Call.From
-	Parallel      bool                   `json:",omitempty"`
+	Call          store.Call             `json:"Call"`
+	Steps         int64                  `json:"Steps"` // of its trace
+	Room          store.Room             `json:"Room"`
+	Role          store.Role             `json:"Role"`
+	By            string                 `json:"By"`
+	Inviter       []int16                `json:"Inviter"` // the recorded name, at 8 kHz
+	InviterNumber string                 `json:"InviterNumber"`
+	Stay          billing.StayState      `json:"Stay"`
+	Tried         []string               `json:"Tried"`           // sites that could not make the call
+	Asked         bool                   `json:"Asked"`           // the sender wants the cause of a failure
+	Joins         bool                   `json:"Joins,omitempty"` // and also a success, as the empty cause
+	Back          *roster.Standing       `json:"Back,omitempty"`
+	Steering      *program.Steering      `json:"Steering,omitempty"`
+	Shown         *identity.Presentation `json:"Shown,omitempty"` // an older node sends only Call.From
+	Parallel      bool                   `json:"Parallel,omitempty"`
 }
 
 // ErrUnsure means that the other node has not answered, and may make the call anyway.

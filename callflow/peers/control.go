@@ -22,8 +22,8 @@ const (
 )
 
 type placesRequest struct {
-	Account store.AccountID
-	Queue   string
+	Account store.AccountID `json:"Account"`
+	Queue   string          `json:"Queue"`
 }
 
 // ServeControl lets other nodes list and control this node's calls. scope returns the calls that the user whose token

@@ -11,6 +11,6 @@
 //	events.go               the event stream
 //	recordings*.go          reads and replicates recordings
 //
-// Go field names are the JSON keys, and nodes of two releases talk during an upgrade: golden files freeze all messages.
+// Nodes of two releases talk during an upgrade: golden files freeze all messages.
 // [Codes] lists the errors that keep their identity across RPC, so that errors.Is gives the same result at both ends.
 package peers

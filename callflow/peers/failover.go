@@ -20,8 +20,8 @@ const methodTake = "call.take"
 const syncTimeout = 10 * time.Second
 
 type takeRequest struct {
-	Call store.CallID
-	From registry.Instance
+	Call store.CallID      `json:"Call"`
+	From registry.Instance `json:"From"`
 }
 
 // ServeFailover lets the nodes of the bundle's site hand their calls to this one.

@@ -70,52 +70,54 @@ func Codes() rpc.Codes {
 
 // reserveRequest is a callflow.Reservation. Samples are 16 bits, little endian.
 type reserveRequest struct {
-	Admission conference.Admission
-	Name      []byte `json:",omitempty"`
-	Term      uint64 `json:",omitempty"`
-	Mixes     bool   `json:",omitempty"`
+	Admission conference.Admission `json:"Admission"`
+	Name      []byte               `json:"Name,omitempty"`
+	Term      uint64               `json:"Term,omitempty"`
+	Mixes     bool                 `json:"Mixes,omitempty"`
 }
 
 type reserveResponse struct {
-	Conference store.ConferenceID
-	Row        store.Conference `json:",omitzero"`  // an older version sends none
-	Expected   *roster.Standing `json:",omitempty"` // likewise
-	Mixed      bool             `json:",omitempty"`
+	Conference store.ConferenceID `json:"Conference"`
+	Row        store.Conference   `json:"Row,omitzero"`       // an older version sends none
+	Expected   *roster.Standing   `json:"Expected,omitempty"` // likewise
+	Mixed      bool               `json:"Mixed,omitempty"`
 }
 
 // seatRequest concerns a caller whose seat is at the receiving node.
 type seatRequest struct {
-	Participant store.ParticipantID
-	Digit       byte                `json:",omitempty"`
-	Held        bool                `json:",omitempty"`
-	Prompts     []prompt.ID         `json:",omitempty"`
-	To          conference.Transfer `json:",omitzero"`
+	Participant store.ParticipantID `json:"Participant"`
+	Digit       byte                `json:"Digit,omitempty"`
+	Held        bool                `json:"Held,omitempty"`
+	Prompts     []prompt.ID         `json:"Prompts,omitempty"`
+	To          conference.Transfer `json:"To,omitzero"`
 }
 
 // seatCommand is a command of a caller whom the sending node mixes.
 type seatCommand struct {
-	Participant store.ParticipantID
-	Command     conference.Command
+	Participant store.ParticipantID `json:"Participant"`
+	Command     conference.Command  `json:"Command"`
 }
 
 // rosterUpdate is a conference.News. A full snapshot may be large.
 type rosterUpdate struct {
 	conference.News
-	Names map[store.ParticipantID][]byte `json:",omitempty"`
-	All   packed                         `json:",omitempty"` // the events, if they are Whole
+	Names map[store.ParticipantID][]byte `json:"Names,omitempty"`
+	All   packed                         `json:"All,omitempty"` // the events, if they are Whole
 }
 
 type earlyMediaRequest struct {
-	Room store.RoomID
-	Call store.CallID
+	Room store.RoomID `json:"Room"`
+	Call store.CallID `json:"Call"`
 }
 
 type standingRequest struct {
-	Participant store.ParticipantID
-	Standing    roster.Standing
+	Participant store.ParticipantID `json:"Participant"`
+	Standing    roster.Standing     `json:"Standing"`
 }
 
-type mediaRequest struct{ Callers []store.ParticipantID }
+type mediaRequest struct {
+	Callers []store.ParticipantID `json:"Callers"`
+}
 
 type (
 	mediaReports   = map[store.ParticipantID]callflow.MediaReport
@@ -123,20 +125,20 @@ type (
 )
 
 type mediaEndedRequest struct {
-	Participant store.ParticipantID
-	Report      callflow.MediaReport
+	Participant store.ParticipantID  `json:"Participant"`
+	Report      callflow.MediaReport `json:"Report"`
 }
 
 type whereRequest struct {
-	Room store.RoomID
-	Home string
-	Over uint64 `json:",omitempty"`
+	Room store.RoomID `json:"Room"`
+	Home string       `json:"Home"`
+	Over uint64       `json:"Over,omitempty"`
 	// Mixers have callers of the conference that is over.
-	Mixers []store.Place `json:",omitempty"`
+	Mixers []store.Place `json:"Mixers,omitempty"`
 }
 
 type callResult struct {
-	Call store.CallID
+	Call store.CallID `json:"Call"`
 	store.Ending
 }
 

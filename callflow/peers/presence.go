@@ -15,8 +15,8 @@ import (
 const methodSendToPhone = "phones.send"
 
 type phoneRequest struct {
-	Phone   registrar.Binding
-	Request registrar.Request
+	Phone   registrar.Binding `json:"Phone"`
+	Request registrar.Request `json:"Request"`
 }
 
 // ServePhones lets other nodes send requests to the phones that are registered at this one.

@@ -21,18 +21,18 @@ type Archive interface {
 
 // fileRequest asks for a part of a file.
 type fileRequest struct {
-	Recording store.RecordingID
-	Segment   store.SegmentID `json:",omitempty"` // for methodCopy
-	Folder    string
-	Format    store.RecordingFormat
-	Track     store.ParticipantID `json:",omitempty"`
-	Offset    int64
-	Length    int // at most maxPart; 0: the size alone is asked for
+	Recording store.RecordingID     `json:"Recording"`
+	Segment   store.SegmentID       `json:"Segment,omitempty"` // for methodCopy
+	Folder    string                `json:"Folder"`
+	Format    store.RecordingFormat `json:"Format"`
+	Track     store.ParticipantID   `json:"Track,omitempty"`
+	Offset    int64                 `json:"Offset"`
+	Length    int                   `json:"Length"` // at most maxPart; 0: the size alone is asked for
 }
 
 type filePart struct {
-	Size int64 // of the whole file, now
-	Data []byte
+	Size int64  `json:"Size"` // of the whole file, now
+	Data []byte `json:"Data"`
 }
 
 // ServeRecordings registers the method that Recordings calls.

@@ -62,8 +62,8 @@ type enginePhones struct {
 func (p enginePhones) Bindings() *registrar.Table { return &p.registrar.Bindings }
 
 type unringRequest struct {
-	Call   store.CallID
-	Reason signaling.Reason
+	Call   store.CallID     `json:"Call"`
+	Reason signaling.Reason `json:"Reason"`
 }
 
 // Registrars implements callflow.Registrars. Other sites are queried when a user is called.

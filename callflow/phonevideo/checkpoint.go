@@ -9,12 +9,12 @@ import (
 	"github.com/conclave-voice/conclave/media/video"
 )
 
-// Saved is the part's share of a checkpoint. Its field names are the format between nodes.
+// Saved is the part's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	VideoLine  *offeranswer.VideoLine `json:",omitempty"`
-	VideoCodec video.Codec            `json:",omitempty"`
-	VideoOn    bool                   `json:",omitempty"`
-	VideoKeys  []byte                 `json:",omitempty"` // sealed
+	VideoLine  *offeranswer.VideoLine `json:"VideoLine,omitempty"`
+	VideoCodec video.Codec            `json:"VideoCodec,omitempty"`
+	VideoOn    bool                   `json:"VideoOn,omitempty"`
+	VideoKeys  []byte                 `json:"VideoKeys,omitempty"` // sealed
 }
 
 func (p *part) Save() any {

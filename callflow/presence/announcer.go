@@ -13,10 +13,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// announcement is the last event about a user. Its field names are the format between nodes.
+// announcement is the last event about a user. Its JSON is the format between nodes.
 type announcement struct {
 	Presence
-	Site string // that has emitted it
+	Site string `json:"Site"` // that has emitted it
 }
 
 // announcer emits presence.changed. Every node sees every change, and only the leader of one site emits it. It records what it has

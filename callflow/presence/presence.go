@@ -12,11 +12,11 @@ const (
 	DoNotDisturb Status = "do-not-disturb"
 )
 
-// Presence is a user's state as colleagues see it. Its field names are the format between nodes.
+// Presence is a user's state as colleagues see it. Its JSON is the format between nodes.
 type Presence struct {
-	Status Status
+	Status Status `json:"Status"`
 	// Note is text that the user's phone has published.
-	Note string `json:",omitempty"`
+	Note string `json:"Note,omitempty"`
 }
 
 // sources are the facts about a user.

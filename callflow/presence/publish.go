@@ -29,12 +29,12 @@ const (
 	publishInterval = time.Second
 )
 
-// publication is the state that one phone has published. Its field names are the format between nodes.
+// publication is the state that one phone has published. Its JSON is the format between nodes.
 type publication struct {
 	Presence
-	Modified time.Time
+	Modified time.Time `json:"Modified"`
 	// ETag changes with each request, and the record's ID does not, so that a refresh leaves no deleted record behind.
-	ETag string
+	ETag string `json:"ETag"`
 }
 
 type published = officestate.Entry[publication]

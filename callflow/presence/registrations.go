@@ -43,11 +43,11 @@ func (b promptBudget) allow(customer store.CustomerID, now time.Time) bool {
 	return b.each.Allow(customer, now) && b.all.AllowN(now, 1)
 }
 
-// registration says that a user has a phone at the site that is the record's ID. Its field names are the format between nodes.
+// registration says that a user has a phone at the site that is the record's ID. Its JSON is the format between nodes.
 type registration struct {
-	Username string
-	UserID   store.UserID `json:",omitempty"`
-	Proof    string       // see registrar.ProofOf
+	Username string       `json:"Username"`
+	UserID   store.UserID `json:"UserID,omitempty"`
+	Proof    string       `json:"Proof"` // see registrar.ProofOf
 }
 
 type registered = officestate.Entry[registration]

@@ -13,7 +13,8 @@ import (
 
 // DialHooks tells a dialled call which hooks its parent's dial has.
 type DialHooks struct {
-	Refer, Hold bool `json:",omitempty"`
+	Refer bool `json:"Refer,omitempty"`
+	Hold  bool `json:"Hold,omitempty"`
 }
 
 func hooksOf(v *verb.Dial) DialHooks { return DialHooks{v.ReferHook.URL != "", v.OnHoldHook.URL != ""} }

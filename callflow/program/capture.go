@@ -12,9 +12,9 @@ import (
 
 // Capture is the dtmfCapture of a dial for its callee, which may be at another node.
 type Capture struct {
-	Room      store.RoomID // of the dial
-	Sequences []string
-	Hook      verb.Hook
+	Room      store.RoomID `json:"Room"` // of the dial
+	Sequences []string     `json:"Sequences"`
+	Hook      verb.Hook    `json:"Hook"`
 }
 
 // maxSequences keeps a callee's checkpoint small.

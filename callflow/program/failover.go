@@ -9,11 +9,11 @@ import (
 
 // Consumed is a running dial or conference, whose hooks the next node continues.
 type Consumed struct {
-	Verb    verb.Verb     `json:",omitzero"`
-	Callee  *control.Call `json:",omitempty"` // of a dial, once it has answered
-	Adopted bool          `json:",omitempty"` // the callee has verbs of its own, and reports its own end
-	Opened  bool          `json:",omitempty"` // the conference's recording and stream have been requested
-	Coaches bool          `json:",omitempty"` // speakOnlyTo has found its member
+	Verb    verb.Verb     `json:"Verb,omitzero"`
+	Callee  *control.Call `json:"Callee,omitempty"`  // of a dial, once it has answered
+	Adopted bool          `json:"Adopted,omitempty"` // the callee has verbs of its own, and reports its own end
+	Opened  bool          `json:"Opened,omitempty"`  // the conference's recording and stream have been requested
+	Coaches bool          `json:"Coaches,omitempty"` // speakOnlyTo has found its member
 }
 
 // consumed returns nil for a verb that needs only its action hook after a failover.

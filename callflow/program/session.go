@@ -46,37 +46,37 @@ type Config struct {
 
 // State is what another node needs to continue a session after a failover. It is replicated as JSON.
 type State struct {
-	Source     int       `json:",omitempty"` // how many of the application's sources have failed
-	Hook       verb.Hook `json:",omitzero"`  // the application's URL after a redirect
-	StatusHook verb.Hook `json:",omitzero"`
-	WaitHook   verb.Hook `json:",omitzero"` // while a command holds the call
+	Source     int       `json:"Source,omitempty"` // how many of the application's sources have failed
+	Hook       verb.Hook `json:"Hook,omitzero"`    // the application's URL after a redirect
+	StatusHook verb.Hook `json:"StatusHook,omitzero"`
+	WaitHook   verb.Hook `json:"WaitHook,omitzero"` // while a command holds the call
 	// Parent is the call whose application is asked. When its verbs are done, this call joins that one.
-	Parent store.CallID `json:",omitempty"`
+	Parent store.CallID `json:"Parent,omitempty"`
 
-	Begun    bool            `json:",omitempty"` // the first verbs have been requested
-	Adulting bool            `json:",omitempty"` // a former callee whose application does not know it as a call of its own yet
-	Verbs    []verb.Verb     `json:",omitempty"` // remaining, with the running one unless it is consumed
-	Due      *Due            `json:",omitempty"` // of the consumed verb
-	Consumed *Consumed       `json:",omitempty"`
-	Paused   bool            `json:",omitempty"` // the call's audio stream
-	Until    time.Time       `json:",omitzero"`  // when the call leaves its conference
-	Place    *control.Place  `json:",omitempty"`
-	Stream   *verb.Listen    `json:",omitempty"` // that runs beside the verbs
-	Tracks   []verb.Dub      `json:",omitempty"` // the sounds that loop; only Session.State fills it in
-	Refer    verb.Hook       `json:",omitzero"`  // the referHook of config
-	Tag      json.RawMessage `json:",omitempty"`
-	Voice    verb.Voice      `json:",omitzero"`
-	Notify   bool            `json:",omitempty"` // the application is notified of each verb
+	Begun    bool            `json:"Begun,omitempty"`    // the first verbs have been requested
+	Adulting bool            `json:"Adulting,omitempty"` // a former callee whose application does not know it as a call of its own yet
+	Verbs    []verb.Verb     `json:"Verbs,omitempty"`    // remaining, with the running one unless it is consumed
+	Due      *Due            `json:"Due,omitempty"`      // of the consumed verb
+	Consumed *Consumed       `json:"Consumed,omitempty"`
+	Paused   bool            `json:"Paused,omitempty"` // the call's audio stream
+	Until    time.Time       `json:"Until,omitzero"`   // when the call leaves its conference
+	Place    *control.Place  `json:"Place,omitempty"`
+	Stream   *verb.Listen    `json:"Stream,omitempty"` // that runs beside the verbs
+	Tracks   []verb.Dub      `json:"Tracks,omitempty"` // the sounds that loop; only Session.State fills it in
+	Refer    verb.Hook       `json:"Refer,omitzero"`   // the referHook of config
+	Tag      json.RawMessage `json:"Tag,omitempty"`
+	Voice    verb.Voice      `json:"Voice,omitzero"`
+	Notify   bool            `json:"Notify,omitempty"` // the application is notified of each verb
 
-	Transcribe     *verb.Transcribe `json:",omitempty"` // that runs beside the verbs
-	ForParent      *verb.Transcribe `json:",omitempty"` // of the dial that has made this call
-	SpeechLanguage string           `json:",omitempty"` // the default of the recognizer
+	Transcribe     *verb.Transcribe `json:"Transcribe,omitempty"`     // that runs beside the verbs
+	ForParent      *verb.Transcribe `json:"ForParent,omitempty"`      // of the dial that has made this call
+	SpeechLanguage string           `json:"SpeechLanguage,omitempty"` // the default of the recognizer
 }
 
 // Due is the action hook to call, with its data, when a consumed verb ends.
 type Due struct {
-	Hook verb.Hook
-	Data object
+	Hook verb.Hook `json:"Hook"`
+	Data object    `json:"Data"`
 }
 
 // Brief returns the state without its large fields. A node that resumes from it requests the application's first verbs again.

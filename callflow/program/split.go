@@ -12,8 +12,8 @@ import (
 
 // continuation is how a party of a dial goes on: with verbs, or with those of a hook.
 type continuation struct {
-	Hook  verb.Hook   `json:",omitzero"`
-	Verbs []verb.Verb `json:",omitempty"`
+	Hook  verb.Hook   `json:"Hook,omitzero"`
+	Verbs []verb.Verb `json:"Verbs,omitempty"`
 }
 
 // redirectProperties are those of an update that redirects a call, its callee, or both.

@@ -10,27 +10,27 @@ import (
 )
 
 // Steering is the call-control state of a call. It is part of the call's checkpoint, and travels with a call that another node is to
-// make. Its field names are the format between nodes.
+// make. Its JSON is the format between nodes.
 type Steering struct {
-	Known       store.CallID        `json:",omitempty"` // see control.Call
-	Parent      store.CallID        `json:",omitempty"`
-	Application store.ApplicationID `json:",omitempty"`
-	Program     *State              `json:",omitempty"` // nil if no verbs run
-	Background  *State              `json:",omitempty"` // of a call without verbs; see State.Background
-	Keys        []control.Key       `json:",omitempty"` // the idempotency keys of the last commands
-	Meets       bool                `json:",omitempty"` // the verbs continue when the call leaves its conference
-	Muted       bool                `json:",omitempty"`
-	Held        bool                `json:",omitempty"`
-	Records     bool                `json:",omitempty"`
-	Member      string              `json:",omitempty"` // the call's tag in its conference
-	Absent      *control.Place      `json:",omitempty"` // the queue place to keep after the call has ended
-	TimeLimit   time.Duration       `json:",omitempty"` // from the answer
-	Ignored     []string            `json:",omitempty"` // as in control.Order, until it is in the trace
+	Known       store.CallID        `json:"Known,omitempty"` // see control.Call
+	Parent      store.CallID        `json:"Parent,omitempty"`
+	Application store.ApplicationID `json:"Application,omitempty"`
+	Program     *State              `json:"Program,omitempty"`    // nil if no verbs run
+	Background  *State              `json:"Background,omitempty"` // of a call without verbs; see State.Background
+	Keys        []control.Key       `json:"Keys,omitempty"`       // the idempotency keys of the last commands
+	Meets       bool                `json:"Meets,omitempty"`      // the verbs continue when the call leaves its conference
+	Muted       bool                `json:"Muted,omitempty"`
+	Held        bool                `json:"Held,omitempty"`
+	Records     bool                `json:"Records,omitempty"`
+	Member      string              `json:"Member,omitempty"`    // the call's tag in its conference
+	Absent      *control.Place      `json:"Absent,omitempty"`    // the queue place to keep after the call has ended
+	TimeLimit   time.Duration       `json:"TimeLimit,omitempty"` // from the answer
+	Ignored     []string            `json:"Ignored,omitempty"`   // as in control.Order, until it is in the trace
 
-	Payload  control.Payload  `json:",omitzero"`
-	Response control.Response `json:",omitzero"`
-	Watched  bool             `json:",omitempty"` // another node that has asked for the call wants its responses
-	Capture  *Capture         `json:",omitempty"`
+	Payload  control.Payload  `json:"Payload,omitzero"`
+	Response control.Response `json:"Response,omitzero"`
+	Watched  bool             `json:"Watched,omitempty"` // another node that has asked for the call wants its responses
+	Capture  *Capture         `json:"Capture,omitempty"`
 
 	// Name is the display name for an outbound call, unless that is anonymous, and Headers are for its INVITE. They reach other nodes
 	// as part of identity.Presentation.
@@ -39,9 +39,9 @@ type Steering struct {
 
 	// The following fields are for a call that an application makes.
 
-	Hooks DialHooks `json:",omitzero"`
-	Trunk string    `json:",omitempty"` // the carrier to use
-	Auth  verb.Auth `json:",omitzero"`  // for a SIP host's challenge; after the answer the dialog has them
+	Hooks DialHooks `json:"Hooks,omitzero"`
+	Trunk string    `json:"Trunk,omitempty"` // the carrier to use
+	Auth  verb.Auth `json:"Auth,omitzero"`   // for a SIP host's challenge; after the answer the dialog has them
 }
 
 // TrunkNotAllowed is traced as an ignored property of a target.

@@ -12,22 +12,22 @@ import (
 
 // Binding is one way to a telephone.
 type Binding struct {
-	User     string
-	Proof    string // see ProofOf
-	URI      string
-	Domain   string `json:",omitempty"` // see signaling.Register
-	Instance string `json:",omitempty"`
-	RegID    int    `json:",omitempty"`
-	Agent    string `json:",omitempty"`
+	User     string `json:"User"`
+	Proof    string `json:"Proof"` // see ProofOf
+	URI      string `json:"URI"`
+	Domain   string `json:"Domain,omitempty"` // see signaling.Register
+	Instance string `json:"Instance,omitempty"`
+	RegID    int    `json:"RegID,omitempty"`
+	Agent    string `json:"Agent,omitempty"`
 
-	Node store.Place // that the telephone has registered at, and that has its flow
-	Flow signaling.Flow
-	Path []string `json:",omitempty"`
+	Node store.Place    `json:"Node"` // that the telephone has registered at, and that has its flow
+	Flow signaling.Flow `json:"Flow"`
+	Path []string       `json:"Path,omitempty"`
 
-	CallID  string
-	CSeq    uint32
-	Changed time.Time
-	Until   time.Time // zero: it was removed
+	CallID  string    `json:"CallID"`
+	CSeq    uint32    `json:"CSeq"`
+	Changed time.Time `json:"Changed"`
+	Until   time.Time `json:"Until"` // zero: it was removed
 }
 
 // key tells a user's bindings apart. A telephone that names itself replaces its binding, whatever its address is now.

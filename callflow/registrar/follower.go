@@ -20,13 +20,13 @@ type Poll struct {
 	Cursor
 	// Direct has the incarnations of the asking node and of those that it polls. It needs no copies of their changes, which would grow with
 	// the square of a site's nodes. An incarnation is a start time in microseconds, so it identifies a node. Older nodes send all.
-	Direct []uint64 `json:",omitempty"`
+	Direct []uint64 `json:"Direct,omitempty"`
 }
 
 // Page is the answer to a Poll.
 type Page struct {
-	Bindings []Binding
-	Next     Cursor
+	Bindings []Binding `json:"Bindings"`
+	Next     Cursor    `json:"Next"`
 }
 
 // Answer answers a poll at the node of an incarnation.

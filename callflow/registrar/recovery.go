@@ -15,15 +15,17 @@ const flowPollInterval = 250 * time.Millisecond
 
 var errUnregistered = errors.New("the phone has not registered again")
 
-// Saved is the registrar's share of a call's checkpoint. Its field names are the format between nodes.
+// Saved is the registrar's share of a call's checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Phone *Phone `json:",omitempty"`
+	Phone *Phone `json:"Phone,omitempty"`
 }
 
 // Phone identifies the registered phone of a call.
 type Phone struct {
-	User, Proof, Instance string
-	Flow                  signaling.Flow // that the call has used
+	User     string         `json:"User"`
+	Proof    string         `json:"Proof"`
+	Instance string         `json:"Instance"`
+	Flow     signaling.Flow `json:"Flow"` // that the call has used
 }
 
 // flowRecovery continues a call on another flow of its phone after a failover (RFC 5626). No node can open a TLS connection to

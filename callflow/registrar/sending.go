@@ -11,15 +11,15 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Request is a request to a phone outside a dialog, such as a MESSAGE or an unsolicited NOTIFY. Its field names are the format between
+// Request is a request to a phone outside a dialog, such as a MESSAGE or an unsolicited NOTIFY. Its JSON is the format between
 // nodes.
 type Request struct {
-	Method string
+	Method string `json:"Method"`
 	// From.Host defaults to the domain that the phone has registered with, so that a reply comes back to us.
-	From    signaling.Party
-	CallID  string             `json:",omitempty"` // empty: a new one
-	Headers []signaling.Header `json:",omitempty"`
-	Body    signaling.Body
+	From    signaling.Party    `json:"From"`
+	CallID  string             `json:"CallID,omitempty"` // empty: a new one
+	Headers []signaling.Header `json:"Headers,omitempty"`
+	Body    signaling.Body     `json:"Body"`
 }
 
 // Send sends a request over a phone's flow, and waits for the final response. Call it at the node that NodeOf names. The errors are

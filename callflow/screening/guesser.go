@@ -13,8 +13,8 @@ import (
 // Key is one thing that wrong guesses are counted for. ID is a hash: of a fixed size, whatever
 // callers send, and the same at all nodes.
 type Key struct {
-	Kind Kind
-	ID   string
+	Kind Kind   `json:"Kind"`
+	ID   string `json:"ID"`
 }
 
 // idBytes of a hash are enough that nobody finds another text with the same. They have idLength
@@ -29,8 +29,8 @@ func newKey(kind Kind, parts ...string) Key {
 // Guesser is who gives a code or a password. What callers can choose makes no new one of them: no
 // port, no spelling of a number and, unless a trusted network vouches for it, no number either.
 type Guesser struct {
-	Self   *Key  `json:",omitempty"` // nil: the caller cannot be told apart from others
-	Shared []Key `json:",omitempty"` // what it has in common with others
+	Self   *Key  `json:"Self,omitempty"`   // nil: the caller cannot be told apart from others
+	Shared []Key `json:"Shared,omitempty"` // what it has in common with others
 }
 
 // ByNumber is a caller whom a trusted network names. One who withholds the number even from us

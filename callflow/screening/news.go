@@ -21,15 +21,15 @@ const (
 // Count is what has happened to a key since the last news of it.
 type Count struct {
 	Key
-	Wrong int `json:",omitempty"`
-	Right int `json:",omitempty"`
+	Wrong int `json:"Wrong,omitempty"`
+	Right int `json:"Right,omitempty"`
 }
 
 // Standing is how a key stands at one node, for another that begins.
 type Standing struct {
 	Key
-	Failures int
-	Locked   time.Duration `json:",omitempty"` // from now on
+	Failures int           `json:"Failures"`
+	Locked   time.Duration `json:"Locked,omitempty"` // from now on
 }
 
 // news are what other nodes have not been told yet. The guard's lock is held.

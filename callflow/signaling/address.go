@@ -13,9 +13,9 @@ import (
 
 // Party is who a call is from or to.
 type Party struct {
-	User    string // as it came: escapes are kept
-	Host    string
-	Display string // without quotes
+	User    string `json:"User"` // as it came: escapes are kept
+	Host    string `json:"Host"`
+	Display string `json:"Display"` // without quotes
 }
 
 // param is a parameter of a header field; the name is in lower case.

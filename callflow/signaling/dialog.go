@@ -43,30 +43,34 @@ type DialogHandler interface {
 // DialogState is a dialog as data (RFC 3261 section 12), so that another node can
 // go on with it.
 type DialogState struct {
-	CallID              string
-	LocalTag, RemoteTag string
-	LocalCSeq           uint32 `json:",omitzero"` // of our last request; 0: none yet
-	RemoteCSeq          uint32 // of the peer's last request
-	RemoteCSeqKnown     bool
-	LocalURI, RemoteURI string   // From and To without tags, as name-addr
-	RemoteTarget        string   // URI
-	RouteSet            []string `json:",omitzero"` // Route values in the order of sending
-	LocalContact        string   `json:",omitzero"` // Contact value; Restore makes its own
-	Focus               bool     `json:",omitzero"` // it says isfocus
-	Initiator           bool     `json:",omitzero"` // we sent the INVITE
-	Registered          bool     `json:",omitzero"` // the peer was called by the flow that it has registered by
-	Network             string   // as in Via
-	Local, Peer         netip.AddrPort
-	PeerUpdates         bool          `json:",omitzero"` // the peer takes UPDATE
-	SessionExpires      time.Duration // 0: no session timer
-	WeRefresh           bool
-	Refreshed           time.Time // last refresh of the session
-	LocalSDP            []byte    // our last offer or answer
+	CallID          string `json:"CallID"`
+	LocalTag        string `json:"LocalTag"`
+	RemoteTag       string `json:"RemoteTag"`
+	LocalCSeq       uint32 `json:"LocalCSeq,omitzero"` // of our last request; 0: none yet
+	RemoteCSeq      uint32 `json:"RemoteCSeq"`         // of the peer's last request
+	RemoteCSeqKnown bool   `json:"RemoteCSeqKnown"`
+	// LocalURI and RemoteURI are From and To without tags, as name-addr.
+	LocalURI       string         `json:"LocalURI"`
+	RemoteURI      string         `json:"RemoteURI"`
+	RemoteTarget   string         `json:"RemoteTarget"`          // URI
+	RouteSet       []string       `json:"RouteSet,omitzero"`     // Route values in the order of sending
+	LocalContact   string         `json:"LocalContact,omitzero"` // Contact value; Restore makes its own
+	Focus          bool           `json:"Focus,omitzero"`        // it says isfocus
+	Initiator      bool           `json:"Initiator,omitzero"`    // we sent the INVITE
+	Registered     bool           `json:"Registered,omitzero"`   // the peer was called by the flow that it has registered by
+	Network        string         `json:"Network"`               // as in Via
+	Local          netip.AddrPort `json:"Local"`
+	Peer           netip.AddrPort `json:"Peer"`
+	PeerUpdates    bool           `json:"PeerUpdates,omitzero"` // the peer takes UPDATE
+	SessionExpires time.Duration  `json:"SessionExpires"`       // 0: no session timer
+	WeRefresh      bool           `json:"WeRefresh"`
+	Refreshed      time.Time      `json:"Refreshed"` // last refresh of the session
+	LocalSDP       []byte         `json:"LocalSDP"`  // our last offer or answer
 	// Credentials answer the peer's challenges. They are left out of the JSON: encrypt them to pass them on.
 	Credentials *Credentials `json:"-"`
 	// TLSName is set if we have called Peer over TLS, and is the name in its certificate. All our requests then go to Peer, because
 	// the Contact and the route set usually name addresses that the certificate lacks.
-	TLSName string `json:",omitzero"`
+	TLSName string `json:"TLSName,omitzero"`
 }
 
 // Dialog is an answered call leg. Its methods may be called from any goroutine.

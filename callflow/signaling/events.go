@@ -43,17 +43,19 @@ func NewEventServer(e *Endpoint, n Notifier) *EventServer {
 	return e.events
 }
 
-// EventDialog is the dialog of a subscription. Its field names are the format between nodes.
+// EventDialog is the dialog of a subscription. Its JSON is the format between nodes.
 type EventDialog struct {
-	CallID              string
-	LocalTag, RemoteTag string
-	LocalURI, RemoteURI string
-	Entity              string   // the Request-URI of the first SUBSCRIBE
-	Event               string   // the header field, with its parameters
-	Target              string   // the subscriber's Contact
-	Routes              []string `json:",omitempty"`
+	CallID    string   `json:"CallID"`
+	LocalTag  string   `json:"LocalTag"`
+	RemoteTag string   `json:"RemoteTag"`
+	LocalURI  string   `json:"LocalURI"`
+	RemoteURI string   `json:"RemoteURI"`
+	Entity    string   `json:"Entity"` // the Request-URI of the first SUBSCRIBE
+	Event     string   `json:"Event"`  // the header field, with its parameters
+	Target    string   `json:"Target"` // the subscriber's Contact
+	Routes    []string `json:"Routes,omitempty"`
 	// Flow is where NOTIFYs go, whatever Target says. So they pass a NAT, and never reach a third party.
-	Flow Flow
+	Flow Flow `json:"Flow"`
 }
 
 // Package returns the name of the event package, in lower case.

@@ -26,8 +26,9 @@ type flow interface {
 
 // Flow names one, by which a telephone has registered (RFC 5626 section 3.3). Behind a NAT there is no other way to it.
 type Flow struct {
-	Network       string
-	Local, Remote netip.AddrPort
+	Network string         `json:"Network"`
+	Local   netip.AddrPort `json:"Local"`
+	Remote  netip.AddrPort `json:"Remote"`
 }
 
 func nameOf(f flow) Flow { return Flow{f.network(), f.local(), f.remote()} }

@@ -65,9 +65,9 @@ func (r Request) Header(name string) string { return strings.Clone(r.tx.get(fiel
 // Body is the content of a request.
 type Body struct {
 	// Type is the media type in lower case, without parameters. It is empty if it is missing or malformed.
-	Type    string
-	Charset string
-	Data    []byte
+	Type    string `json:"Type"`
+	Charset string `json:"Charset"`
+	Data    []byte `json:"Data"`
 }
 
 // NewBody reads the value of a Content-Type.

@@ -9,18 +9,18 @@ import (
 )
 
 // PendingInvite is an INVITE without a final response, as data. It lets another endpoint end the call if this one is lost.
-// Its field names are the format between nodes.
+// Its JSON is the format between nodes.
 type PendingInvite struct {
-	CallID string
+	CallID string `json:"CallID"`
 	// RequestURI is that of our INVITE. It is empty if the peer has sent the INVITE.
-	RequestURI string `json:",omitempty"`
+	RequestURI string `json:"RequestURI,omitempty"`
 	// Headers are the fields that a CANCEL or a response must repeat.
-	Headers []Header
-	Network string
-	Peer    netip.AddrPort // where that message goes
-	Host    string         `json:",omitempty"` // the name in the peer's certificate
+	Headers []Header       `json:"Headers"`
+	Network string         `json:"Network"`
+	Peer    netip.AddrPort `json:"Peer"`           // where that message goes
+	Host    string         `json:"Host,omitempty"` // the name in the peer's certificate
 	// Dialog is the early dialog, or nil if there is none yet.
-	Dialog *DialogState `json:",omitempty"`
+	Dialog *DialogState `json:"Dialog,omitempty"`
 }
 
 func headersOf(m interface{ Headers() []sip.Header }) (list []Header) {

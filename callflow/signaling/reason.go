@@ -16,11 +16,11 @@ const ProtocolQ850 = "Q.850"
 // Reason goes into the Reason header field of our BYE or CANCEL (RFC 3326). The zero value sends none. Its field names are the
 // format between nodes.
 type Reason struct {
-	Protocol string // "SIP" or ProtocolQ850
-	Cause    int
-	Text     string
+	Protocol string `json:"Protocol"` // "SIP" or ProtocolQ850
+	Cause    int    `json:"Cause"`
+	Text     string `json:"Text"`
 	// Status is the final response if Dialog.Hangup refuses the call. It is needed only with ProtocolQ850.
-	Status int
+	Status int `json:"Status"`
 }
 
 // ReasonFor returns the Reason for a Q.850 cause or, if that is 0, for a SIP status.

@@ -28,7 +28,11 @@ type Contact struct {
 }
 
 // Replaced names a dialog, as the side has it that is to give it up (RFC 3891).
-type Replaced struct{ CallID, LocalTag, RemoteTag string }
+type Replaced struct {
+	CallID    string `json:"CallID"`
+	LocalTag  string `json:"LocalTag"`
+	RemoteTag string `json:"RemoteTag"`
+}
 
 // Is says whether this is a dialog of ours.
 func (r Replaced) Is(d *Dialog) bool {

@@ -10,7 +10,10 @@ import (
 )
 
 // Header is a header field to send. Line breaks in it are replaced by spaces.
-type Header struct{ Name, Value string }
+type Header struct {
+	Name  string `json:"Name"`
+	Value string `json:"Value"`
+}
 
 // StatusError is a final response that is not a success. Handlers may return one
 // to choose the status of a refusal.

@@ -19,24 +19,24 @@ var (
 	anotherPhone = &Refusal{403, "Replaces names the call of another phone"}
 )
 
-// Replacement asks to give up the transferor's other call in an attended transfer. Its field names are the format between nodes.
+// Replacement asks to give up the transferor's other call in an attended transfer. Its JSON is the format between nodes.
 type Replacement struct {
-	Call    signaling.Replaced
-	Room    store.Room // the bridge of the transferor and the transferee
-	Attempt conference.Attempt
-	Peer    netip.AddrPort // the SIP address of the transferor's phone
+	Call    signaling.Replaced `json:"Call"`
+	Room    store.Room         `json:"Room"` // the bridge of the transferor and the transferee
+	Attempt conference.Attempt `json:"Attempt"`
+	Peer    netip.AddrPort     `json:"Peer"` // the SIP address of the transferor's phone
 }
 
 // Replaced says how the transferee reaches the target. It is the zero value if the target moves to the transferee's bridge. Its field
 // names are the format between nodes.
 type Replaced struct {
-	Refusal *Refusal `json:",omitempty"`
+	Refusal *Refusal `json:"Refusal,omitempty"`
 	// Next is the bridge for which the target still rings, and Conference is its conference.
-	Next       *store.Room        `json:",omitempty"`
-	Conference store.ConferenceID `json:",omitempty"`
+	Next       *store.Room        `json:"Next,omitempty"`
+	Conference store.ConferenceID `json:"Conference,omitempty"`
 	// To and Into name a target that must be called, as in conference.Attempt.
-	To   string       `json:",omitempty"`
-	Into store.RoomID `json:",omitempty"`
+	To   string       `json:"To,omitempty"`
+	Into store.RoomID `json:"Into,omitempty"`
 }
 
 func (r Replaced) found() bool { return r.Refusal == nil || *r.Refusal != *noSuchCall }

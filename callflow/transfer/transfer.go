@@ -14,10 +14,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Refusal is why a transfer does not begin. Its field names are the format between nodes.
+// Refusal is why a transfer does not begin. Its JSON is the format between nodes.
 type Refusal struct {
-	Status int // for the NOTIFY
-	Reason string
+	Status int    `json:"Status"` // for the NOTIFY
+	Reason string `json:"Reason"`
 }
 
 var (

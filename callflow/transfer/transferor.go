@@ -13,16 +13,16 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Saved is a transferor's share of a checkpoint. Its field names are the format between nodes.
+// Saved is a transferor's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Transfer *Pending `json:",omitempty"`
+	Transfer *Pending `json:"Transfer,omitempty"`
 }
 
 // Pending is a transfer that a focus runs.
 type Pending struct {
-	ID         uint32 // of the conference.Attempt
-	Conference store.ConferenceID
-	EventID    string `json:",omitempty"` // of the subscription
+	ID         uint32             `json:"ID"` // of the conference.Attempt
+	Conference store.ConferenceID `json:"Conference"`
+	EventID    string             `json:"EventID,omitempty"` // of the subscription
 }
 
 // transferor is the call.Part of a call whose endpoint has sent a REFER in a two-party call.

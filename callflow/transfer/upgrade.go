@@ -22,8 +22,8 @@ var notYet = &Refusal{503, "this transfer is possible when all nodes are upgrade
 // Attended names the transferor's other call, and the bridge to which the other party of that call moves. Its field names are the
 // format between nodes.
 type Attended struct {
-	Call signaling.Replaced
-	Room store.Room
+	Call signaling.Replaced `json:"Call"`
+	Room store.Room         `json:"Room"`
 }
 
 // leaveAtOnce makes a transfer that every node understands.

@@ -30,19 +30,19 @@ var ErrNoClient = errors.New("no client is connected that takes the application'
 
 var errGone = errors.New("the other end of the connection has gone")
 
-// frame is what the two ends of a connection exchange. Its field names are the format between nodes.
+// frame is what the two ends of a connection exchange. Its JSON is the format between nodes.
 type frame struct {
-	Conn     string
-	ToClient bool   `json:",omitempty"`
-	Message  []byte `json:",omitempty"` // nil in a keep-alive
-	Close    bool   `json:",omitempty"`
+	Conn     string `json:"Conn"`
+	ToClient bool   `json:"ToClient,omitempty"`
+	Message  []byte `json:"Message,omitempty"` // nil in a keep-alive
+	Close    bool   `json:"Close,omitempty"`
 }
 
-// opening asks a node to give a call to one of its clients. Its field names are the format between nodes.
+// opening asks a node to give a call to one of its clients. Its JSON is the format between nodes.
 type opening struct {
-	Conn        string
-	Application store.ApplicationID
-	Call        store.CallID
+	Conn        string              `json:"Conn"`
+	Application store.ApplicationID `json:"Application"`
+	Call        store.CallID        `json:"Call"`
 }
 
 // Hub has the clients and the connections of a node. Any goroutine may use it.

@@ -15,10 +15,11 @@ import (
 
 // Secrets holds the keys that the nodes of a cluster share. The first key of each kind is used to encrypt or sign.
 type Secrets struct {
-	Gossip, Handover [][]byte
+	Gossip   [][]byte `json:"Gossip"`
+	Handover [][]byte `json:"Handover"`
 	// Since is their creation time, in whole seconds; zero if it was not recorded. If two nodes differ, the one with the earlier
 	// time has missed a rotation.
-	Since time.Time
+	Since time.Time `json:"Since"`
 }
 
 // NewSecret generates a key of either kind.

@@ -14,9 +14,9 @@ import (
 
 // Statement is a message signed with a node's key. Other nodes can relay it, but not change it.
 type Statement struct {
-	Text      []byte
-	Signature []byte
-	Chain     [][]byte // the node's certificate and any intermediates, in DER
+	Text      []byte   `json:"Text"`
+	Signature []byte   `json:"Signature"`
+	Chain     [][]byte `json:"Chain"` // the node's certificate and any intermediates, in DER
 }
 
 // saying sets what is signed as a statement apart from all else that a node signs with its key.

@@ -14,7 +14,9 @@ import (
 
 const methodForward = "raft.forward"
 
-type message struct{ Data []byte }
+type message struct {
+	Data []byte `json:"Data"`
+}
 
 // Link provides Live, Announce and Forwarder of a raftgroup.Config.
 type Link struct {

@@ -10,25 +10,25 @@ import (
 // of its kind and name, across restarts, and also for nodes that were down when it was given. It is both an op and the state that
 // the registry keeps.
 type Order struct {
-	Kind OrderKind
-	Name string // of a node of this site for DrainNode, else of a site
+	Kind OrderKind `json:"Kind"`
+	Name string    `json:"Name"` // of a node of this site for DrainNode, else of a site
 	// On begins a drain if true, and ends it if false.
-	On   bool
-	Mode Mode // of a Verdict; see also RemoveNode
+	On   bool `json:"On"`
+	Mode Mode `json:"Mode"` // of a Verdict; see also RemoveNode
 	// The rest is of DrainSite.
 
 	// Own marks the site of this registry.
-	Own bool
+	Own bool `json:"Own"`
 	// Deputy is the standby site that takes over the drained site's rooms. If it is empty, conferences stay until they end.
-	Deputy string
+	Deputy string `json:"Deputy"`
 	// Until is the deadline for the remaining calls, in Unix seconds; 0 means none.
-	Until uint64
+	Until uint64 `json:"Until"`
 	// Serial orders the commands about one site, which reach other sites late and out of order. A new op has 0, and the registry
 	// assigns the number. An op relayed from another site has that site's number, and changes nothing if it is older.
-	Serial uint64
+	Serial uint64 `json:"Serial"`
 	// Floor is a lower bound for the epochs that this registry assigns from now on, so that a room's epochs keep growing when it
 	// moves between sites. A new order about the registry's own site raises it to the highest epoch assigned here.
-	Floor uint64
+	Floor uint64 `json:"Floor"`
 }
 
 // OrderKind is the kind of an admin command.

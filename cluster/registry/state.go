@@ -4,8 +4,8 @@ import "maps"
 
 // Instance is one run of a node: a node that starts again has a higher incarnation.
 type Instance struct {
-	Node        string
-	Incarnation uint64
+	Node        string `json:"Node"`
+	Incarnation uint64 `json:"Incarnation"`
 }
 
 // Kind tells a room's main conference from a local one.

@@ -42,13 +42,17 @@ const (
 )
 
 type stepRequest struct {
-	Step             step
-	Gossip, Handover []byte
-	Since            time.Time // when the keys were generated
+	Step     step      `json:"Step"`
+	Gossip   []byte    `json:"Gossip"`
+	Handover []byte    `json:"Handover"`
+	Since    time.Time `json:"Since"` // when the keys were generated
 }
 
 // stepResponse has the fingerprints of a node's keys.
-type stepResponse struct{ Gossip, Handover []string }
+type stepResponse struct {
+	Gossip   []string `json:"Gossip"`
+	Handover []string `json:"Handover"`
+}
 
 // apply returns the keys after the step. The first one is in use.
 func (s step) apply(keys [][]byte, key []byte) ([][]byte, error) {

@@ -25,7 +25,9 @@ const (
 )
 
 // listsMessage has a node's revocation lists in PEM.
-type listsMessage struct{ Lists []byte }
+type listsMessage struct {
+	Lists []byte `json:"Lists"`
+}
 
 // revocations distributes revocation lists and enforces them.
 type revocations struct {

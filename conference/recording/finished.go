@@ -25,8 +25,8 @@ var ErrUnfinished = errors.New("the segment is not finished")
 
 // Finished is a segment whose files are final. Recording has the state from the segment's start.
 type Finished struct {
-	Recording store.Recording
-	Segment   store.RecordingSegment
+	Recording store.Recording        `json:"Recording"`
+	Segment   store.RecordingSegment `json:"Segment"`
 }
 
 // ReadFinished reads the description of the segment in a directory.

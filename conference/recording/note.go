@@ -17,16 +17,16 @@ const maxDetail = 1000
 
 // gap is where audio is missing, in seconds from the segment's beginning.
 type gap struct {
-	At     float64
-	Length float64
+	At     float64 `json:"At"`
+	Length float64 `json:"Length"`
 }
 
 // contents are those of segment.json. Segment.Tracks is not in it: the files are.
 type contents struct {
-	Recording store.Recording
-	Segment   store.RecordingSegment
-	Gaps      []gap `json:",omitempty"` // the first ones
-	Video     bool  `json:",omitempty"` // the finished segment has video files
+	Recording store.Recording        `json:"Recording"`
+	Segment   store.RecordingSegment `json:"Segment"`
+	Gaps      []gap                  `json:"Gaps,omitempty"`  // the first ones
+	Video     bool                   `json:"Video,omitempty"` // the finished segment has video files
 }
 
 // note is the segment.json that is being kept.

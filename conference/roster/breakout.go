@@ -82,11 +82,11 @@ func (st Standing) GroupID() GroupID { return st.Breakout.ID(st.Group) }
 
 // BreakoutPlan is how a moderator wants the breakout rooms.
 type BreakoutPlan struct {
-	Groups int
+	Groups int `json:"Groups"`
 	// Distribute moves the guests of the main room to the emptiest breakout rooms.
-	Distribute bool `json:",omitempty"`
+	Distribute bool `json:"Distribute,omitempty"`
 	// Timer closes them after this time. Zero removes the timer, and nil keeps it.
-	Timer *time.Duration `json:",omitempty"`
+	Timer *time.Duration `json:"Timer,omitempty"`
 }
 
 // Valid reports whether the plan is within the limits.

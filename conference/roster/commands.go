@@ -21,8 +21,8 @@ var (
 
 // By identifies the sender of a command.
 type By struct {
-	Participant store.ParticipantID // the participant who pressed a key
-	API         string              // or the name of the API user
+	Participant store.ParticipantID `json:"Participant"` // the participant who pressed a key
+	API         string              `json:"API"`         // or the name of the API user
 }
 
 func (b By) String() string {

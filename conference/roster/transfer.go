@@ -21,7 +21,7 @@ type transfer struct {
 	cause    store.ReleaseCause
 }
 
-// TransferFailure tells a transferor why its transfer has failed. Its field names are the format between nodes.
+// TransferFailure tells a transferor why its transfer has failed. Its JSON is the format between nodes.
 type TransferFailure struct {
 	ID     uint32       `json:"id"`
 	Ending store.Ending `json:"ending"`

@@ -37,8 +37,8 @@ type Cursor uint64
 
 // Batch is the result of a read.
 type Batch struct {
-	Messages []Message `json:",omitempty"`
-	Next     Cursor
+	Messages []Message `json:"Messages,omitempty"`
+	Next     Cursor    `json:"Next"`
 }
 
 // Log is a bounded set of messages. The zero value is empty, and any goroutine may use it.

@@ -11,8 +11,8 @@ import (
 
 // Terms are what a node tells another one: where it takes datagrams, and the key of its own.
 type Terms struct {
-	Address netip.AddrPort
-	Key     []byte
+	Address netip.AddrPort `json:"Address"`
+	Key     []byte         `json:"Key"`
 }
 
 const (

@@ -18,14 +18,14 @@ const (
 
 // Profile is how a stream is encrypted. Later offers of the dialog keep to it. It has no secrets.
 type Profile struct {
-	Keying    Keying `json:",omitempty"`
-	Transport string `json:",omitempty"` // as in the m= line; empty: the usual one
-	Suite     string `json:",omitempty"` // of SDES; empty: a first offer has several
-	Tag       int    `json:",omitempty"` // of that suite's line
-	Client    bool   `json:",omitempty"` // we begin the handshake of DTLS
-	ICE       bool   `json:",omitempty"` // the peer finds the way by checks, and we answer them (RFC 8445 section 2.5)
-	Mid       string `json:",omitempty"` // the stream's name (RFC 5888)
-	Bundle    bool   `json:",omitempty"` // it is in a group of its own, as browsers want it (RFC 9143)
+	Keying    Keying `json:"Keying,omitempty"`
+	Transport string `json:"Transport,omitempty"` // as in the m= line; empty: the usual one
+	Suite     string `json:"Suite,omitempty"`     // of SDES; empty: a first offer has several
+	Tag       int    `json:"Tag,omitempty"`       // of that suite's line
+	Client    bool   `json:"Client,omitempty"`    // we begin the handshake of DTLS
+	ICE       bool   `json:"ICE,omitempty"`       // the peer finds the way by checks, and we answer them (RFC 8445 section 2.5)
+	Mid       string `json:"Mid,omitempty"`       // the stream's name (RFC 5888)
+	Bundle    bool   `json:"Bundle,omitempty"`    // it is in a group of its own, as browsers want it (RFC 9143)
 }
 
 // String says it to people.

@@ -25,21 +25,23 @@ const (
 
 // VideoFormat is a video codec with its payload type.
 type VideoFormat struct {
-	Codec        video.Codec
-	PayloadType  uint8
-	ProfileLevel uint32 // of H.264
+	Codec        video.Codec `json:"Codec"`
+	PayloadType  uint8       `json:"PayloadType"`
+	ProfileLevel uint32      `json:"ProfileLevel"` // of H.264
 }
 
 // VideoLine is an m= line of video, without its addresses and keys.
 type VideoLine struct {
-	Index     int           // among the m= lines
-	Formats   []VideoFormat // one for each codec
-	Profile   Profile
-	Direction Direction // as seen from us
-	Mux       bool
-	Bitrate   int // the most bit/s that its author wants to receive; 0 if it has not said
+	Index     int           `json:"Index"`   // among the m= lines
+	Formats   []VideoFormat `json:"Formats"` // one for each codec
+	Profile   Profile       `json:"Profile"`
+	Direction Direction     `json:"Direction"` // as seen from us
+	Mux       bool          `json:"Mux"`
+	Bitrate   int           `json:"Bitrate"` // the most bit/s that its author wants to receive; 0 if it has not said
 	// The feedback that is understood (RFC 4585, RFC 5104). Phones also announce it with RTP/AVP.
-	NACK, PLI, FIR bool
+	NACK bool `json:"NACK"`
+	PLI  bool `json:"PLI"`
+	FIR  bool `json:"FIR"`
 }
 
 // Video is the video stream in a peer's description.

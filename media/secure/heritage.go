@@ -12,14 +12,15 @@ import (
 
 // heritage is what that node needs.
 type heritage struct {
-	Seed []byte
-	DTLS *masters `json:",omitempty"`
+	Seed []byte   `json:"Seed"`
+	DTLS *masters `json:"DTLS,omitempty"`
 }
 
 // masters are the keys that a handshake has led to, each with its salt.
 type masters struct {
-	Profile      srtp.ProtectionProfile
-	Ours, Theirs []byte
+	Profile srtp.ProtectionProfile `json:"Profile"`
+	Ours    []byte                 `json:"Ours"`
+	Theirs  []byte                 `json:"Theirs"`
 }
 
 func (m *masters) open() (a agreed) {

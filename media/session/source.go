@@ -28,14 +28,14 @@ type Peer struct {
 	// Host is where its signaling comes from; the zero value: it is not known, and the SDP is believed.
 	Host netip.Addr `json:"-"` // who goes on with the call knows it
 	// Heard is a host that its media has come from, at another node perhaps; the zero value: none.
-	Heard netip.Addr `json:",omitzero"`
+	Heard netip.Addr `json:"Heard,omitzero"`
 	// SSRC is what it was heard with, and Learned says that this was not where its SDP says. So the next node knows the telephones
 	// behind one NAT apart.
-	SSRC    uint32 `json:",omitempty"`
-	Learned bool   `json:",omitempty"`
+	SSRC    uint32 `json:"SSRC,omitempty"`
+	Learned bool   `json:"Learned,omitempty"`
 	// Patience is how long, over the whole call, it is sent audio where its SDP says though nothing has
 	// come from there. 0: it gets none there before.
-	Patience time.Duration `json:",omitempty"`
+	Patience time.Duration `json:"Patience,omitempty"`
 }
 
 // source decides whose packets are taken, and where ours go. It is pure: time comes with each

@@ -30,12 +30,12 @@ type SiteDrain struct {
 }
 
 type drainNodeRequest struct {
-	Node     string
-	Draining bool
+	Node     string `json:"Node"`
+	Draining bool   `json:"Draining"`
 }
 
 type drainSiteRequest struct {
-	Site string
+	Site string `json:"Site"`
 	SiteDrain
 }
 

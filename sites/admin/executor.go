@@ -35,9 +35,9 @@ type nodeState struct {
 // savedCommands are the commands that the node applied last. A node that starts without a quorum cannot know which
 // entries of its log are committed, and uses these until it does.
 type savedCommands struct {
-	Group  string // the Raft group that Index refers to
-	Index  uint64
-	Orders []registry.Order
+	Group  string           `json:"Group"` // the Raft group that Index refers to
+	Index  uint64           `json:"Index"`
+	Orders []registry.Order `json:"Orders"`
 }
 
 // aheadOf reports whether the registry has not caught up with the saved commands yet.

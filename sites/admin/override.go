@@ -18,7 +18,10 @@ import (
 
 const methodForce = "site.force"
 
-type forceRequest struct{ Site, Mode string }
+type forceRequest struct {
+	Site string `json:"Site"`
+	Mode string `json:"Mode"`
+}
 
 var (
 	proberModes = map[registry.Mode]reach.Mode{

@@ -21,14 +21,16 @@ const (
 	methodPushDrains  = "orders.tell"
 )
 
-type drainStateRequest struct{ Sync bool }
+type drainStateRequest struct {
+	Sync bool `json:"Sync"`
+}
 
 // drainState is a site's knowledge of site drains, and of its own removed nodes.
 type drainState struct {
-	Orders     []registry.Order  // unsigned, of all sites; only older releases accept those of a third site
+	Orders     []registry.Order  `json:"Orders"` // unsigned, of all sites; only older releases accept those of a third site
 	Statements []certs.Statement `json:"Said"`
-	Epoch      uint64            // the highest that the site has assigned
-	Removed    []string
+	Epoch      uint64            `json:"Epoch"` // the highest that the site has assigned
+	Removed    []string          `json:"Removed"`
 }
 
 // relay exchanges drain state with the other sites.

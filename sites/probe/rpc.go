@@ -11,9 +11,13 @@ import (
 
 const methodVerdict = "site.verdict"
 
-type verdictRequest struct{ Site string }
+type verdictRequest struct {
+	Site string `json:"Site"`
+}
 
-type verdictResponse struct{ Up bool }
+type verdictResponse struct {
+	Up bool `json:"Up"`
+}
 
 // RPC provides Members, Ping and ThirdParty of a Config in a real cluster.
 type RPC struct {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"reflect"
 	"strings"
+	"testing"
 )
 
 // Keys lists the keys of a struct's JSON object, with those of embedded structs. A key that two fields have is listed twice.
@@ -19,6 +20,38 @@ func Keys(t reflect.Type) (keys []string) {
 		}
 	}
 	return keys
+}
+
+// requireTags fails the test for each field in a type whose key is its Go name.
+func requireTags(t testing.TB, of reflect.Type, seen map[reflect.Type]bool) {
+	t.Helper()
+	for _, field := range untagged(of, "", seen) {
+		t.Errorf("%s has no name in a JSON tag, so renaming it would change the format; tag it with its present name", field)
+	}
+}
+
+// untagged lists those fields, as PACKAGE.TYPE.FIELD. owner is the named type that contains t.
+func untagged(t reflect.Type, owner string, seen map[reflect.Type]bool) (fields []string) {
+	if seen[t] || encodesItself(t) {
+		return nil
+	}
+	if seen[t] = true; t.Name() != "" {
+		owner = t.PkgPath() + "." + t.Name()
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return untagged(t.Elem(), owner, seen)
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if isEncoded(f) && !isFlattened(f) && tagName(f) == "" {
+				fields = append(fields, owner+"."+f.Name)
+			}
+			if isEncoded(f) || isFlattened(f) {
+				fields = append(fields, untagged(f.Type, owner, seen)...)
+			}
+		}
+	}
+	return fields
 }
 
 func keyOf(f reflect.StructField) string { return cmp.Or(tagName(f), f.Name) }

@@ -16,6 +16,7 @@ import (
 // A missing file is written, and the test fails once so that the file gets reviewed. An existing file is never rewritten.
 func Frozen[T any](t testing.TB, name string, value T) (decoded T) {
 	t.Helper()
+	requireTags(t, reflect.TypeFor[T](), map[reflect.Type]bool{})
 	path := filepath.Join("testdata", name+".json")
 	frozen := readOrCreate(t, name+".json", encode(t, value))
 	if err := contains("", tree(t, encode(t, value)), tree(t, frozen)); err != nil {

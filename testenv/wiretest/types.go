@@ -23,7 +23,9 @@ const updateVariable = "CONCLAVE_UPDATE_GOLDEN"
 func Check(t testing.TB, golden string, types map[string]reflect.Type) {
 	t.Helper()
 	var lines []string
+	seen := map[reflect.Type]bool{}
 	for _, name := range slices.Sorted(maps.Keys(types)) {
+		requireTags(t, types[name], seen)
 		sample := reflect.New(types[name])
 		fill(sample.Elem(), nil)
 		for _, key := range omitted(sample) {

@@ -18,9 +18,9 @@ import (
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
-// Saved is the share of a dial-in in its call's checkpoint. Its field names are the format between nodes.
+// Saved is the share of a dial-in in its call's checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Guesser *screening.Guesser `json:",omitempty"` // until the room is known
+	Guesser *screening.Guesser `json:"Guesser,omitempty"` // until the room is known
 }
 
 // dialIn is the call.App of an inbound call.

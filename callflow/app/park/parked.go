@@ -16,32 +16,33 @@ import (
 // joinTime is how soon after its claim a retriever must begin to join.
 const joinTime = conference.ArrivalTimeout / 2
 
-// Saved is the application's share of a checkpoint. Its field names are the format between nodes.
+// Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Parked *state `json:",omitempty"`
+	Parked *state `json:"Parked,omitempty"`
 }
 
 type state struct {
-	Parker string `json:",omitempty"` // the SIP user, if any
+	Parker string `json:"Parker,omitempty"` // the SIP user, if any
 	// Number and Name are the parked party as phones are shown it.
-	Number, Name  string `json:",omitempty"`
-	Since         time.Time
-	RingsAt       time.Time
-	hairpin.Claim // of a retriever
+	Number        string    `json:"Number,omitempty"`
+	Name          string    `json:"Name,omitempty"`
+	Since         time.Time `json:"Since"`
+	RingsAt       time.Time `json:"RingsAt"`
+	hairpin.Claim           // of a retriever
 }
 
-// Claim asks for a parked call. Its field names are the format between nodes.
+// Claim asks for a parked call. Its JSON is the format between nodes.
 type Claim struct {
-	Call store.CallID
-	By   store.CallID // the retriever's, for the trace
+	Call store.CallID `json:"Call"`
+	By   store.CallID `json:"By"` // the retriever's, for the trace
 }
 
-// Claimed is the outcome of a Claim. Its field names are the format between nodes.
+// Claimed is the outcome of a Claim. Its JSON is the format between nodes.
 type Claimed struct {
 	// Room is the bridge that the retriever must join now, or nil.
-	Room *store.Room `json:",omitempty"`
+	Room *store.Room `json:"Room,omitempty"`
 	// Taken is set if another retriever was first. Without either, the call has ended, or is changing its node or its focus.
-	Taken bool `json:",omitzero"`
+	Taken bool `json:"Taken,omitzero"`
 }
 
 // parked is the call.Part of a call in a slot.

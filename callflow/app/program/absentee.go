@@ -20,11 +20,11 @@ const absenteeTimeout = 4 * time.Hour
 
 // Absentee is a caller who has hung up, and is called back when it is its turn. It has a checkpoint, and fails over like a call.
 type Absentee struct {
-	Place    control.Place // its Call is an id of its own
-	Customer store.CustomerID
-	Account  store.AccountID
-	Number   string
-	Called   string
+	Place    control.Place    `json:"Place"` // its Call is an id of its own
+	Customer store.CustomerID `json:"Customer"`
+	Account  store.AccountID  `json:"Account"`
+	Number   string           `json:"Number"`
+	Called   string           `json:"Called"`
 
 	expiry clockwork.Timer
 }

@@ -113,11 +113,11 @@ func (a *Application) lobby(customer store.CustomerID, account store.AccountID, 
 	return &room
 }
 
-// Saved is the application's share of a checkpoint. Its field names are the format between nodes.
+// Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Steering *interp.Steering `json:",omitempty"`
-	Absentee *Absentee        `json:",omitempty"` // the checkpoint is of a queue place, and not of a call
-	Stream   *SavedStream     `json:",omitempty"` // or of a conference's audio stream
+	Steering *interp.Steering `json:"Steering,omitempty"`
+	Absentee *Absentee        `json:"Absentee,omitempty"` // the checkpoint is of a queue place, and not of a call
+	Stream   *SavedStream     `json:"Stream,omitempty"`   // or of a conference's audio stream
 }
 
 // Restore leaves the state to ExtendRestored.

@@ -30,13 +30,13 @@ var (
 	errTaken    = errors.New("another node has taken the stream over")
 )
 
-// SavedStream is what the next conference needs to connect a stream again. Its field names are the format between nodes.
+// SavedStream is what the next conference needs to connect a stream again. Its JSON is the format between nodes.
 type SavedStream struct {
-	Verb        verb.Verb `json:",omitzero"`
-	Room        store.RoomID
-	Conference  store.ConferenceID // that it is in, or was in last
-	Participant store.ParticipantID
-	Standing    *roster.Standing `json:",omitempty"` // nil for a new stream
+	Verb        verb.Verb           `json:"Verb,omitzero"`
+	Room        store.RoomID        `json:"Room"`
+	Conference  store.ConferenceID  `json:"Conference"` // that it is in, or was in last
+	Participant store.ParticipantID `json:"Participant"`
+	Standing    *roster.Standing    `json:"Standing,omitempty"` // nil for a new stream
 }
 
 // follower takes a conference's stream along when the conference moves. It has a checkpoint, like a call. If its node is lost, the

@@ -15,14 +15,14 @@ import (
 // overflowTimeout ends a call whose transfer to the fallback has had no outcome. The focus gives up earlier, if it can be reached.
 const overflowTimeout = 3 * time.Minute
 
-// overflow is the transfer of a caller to the queue's fallback. Its field names are the format between nodes.
+// overflow is the transfer of a caller to the queue's fallback. Its JSON is the format between nodes.
 type overflow struct {
-	To      string
-	Account store.AccountID
-	Until   time.Time
+	To      string          `json:"To"`
+	Account store.AccountID `json:"Account"`
+	Until   time.Time       `json:"Until"`
 	// Attempt is the transfer that the conference In runs. Both are zero until it has begun.
-	Attempt uint32             `json:",omitzero"`
-	In      store.ConferenceID `json:",omitempty"`
+	Attempt uint32             `json:"Attempt,omitzero"`
+	In      store.ConferenceID `json:"In,omitempty"`
 }
 
 // overflow takes the caller out of the line, and sends it to the fallback or ends its call.

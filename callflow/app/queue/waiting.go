@@ -9,18 +9,20 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 )
 
-// Saved is the application's share of a checkpoint. Its field names are the format between nodes.
+// Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	InQueue *state `json:",omitempty"`
+	InQueue *state `json:"InQueue,omitempty"`
 }
 
 type state struct {
 	// Number and Name are the caller as phones are shown it.
-	Number, Name string `json:",omitempty"`
+	Number string `json:"Number,omitempty"`
+	Name   string `json:"Name,omitempty"`
 	// Since is the caller's place in line, and Until the end of its longest wait.
-	Since, Until  time.Time
+	Since         time.Time `json:"Since"`
+	Until         time.Time `json:"Until"`
 	hairpin.Claim           // of the agent who has answered
-	Overflow      *overflow `json:",omitempty"` // nil while the caller is in line
+	Overflow      *overflow `json:"Overflow,omitempty"` // nil while the caller is in line
 }
 
 // waiting is the call.Part of a call in a queue.

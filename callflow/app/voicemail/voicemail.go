@@ -21,20 +21,22 @@ type Application struct {
 	Guard *screening.Guard
 }
 
-// Saved is the application's share of a checkpoint. Its field names are the format between nodes.
-type Saved struct{ Mailbox *Visit }
+// Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
+type Saved struct {
+	Mailbox *Visit `json:"Mailbox"`
+}
 
 // Visit is the state of a call to a mailbox.
 type Visit struct {
 	mailbox.Box
 	// User and Extension are those of the mailbox.
-	User      string
-	Extension string `json:",omitempty"`
+	User      string `json:"User"`
+	Extension string `json:"Extension,omitempty"`
 	// Caller is set for a caller who is to leave a message.
-	Caller *mailbox.Caller `json:",omitempty"`
+	Caller *mailbox.Caller `json:"Caller,omitempty"`
 	// Open is set once the caller may hear the messages.
-	Open    bool `json:",omitempty"`
-	Guesser screening.Guesser
+	Open    bool              `json:"Open,omitempty"`
+	Guesser screening.Guesser `json:"Guesser"`
 }
 
 // Accept finds the mailbox among those of the dialling customer.

@@ -36,8 +36,8 @@ type ID string
 
 // Ref is the first Size bytes of a clip.
 type Ref struct {
-	ID   ID
-	Size int `json:",omitempty"`
+	ID   ID  `json:"ID"`
+	Size int `json:"Size,omitempty"`
 }
 
 // Duration returns how long the audio plays.
@@ -50,20 +50,21 @@ func Size(d time.Duration) int { return int(d * Rate / time.Second) }
 type (
 	// Range asks for a part of a clip. With a Length of 0 it asks for the size only.
 	Range struct {
-		ID             ID
-		Offset, Length int
+		ID     ID  `json:"ID"`
+		Offset int `json:"Offset"`
+		Length int `json:"Length"`
 	}
 	// Content answers a Range.
 	Content struct {
-		Size int    // of the node's copy; 0 if it has none
-		Data []byte `json:",omitempty"`
+		Size int    `json:"Size"` // of the node's copy; 0 if it has none
+		Data []byte `json:"Data,omitempty"`
 	}
 	// Piece extends a copy.
 	Piece struct {
-		ID     ID
-		Offset int
-		Data   []byte `json:",omitempty"`
-		Last   bool   `json:",omitempty"` // the copy must be on the disk before the response
+		ID     ID     `json:"ID"`
+		Offset int    `json:"Offset"`
+		Data   []byte `json:"Data,omitempty"`
+		Last   bool   `json:"Last,omitempty"` // the copy must be on the disk before the response
 	}
 )
 

@@ -72,8 +72,8 @@ type Store interface {
 
 // Ref identifies a segment.
 type Ref struct {
-	Recording store.RecordingID
-	Segment   store.SegmentID
+	Recording store.RecordingID `json:"Recording"`
+	Segment   store.SegmentID   `json:"Segment"`
 }
 
 // valid reports whether the ids are safe in a path.

@@ -26,35 +26,35 @@ const (
 
 // File is one file of a segment.
 type File struct {
-	Name   string
-	Size   int64
-	SHA256 string
+	Name   string `json:"Name"`
+	Size   int64  `json:"Size"`
+	SHA256 string `json:"SHA256"`
 }
 
 // Offer starts or resumes the transfer of a segment.
 type Offer struct {
 	Ref
-	Files []File
+	Files []File `json:"Files"`
 }
 
 // Progress is the response to an Offer.
 type Progress struct {
-	Complete bool             // the node already has the segment
-	Received map[string]int64 // bytes, by file name
+	Complete bool             `json:"Complete"` // the node already has the segment
+	Received map[string]int64 `json:"Received"` // bytes, by file name
 }
 
 // Chunk is a part of an offered file.
 type Chunk struct {
 	Ref
-	Name   string
-	Offset int64
-	Data   []byte
+	Name   string `json:"Name"`
+	Offset int64  `json:"Offset"`
+	Data   []byte `json:"Data"`
 }
 
 // Commit ends a transfer.
 type Commit struct {
 	Ref
-	Holders []store.Place // the sender, and the other holders that it knows
+	Holders []store.Place `json:"Holders"` // the sender, and the other holders that it knows
 }
 
 // staging is the folder of a transfer.
