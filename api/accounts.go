@@ -231,11 +231,7 @@ func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.A
 		e.VideoOff = new(!*b.Video)
 	}
 	if b.AdHoc != nil {
-		if e.AdHocOff = new(!*b.AdHoc); *e.AdHocOff {
-			if err := adHocUpgraded(s.CallControl, "adHocConferences"); err != nil {
-				return e, err
-			}
-		}
+		e.AdHocOff = new(!*b.AdHoc)
 	}
 	if b.Name != nil {
 		name, err := store.CleanName(*b.Name)

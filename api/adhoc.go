@@ -30,17 +30,6 @@ func (h *liveCalls) registerAdHoc(s *server) {
 		errors: []int{http.StatusConflict}}, a.list)
 }
 
-// adHocUpgraded refuses a feature that an older node would ignore. check is Config.CallControl.
-func adHocUpgraded(check func() error, feature string) error {
-	if check == nil {
-		return nil
-	}
-	if err := check(); err != nil {
-		return problem.New(http.StatusConflict, "%s: not available until the upgrade has finished: %s", feature, err)
-	}
-	return nil
-}
-
 func (a adHocConferences) open(ctx context.Context, in *struct {
 	InCall
 	Body *v1.NewAdHocConference
@@ -56,11 +45,6 @@ func (a adHocConferences) open(ctx context.Context, in *struct {
 }
 
 func (a adHocConferences) optionsOf(ctx context.Context, b v1.NewAdHocConference) (o control.AdHoc, err error) {
-	if b.Owner != "" || b.Prompts != (v1.AdHocPrompts{}) {
-		if err := adHocUpgraded(a.server.CallControl, "owner and prompts"); err != nil {
-			return o, err
-		}
-	}
 	if strings.TrimSpace(b.Name) != "" {
 		if o.Name, err = store.CleanName(b.Name); err != nil {
 			return o, err
@@ -97,7 +81,7 @@ func (h *liveCalls) joinConference(ctx context.Context, o *control.Order, call s
 	k := asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account, To: o.To})
 	c, err := board.Find(ctx, control.Filter{Scope: k.Scope, Call: call})
 	if err == nil && c.Account != account {
-		if c.Customer != o.Account.CustomerID || adHocUpgraded(h.upgraded, "owner") != nil {
+		if c.Customer != o.Account.CustomerID {
 			return control.ErrNoCall
 		}
 		k.Account, k.AdHoc.Owner = "", account

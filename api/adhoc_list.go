@@ -31,9 +31,6 @@ func (a adHocConferences) list(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if err := adHocUpgraded(s.CallControl, "the list of ad-hoc conferences"); err != nil {
-		return nil, err
-	}
 	q := conference.Question{Scope: scope, Page: store.Page{After: in.After, Limit: in.Limit}, AdHocOf: &conference.AdHocFilter{}}
 	if q.AdHocOf.Owner, err = a.live.accountFilter(ctx, in.Account); err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func (h agents) member(ctx context.Context, g store.Group, name string) (store.S
 func (h agents) view(g store.Group, u store.SIPUser) v1.GroupMember {
 	return v1.GroupMember{
 		Username: u.Username, Name: u.Name, Extension: u.Extension, LoggedIn: h.state.LoggedIn(g, u), Status: string(h.state.Status(g, u)),
-		Offline: h.presence.Ready() == nil && h.presence.Of(g.CustomerID, u).Status == presence.Offline,
+		Offline: h.presence.Of(g.CustomerID, u).Status == presence.Offline,
 	}
 }
 

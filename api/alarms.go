@@ -89,6 +89,11 @@ func (a *alarms) node(n v1.NodeDetail) {
 	switch {
 	case n.Revoked:
 		return
+	case n.Outdated:
+		a.add(true, site, name, n.Since,
+			fmt.Sprintf("Node %s of site %s runs a release that is too old for the cluster. Its callers are cut off from the others.", name, site),
+			"Stop it, and start it with the release of the other nodes.")
+		return
 	case !n.Alive:
 		a.add(true, site, name, n.Since, fmt.Sprintf("Node %s of site %s is down. Its calls fail over to the other nodes.", name, site),
 			"Check its machine and start it. If it is permanently gone: conclave nodes remove "+name)
@@ -116,7 +121,7 @@ func (a *alarms) node(n v1.NodeDetail) {
 			fmt.Sprintf("The database has permanently rejected %d journal records of node %s.", n.DeadLetters, name),
 			"Run conclave journal show against this node to see the reasons, then requeue the records.")
 	}
-	if n.Store != "away" && n.JournalRecords > longWaiting && !journalBehind(n.NodeStatus) { // older nodes report no lag
+	if n.Store != "away" && n.JournalRecords > longWaiting && !journalBehind(n.NodeStatus) {
 		a.add(false, site, name, time.Time{}, fmt.Sprintf("%d journal records of node %s are queued although the database is available.",
 			n.JournalRecords, name), "Check the node's log and the database's load.")
 	}

@@ -56,9 +56,9 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 		return []v1.Alarm{{What: "The check for lost database commits failed.", Do: "Retry, or try another node. The error: " + err.Error()}}
 	}
 	alarms := lostSpans(list, checkpoints)
-	if older := withoutCheckpoints(sites, checkpoints); len(older) > 0 {
+	if nodes := withoutCheckpoints(sites, checkpoints); len(nodes) > 0 {
 		for i := range alarms {
-			alarms[i].What += " Charges and top-ups at " + strings.Join(older, ", ") + " are lost too: an older release does not replay them."
+			alarms[i].What += " Charges and top-ups at " + strings.Join(nodes, ", ") + " are lost too: the database has no journal checkpoint of theirs."
 		}
 	}
 	return alarms

@@ -20,7 +20,7 @@ func (a *alarms) recordings(n v1.NodeDetail) {
 	if lasts(r.SingleCopySeconds) {
 		a.add(false, n.Site, name, time.Time{},
 			fmt.Sprintf("Node %s has the only available copy of %d recording segments.", name, r.SingleCopy),
-			"Check that another node is up, upgraded and has free disk space, and that recording-copy-rate is high enough."+cause)
+			"Check that another node is up and has free disk space, and that recording-copy-rate is high enough."+cause)
 	}
 	if lasts(r.BucketFailingSeconds) {
 		a.add(false, n.Site, name, time.Time{},

@@ -51,12 +51,8 @@ type Config struct {
 	Media Media
 	// Cluster is the result of NewAlone on a standalone node.
 	Cluster Cluster
-	// RateStates returns an error until all nodes support blocked and removed rates. It is nil on a standalone node.
-	RateStates func() error
-	// Trunking returns an error until all nodes support TLS to carriers and store.CarrierSIP. It may be nil.
-	Trunking func() error
-	Journal  Journal
-	Rewinds  Rewinds
+	Journal Journal
+	Rewinds Rewinds
 	// Codecs are those of this node, as Codecs gives them.
 	Codecs []v1.Codec
 	Files  Files
@@ -92,16 +88,6 @@ type Config struct {
 	Speech bool
 	// Captions is conference.Host.CheckCaptions. If it is nil, the node has no speech recognizer.
 	Captions func() error
-	// UngrantedCallbacks returns an error until all nodes support callback telephones without a grant. It may be nil.
-	UngrantedCallbacks func() error
-	// OfficeFeatures returns an error until all nodes support the office phone system. It may be nil.
-	OfficeFeatures func() error
-	// CallControl returns an error until all nodes support the features of gossip level 10. It may be nil.
-	CallControl func() error
-	// Meetings returns an error until all nodes support video, the lobby and chat. It may be nil.
-	Meetings func() error
-	// Breakout does the same for breakout rooms and interpreters.
-	Breakout func() error
 	// OfficeState has the settings and messages that phones change.
 	OfficeState *officestate.State
 	// Presence composes the presence of SIP users.

@@ -86,9 +86,6 @@ func (s *server) getApplication(ctx context.Context, in *InApplication) (*reply[
 }
 
 func (s *server) addApplication(ctx context.Context, in *struct{ Body v1.NewApplication }) (*reply[v1.Application], error) {
-	if err := s.Switchboard.Steers(); err != nil {
-		return nil, err
-	}
 	account, err := s.accountIn(ctx, in.Body.Account)
 	if err != nil {
 		return nil, err
@@ -136,9 +133,7 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	set(&p.Trusted, edit.Trusted)
 	set(&p.Carriers, edit.Carriers)
 	set(&p.ReferNumbers, edit.ReferNumbers)
-	if err := s.setDialect(&p, edit.Dialect); err != nil {
-		return nil, err
-	}
+	setDialect(&p, edit.Dialect)
 	if p.Variables == nil || edit.ReplaceVariables {
 		p.Variables = map[string]string{}
 	}
@@ -166,17 +161,14 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 // defaultDialect is the API's name for store.DialectConclave.
 const defaultDialect = "conclave"
 
-func (s *server) setDialect(p *store.Program, name *string) error {
+func setDialect(p *store.Program, name *string) {
 	switch {
 	case name == nil:
 	case *name == defaultDialect:
 		p.Dialect = store.DialectConclave
 	default:
-		if p.Dialect = store.Dialect(*name); s.CallControl != nil {
-			return s.CallControl()
-		}
+		p.Dialect = store.Dialect(*name)
 	}
-	return nil
 }
 
 // checkApplication validates all but the script.
@@ -186,11 +178,6 @@ func (s *server) checkApplication(p store.Program) error {
 	}
 	if err := errors.Join(s.Webhooks.CheckURL(p.URL), s.Webhooks.CheckURL(p.FallbackURL), s.Webhooks.CheckURL(p.StatusURL)); err != nil {
 		return err
-	}
-	if p.URL == store.ClientURL {
-		if err := s.live.checkUpgraded(); err != nil {
-			return err
-		}
 	}
 	if strings.HasPrefix(p.StatusURL, "ws") {
 		return problem.New(http.StatusUnprocessableEntity,

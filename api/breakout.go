@@ -41,9 +41,6 @@ func (s *server) closeBreakout(ctx context.Context, in *InConference) (*empty, e
 
 func (s *server) commandBreakout(ctx context.Context, k conference.Command) (*empty, error) {
 	c, err := s.running(ctx, k.Conference)
-	if err == nil {
-		err = s.checkBreakout()
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +51,7 @@ func (s *server) commandBreakout(ctx context.Context, k conference.Command) (*em
 func (s *server) placementCommands(p store.Participant, edit v1.ParticipantEdit) (list []conference.Command, err error) {
 	add := func(k conference.Command) {
 		k.Conference, k.Participant = p.ConferenceID, p.ID
-		list, err = append(list, k), s.checkBreakout()
+		list = append(list, k)
 	}
 	if v := edit.BreakoutRoom; v != nil {
 		add(conference.Command{Verb: conference.MoveTo, Group: roster.Group(*v)})
@@ -67,13 +64,5 @@ func (s *server) placementCommands(p store.Participant, edit v1.ParticipantEdit)
 	} else if edit.Interpreter {
 		return nil, problem.New(http.StatusUnprocessableEntity, "interpreter: also give the language of its channel")
 	}
-	return list, err
-}
-
-// checkBreakout refuses breakout rooms and interpreters while an older node runs, which may be the focus.
-func (s *server) checkBreakout() error {
-	if s.Breakout == nil {
-		return nil
-	}
-	return s.Breakout()
+	return list, nil
 }

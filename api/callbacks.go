@@ -66,8 +66,7 @@ func (s *server) putCallback(ctx context.Context, in *struct {
 		return nil, err
 	}
 	p := store.CallbackPhone{CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: s.now()}
-	// Nodes of the release before know only granted entries, and grant whatever a customer lists.
-	p.Ungranted = auth.CallerOf(ctx).Role != store.TokenOperator && (s.UngrantedCallbacks == nil || s.UngrantedCallbacks() == nil)
+	p.Ungranted = auth.CallerOf(ctx).Role != store.TokenOperator
 	if p.Number, err = s.Country.Typed(in.Number); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}

@@ -28,13 +28,12 @@ type callLinks struct {
 	now          func() time.Time
 	findCustomer func(ctx context.Context, idOrName string) (store.Customer, error)
 	findNumber   func(ctx context.Context, idOrNumber string) (store.AccessNumber, error)
-	checkEnabled func() error
 }
 
 func (s *server) callLinks() {
 	h := callLinks{
 		offices: s.Store, directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
-		now: s.now, findCustomer: s.customer, findNumber: s.number, checkEnabled: s.checkOffice,
+		now: s.now, findCustomer: s.customer, findNumber: s.number,
 	}
 	const path = "/customers/{customer}/call-links"
 	refusals := []int{http.StatusNotFound, http.StatusConflict}
@@ -53,7 +52,7 @@ func (h callLinks) customer(ctx context.Context, idOrName string) (store.Custome
 		return "", err
 	}
 	about(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
-	return c.ID, h.checkEnabled()
+	return c.ID, nil
 }
 
 func (h callLinks) create(ctx context.Context, in *struct {

@@ -19,8 +19,6 @@ type Inviter interface {
 	Invite(ctx context.Context, in callflow.Invitation) (store.CallID, error)
 	Connect(ctx context.Context, want callflow.Connection) (store.CallID, error)
 	Explain(ctx context.Context, q outbound.Question) (dialplan.Target, error)
-	// Connects returns an error until all nodes support two-party bridges.
-	Connects() error
 }
 
 func (h *liveCalls) registerDialOut(s *server) {

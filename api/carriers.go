@@ -163,9 +163,6 @@ func (s *server) putCarrier(ctx context.Context, in *struct {
 			return nil, err
 		}
 	}
-	if err := checkUpgraded(old, c, s.Trunking); err != nil {
-		return nil, err
-	}
 	if err := s.Store.PutCarrier(ctx, c); err != nil {
 		return nil, err
 	}

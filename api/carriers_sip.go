@@ -31,17 +31,3 @@ func carrierSIPOf(v v1.CarrierSIP) (store.CarrierSIP, error) {
 		SRTP: store.SRTPKeying(v.SRTP), TLSName: v.TLSName, TLSWildcard: v.TLSWildcard, TLSCA: v.TLSCA,
 	}, nil
 }
-
-// checkUpgraded refuses a change that nodes of the previous release would ignore: they would call without encryption, past the
-// proxy, or with the wrong login. upgraded may be nil.
-func checkUpgraded(old, next store.Carrier, upgraded func() error) error {
-	newTransport := next.Transport != old.Transport && (next.Transport == store.TransportTLS || next.Transport == store.TransportDNS)
-	newSettings := !next.SIP.Equal(old.SIP) && !next.SIP.IsZero()
-	if upgraded == nil || !newTransport && !newSettings {
-		return nil
-	}
-	if err := upgraded(); err != nil {
-		return problem.New(http.StatusConflict, "the transports tls and dns and a carrier's SIP settings need all nodes upgraded: %s", err)
-	}
-	return nil
-}

@@ -2,14 +2,12 @@ package api
 
 import (
 	"encoding/json"
-	"errors"
 	"net/http"
 	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
 )
 
 // A carrier is made and changed by its name. Its password is told to nobody, stays if it is left out,
@@ -88,26 +86,5 @@ func TestCarrierKeepsItsSIPSettings(t *testing.T) {
 	}
 	if got := set(`"sip":{}`); !reflect.DeepEqual(got.SIP, v1.CarrierSIP{}) {
 		t.Errorf("after a reset: %+v", got.SIP)
-	}
-}
-
-func TestCarrierSettingsWaitForTheUpgrade(t *testing.T) {
-	plain, secure := store.Carrier{Transport: "udp"}, store.Carrier{Transport: "tls"}
-	proxied := store.Carrier{Transport: "udp", SIP: store.CarrierSIP{Proxy: "sbc.example.net"}}
-	mixed := func() error { return errors.New("node a runs an earlier release") }
-	for i, c := range []struct {
-		old, next store.Carrier
-		refused   bool
-	}{
-		{next: plain}, {old: plain, next: store.Carrier{Transport: "tcp"}}, {old: secure, next: secure}, {old: proxied, next: plain},
-		{next: secure, refused: true}, {old: plain, next: proxied, refused: true},
-		{old: plain, next: store.Carrier{Transport: "dns"}, refused: true},
-	} {
-		if err := checkUpgraded(c.old, c.next, mixed); (err != nil) != c.refused {
-			t.Errorf("case %d: %v", i, err)
-		}
-		if err := checkUpgraded(c.old, c.next, func() error { return nil }); err != nil {
-			t.Errorf("case %d after the upgrade: %v", i, err)
-		}
 	}
 }

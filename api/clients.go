@@ -50,9 +50,6 @@ func (h applicationClients) find(ctx context.Context, in *inClient) (store.Progr
 
 func (h applicationClients) take(ctx context.Context, in *inClient) (*empty, error) {
 	app, client, err := h.find(ctx, in)
-	if err == nil {
-		err = h.live.checkUpgraded()
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -215,9 +215,6 @@ func (s *server) controlConference(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkLobby(in.Body.Lobby); err != nil {
-		return nil, err
-	}
 	if v := in.Body.Locked; v != nil {
 		if err := s.command(ctx, c.Focus, conference.Command{Verb: conference.Lock, Conference: c.ID, On: *v}); err != nil {
 			return nil, err
@@ -234,17 +231,6 @@ func (s *server) controlConference(ctx context.Context, in *struct {
 		}
 	}
 	return &empty{}, nil
-}
-
-// checkLobby refuses to switch a lobby on while an older node runs, which would ignore it. on may be nil.
-func (s *server) checkLobby(on *bool) error {
-	if on == nil || !*on || s.Meetings == nil {
-		return nil
-	}
-	if err := s.Meetings(); err != nil {
-		return problem.New(http.StatusConflict, "lobby: %s", err)
-	}
-	return nil
 }
 
 func (s *server) endConference(ctx context.Context, in *InConference) (*empty, error) {

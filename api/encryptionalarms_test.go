@@ -18,7 +18,6 @@ func TestEncryptionAlarms(t *testing.T) {
 		severe        bool
 	}{
 		{reports("older-release"), reports("older-release"), "Node b1 runs an earlier release", false},
-		{reports("older-release"), reports("downgraded"), "Node b1 was downgraded", true},
 		{reports("tls-blocked"), reports("tls-blocked"), "Calls from m1, m2 to node b1 are not encrypted", false},
 		{v1.NodeStatus{}, reports("tls-broken"), "Calls from m2 to node b1 fail", true},
 		{v1.NodeStatus{}, v1.NodeStatus{Unencrypted: &v1.Unencrypted{Calls: 3}}, "3 calls from node m2", false},

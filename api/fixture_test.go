@@ -311,8 +311,6 @@ func (inviting) Explain(_ context.Context, q outbound.Question) (dialplan.Target
 	return dialplan.Target{Kind: dialplan.Carrier, Name: q.Dialled}, nil
 }
 
-func (inviting) Connects() error { return nil }
-
 func (inviting) Connect(context.Context, callflow.Connection) (store.CallID, error) {
 	return "call", nil
 }

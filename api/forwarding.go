@@ -18,18 +18,16 @@ import (
 
 // userSettings has the handlers of a SIP user's forwarding and speed dials. They work without the database.
 type userSettings struct {
-	forwarding   *forwarding.Settings
-	speedDials   *speeddial.Lists
-	inviter      Inviter
-	replica      Copy
-	realm        string
-	checkEnabled func() error
+	forwarding *forwarding.Settings
+	speedDials *speeddial.Lists
+	inviter    Inviter
+	replica    Copy
+	realm      string
 }
 
 func (s *server) userSettings() {
 	h := userSettings{
 		forwarding: forwarding.New(s.OfficeState), speedDials: speeddial.New(s.OfficeState), inviter: s.Inviter, replica: s.Copy, realm: s.Realm,
-		checkEnabled: s.checkOffice,
 	}
 	reading, writing := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/forwarding", id: "get-forwarding", tag: "Office",
@@ -51,7 +49,7 @@ func (h userSettings) userToEdit(ctx context.Context, name string) (store.SIPUse
 		return u, "", err
 	}
 	about(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
-	return u, customer, h.checkEnabled()
+	return u, customer, nil
 }
 
 func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser) v1.CallForwarding {

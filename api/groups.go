@@ -147,9 +147,6 @@ func (h callGroups) edit(ctx context.Context, in *struct {
 // save applies and checks the given settings, and stores the group.
 func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.GroupSettings) (_ *reply[v1.Group], err error) {
 	s := h.server
-	if err := s.checkOffice(); err != nil {
-		return nil, err
-	}
 	if name != nil {
 		if g.Name, err = store.CleanName(*name); err != nil {
 			return nil, err

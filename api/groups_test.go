@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 )
@@ -67,6 +66,4 @@ func TestAgentLogins(t *testing.T) {
 		{"customer", login, `{"loggedIn":true}`, 409, "ring group"},
 	})
 	f.wants(f.changes("put-agent-login"), "loggedIn.ann false>true")
-	f.reconfigure(func(c *Config) { c.OfficeFeatures = func() error { return errors.New("node n2 is older") } })
-	f.exchanges([]exchange{{"customer", edit, `{"kind":"queue"}`, 409, "until the upgrade has finished"}})
 }

@@ -105,9 +105,6 @@ func (s *server) invitationTo(ctx context.Context, id store.RoomID, in Invitatio
 	}
 	if origin := cmp.Or(s.PortalURL, in.Origin); origin != "" {
 		i.Link = origin + joinlink.PathWithCode(room.ID, i.Code)
-		if s.CallControl != nil && s.CallControl() != nil { // an older node would refuse that link; this page asks for the code
-			i.Link, i.LinkNeedsCode = origin+joinlink.Path(room.ID), true
-		}
 	}
 	if i.Numbers, err = invitation.NumbersOf(ctx, s.Store, s.Country, room, i.Host); err != nil {
 		return view, err

@@ -2,9 +2,7 @@ package api
 
 import (
 	"context"
-	"net/http"
 
-	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
@@ -14,26 +12,11 @@ import (
 // registerLines registers the commands that a switchboard needs for the calls of desk phones.
 func (h *liveCalls) registerLines(s *server) {
 	registerCommand(s, h, "deflect", "Send a call that still rings to another destination", func(to v1.Target) (control.Command, error) {
-		k, err := dialCommand(control.Deflect, to)
-		if err == nil {
-			err = h.checkUpgraded()
-		}
-		return k, err
+		return dialCommand(control.Deflect, to)
 	})
 	registerCommand(s, h, "park", "Park a call that talks to a SIP user, who is hung up", func(p v1.Parking) (control.Command, error) {
-		return control.Command{Verb: control.Park, Slot: p.Slot}, h.checkUpgraded()
+		return control.Command{Verb: control.Park, Slot: p.Slot}, nil
 	})
-}
-
-// checkUpgraded returns an error while a node is in the cluster that lacks the commands of switchboards.
-func (h *liveCalls) checkUpgraded() error {
-	if h.upgraded == nil {
-		return nil
-	}
-	if err := h.upgraded(); err != nil {
-		return problem.New(http.StatusConflict, "%s", err)
-	}
-	return nil
 }
 
 // dialCommand returns a command that connects a call to a target. It has a dial verb for the calls that no phone can pass on.

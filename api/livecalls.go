@@ -26,8 +26,6 @@ import (
 
 // Switchboard gives access to the live calls of all nodes. callflow/app/program implements it.
 type Switchboard interface {
-	// Steers returns an error until all nodes support call control.
-	Steers() error
 	Board() *control.Board
 }
 
@@ -53,13 +51,12 @@ type liveCalls struct {
 	reach       webhook.Reach // the addresses that customers' URLs may have
 	country     telephone.Country
 	clock       clockwork.Clock
-	upgraded    func() error // Config.CallControl
 	recognition func() error
 }
 
 func newLiveCalls(c Config) *liveCalls {
 	return &liveCalls{switchboard: c.Switchboard, inviter: c.Inviter, replica: c.Copy, reach: c.Webhooks, country: c.Country, clock: c.Clock,
-		upgraded: c.CallControl, recognition: c.checkRecognition}
+		recognition: c.checkRecognition}
 }
 
 func (s *server) liveCalls() {
@@ -360,11 +357,7 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
 	if f.Account, err = h.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
-	if f.User = in.User; f.User != "" {
-		if err := h.checkUpgraded(); err != nil {
-			return nil, err
-		}
-	}
+	f.User = in.User
 	calls, whole := h.switchboard.Board().Live(ctx, f)
 	limit, err := in.page().Size()
 	if err != nil {

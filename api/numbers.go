@@ -150,8 +150,6 @@ func (s *server) forwardingContact(contact string) (string, error) {
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", err)
 	case s.Country.Emergency(contact):
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", dialplan.ErrEmergency)
-	case s.Trunking != nil && s.Trunking() != nil:
-		return "", problem.New(http.StatusConflict, "forwarding to a telephone number is not available yet: %s", s.Trunking())
 	}
 	return store.ForwardingTo("", number).Contact, nil
 }
@@ -267,10 +265,6 @@ func changeApplication(s *server, n *store.AccessNumber, b v1.AccessNumberEdit) 
 		return problem.New(http.StatusUnprocessableEntity, "application: program needs applicationId")
 	case kind == store.ApplicationForward && b.Forwarding == nil:
 		return problem.New(http.StatusUnprocessableEntity, "application: forward needs forwarding")
-	case kind == store.ApplicationForward || kind == store.ApplicationCallback:
-		if err := s.Inviter.Connects(); err != nil {
-			return problem.New(http.StatusConflict, "two-party calls are not available yet: %s", err)
-		}
 	}
 	n.Application, n.RoomID, n.EarlyMedia, n.Forwarding, n.ApplicationID = kind, "", false, store.Forwarding{}, ""
 	return nil
@@ -309,11 +303,6 @@ func (s *server) addNumber(ctx context.Context, in *struct{ Body v1.NewAccessNum
 		return nil, problem.New(http.StatusUnprocessableEntity, "callback: cannot be combined with a room, forwarding or early media")
 	case b.Callback:
 		n.Application = store.ApplicationCallback
-	}
-	if b.Callback || b.Forwarding != nil {
-		if err := s.Inviter.Connects(); err != nil {
-			return nil, problem.New(http.StatusConflict, "two-party calls are not available yet: %s", err)
-		}
 	}
 	if b.Forwarding != nil {
 		if err := s.forward(ctx, &n, *b.Forwarding); err != nil {

@@ -23,26 +23,14 @@ type offices struct {
 	store        store.Offices
 	findCustomer func(ctx context.Context, idOrName string) (store.Customer, error)
 	country      telephone.Country
-	checkEnabled func() error
 }
 
 func (s *server) offices() {
-	h := offices{store: s.Store, findCustomer: s.customer, country: s.Country, checkEnabled: s.checkOffice}
+	h := offices{store: s.Store, findCustomer: s.customer, country: s.Country}
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.get)
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}/office", id: "edit-office", tag: "Office",
 		summary: "Change a customer's office settings", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.edit)
-}
-
-// checkOffice refuses a change that nodes of an earlier release would ignore.
-func (c Config) checkOffice() error {
-	if c.OfficeFeatures == nil {
-		return nil
-	}
-	if err := c.OfficeFeatures(); err != nil {
-		return problem.New(http.StatusConflict, "the office features cannot be set up until the upgrade has finished: %s", err)
-	}
-	return nil
 }
 
 // checkNotEmergency refuses an extension that users would dial in an emergency.
@@ -106,9 +94,6 @@ func (h offices) edit(ctx context.Context, in *struct {
 }) (*reply[v1.Office], error) {
 	c, err := h.findCustomer(ctx, in.Customer)
 	if err != nil {
-		return nil, err
-	}
-	if err := h.checkEnabled(); err != nil {
 		return nil, err
 	}
 	about(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)

@@ -2,7 +2,6 @@ package api
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -141,17 +140,6 @@ func TestOfficeStateFollowsItsUser(t *testing.T) {
 	if settings.DoNotDisturb(customer, anne) {
 		t.Error("the state of a removed user remains")
 	}
-}
-
-func TestOfficeWaitsForTheUpgrade(t *testing.T) {
-	f := newFixture(t, false)
-	f.reconfigure(func(c *Config) { c.OfficeFeatures = func() error { return errors.New("node n2 is older") } })
-	f.exchanges([]exchange{
-		{"operator", "PUT /sip-users/ann", `{` + loginOfOne + `,"extension":""}`, 200, ""},
-		{"operator", "PATCH /sip-users/ann", `{"extension":"101"}`, 409, "until the upgrade has finished: node n2 is older"},
-		{"operator", "PATCH /customers/one/office", `{"voiceMail":true}`, 409, "until the upgrade has finished"},
-		{"operator", "GET /customers/one/office", "", 200, ""},
-	})
 }
 
 func TestForwardingAndSpeedDials(t *testing.T) {

@@ -11,8 +11,6 @@ import (
 // onlyOnline has one user available, and the others offline.
 type onlyOnline string
 
-func (onlyOnline) Ready() error { return nil }
-
 func (name onlyOnline) Of(_ store.CustomerID, u store.SIPUser) presence.Presence {
 	if u.Username == string(name) {
 		return presence.Presence{Status: presence.Available}

@@ -8,7 +8,6 @@ import (
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/presence"
 	"github.com/conclave-voice/conclave/store"
@@ -16,8 +15,6 @@ import (
 
 // Presence composes the presence of SIP users. presence.Service implements it.
 type Presence interface {
-	// Ready returns an error until all nodes support presence.
-	Ready() error
 	Of(customer store.CustomerID, user store.SIPUser) presence.Presence
 }
 
@@ -39,22 +36,12 @@ func (s *server) presence() {
 		summary: "Show the presence of a SIP user", doc: doc, access: auth.Reader, asks: true, errors: errs}, h.get)
 }
 
-func (h presences) checkReady() error {
-	if err := h.source.Ready(); err != nil {
-		return problem.New(http.StatusConflict, "%s", err)
-	}
-	return nil
-}
-
 func (h presences) view(customer store.CustomerID, u store.SIPUser) v1.Presence {
 	p := h.source.Of(customer, u)
 	return v1.Presence{Username: u.Username, Extension: u.Extension, Name: u.Name, Status: string(p.Status), Note: p.Note}
 }
 
 func (h presences) get(ctx context.Context, in *InUser) (*reply[v1.Presence], error) {
-	if err := h.checkReady(); err != nil {
-		return nil, err
-	}
 	u, customer, err := replicatedUser(ctx, h.replica, h.realm, in.Username)
 	if err != nil {
 		return nil, err
@@ -68,9 +55,6 @@ func (h presences) list(ctx context.Context, in *struct {
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.Presence]], error) {
 	scope, err := in.scope(auth.CallerOf(ctx))
-	if err == nil {
-		err = h.checkReady()
-	}
 	if err != nil {
 		return nil, err
 	}

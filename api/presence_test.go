@@ -9,9 +9,7 @@ import (
 )
 
 // somePresence has every user away, with a note that names the customer that was asked for.
-type somePresence struct{ err error }
-
-func (p *somePresence) Ready() error { return p.err }
+type somePresence struct{}
 
 func (*somePresence) Of(customer store.CustomerID, _ store.SIPUser) presence.Presence {
 	return presence.Presence{Status: presence.Away, Note: string(customer)}
@@ -38,6 +36,4 @@ func TestPresenceIsOnlyOfTheOwnCustomer(t *testing.T) {
 		{"operator", "GET /presence?limit=1", "", 200, "[" + ann + `],"next":"ann@conclave"`},
 		{"operator", "GET /presence?after=ann@conclave", "", 200, "[" + zoe + "]"},
 	})
-	f.reconfigure(func(c *Config) { c.Presence = &somePresence{presence.ErrUpgrading} })
-	f.exchanges([]exchange{{"reader", "GET /presence", "", 409, "all nodes are upgraded"}})
 }

@@ -100,14 +100,6 @@ func (s *server) change(r *store.Room, settings v1.RoomSettings) error {
 			r.Calls = append(r.Calls, number)
 		}
 	}
-	if err := s.checkLobby(settings.Lobby); err != nil && !r.Lobby {
-		return err
-	}
-	if v := settings.Interpretation; v != nil && len(*v) > 0 && len(r.Interpretation) == 0 {
-		if err := s.checkBreakout(); err != nil {
-			return err
-		}
-	}
 	if mode := settings.Captions; mode != nil && *mode == string(store.CaptionsAlways) && r.Captions != store.CaptionsAlways {
 		if err := s.checkRecognition(); err != nil {
 			return err

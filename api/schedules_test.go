@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -88,8 +87,6 @@ func TestInvitationLink(t *testing.T) {
 			`"room one\n\nJoin in your browser:\nhttps://conf.example` + page + "#" + room.GuestCode},
 		{"customer", get + "?for=hosts", "", 200, `"link":"https://conf.example` + page + "#" + room.HostCode},
 	})
-	f.reconfigure(func(c *Config) { c.CallControl = func() error { return errors.New("a node is older") } })
-	f.exchanges([]exchange{{"customer", get, "", 200, "with the access code " + room.GuestCode + `:\nhttps://conf.example` + page + `\n`}})
 }
 
 // A link lasts until the room's next conference ends: a day at least, and a year at most.

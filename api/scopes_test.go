@@ -286,14 +286,6 @@ func TestLimitedTokensGrantNothingWider(t *testing.T) {
 	}
 }
 
-func TestLimitedTokensWaitForTheUpgrade(t *testing.T) {
-	f := newScopedFixture(t)
-	f.config.CallControl = func() error { return errors.New("node n2 has an earlier release") }
-	f.server.Config.Handler = New(f.config)
-	f.expect("operator", http.StatusConflict, http.MethodPost, "/tokens", `{"name":"x","role":"account","account":"account one"}`)
-	f.expect("operator", http.StatusConflict, http.MethodPost, "/tokens", `{"name":"x","role":"reseller","customers":["one"]}`)
-}
-
 // The node that has a conference, a call or a recording checks the token again.
 func TestOrdersOfLimitedTokens(t *testing.T) {
 	f := newScopedFixture(t)

@@ -25,7 +25,6 @@ func runningCall(d tenantData) control.Call {
 		Status: control.Answered, Membership: control.Membership{Conference: d.conference.ID, RoomName: "standup"}}
 }
 
-func (*switchboard) Steers() error { return nil }
 func (s *switchboard) Board() *control.Board {
 	return control.NewBoard(s, nil, clockwork.NewRealClock())
 }

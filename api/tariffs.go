@@ -350,11 +350,7 @@ func (s *server) wholeRate(t store.Tariff, v v1.Rate) (store.Rate, error) {
 	if err != nil {
 		return r, err
 	}
-	if r.State = store.RateState(v.State); r.State != store.RatePriced && s.RateStates != nil {
-		if err := s.RateStates(); err != nil {
-			return r, problem.New(http.StatusConflict, "prefixes cannot be blocked or removed yet: %s", err)
-		}
-	}
+	r.State = store.RateState(v.State)
 	r.Name = strings.TrimSpace(v.Name)
 	if r.Price, err = priceOf(v); err != nil {
 		return r, err

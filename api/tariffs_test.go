@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -10,7 +9,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
 )
 
 // A tariff with many rates is listed in pages to those who ask for them, and whole to others.
@@ -101,18 +99,5 @@ func TestRateBatch(t *testing.T) {
 	rates := put[v1.Page[v1.Rate]](f, http.StatusOK, http.MethodGet, path, "").Items
 	if status != http.StatusOK || len(rates) != before+2 || rates[len(rates)-1].State != v1.RateBlocked {
 		t.Errorf("%d %s: %+v", status, text, rates)
-	}
-}
-
-// A node of the previous release would not block the prefix.
-func TestBlocksWaitForTheUpgrade(t *testing.T) {
-	s := &server{Config: Config{RateStates: func() error { return errors.New("node a runs an earlier release") }}}
-	v := v1.Rate{RateKey: v1.RateKey{Service: "outgoing", Prefix: "49900"}, FirstSeconds: 1, NextSeconds: 1}
-	if _, err := s.wholeRate(store.Tariff{ID: store.NewTariffID()}, v); err != nil {
-		t.Error(err)
-	}
-	v.State = v1.RateBlocked
-	if _, err := s.wholeRate(store.Tariff{ID: store.NewTariffID()}, v); err == nil || !strings.Contains(err.Error(), "earlier release") {
-		t.Error(err)
 	}
 }

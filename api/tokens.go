@@ -82,11 +82,6 @@ func limitToken(ctx context.Context, s *server, t *store.APIToken, b v1.NewToken
 	if scope.CustomerID != "" && (t.Role == store.TokenOperator || t.Role == store.TokenReseller) {
 		return problem.New(http.StatusForbidden, "only an operator can grant the role %s; choose customer, readonly or account", t.Role)
 	}
-	if s.CallControl != nil && (t.Role == store.TokenAccount || t.Role == store.TokenReseller) {
-		if err := s.CallControl(); err != nil {
-			return problem.New(http.StatusConflict, "the role %s is not available yet: %s", t.Role, err)
-		}
-	}
 	if t.CustomerID != "" && !scope.Covers(t.CustomerID, "") {
 		return problem.Reference(store.ErrNotFound, "customer "+b.CustomerID)
 	}

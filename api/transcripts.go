@@ -84,7 +84,7 @@ func (h transcripts) command(ctx context.Context, id store.ConferenceID, k confe
 	if err != nil {
 		return nil, err
 	}
-	if k.On { // here too, because an older focus would not know the command
+	if k.On {
 		if err := h.s.checkRecognition(); err != nil {
 			return nil, err
 		}

@@ -42,8 +42,8 @@ func setOffice(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserOff
 	if *u == old {
 		return nil
 	}
-	if err := s.checkOffice(); err != nil || u.Extension == old.Extension || u.Extension == "" {
-		return err
+	if u.Extension == old.Extension || u.Extension == "" {
+		return nil
 	}
 	return checkExtension(ctx, s, *u)
 }

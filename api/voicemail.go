@@ -24,16 +24,15 @@ import (
 
 // mailboxes has the handlers of voice mail. All but the list of mailboxes work without the database.
 type mailboxes struct {
-	boxes        *mailbox.Mailboxes
-	store        Store
-	replica      Copy
-	realm        string
-	workers      *isolate.Workers
-	checkEnabled func() error
+	boxes   *mailbox.Mailboxes
+	store   Store
+	replica Copy
+	realm   string
+	workers *isolate.Workers
 }
 
 func (s *server) mailboxes() {
-	h := mailboxes{boxes: s.Mailboxes, store: s.Store, replica: s.Copy, realm: s.Realm, workers: s.Workers, checkEnabled: s.checkOffice}
+	h := mailboxes{boxes: s.Mailboxes, store: s.Store, replica: s.Copy, realm: s.Realm, workers: s.Workers}
 	const tag, box = "Voice mail", "/sip-users/{username}/mailbox"
 	const message = box + "/messages/{message}"
 	reading, writing := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
@@ -85,9 +84,6 @@ func (h mailboxes) find(ctx context.Context, username string) (mailbox.Box, stor
 // change applies a change to a user's mailbox, and returns the result.
 func (h mailboxes) change(ctx context.Context, username string, apply func(mailbox.Box) error) (*reply[v1.Mailbox], error) {
 	box, u, err := h.find(ctx, username)
-	if err == nil {
-		err = h.checkEnabled()
-	}
 	if err == nil {
 		err = apply(box)
 	}

@@ -40,9 +40,6 @@ func (s *Service) AuthorizeCall(ctx context.Context, p store.Participant, roomNa
 type pricing func(ctx context.Context, account store.Account, number string) (store.Rate, error)
 
 func (s *Service) authorizeOutgoing(ctx context.Context, p store.Participant, roomName string, half bool, price pricing) (*Stay, error) {
-	if s.external.Decide && !s.external.handlesCalls() {
-		return nil, fmt.Errorf("%w: %w", ErrNotCallable, errMixedReleases)
-	}
 	account, err := s.confirmed(ctx, p.AccountID, func(ctx context.Context, account store.Account) (err error) {
 		p.Rate, err = price(ctx, account, p.Caller)
 		return err
@@ -103,11 +100,8 @@ func (s *Service) checkOutgoing(ctx context.Context, account store.Account, numb
 		return ErrBlocked
 	}
 	rate, err := price(ctx, account, number)
-	switch {
-	case err != nil || !s.external.Decide:
+	if err != nil || !s.external.Decide {
 		return err
-	case !s.external.handlesCalls():
-		return fmt.Errorf("%w: %w", ErrNotCallable, errMixedReleases)
 	}
 	_, err = s.ask(ctx, store.Participant{Caller: number, Called: account.Calls.From, Rate: rate}, account)
 	return err
@@ -326,10 +320,7 @@ func (s *Service) AuthorizeForwarded(ctx context.Context, p store.Participant, r
 	if err != nil {
 		return nil, fmt.Errorf("authorize a forwarded call: account %s: %w", p.AccountID, err)
 	}
-	switch {
-	case s.external.Decide && !s.external.handlesCalls():
-		return nil, fmt.Errorf("%w: %w", ErrNotAllowed, errMixedReleases)
-	case account.Blocked:
+	if account.Blocked {
 		return nil, ErrBlocked
 	}
 	p.Rate = freeRate(account, store.ServiceIncoming)

@@ -30,15 +30,7 @@ type External struct {
 	Decide bool
 	// Unanswered is how long a stay may last if its authorization times out; 0 refuses the stay.
 	Unanswered time.Duration
-	// Upgraded reports whether all nodes can continue the session of a call. Until then Decide refuses calls that would have a
-	// price, and does not apply to free ones. nil means true.
-	Upgraded func() bool
 }
-
-func (e External) handlesCalls() bool { return e.Upgraded == nil || e.Upgraded() }
-
-// errMixedReleases refuses a call that an older node would report wrongly after a failover.
-var errMixedReleases = errors.New("RADIUS cannot authorize calls until all nodes are upgraded")
 
 // WithExternal connects an external billing system.
 func WithExternal(e External) Option { return func(s *Service) { s.external = e } }

@@ -172,9 +172,6 @@ func TestRADIUSRefusesCalls(t *testing.T) {
 	if _, err := w.service.AuthorizeForwarded(t.Context(), w.called("mallory"), ""); !errors.Is(err, ErrNotAllowed) {
 		t.Errorf("a forwarded call: %v", err)
 	}
-	w.service.external.Upgraded = func() bool { return false }
-	refused(person, errMixedReleases)
-	w.service.external.Upgraded = nil
 	w.limit(store.AccountEdit{Blocked: new(true)})
 	refused(person, ErrBlocked)
 	w.balanced(0)

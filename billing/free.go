@@ -24,7 +24,7 @@ func (s *Service) AuthorizeFree(ctx context.Context, p store.Participant, roomNa
 	if err == nil {
 		p.Rate = freeRate(account, store.ServiceOutgoing)
 		stay = s.newCall(p, account, roomName)
-		err = stay.beginCall(ctx, false, s.external.Decide && s.external.handlesCalls())
+		err = stay.beginCall(ctx, false, s.external.Decide)
 	}
 	if err != nil {
 		if s.alarm(ctx, account, p.Caller, err); errors.Is(err, store.ErrCallsAtOnce) {

@@ -71,7 +71,7 @@ func (p SitePeers) Serve(usage func(store.AccountID) CallUsage) {
 	})
 }
 
-// Usage is a SiteUsage. It leaves out nodes that do not respond, such as those of the previous release: calls must not depend on
+// Usage is a SiteUsage. It leaves out nodes that do not respond: calls must not depend on
 // them, and the offline credit still bounds the cost.
 func (p SitePeers) Usage(ctx context.Context, account store.AccountID) (sum CallUsage) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)

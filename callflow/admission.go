@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"time"
 
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -27,11 +26,6 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	}
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
-	if f := in.Flow(); f.Encrypted() || f.WebSocket() {
-		if err := e.modern(); err != nil {
-			return &call.Rejection{Status: 503, Step: "transport", Detail: err.Error(), RetryAfter: time.Minute}
-		}
-	}
 	caller := e.callerOf(in.Origin, e.Node.Called(in))
 	rules, err := e.rulesFor(ctx, caller)
 	if err != nil {
@@ -163,7 +157,7 @@ func (e *Engine) replaced(
 	ctx context.Context, c *call.Call, in *signaling.Invite, named signaling.Replacement, fromTrusted bool,
 ) (to dialplan.Destination, _ *call.Rejection) {
 	_, customer := e.Directory.User(ctx, cmp.Or(c.Party.User, in.From().User))
-	if customer == "" || !e.Node.HasOffice() {
+	if customer == "" {
 		return to, replaces.Refuse(in)
 	}
 	if c.Party.User == "" {

@@ -10,7 +10,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/program"
-	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -41,7 +40,6 @@ type (
 	Rung       = outbound.Rung
 	Trunks     = outbound.Trunks
 
-	Attended = transfer.Attended
 	Steering = program.Steering
 )
 

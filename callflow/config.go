@@ -47,7 +47,7 @@ type Config struct {
 	Prompts   *prompt.Library
 	Trunks    Trunks
 	Carriers  *trunk.Desk
-	// Legs is for SIP and RTP. New fills in its Clock, Logger and Encrypts.
+	// Legs is for SIP and RTP. New fills in its Clock and Logger.
 	Legs    leg.Config
 	Tracing call.Tracing
 	// TURN are the servers for browsers that cannot send UDP, or nil.
@@ -103,12 +103,6 @@ type Cluster struct {
 	FocusTimeout func(site string) time.Duration
 	// Watch returns a test for whether another node has been lost since now.
 	Watch func(store.Place) (lost func() bool)
-	// CallsOut returns an error until all nodes support outbound calls.
-	CallsOut func() error
-	// Modern returns an error until all nodes support encryption and REGISTER.
-	Modern func() error
-	// OlderNodes, LacksOffice and LacksCallControl are as in call.Config.
-	OlderNodes, LacksOffice, LacksCallControl func() bool
 }
 
 // Applications has the customer applications.

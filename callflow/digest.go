@@ -143,8 +143,8 @@ func (e *Engine) ServeRequest(ctx context.Context, r signaling.Request) signalin
 		return rejection.Response()
 	}
 	handle := e.methods[r.Method()]
-	if handle == nil || !e.Node.HasOffice() { // not 503, after which a phone would avoid this node
-		return signaling.Response{Status: 480, RetryAfter: time.Minute, Warning: r.Method() + " needs all nodes upgraded"}
+	if handle == nil { // not 503, after which a phone would avoid this node
+		return signaling.Response{Status: 480, RetryAfter: time.Minute, Warning: r.Method() + " is not served here"}
 	}
 	account, err := e.accountOf(lookup, user)
 	if err != nil {

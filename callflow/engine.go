@@ -2,7 +2,6 @@ package callflow
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/accesscode"
@@ -47,8 +46,6 @@ type Engine struct {
 	TURN *turn.Servers
 
 	admission     Admission
-	modern        func() error
-	modernAt      atomic.Int64 // see mayRegister
 	subscriptions *subscription.Service
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
@@ -74,25 +71,20 @@ func New(c Config) *Engine {
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
 		TURN:      c.TURN,
 		admission: c.Admission,
-		modern:    c.Cluster.Modern,
 		video:     phonevideo.Service{Pool: c.PhoneVideo},
 		methods:   map[string]UserRequestHandler{},
 	}
-	if e.modern == nil {
-		e.modern = func() error { return nil }
-	}
-	c.Legs.Clock, c.Legs.Logger, c.Legs.Encrypts = c.Clock, c.Logger, func() bool { return e.modern() == nil }
-	c.Legs.Upgraded = func() bool { return e.Node.Upgraded() }
+	c.Legs.Clock, c.Legs.Logger = c.Clock, c.Logger
 	e.Node = call.NewNode(call.Config{
 		Place: c.Place, Incarnation: c.Incarnation, Clock: c.Clock, Logger: c.Logger, Legs: c.Legs, Billing: c.Billing, Prompts: c.Prompts,
 		Tracing: c.Tracing, Replication: c.Cluster.Replication, MediaTimeout: c.MediaTimeout, StoreTimeout: c.StorePatience,
-		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, OlderNodes: c.Cluster.OlderNodes,
+		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses,
 		InDialog: call.Requests{
 			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
 			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
 			Video:     e.video.Offered,
 		},
-		Carriers: c.Carriers, LacksOffice: c.Cluster.LacksOffice, LacksCallControl: c.Cluster.LacksCallControl,
+		Carriers: c.Carriers,
 	})
 	e.Focus = focus.New(e.Node, focus.Config{
 		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Handovers: c.Cluster.Handovers,
@@ -109,14 +101,14 @@ func New(c Config) *Engine {
 	e.Dialer = outbound.New(e.Node, outbound.Config{
 		Directory: e.Directory, Registrar: e.Registrar, Trunks: c.Trunks, Carriers: c.Carriers, Prepare: e.prepareOutbound,
 		EarlyMedia: earlymedia.Service{Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Links: c.Cluster.Links},
-		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Enabled: c.Cluster.CallsOut, Watch: c.Cluster.Watch, Inside: e.hairpins,
+		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Inside: e.hairpins,
 		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
 	e.subscriptions = subscription.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
-		Dialer: e.Dialer, Meetings: c.Host.Meetings, Video: c.BrowserVideo, Captions: c.Captions,
+		Dialer: e.Dialer, Video: c.BrowserVideo, Captions: c.Captions,
 	})
 	return e
 }

@@ -142,7 +142,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 			}
 			return ""
 		}},
-		Cluster: Cluster{Foci: others, Links: n.voices, Handovers: p.proofs, OlderNodes: p.upgrading.Load, Replication: call.Replication{
+		Cluster: Cluster{Foci: others, Links: n.voices, Handovers: p.proofs, Replication: call.Replication{
 			Custody: keeper{p.site, name}, Leaderless: p.unled.Load,
 			Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() },
 		}},

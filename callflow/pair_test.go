@@ -36,7 +36,6 @@ import (
 type pair struct {
 	strangers atomic.Bool // the nodes have not known each other's last runs
 	began     time.Time   // of all nodes
-	upgrading atomic.Bool // the nodes believe that an older one runs
 	testing.TB
 	store  *sqlstore.Store
 	asked  *asked
@@ -229,10 +228,6 @@ func (p from) Others() (list []store.Place) {
 		}
 	}
 	return list
-}
-
-func (p from) Attend(ctx context.Context, node store.Place, a Attended) (bool, error) {
-	return p.at(node).Transfers.Attend(ctx, a), nil
 }
 
 func (p from) Replace(ctx context.Context, node store.Place, r transfer.Replacement) (transfer.Replaced, error) {

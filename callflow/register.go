@@ -3,7 +3,6 @@ package callflow
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/screening"
@@ -110,22 +109,9 @@ func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]
 
 // bind applies the REGISTER of an authenticated user.
 func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.CustomerID) ([]signaling.Registered, *signaling.Rejection) {
-	switch {
-	case user.Username != r.User:
+	if user.Username != r.User {
 		warning := "the registered address must match the authenticated user: use sip:" + user.Username + "@HOST"
 		return nil, &signaling.Rejection{Status: 403, Warning: warning}
-	case !e.mayRegister():
-		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute, Warning: "registration needs all nodes upgraded"}
 	}
 	return e.Registrar.Register(r, user, customer)
-}
-
-// mayRegister reports whether all nodes support REGISTER. It asks once a second, because that walks the cluster's members.
-func (e *Engine) mayRegister() bool {
-	now := e.Node.Clock.Now().Unix()
-	if e.modernAt.Load() != now && e.modern() != nil {
-		return false
-	}
-	e.modernAt.Store(now)
-	return true
 }

@@ -373,22 +373,3 @@ func TestTransferWithinADial(t *testing.T) {
 	caller.hangUp(f.ctx)
 	f.nothingLeft()
 }
-
-// An older focus would not keep the transferor, so it is released before the target answers.
-func TestTransferDuringAnUpgrade(t *testing.T) {
-	t.Parallel()
-	f := newFirm(t)
-	f.upgrading.Store(true)
-	cat1, cat2, caller, ann, bob := f.line("cat"), f.line("cat"), f.line(""), f.line("ann"), f.line("bob")
-	cat1.connect(caller, false)
-	cat2.connect(ann, false)
-	cat1.notified(cat1.refer(receptionNumber+"@example.com"), 503)
-	cat1.notified(cat1.refer(cat2.replaces()), 200)
-	caller.talksTo(ann)
-	bob.expect()
-	ann.notified(ann.refer("bob@example.com"), 200)
-	bob.awaitRing()
-	bob.lift()
-	caller.talksTo(bob)
-	bob.hangsUpOn(caller)
-}

@@ -1,7 +1,6 @@
 package conference
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -62,16 +61,5 @@ func TestAsideByKeys(t *testing.T) {
 	}
 	if h.member(asks).HandRaised || h.member(asks).Aside != (roster.Aside{}) {
 		t.Errorf("%+v", h.member(asks))
-	}
-}
-
-// Nodes that do not know what it is would have everybody hear it.
-func TestNobodyTalksAsideBesideOldNodes(t *testing.T) {
-	old := errors.New("node x is old")
-	h := newHall(t, func(c *Config, _ *store.Room) { c.Aside = func() error { return old } })
-	g, other := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
-	err := g.seat.Conference().Do(Command{Verb: TalkAside, Participant: g.id, To: other.id, By: By{API: "test"}})
-	if !errors.Is(err, ErrOldNode) || !errors.Is(err, old) || h.member(g).Aside.To != "" {
-		t.Errorf("%v, %+v", err, h.member(g))
 	}
 }

@@ -1,7 +1,6 @@
 package conference
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,22 +12,11 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Groups returns ErrOldNode until all nodes support breakout rooms and interpreters.
-func (h *Host) Groups() error {
-	if h.config.Groups == nil {
-		return nil
-	}
-	if err := h.config.Groups(); err != nil {
-		return fmt.Errorf("%w: %w", ErrOldNode, err)
-	}
-	return nil
-}
-
 // placementKey is Caller.act for the keys of breakout rooms and languages. The lock is held.
 func (c *Caller) placementKey(now time.Time, action store.Action) *Command {
 	r, me := c.view.roster, c.member()
 	switch {
-	case !offered(r, me, action) || action == store.ActionBreakout && c.branch.host.Groups() != nil:
+	case !offered(r, me, action):
 		c.say(prompt.UnknownKey)
 	case action == store.ActionLanguage:
 		return &Command{Verb: SetLanguage, Language: r.NextLanguage(me.Language)}

@@ -1,8 +1,6 @@
 package conference
 
 import (
-	"errors"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -40,34 +38,6 @@ func TestBreakoutByKeys(t *testing.T) {
 	h.clock.Advance(10 * time.Minute)
 	if host.seat.Conference().tick(); h.member(first).Group != 0 {
 		t.Error("the timer has not closed the room")
-	}
-}
-
-func TestNoBreakoutBesideOlderNodes(t *testing.T) {
-	var older atomic.Bool
-	h := newHall(t, func(c *Config, r *store.Room) {
-		r.Interpretation = []string{"es"}
-		c.Groups = func() error {
-			if older.Load() {
-				return errors.New("node x is old")
-			}
-			return nil
-		}
-	})
-	host, g := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
-	c, by := host.seat.Conference(), By{Participant: host.id}
-	open := Command{Verb: OpenBreakout, Breakout: roster.BreakoutPlan{Groups: 1, Distribute: true}, By: by}
-	if err := c.Do(open); err != nil {
-		t.Fatal(err)
-	}
-	older.Store(true)
-	if c.tick(); h.member(g).Group != 0 || !h.member(g).Muted {
-		t.Errorf("%+v", h.member(g))
-	}
-	for _, k := range []Command{open, {Verb: SetLanguage, Participant: g.id, Language: "es", On: true, By: by}} {
-		if err := c.Do(k); !errors.Is(err, ErrOldNode) {
-			t.Errorf("%s: %v", k.Verb, err)
-		}
 	}
 }
 

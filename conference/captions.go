@@ -3,7 +3,6 @@ package conference
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -29,13 +28,10 @@ func CaptionMode(room *store.Room) store.CaptionMode {
 	return room.Captions
 }
 
-// CheckCaptions returns ErrNoRecognizer or ErrOldNode if this node cannot start captions.
+// CheckCaptions returns ErrNoRecognizer if this node cannot start captions.
 func (h *Host) CheckCaptions() error {
-	if h.config.Recognition == nil {
+	if !h.config.Recognizes {
 		return ErrNoRecognizer
-	}
-	if err := h.config.Recognition(); err != nil {
-		return fmt.Errorf("%w: %w", ErrOldNode, err)
 	}
 	return nil
 }
@@ -70,7 +66,7 @@ func (c *Conference) captionAlways(r *roster.Roster, now time.Time) []roster.Eve
 		return nil
 	}
 	if err := c.host.CheckCaptions(); err != nil {
-		if missed := c.host.config.CaptionsMissed; missed != nil && errors.Is(err, ErrNoRecognizer) {
+		if missed := c.host.config.CaptionsMissed; missed != nil {
 			missed()
 		}
 		if r.Len() == 1 {

@@ -10,7 +10,7 @@ import (
 )
 
 func withCaptions(mode store.CaptionMode) func(*Config, *store.Room) {
-	return func(c *Config, r *store.Room) { c.Recognition, r.Captions = func() error { return nil }, mode }
+	return func(c *Config, r *store.Room) { c.Recognizes, r.Captions = true, mode }
 }
 
 func wantHearers(t *testing.T, h *Hearers, want ...store.ParticipantID) {
@@ -89,9 +89,6 @@ func TestCaptionsStayInTheirBreakoutRoom(t *testing.T) {
 }
 
 func TestCaptionsAreRefused(t *testing.T) {
-	older := func(c *Config, r *store.Room) {
-		c.Recognition, r.Captions = func() error { return errors.New("node x is old") }, store.CaptionsOnDemand
-	}
 	for _, c := range []struct {
 		setup func(*Config, *store.Room)
 		role  store.Role
@@ -99,7 +96,6 @@ func TestCaptionsAreRefused(t *testing.T) {
 		want  error
 	}{
 		{func(_ *Config, r *store.Room) { r.Captions = store.CaptionsAlways }, store.RoleModerator, true, ErrNoRecognizer},
-		{older, store.RoleModerator, true, ErrOldNode},
 		{withCaptions(store.CaptionsOff), store.RoleModerator, true, ErrNoCaptions},
 		{withCaptions(store.CaptionsOnDemand), store.RoleSpeaker, true, roster.ErrForbidden},
 		{withCaptions(store.CaptionsAlways), store.RoleModerator, false, roster.ErrForbidden},
@@ -115,7 +111,7 @@ func TestCaptionsAreRefused(t *testing.T) {
 // Captions go on while the callers move, one by one, to a focus that has no recognizer.
 func TestCaptionsFollowAMove(t *testing.T) {
 	hs := newHallsWith(t, withCaptions(store.CaptionsAlways), "1", "2", "3")
-	hs.all[store.Place{Site: "a", Node: "3"}].host.config.Recognition = nil
+	hs.all[store.Place{Site: "a", Node: "3"}].host.config.Recognizes = false
 	two, three := hs.join("p2", "2", "1", 7, nil), hs.join("p3", "3", "1", 7, nil)
 	var run store.TranscriptID
 	for _, w := range []*away{two, three} {

@@ -109,17 +109,6 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	if k.Verb == SetCaptions {
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return c.decideCaptions(r, now, k) }, nil
 	}
-	if mayAside := c.host.config.Aside; k.Verb == TalkAside && k.To != "" && mayAside != nil {
-		if err := mayAside(); err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrOldNode, err)
-		}
-	}
-	if k.Verb == SetLobby && k.On {
-		return k.decide, c.host.Meetings()
-	}
-	if k.Verb == OpenBreakout || k.Verb == SetLanguage && k.On {
-		return k.decide, c.host.Groups()
-	}
 	return k.decide, nil
 }
 

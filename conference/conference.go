@@ -162,9 +162,6 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 			return nil, roster.ErrFull
 		}
 	}
-	if err := c.host.CheckLobby(a, c.roster.LobbyOn()); err != nil {
-		return nil, err
-	}
 	s := newSeat(c, a)
 	switch {
 	case c.seats[s.id] == nil:
@@ -439,12 +436,6 @@ func (c *Conference) tick() {
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		events := append(c.expireTransfer(r, now), r.Tick(now)...)
 		c.summon(r, now)
-		if _, waits := r.NextInLobby(); waits && c.host.Meetings() != nil { // their calls might fail over to the older node
-			events = append(events, r.ClearLobby(now)...)
-		}
-		if r.Breakout().Open() && c.host.Groups() != nil { // likewise
-			events = append(events, r.AbortBreakout(now)...)
-		}
 		if c.segment != nil && c.segment.Long() {
 			events = append(events, r.NextSegment(now)...)
 		}

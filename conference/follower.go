@@ -27,7 +27,7 @@ type News struct {
 	Homeward bool                    `json:"Homeward,omitempty"` // it is merging into its room's main conference
 	Next     *store.Room             `json:"Next,omitempty"`     // see roster.Standing
 	Keys     []PassedKey             `json:"Keys,omitempty"`
-	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio. An older focus never sets it.
+	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio.
 	Unwatched bool `json:"Unwatched,omitempty"`
 	// Failure is as in roster.Standing.
 	Failure roster.TransferFailure `json:"Failure,omitzero"`

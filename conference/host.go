@@ -27,7 +27,7 @@ var (
 	ErrAccountFull = store.ErrAccountFull
 	ErrNodeFull    = errors.New("the node is full") // this node mixes no more participants
 	ErrNoSuch      = errors.New("no such conference on this node")
-	ErrOldNode     = errors.New("this feature needs all nodes upgraded")                 // such as whisper or the lobby
+	ErrOldNode     = errors.New("this feature needs all nodes upgraded")                 // see membership.View.Supports
 	ErrReturning   = errors.New("the rejoining participant already has a reserved seat") // the participant is rejoining twice at once
 )
 
@@ -71,14 +71,8 @@ type Config struct {
 	Video *sfu.Router
 	// Relays is set at an edge, which mixes only the callers whose audio it needs itself.
 	Relays bool
-	// Aside returns an error until all nodes support whisper. It is nil on a node without a cluster.
-	Aside func() error
-	// Meetings does the same for video, the lobby and chat.
-	Meetings func() error
-	// Groups does the same for breakout rooms and interpreters.
-	Groups func() error
-	// Recognition does the same for captions. It is nil if this node has no speech recognizer.
-	Recognition func() error
+	// Recognizes is set if this node has a speech recognizer.
+	Recognizes bool
 	// CaptionsMissed is called when a room that always has captions gets none for lack of a recognizer. It may be nil.
 	CaptionsMissed func()
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
@@ -222,9 +216,6 @@ func (h *Host) Admit(ctx context.Context, a Admission) (*Seat, error) {
 		for _, c := range h.Conferences() {
 			a.Room, a.Kind, a.Epoch, a.Alone = *c.room, c.row.Kind, c.row.Epoch, c.alone
 		}
-	}
-	if err := h.CheckLobby(a, a.Room.Lobby); err != nil { // before a conference opens that nobody would end
-		return nil, err
 	}
 	if a.Standing != nil { // who comes back from a lost conference does not wait for words
 		h.config.Prompts.Want(string(a.Room.CustomerID))

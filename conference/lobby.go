@@ -1,7 +1,6 @@
 package conference
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -9,34 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
-
-// Meetings returns ErrOldNode until all nodes support video, the lobby and chat.
-func (h *Host) Meetings() error {
-	if h.config.Meetings == nil {
-		return nil
-	}
-	if err := h.config.Meetings(); err != nil {
-		return fmt.Errorf("%w: %w", ErrOldNode, err)
-	}
-	return nil
-}
-
-// CheckLobby makes a lobby act as a lock while an older node runs, because that node would let a waiting guest hear the
-// conference. Both the ingress and the focus call it, since either may be the older one.
-func (h *Host) CheckLobby(a Admission, lobbyOn bool) error {
-	waits := lobbyOn && roster.NeedsAdmission(a.Role, a.Traits)
-	if a.Standing != nil {
-		waits = a.Standing.InLobby || waits && a.Newcomer
-	}
-	if !waits {
-		return nil
-	}
-	if err := h.Meetings(); err != nil {
-		h.config.Logger.Warn("guest refused: the lobby is unavailable", "room", a.Room.ID, "error", err)
-		return roster.ErrLocked
-	}
-	return nil
-}
 
 // soundLobby plays the announcement for an event about a waiting guest, and reports whether it was one. The lock is held.
 func (b *Branch) soundLobby(e roster.Event, gone map[store.ParticipantID]roster.Member) bool {

@@ -51,7 +51,7 @@ func (c *Conference) call(room store.Room, by *Seat) {
 // GiveUp ends a bridge whose second party has not been connected.
 func (c *Conference) GiveUp(callee store.Ending) {
 	e := callee.ForCaller()
-	if e.Cause == store.CauseDeclined { // an older ingress has no status for it
+	if e.Cause == store.CauseDeclined { // callers get 486 for it, as in every release
 		e.Cause = store.CauseBusy
 	}
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {

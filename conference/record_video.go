@@ -11,7 +11,7 @@ import (
 // recordVideo sends the conference's cameras and screens to a segment, or with nil to none. The lock is held.
 func (b *Branch) recordVideo(s *recording.Segment) {
 	var recorder sfu.Recorder
-	if s != nil && b.host.Meetings() == nil { // an older node would refuse the copy of a segment with video
+	if s != nil {
 		recorder = videoRecorder{s.Video()}
 		b.openVideo() // all senders may be at other nodes
 		b.settleVideo()

@@ -16,7 +16,7 @@ type Question struct {
 	Conference  store.ConferenceID  `json:"Conference,omitempty"`
 	Participant store.ParticipantID `json:"Participant,omitempty"` // a current participant
 	Page        store.Page          `json:"Page,omitzero"`         // of conferences, ordered by id
-	// AdHocOf selects the conferences that were made from live calls, and asks for their Events. Older nodes ignore it.
+	// AdHocOf selects the conferences that were made from live calls, and asks for their Events.
 	AdHocOf *AdHocFilter `json:"AdHocOf,omitempty"`
 	// ChatAfter asks for the chat messages after a cursor.
 	ChatAfter *textlog.Cursor `json:"ChatAfter,omitempty"`
@@ -37,11 +37,11 @@ func (q Question) One() bool { return q.Conference != "" || q.Participant != "" 
 // Running is a running conference as its focus reports it, in the form that the store would return.
 type Running struct {
 	Row   store.Conference `json:"Row"`
-	Seats int              `json:"Seats,omitempty"` // occupied seats; 0 from nodes of the previous release
+	Seats int              `json:"Seats,omitempty"` // occupied seats
 	// Events are a snapshot of the roster (roster.Summary), and Speakers are the active speakers. Lists omit both.
 	Events   []store.ConferenceEvent `json:"Events,omitempty"`
 	Speakers []Speaker               `json:"Speakers,omitempty"`
-	// Chat answers Question.ChatAfter. It is nil while older nodes run.
+	// Chat answers Question.ChatAfter.
 	Chat *textlog.Batch `json:"Chat,omitempty"`
 }
 
@@ -89,7 +89,7 @@ func (c *Conference) running(q Question) (told Running, asked bool) {
 	if q.One() {
 		told.Speakers = c.Speakers()
 	}
-	if q.ChatAfter != nil && c.host.Meetings() == nil {
+	if q.ChatAfter != nil {
 		told.Chat = new(c.chat.After(*q.ChatAfter, textlog.MaxBytes))
 	}
 	return told, true

@@ -21,11 +21,8 @@ const (
 type Transfer struct {
 	// Attempt begins a transfer whose outcome the transferor waits for. With Next, both parties move to that bridge.
 	Attempt *Attempt `json:"Attempt,omitempty"`
-	// Without an Attempt, the participant leaves at once. The other party moves to the bridge Next, or stays for a call to a Number
-	// with country code or to a Contact (SIP URI), or stays for the party of another bridge.
-	Number  string      `json:"Number"`
-	Contact string      `json:"Contact"`
-	Next    *store.Room `json:"Next"`
+	// Without an Attempt, the participant leaves at once, and the other party moves to the bridge Next.
+	Next *store.Room `json:"Next"`
 	// Both moves both parties to the conference Next, and nobody leaves.
 	Both bool `json:"Both,omitempty"`
 	// Out names the participant that a moderator removes from a conference, by id or by the number that others see.
@@ -114,14 +111,6 @@ func (s *Seat) leaveBridge(r *roster.Roster, now time.Time, to Transfer) []roste
 	c := s.conference
 	events := r.Leave(now, s.id, store.CauseLeft, By{Participant: s.id})
 	c.next, c.summoned = to.Next, true
-	if r.Len() > 0 && to.Number+to.Contact != "" {
-		room := *c.room
-		room.Forward.Caller = nil // the first party may be the one that leaves
-		if room.Calls, room.Forward.Contact = nil, to.Contact; to.Contact == "" {
-			room.Calls = []string{to.Number}
-		}
-		c.call(room, s)
-	}
 	return events
 }
 

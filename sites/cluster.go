@@ -49,8 +49,6 @@ type Config struct {
 	// Reachable reports whether callers who are already in a conference may be moved to another site. Welcomes reports whether new
 	// callers may go there, which is true sooner after the site has come back.
 	Reachable, Welcomes func(site string) bool
-	// Brings reports whether local conferences may be merged into the main one, which needs support on all nodes.
-	Brings func() bool
 	// Mixers returns the nodes that are known to have callers of a room's conference. If the focus is lost, one of them is the best
 	// successor.
 	Mixers func(store.RoomID) []store.Place
@@ -121,7 +119,7 @@ func (c *Cluster) Follow(ctx context.Context, room store.Room, from, over Assign
 // home is another site, which accepts new callers.
 func (c *Cluster) Healed(room store.Room) bool {
 	home := c.Home(room.HomeSite)
-	return home != c.config.Self.Site && c.config.Welcomes(home) && !c.isSilent(home) && c.config.Brings()
+	return home != c.config.Self.Site && c.config.Welcomes(home) && !c.isSilent(home)
 }
 
 // find is Locate, with another site asked only if it is usable.

@@ -40,7 +40,7 @@ func (c *Cluster) Home(site string) string {
 // lookup. Any other site returns ErrNotHome.
 func (c *Cluster) WhereIs(ctx context.Context, room store.Room, over uint64, mixers ...store.Place) (Assignment, error) {
 	self := c.config.Self.Site
-	if room.HomeSite == "" { // a node of an earlier version asks homes only, and does not say which
+	if room.HomeSite == "" { // a room without a home is hosted where it is asked for
 		room.HomeSite = self
 	}
 	home := c.Home(room.HomeSite)

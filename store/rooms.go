@@ -87,7 +87,7 @@ type Room struct {
 	Made bool `json:"Made,omitzero"`
 	// Opener is the call that has asked for a conference on the spot. Such a conference ends when one caller is left.
 	Opener CallID `json:"Opener,omitzero"`
-	// Billed is set if AccountID pays for each participant's time in such a conference. It is not set while older nodes run.
+	// Billed is set if AccountID pays for each participant's time in such a conference.
 	Billed bool `json:"Billed,omitzero"`
 	// Prompts are those that the opener has chosen.
 	Prompts ConferencePrompts `json:"Prompts,omitzero"`

@@ -17,7 +17,7 @@ func TestNumberIsThreeNumbers(t *testing.T) {
 // These files cannot read VERSION, and repeat it.
 func TestFilesNameTheVersion(t *testing.T) {
 	for _, c := range []struct{ file, pattern string }{
-		{"../CHANGELOG.md", `(?m)^## (\d\S*) \(\d{4}-\d\d-\d\d\)$`},
+		{"../CHANGELOG.md", `(?m)^## (\d\S*) \((?:unreleased|\d{4}-\d\d-\d\d[^)]*)\)$`},
 		{"../deploy/kubernetes/chart/Chart.yaml", `(?m)^version: (.*)$`},
 		{"../deploy/kubernetes/chart/Chart.yaml", `(?m)^appVersion: "(.*)"$`},
 	} {

@@ -36,7 +36,8 @@ func (c *Collector) Nodes() []v1.Node {
 	for _, m := range c.local.View.Members() {
 		if !m.Left {
 			list = append(list, v1.Node{Site: m.Site, Node: m.Node, Alive: m.Alive, Since: m.Since.UTC(), Draining: m.Draining,
-				Revoked: c.local.View.Revoked(m), Role: m.Role.String(), Version: m.Version, SIP: m.Addresses.SIP, HTTP: m.Addresses.HTTP,
+				Revoked: c.local.View.Revoked(m), Outdated: c.local.View.CheckPeer(c.local.View.Identity(m.Site, m.Node)) != nil,
+				Role: m.Role.String(), Version: m.Version, SIP: m.Addresses.SIP, HTTP: m.Addresses.HTTP,
 				Participants: int(m.Load.Participants), Capacity: int(m.Load.Capacity)})
 		}
 	}
@@ -150,6 +151,8 @@ func collect[Req, Resp any](ctx context.Context, c *Collector, method string, re
 			switch id := c.local.View.Identity(n.Site, n.Node); {
 			case id == c.local.View.Self():
 				response = local(request)
+			case n.Outdated:
+				err = c.local.View.CheckPeer(id)
 			case !n.Alive:
 				err = fmt.Errorf("dead by gossip since %s", n.Since.Format(time.RFC3339))
 			default:
@@ -174,9 +177,7 @@ func addMember(d *v1.SiteDetail, n v1.Node, r statusResponse, err error) {
 		d.Members = append(d.Members, v1.NodeDetail{Node: n, Problem: err.Error()})
 		return
 	}
-	if r.Status.Seats > 0 || r.Status.Conferences == 0 { // older releases do not report seats
-		n.Participants = r.Status.Seats // an overloaded node inflates the number in gossip
-	}
+	n.Participants = r.Status.Seats // an overloaded node inflates the number in gossip
 	d.Members = append(d.Members, v1.NodeDetail{Node: n, NodeStatus: r.Status})
 	d.Conferences += r.Status.Conferences
 	d.Calls += r.Status.Calls

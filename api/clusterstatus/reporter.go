@@ -21,7 +21,7 @@ const (
 
 type statusRequest struct {
 	Site string `json:"Site"` // to give a verdict on
-	All  bool   `json:"All"`  // give verdicts on all other sites; older releases ignore it
+	All  bool   `json:"All"`  // give verdicts on all other sites
 }
 
 type statusResponse struct {

@@ -11,15 +11,14 @@ import (
 
 // Invitation is to the conferences of a room.
 type Invitation struct {
-	Room          string
-	ID            string // of the event, the same each time
-	Version       int    // of the room: a calendar takes the highest
-	Schedule      schedule.Schedule
-	Link          string // for joining in a browser; empty if there is none
-	LinkNeedsCode bool
-	Numbers       []Number
-	Code          string
-	Host          bool // the code makes its callers moderators
+	Room     string
+	ID       string // of the event, the same each time
+	Version  int    // of the room: a calendar takes the highest
+	Schedule schedule.Schedule
+	Link     string // for joining in a browser; empty if there is none
+	Numbers  []Number
+	Code     string
+	Host     bool // the code makes its callers moderators
 }
 
 // Number is one to call.
@@ -64,9 +63,6 @@ func (i Invitation) browser() string {
 	text := "Join in your browser"
 	if i.Host {
 		text += ", as a moderator"
-	}
-	if i.LinkNeedsCode {
-		text += ", with the access code " + i.Code
 	}
 	return text + ":\n" + i.Link + "\n"
 }

@@ -10,6 +10,7 @@ type Node struct {
 	Since        time.Time `json:"since" doc:"When alive last changed"`
 	Draining     bool      `json:"draining" doc:"It accepts no new calls or conferences"`
 	Revoked      bool      `json:"revoked,omitempty" doc:"Other nodes reject it because its certificate is revoked"`
+	Outdated     bool      `json:"outdated,omitempty" doc:"It is running, but other nodes reject it because its release is too old"`
 	Role         string    `json:"role" enum:"all,edge,processing"`
 	Version      string    `json:"version,omitempty"`
 	SIP          string    `json:"sip,omitempty"`
@@ -43,8 +44,6 @@ type NodeStatus struct {
 	CopyAgeSeconds float64   `json:"copyAgeSeconds,omitempty" doc:"Age of the replica that authorizes calls while the database is unavailable. Absent: no replica"`
 	JournalRecords int64     `json:"journalRecords" doc:"Records queued for the database"`
 	DeadLetters    int64     `json:"deadLetters" doc:"Records that the database has permanently rejected"`
-
-	// Nodes of older releases omit the fields below.
 
 	JournalOldest      time.Time   `json:"journalOldest,omitzero" doc:"When the oldest waiting record was written"`
 	JournalLagSeconds  float64     `json:"journalLagSeconds,omitempty" doc:"Age of that record, by the node's clock"`

@@ -13,9 +13,6 @@ import (
 
 const methodRecall = "lease.recall"
 
-// leaseLevel is the gossip level from which nodes support leases.
-const leaseLevel = 5
-
 type recallRequest struct {
 	Holder  store.LeaseHolder `json:"Holder"`
 	Account store.AccountID   `json:"Account"`
@@ -29,10 +26,6 @@ type Peers struct {
 	// Reachable lists the other nodes that are worth an RPC.
 	Reachable func() []certs.Identity
 }
-
-// Ready returns an error while a node of a release without leases is alive. It could not recall a lease, and would put its
-// callers on offline credit in a conference that is still in its focus's journal.
-func (p Peers) Ready() error { return p.View.Supports(leaseLevel) }
 
 // Serve has yield answer the recalls of other nodes. Call it before the server runs.
 func (p Peers) Serve(yield func(store.LeaseHolder, store.AccountID) (store.LeaseRequest, error)) {

@@ -51,10 +51,8 @@ type Config struct {
 	// Video returns the server for video, or nil while there is none. It may be nil.
 	Video func() *webrtc.Server
 	// Calls takes over a call whose page reconnects at this node.
-	Calls  custody.Calls
-	Dialer *outbound.Dialer
-	// Meetings returns an error until all nodes support the lobby and chat.
-	Meetings func() error
+	Calls    custody.Calls
+	Dialer   *outbound.Dialer
 	Captions *captions.Service
 }
 

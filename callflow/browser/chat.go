@@ -35,9 +35,6 @@ func (p *page) postChat(r request) error {
 	case !p.service.chatRate.Allow(c.Row.ID, c.Now()):
 		return errRateLimited
 	}
-	if err := p.service.config.Meetings(); err != nil {
-		return err
-	}
 	st := member.Of(c).Latest() // it is for the room in which it was written, wherever the author is when it arrives
 	message := textlog.Message{ID: rand.Text(), Text: r.Text, At: c.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
 	return p.enqueue(conference.Command{Verb: conference.Chat, Messages: []textlog.Message{message}}, func(err error) {
@@ -62,11 +59,7 @@ func (p *page) restoreChat(from *meeting) {
 			p.call.Log().Info("restoring the chat at the new focus failed", "error", err)
 		}
 	}
-	err := p.service.config.Meetings()
-	if err == nil {
-		err = p.enqueue(conference.Command{Verb: conference.RestoreChat, Messages: messages}, report)
-	}
-	report(err)
+	report(p.enqueue(conference.Command{Verb: conference.RestoreChat, Messages: messages}, report))
 }
 
 // trackWaiting notes when the participant was let in. It never reads what was written before.

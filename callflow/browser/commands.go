@@ -111,10 +111,6 @@ func (p *page) execute(r request) error {
 		role = store.RoleListenOnly
 	case verb == conference.SetRole:
 		role = store.RoleSpeaker
-	case verb == conference.SetLobby && r.On:
-		if err := p.service.config.Meetings(); err != nil {
-			return err
-		}
 	}
 	return p.submit(r, conference.Command{Verb: verb, Participant: r.ID, On: r.On, Role: role})
 }

@@ -32,17 +32,17 @@ type Snapshot struct {
 	Leaving  store.ReleaseCause `json:"Leaving,omitempty"` // set while the call is being released
 	Asserted bool               `json:"Asserted,omitempty"`
 	User     string             `json:"User,omitempty"`
-	// Conferencing is as in Charge. Only nodes of gossip level 10 know it.
+	// Conferencing is as in Charge.
 	Conferencing *billing.StayState `json:"Conferencing,omitempty"`
-	// Extras are the open periods of extra services. Only nodes of gossip level 11 know them.
+	// Extras are the open periods of extra services.
 	Extras []billing.StayState `json:"Extras,omitempty"`
 	// As in Party. The names differ, because the fields of all parts share one object.
 	PartyName     string           `json:"PartyName,omitempty"`
 	PartyCustomer store.CustomerID `json:"PartyCustomer,omitempty"`
 	PartyOutside  string           `json:"PartyOutside,omitempty"`
-	// Ringing is set instead of State until the call is answered. Nodes of release 0.1 do not know it.
+	// Ringing is set instead of State until the call is answered.
 	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
-	// Forked is set if the checkpoint has only the Stay of a call to several phones. Those nodes do not know it either.
+	// Forked is set if the checkpoint has only the Stay of a call to several phones.
 	Forked bool `json:"Forked,omitempty"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,

@@ -42,12 +42,6 @@ type Config struct {
 	MaxCalls int
 	// Refuses returns why the node takes no new calls, or "". It may be nil.
 	Refuses func() (reason string)
-	// OlderNodes reports whether nodes without the dial plan are alive. It may be nil.
-	OlderNodes func() bool
-	// LacksOffice reports whether nodes without the office features are alive. It may be nil.
-	LacksOffice func() bool
-	// LacksCallControl is the same for the features of gossip level 10.
-	LacksCallControl func() bool
 	// MediaTimeout releases a call whose RTP has stopped for this long without hold.
 	MediaTimeout time.Duration
 	// StoreTimeout is the timeout of one database query, after which the replica answers.
@@ -149,17 +143,6 @@ func (n *Node) Refusal() string {
 		return ""
 	}
 	return n.Refuses()
-}
-
-// Upgraded reports whether all live nodes have the dial plan and the other call features of gossip level 8.
-func (n *Node) Upgraded() bool { return n.OlderNodes == nil || !n.OlderNodes() }
-
-// HasOffice reports whether all live nodes have the office features of gossip level 9.
-func (n *Node) HasOffice() bool { return n.Upgraded() && (n.LacksOffice == nil || !n.LacksOffice()) }
-
-// HasCallControl reports whether all live nodes have the commands, verbs and call state of gossip level 10.
-func (n *Node) HasCallControl() bool {
-	return n.HasOffice() && (n.LacksCallControl == nil || !n.LacksCallControl())
 }
 
 // StoreContext bounds one step of call setup that queries the database. A step makes up to ten queries, and a slow database

@@ -18,9 +18,6 @@ import (
 // terminateTimeout bounds the wait for the endpoint of a lost node's call.
 const terminateTimeout = 4 * time.Second
 
-// replicatesRinging reports whether every node of the site can read the checkpoint of a ringing call.
-func (n *Node) replicatesRinging() bool { return n.Replication.Custody != nil && n.Upgraded() }
-
 // ringingCheckpoint replicates the states of a call until it is stopped. Any goroutine may use it.
 type ringingCheckpoint struct {
 	mu                  sync.Mutex
@@ -56,7 +53,7 @@ type ringing struct {
 // dials makes dial save each INVITE that it sends.
 func (r *ringing) dials(dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, req signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
-		if also := req.Pending; r.call.Node.replicatesRinging() {
+		if also := req.Pending; r.call.Node.Replication.Custody != nil {
 			req.Pending = func(invite signaling.PendingInvite) {
 				if also != nil {
 					also(invite)
@@ -71,7 +68,7 @@ func (r *ringing) dials(dial ladder.Dial) ladder.Dial {
 // saveInbound saves a call in early media, if it has changed.
 func (r *ringing) saveInbound() {
 	c := r.call
-	if r.stay == c.Charge.Stay && r.steps == c.trace.seq || c.Leg.Dialog() == nil || !c.Node.replicatesRinging() {
+	if r.stay == c.Charge.Stay && r.steps == c.trace.seq || c.Leg.Dialog() == nil || c.Node.Replication.Custody == nil {
 		return
 	}
 	if invite, pending := c.Leg.Dialog().Pending(); pending {
@@ -120,7 +117,7 @@ func (r *ringing) terminate(s *Snapshot) {
 // KeepForked replicates the stay of a call that rings several phones, which belongs to none of their calls until one is answered.
 // Call release by then; it may be called more than once. stay may be nil.
 func (n *Node) KeepForked(stay *billing.Stay) (release func()) {
-	if stay == nil || !n.replicatesRinging() {
+	if stay == nil || n.Replication.Custody == nil {
 		return func() {}
 	}
 	id := store.CallID(stay.Participant.ID)

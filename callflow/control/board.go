@@ -84,8 +84,7 @@ func askOthers[T any](
 
 // Live are the calls that a filter lets through, by their ids, and whether all nodes have told theirs.
 func (b *Board) Live(ctx context.Context, f Filter) (calls []Call, whole bool) {
-	f.Account = cmp.Or(f.Account, f.Scope.AccountID) // a node of the previous release ignores the scope's account
-	calls, _ = b.here.Live(ctx, f)                   // it does not fail
+	calls, _ = b.here.Live(ctx, f) // it does not fail
 	whole = true
 	for more, err := range askOthers(ctx, b, listTime, func(ctx context.Context, n Node) ([]Call, error) { return n.Live(ctx, f) }) {
 		calls, whole = append(calls, more...), whole && err == nil

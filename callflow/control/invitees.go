@@ -2,7 +2,6 @@ package control
 
 import (
 	"context"
-	"slices"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -15,7 +14,7 @@ type Invitees struct {
 
 func (i Invitees) of(ctx context.Context, room store.RoomID) []Call {
 	calls, _ := i.Board().Live(ctx, Filter{Invited: room})
-	return slices.DeleteFunc(calls, func(c Call) bool { return c.Invited != room }) // an older node ignores the filter
+	return calls
 }
 
 // Ringing reports whether a room has such a call.

@@ -83,7 +83,6 @@ func TestCallsOfABridgeStayTogether(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s, ids := newSite(t, "a", "b", "c"), calls(60)
-				s.seals.Store(true)
 				a, b, c := s.nodes["a"], s.nodes["b"], s.nodes["c"]
 				for i, id := range ids {
 					c.custody.Keep(id, fmt.Append(nil, "in bridge ", i/2))
@@ -163,7 +162,7 @@ func TestEachHasItsTurn(t *testing.T) {
 		synctest.Wait()
 		now := &node{site: s, self: registry.Instance{Node: "a", Incarnation: 2}, has: map[store.CallID]string{}, hang: func() {}}
 		now.custody = New(Config{Self: now.self, Group: now, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: s.live,
-			Sealer: envelope.New(s.secrets, s.seals.Load), Affinity: bridgeOf})
+			Sealer: envelope.New(s.secrets), Affinity: bridgeOf})
 		s.do(registry.NodeUp{Instance: now.self})
 		now.run()
 		time.Sleep(lookEvery)

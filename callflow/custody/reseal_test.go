@@ -10,28 +10,25 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// An idle call's state follows upgrades, downgrades and key rotations, so that a node with only the latest key can take it over.
+// An idle call's state follows key rotations, so that a node with only the latest key can take it over.
 func TestStatesAreSealedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a", "b")
 		a, b := s.nodes["a"], s.nodes["b"]
 		a.run()
 		a.custody.Keep("call", []byte("access code"))
-		for _, sealed := range []bool{false, true, false, true} {
-			s.seals.Store(sealed)
-			time.Sleep(2 * lookEvery)
-			synctest.Wait()
-			if strings.Contains(s.dialog("call"), "access code") == sealed {
-				t.Errorf("sealed: %v; the site has %q", sealed, s.dialog("call"))
-			}
+		time.Sleep(2 * lookEvery)
+		synctest.Wait()
+		if d, found := s.stored("call"); !found || strings.Contains(string(d.State), "access code") {
+			t.Errorf("the site has %q", d.State)
 		}
 		s.secret.Add(1)
 		time.Sleep(5 * lookEvery)
 		a.stop()
-		if a.puts.Load() != 5 {
+		if a.puts.Load() != 2 {
 			t.Errorf("%d puts, want one for each change", a.puts.Load())
 		}
-		b.custody.config.Sealer = envelope.New(s.secrets, s.seals.Load) // it has restarted
+		b.custody.config.Sealer = envelope.New(s.secrets) // it has restarted
 		b.run()
 		s.do(registry.NodeGone{Instance: a.self})
 		time.Sleep(lookEvery)

@@ -25,7 +25,6 @@ type site struct {
 	index   uint64
 	changed chan struct{}
 	nodes   map[string]*node
-	seals   atomic.Bool
 	secret  atomic.Int32
 }
 
@@ -53,7 +52,7 @@ func newSite(t *testing.T, names ...string) *site {
 	for _, name := range names {
 		n := &node{site: s, self: registry.Instance{Node: name, Incarnation: 1}, has: map[store.CallID]string{}, hang: func() {}}
 		n.custody = New(Config{Self: n.self, Group: n, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: func() []string { return s.live() },
-			Sealer: envelope.New(s.secrets, s.seals.Load), Affinity: bridgeOf,
+			Sealer: envelope.New(s.secrets), Affinity: bridgeOf,
 			Ask: func(ctx context.Context, to string, call store.CallID, from registry.Instance) error {
 				if s.nodes[to].dumb {
 					return errors.New("does not answer")
@@ -179,15 +178,23 @@ func (n *node) Lost(call store.CallID) {
 	n.lost = append(n.lost, call)
 }
 
-// dialog is what the site has of a call.
+// dialog is what the site has of a call, decrypted.
 func (s *site) dialog(call store.CallID) string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	d, ok := s.state.Dialog(string(call))
+	d, ok := s.stored(call)
 	if !ok {
 		return "none"
 	}
-	return d.Owner.Node + ":" + string(d.State)
+	state, err := envelope.New(s.secrets).Open(string(call), d.State)
+	if err != nil {
+		s.Errorf("the state of call %s: %v", call, err)
+	}
+	return d.Owner.Node + ":" + string(state)
+}
+
+func (s *site) stored(call store.CallID) (registry.Dialog, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.Dialog(string(call))
 }
 
 func (s *site) is(call store.CallID, want string) {

@@ -41,9 +41,9 @@ type Service struct {
 }
 
 // Play lets the party who waits in a room hear the early media of a call, until stop is called. It does nothing in a room without a
-// ringback tone, or while the cluster has nodes of an older release. Call it before the leg dials, and stop on the same goroutine.
+// ringback tone. Call it before the leg dials, and stop on the same goroutine.
 func (s Service) Play(c *call.Call, room store.Room) (stop func()) {
-	if !conference.PolicyOf(room).Ringback || !room.Music || !c.Node.Upgraded() {
+	if !conference.PolicyOf(room).Ringback || !room.Music {
 		return func() {}
 	}
 	st := &stream{service: s, node: c.Node, room: room, call: c.Row.ID, lines: map[store.Place]*link.Line{}}

@@ -84,12 +84,8 @@ func (h *Hub) markStop(ctx context.Context, serial uint64) {
 	if h.cluster == nil || h.cluster.Ready() != nil {
 		return
 	}
-	run, understood := h.cluster.Self()
-	if !understood {
-		return
-	}
 	marker := &Event{ID: store.NewEventID(), Type: typeStopMarker, At: h.config.Clock.Now().UTC()}
-	marker.Data, _ = json.Marshal(run) // no field can fail
+	marker.Data, _ = json.Marshal(h.cluster.Self()) // no field can fail
 	data, _ := json.Marshal([]*Event{marker})
 	ctx, cancel := context.WithTimeout(ctx, markerTimeout)
 	defer cancel()

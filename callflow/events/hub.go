@@ -32,8 +32,8 @@ type Cluster interface {
 	Wish(ctx context.Context, node store.Place, w Wish) error
 	// Leads reports whether this node is the site's Raft leader.
 	Leads() bool
-	// Self is this run of the node. understood is false while an older node would deliver a stop marker as an event.
-	Self() (run NodeRun, understood bool)
+	// Self is this run of the node.
+	Self() NodeRun
 }
 
 // Config is what a Hub needs.

@@ -91,7 +91,7 @@ func (n network) Leads() bool {
 	return n.self.world.leader == n.self.place.Node
 }
 
-func (n network) Self() (NodeRun, bool) { return NodeRun{n.self.place.Node, 1}, true }
+func (n network) Self() NodeRun { return NodeRun{n.self.place.Node, 1} }
 
 func (n network) Publish(_ context.Context, _ uint64, count int, data []byte) error {
 	w, site := n.self.world, n.self.place.Site

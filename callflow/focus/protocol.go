@@ -47,8 +47,8 @@ type Reservation struct {
 
 // Reserved is the answer to a Reservation.
 type Reserved struct {
-	Conference store.Conference // an older node sends only its ID
-	// Expected is the state that the participant will have. An older node sends nil.
+	Conference store.Conference
+	// Expected is the state that the participant will have.
 	Expected *roster.Standing
 	// Mixed tells the ingress to mix the caller, and to send an INVITE without audio.
 	Mixed bool

@@ -12,7 +12,7 @@
 // # Failover
 //
 // The two calls have a checkpoint each, and may fail over to different nodes. The node with the outbound call claims the inbound
-// one and re-INVITEs it; the inbound call only waits. A node of an older release cannot restore either, and ends it.
+// one and re-INVITEs it; the inbound call only waits.
 //
 //	hairpin.go    the outbound call's INVITE, and its admission
 //	end.go        the part that links the two calls, and passes hold on

@@ -53,9 +53,6 @@ func (s Server) Admit(ctx context.Context, c *call.Call, in *signaling.Invite) *
 	if len(route) == 0 || len(in.Header("P-Served-User")) == 0 || !routing.Trusts(s.Peers, in.Source().Addr().WithZone("").String()) {
 		return nil
 	}
-	if !c.Node.HasCallControl() {
-		return &call.Rejection{Status: 503, Step: step, Detail: "IMS calls are served when all nodes are upgraded"}
-	}
 	served, err := in.ServedUser()
 	if err != nil {
 		return reject(400, err.Error())

@@ -1,10 +1,6 @@
 package leg
 
-import (
-	"slices"
-
-	"github.com/conclave-voice/conclave/media/codec"
-)
+import "github.com/conclave-voice/conclave/media/codec"
 
 // An internal leg has another leg of the same node at its other end (package hairpin). Its RTP goes to the node's own address, so
 // it never leaves the machine.
@@ -14,9 +10,6 @@ func (n *negotiation) internal() {
 	l := n.leg
 	l.media.TrustSignalled()
 	formats := []codec.Format{codec.Linear().Format, codec.G722().Format}
-	if l.config.Upgraded != nil && !l.config.Upgraded() { // an edge may relay the leg to a focus that lacks the first
-		slices.Reverse(formats)
-	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.peer.Node, n.peer.Internal, n.formats = true, true, formats

@@ -17,7 +17,7 @@ type State struct {
 	Session uint64                `json:"Session"` // id of our session description (RFC 4566 section 5.2)
 	Version uint64                `json:"Version"` // of it
 	Held    bool                  `json:"Held"`
-	Peer    *session.Peer         `json:"Peer,omitempty"` // where its media is; nil: an older node has kept it
+	Peer    *session.Peer         `json:"Peer,omitempty"` // where its media is; nil in checkpoints of early releases
 	Profile offeranswer.Profile   `json:"Profile,omitzero"`
 	Codec   string                `json:"Codec,omitempty"` // is offered first, so that a wideband call stays one
 	Keys    []byte                `json:"Keys,omitempty"`  // sealed

@@ -26,10 +26,6 @@ type Config struct {
 	Ports     *sockets.Ports
 	Registry  *codec.Registry
 	Media     *engine.Engine
-	// Encrypts says whether calls that come may have SRTP; nil: they may.
-	Encrypts func() bool
-	// Upgraded reports whether no node of an older release is left. It may be nil.
-	Upgraded func() bool
 	// ClusterKeys are the secrets that all nodes have, the one in use first; nil: there is no cluster.
 	ClusterKeys func() [][]byte
 	Clock       clockwork.Clock

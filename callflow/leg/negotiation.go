@@ -58,9 +58,7 @@ func (n *negotiation) begin(p Peer) {
 	defer n.mu.Unlock()
 	n.peer, n.ssrc = p, l.media.SSRC()
 	n.home = n.meet(netip.Addr{})
-	if p.Node || l.config.Encrypts == nil || l.config.Encrypts() {
-		n.local.Secrets = l.media.Secrets()
-	}
+	n.local.Secrets = l.media.Secrets()
 }
 
 // offered returns the formats that are offered and accepted. The lock is held.

@@ -49,10 +49,9 @@ func (p *peerCall) failed() *store.Ending {
 	return p.failure
 }
 
-// callsPeer reports whether the member is to call the second party. An older focus would do so as well.
+// callsPeer reports whether the member is to call the second party.
 func (m *Member) callsPeer() bool {
-	first := m.Policy().Dial == conference.DialPeer && m.role == store.RoleModerator && m.Options.Resume == nil
-	return first && m.call.Node.Upgraded()
+	return m.Policy().Dial == conference.DialPeer && m.role == store.RoleModerator && m.Options.Resume == nil
 }
 
 // callPeer places the call, once the caller has its seat.

@@ -258,9 +258,6 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 
 func (r *router) reserve(ctx context.Context, node store.Place, a conference.Admission, term uint64) (focus.Reserved, error) {
 	config := &r.member.service.config
-	if err := config.Host.CheckLobby(a, a.Room.Lobby); err != nil {
-		return focus.Reserved{}, err
-	}
 	want := focus.Reservation{Admission: a, Name: spokenname.Encode(r.member.Options.Name), Term: term}
 	captioned := a.Room.Captions == store.CaptionsAlways || a.Standing != nil && a.Standing.Captions != nil
 	want.Mixes = config.Host.Mixes(r.member.Options.Audible || r.member.Options.Video && r.member.Policy().Video || captioned)

@@ -37,17 +37,14 @@ type Peer struct {
 	Incarnation uint64
 	SIP         netip.AddrPort
 	Alive       bool
-	SpeaksTLS   bool // its release does
 }
 
 // Cause is why TLS to a peer is not in use.
 type Cause string
 
 const (
-	OlderRelease Cause = "older-release" // calls are not encrypted
-	Downgraded   Cause = "downgraded"    // likewise, and they were before
-	Blocked      Cause = "tls-blocked"   // calls are not encrypted
-	Broken       Cause = "tls-broken"    // calls fail: the peer is pinned, or plain SIP is no way out
+	Blocked Cause = "tls-blocked" // calls are not encrypted
+	Broken  Cause = "tls-broken"  // calls fail: the peer is pinned, or plain SIP is no way out
 )
 
 // Problem is a live peer to which TLS is not in use.
@@ -99,19 +96,9 @@ func New(c Config) *Monitor {
 
 // Encrypts reports whether a new call to a node must be encrypted.
 func (m *Monitor) Encrypts(node store.Place) bool {
-	peers := m.config.Peers()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if i := slices.IndexFunc(peers, func(p Peer) bool { return p.Place == node }); i >= 0 && m.isOlder(peers[i]) {
-		return false
-	}
 	return m.problems[node].Cause != Blocked
-}
-
-// isOlder reports whether a peer runs the previous release. Stale or replayed gossip of an earlier run does not count. The lock is held.
-func (m *Monitor) isOlder(p Peer) bool {
-	pin, pinned := m.pins[callflow.NodeName(p.Place)]
-	return !p.SpeaksTLS && (!pinned || p.Incarnation > pin)
 }
 
 // Problems lists the live peers to which TLS is not in use, by name.
@@ -189,19 +176,7 @@ func (m *Monitor) check(ctx context.Context, sip Endpoint, p Peer) {
 	name := callflow.NodeName(p.Place)
 	m.mu.Lock()
 	_, pinned := m.pins[name]
-	older := m.isOlder(p)
-	if cause := m.problems[p.Place].Cause; !older && (cause == OlderRelease || cause == Downgraded) {
-		m.clear(p)
-	}
 	m.mu.Unlock()
-	switch {
-	case older && pinned:
-		m.report(p, Downgraded, "")
-		return
-	case older:
-		m.report(p, OlderRelease, "")
-		return
-	}
 	cause, err := m.probe(ctx, sip, p, pinned && !fault.Planted(fault.TLSUnpinned))
 	lasting := m.noteFailure(p, cause == Broken)
 	switch {

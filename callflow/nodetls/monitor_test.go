@@ -239,7 +239,7 @@ func newWatched(t *testing.T) *watched {
 	authority := newAuthority(t)
 	w := &watched{T: t, clock: clockwork.NewFakeClock(), a: startNode(t, authority, "a"), b: startNode(t, authority, "b")}
 	w.firewall = startFirewall(t, w.b.addr)
-	w.peer = Peer{Place: store.Place{Site: "here", Node: "b"}, Incarnation: 5, SIP: w.firewall.addr, Alive: true, SpeaksTLS: true}
+	w.peer = Peer{Place: store.Place{Site: "here", Node: "b"}, Incarnation: 5, SIP: w.firewall.addr, Alive: true}
 	w.restart()
 	return w
 }
@@ -337,24 +337,11 @@ func TestAClosedPortIsBrokenThoughTLSHasNeverWorked(t *testing.T) {
 	w.expect("when failures last", true, Broken)
 }
 
-func TestUpgradeAndDowngrade(t *testing.T) {
-	w := newWatched(t)
-	w.peer.SpeaksTLS = false
-	w.expect("before the upgrade", false, OlderRelease)
-	w.peer.SpeaksTLS, w.peer.Incarnation = true, 6
-	w.expect("after it", true, "")
-	w.restart()
-	w.peer.SpeaksTLS, w.peer.Incarnation = false, 5
-	w.expect("with stale gossip", true, "")
-	w.peer.Incarnation = 7
-	w.expect("after a downgrade", false, Downgraded)
-}
-
 func TestHealthyPeersAreProbedInTurn(t *testing.T) {
 	m := New(Config{Clock: clockwork.NewFakeClock(), Logger: hclog.NewNullLogger()})
 	peers := make([]Peer, 2+3*healthyPerCheck)
 	for i := range peers {
-		peers[i] = Peer{Place: store.Place{Site: "here", Node: string(rune('a' + i))}, Incarnation: 1, Alive: true, SpeaksTLS: true}
+		peers[i] = Peer{Place: store.Place{Site: "here", Node: string(rune('a' + i))}, Incarnation: 1, Alive: true}
 		m.pin(peers[i])
 	}
 	peers[0].Incarnation++

@@ -82,8 +82,6 @@ func TestRefusals(t *testing.T) {
 	thief.set(func() { thief.keys[stolen.callID] = stolen })
 	stolen.subscribe(481)
 
-	s.upgrading.Store(true)
-	ann.key("bob").subscribe(480)
 	a.endpoint.Drain(true)
 	ann.key("bob").subscribe(503)
 	known.subscribe(200)

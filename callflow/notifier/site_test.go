@@ -32,11 +32,10 @@ func TestMain(m *testing.M) {
 // their directory. A request's Authorization is just the user's name.
 type site struct {
 	*testing.T
-	clock     *clockwork.FakeClock
-	limits    Limits
-	nodes     map[string]*node
-	cut       atomic.Bool // no records are replicated, and each node believes that it is alone
-	upgrading atomic.Bool
+	clock  *clockwork.FakeClock
+	limits Limits
+	nodes  map[string]*node
+	cut    atomic.Bool // no records are replicated, and each node believes that it is alone
 
 	mu    sync.Mutex
 	notes map[Resource]string
@@ -76,7 +75,7 @@ func (s *site) must(err error) {
 func (s *site) start(name string) *node {
 	n, logger := &node{site: s, name: name}, hclog.NewNullLogger()
 	core := call.NewNode(call.Config{
-		Place: store.Place{Site: "here", Node: name}, Clock: s.clock, Logger: logger, LacksOffice: s.upgrading.Load,
+		Place: store.Place{Site: "here", Node: name}, Clock: s.clock, Logger: logger,
 		Replication: call.Replication{Leaderless: n.leaderless.Load},
 	})
 	var err error

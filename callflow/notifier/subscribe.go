@@ -34,10 +34,7 @@ func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) 
 		return rejection
 	}
 	pkg, refresh := s.packages[req.Dialog.Package()], req.Dialog.LocalTag != ""
-	switch {
-	case !refresh && !s.node.HasOffice(): // not 503, after which a phone would avoid this node
-		return &signaling.Rejection{Status: 480, RetryAfter: time.Minute, Warning: "subscriptions need all nodes upgraded"}
-	case !req.Accepts(pkg.ContentType()):
+	if !req.Accepts(pkg.ContentType()) {
 		return &signaling.Rejection{Status: 406, Headers: []signaling.Header{{Name: "Accept", Value: pkg.ContentType()}}}
 	}
 	account, err := s.config.Users.Account(ctx, store.Scope{}, user.AccountID)

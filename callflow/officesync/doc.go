@@ -7,7 +7,7 @@
 //
 // A node follows the boards of its own site directly. For each other site, one node of this site is the relay: it follows the nodes
 // there, and its neighbours follow it. Each page of a relay names the nodes that it covers. A live node that is not covered is followed
-// directly, whether the relay has failed, cannot reach that node, or runs an earlier release.
+// directly, whether the relay has failed or cannot reach that node.
 //
 // # Records
 //
@@ -15,16 +15,17 @@
 // long as the links form a connected graph. A link works both ways, because a node follows whoever has chosen to follow it.
 //
 //   - A node links to the two oldest other nodes of its site. They have all records, and a restart does not bring them back into that role.
+//
 //   - The oldest node of a site is its gateway. It links to the gateways of the two other sites with the oldest nodes.
+//
 //   - While one of its two links fails, a node links to all nodes of its site, and a gateway to all sites. It tries the nodes of a site
 //     in the order of their age.
+//
 //   - A node also acts as a gateway if no older node of its site both answers it and reaches another site.
 //
-// Nodes of an earlier release follow all nodes, and so are followed by all.
-//
-//	replicator.go  the entry point, and polling
-//	followers.go   the goroutines that poll
-//	dialogs.go     relays of activity boards
-//	records.go     links between office states
-//	links.go       the choice of these links
+//     replicator.go  the entry point, and polling
+//     followers.go   the goroutines that poll
+//     dialogs.go     relays of activity boards
+//     records.go     links between office states
+//     links.go       the choice of these links
 package officesync

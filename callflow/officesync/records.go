@@ -25,7 +25,7 @@ const (
 	recentChanges = 10_000
 )
 
-// stateRequest polls for records. An earlier release sends and reads only the cursor.
+// stateRequest polls for records.
 type stateRequest struct {
 	feed.Cursor
 	Reader uint64 `json:"Reader,omitzero"` // the id of the sender's run
@@ -33,7 +33,7 @@ type stateRequest struct {
 	Reverse bool `json:"Reverse,omitzero"`
 }
 
-// stateResponse is its answer. An earlier release sends and reads only the page.
+// stateResponse is its answer.
 type stateResponse struct {
 	feed.Page[officestate.Record]
 	Writer uint64 `json:"Writer,omitzero"` // the id of the sender's run
@@ -66,9 +66,7 @@ func (r *records) serve(ctx context.Context, peer certs.Identity, q stateRequest
 		r.mu.Unlock()
 	}
 	page := r.State.Changes(ctx, q.Cursor, peer.Site == r.View.Self().Site)
-	if q.Reader != 0 {
-		page.Items = slices.DeleteFunc(page.Items, func(record officestate.Record) bool { return record.Source == q.Reader })
-	}
+	page.Items = slices.DeleteFunc(page.Items, func(record officestate.Record) bool { return record.Source == q.Reader })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return stateResponse{Page: page, Writer: r.id, Isolated: r.isolated}, nil

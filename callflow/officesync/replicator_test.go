@@ -52,7 +52,7 @@ func (c *cluster) must(err error) {
 }
 
 // simulate runs a test with sites of some sizes. The nodes with the indexes in earlier speak the protocol of an earlier release.
-func simulate(t *testing.T, sizes, earlier []int, test func(*cluster)) {
+func simulate(t *testing.T, sizes []int, test func(*cluster)) {
 	synctest.Test(t, func(t *testing.T) {
 		c, authority := &cluster{T: t, network: simnet.New()}, filepath.Join(t.TempDir(), "authority")
 		c.must(certs.Init(authority, "test", time.Now()))
@@ -61,7 +61,7 @@ func simulate(t *testing.T, sizes, earlier []int, test func(*cluster)) {
 				host := c.network.Host(site, i)
 				c.nodes = append(c.nodes, &node{host: host})
 				c.members = append(c.members, gossip.Member{Site: fmt.Sprint("s", site), Node: fmt.Sprint("n", i), Alive: true,
-					Incarnation: uint64(len(c.nodes)), Addresses: gossip.Addresses{RPC: host.Addr.String() + ":7940"}})
+					Level: gossip.Level, Incarnation: uint64(len(c.nodes)), Addresses: gossip.Addresses{RPC: host.Addr.String() + ":7940"}})
 			}
 		}
 		var running sync.WaitGroup
@@ -72,12 +72,8 @@ func simulate(t *testing.T, sizes, earlier []int, test func(*cluster)) {
 		})
 		for i, n := range c.nodes {
 			bundle := c.open(n, c.members[i], authority)
-			if slices.Contains(earlier, i) {
-				n.followAll(t.Context(), &running)
-			} else {
-				r := New(n.Config)
-				running.Go(func() { _ = r.Run(t.Context()) })
-			}
+			r := New(n.Config)
+			running.Go(func() { _ = r.Run(t.Context()) })
 			listener, err := n.host.Listen("tcp", c.members[i].Addresses.RPC)
 			c.must(err)
 			running.Go(func() { _ = n.Server.Run(t.Context(), listener, bundle) })
@@ -99,27 +95,6 @@ func (c *cluster) open(n *node, m gossip.Member, authority string) *certs.Bundle
 	c.must(err)
 	n.notes = officestate.NewTable[string](n.State, "note", officestate.Cluster)
 	return bundle
-}
-
-// followAll serves and polls with bare cursors and pages, and does not relay.
-func (n *node) followAll(ctx context.Context, running *sync.WaitGroup) {
-	rpc.Handle(n.Server, methodActivity, func(ctx context.Context, _ certs.Identity, after feed.Cursor) (feed.Page[activity.Dialog], error) {
-		return n.Board.Changes(ctx, after), nil
-	})
-	rpc.Handle(n.Server, methodState, func(ctx context.Context, _ certs.Identity, after feed.Cursor) (feed.Page[officestate.Record], error) {
-		return n.State.Changes(ctx, after, false), nil
-	})
-	for _, peer := range n.View.Peers() {
-		running.Go(func() { (&dialogs{Config: n.Config}).follow(ctx, dialogFeed{node: peer}) })
-		running.Go(func() {
-			for after := (feed.Cursor{}); ctx.Err() == nil; {
-				page, err := poll[feed.Cursor, feed.Page[officestate.Record]](ctx, n.Config, peer, methodState, after)
-				n.State.Learn(page.Items)
-				pace(ctx, n.Config, after, page, err)
-				after = page.Next
-			}
-		})
-	}
 }
 
 func (n *node) party() activity.Party {
@@ -185,7 +160,7 @@ func (c *cluster) expectOneCopy() {
 }
 
 func TestNeighboursReplaceANodeWithoutWAN(t *testing.T) {
-	simulate(t, []int{3, 3}, nil, func(c *cluster) {
+	simulate(t, []int{3, 3}, func(c *cluster) {
 		c.exchange(c.nodes, soon)
 		c.expectOneCopy()
 		for i, lost := range c.nodes[:3] { // the gateway and the relay are among them
@@ -199,7 +174,7 @@ func TestNeighboursReplaceANodeWithoutWAN(t *testing.T) {
 }
 
 func TestDialogsOfACutSiteExpireAndReturn(t *testing.T) {
-	simulate(t, []int{2, 1, 1, 1}, nil, func(c *cluster) {
+	simulate(t, []int{2, 1, 1, 1}, func(c *cluster) {
 		c.exchange(c.nodes, soon)
 		c.network.Cut(func(a, b netip.Addr) bool { return simnet.SiteOf(a) == 0 && simnet.SiteOf(b) != 0 })
 		c.exchange(c.nodes[:2], soon)
@@ -218,7 +193,7 @@ func TestDialogsOfACutSiteExpireAndReturn(t *testing.T) {
 func TestBothOldestFail(t *testing.T) {
 	for name, sizes := range map[string][]int{"nodes": {4, 1}, "sites": {1, 1, 1, 1, 1}} {
 		t.Run(name, func(t *testing.T) {
-			simulate(t, sizes, nil, func(c *cluster) {
+			simulate(t, sizes, func(c *cluster) {
 				c.network.Cut(func(a, _ netip.Addr) bool { return a == c.nodes[0].host.Addr || a == c.nodes[1].host.Addr })
 				c.exchange(c.nodes[2:], 2*pollTimeout)
 			})
@@ -226,18 +201,9 @@ func TestBothOldestFail(t *testing.T) {
 	}
 }
 
-func TestBesideAnEarlierRelease(t *testing.T) {
-	for _, earlier := range [][]int{{0, 3}, {1, 2}} {
-		simulate(t, []int{2, 2}, earlier, func(c *cluster) {
-			c.exchange(c.nodes, soon)
-			c.exchange(c.nodes, soon)
-		})
-	}
-}
-
 func TestNewChangesOvertakeTheBackfill(t *testing.T) {
 	testenv.Long(t)
-	simulate(t, []int{1, 1}, nil, func(c *cluster) {
+	simulate(t, []int{1, 1}, func(c *cluster) {
 		const count = 5 * recentChanges
 		from := c.nodes[0]
 		for i := range count {

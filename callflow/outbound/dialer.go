@@ -65,8 +65,6 @@ type Config struct {
 
 	Sites   Sites
 	Ringers Ringers
-	// Enabled returns an error until all nodes support outbound calls.
-	Enabled func() error
 	// Watch returns a test for whether another node has been lost since now.
 	Watch func(store.Place) (lost func() bool)
 	// Video is offered to the phones of a user whose caller has offered it.
@@ -100,14 +98,6 @@ func New(node *call.Node, c Config) *Dialer {
 	d.forks.byCall, d.ringing.cancels = map[store.CallID]*fork{}, map[store.CallID]context.CancelCauseFunc{}
 	d.rerouted.calls, d.agents.offers = map[store.CallID]reroutedCall{}, map[activity.Party]agentOffer{}
 	return d
-}
-
-// Connects returns an error until all nodes support outbound calls.
-func (d *Dialer) Connects() error {
-	if d.config.Enabled == nil {
-		return nil
-	}
-	return d.config.Enabled()
 }
 
 // OwnNumber returns a typed number as a caller ID if it is an access number of the customer, and "" otherwise.

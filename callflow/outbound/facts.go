@@ -16,7 +16,7 @@ import (
 
 // Resolve runs the dial plan on the node's catalogue.
 func (d *Dialer) Resolve(ctx context.Context, r dialplan.Request) (dialplan.Target, error) {
-	if r.Customer != "" && d.node.HasOffice() {
+	if r.Customer != "" {
 		r.Office = officeFacts{ctx, d, r.Customer}
 	}
 	return dialplan.Resolve(r, facts{ctx, d})

@@ -38,8 +38,8 @@ type Ringing struct {
 	Caller   string                 `json:"Caller"`
 	Phone    *registrar.Binding     `json:"Phone"` // nil if the room is forwarded to a URI
 	Steering *program.Steering      `json:"Steering,omitempty"`
-	Stay     *billing.StayState     `json:"Stay,omitempty"`  // for the call that is answered; nil if the fork has no usage record
-	Shown    *identity.Presentation `json:"Shown,omitempty"` // an older node sends only Caller
+	Stay     *billing.StayState     `json:"Stay,omitempty"` // for the call that is answered; nil if the fork has no usage record
+	Shown    *identity.Presentation `json:"Shown,omitempty"`
 	Role     store.Role             `json:"Role,omitempty"`
 	Parallel bool                   `json:"Parallel,omitempty"`
 	Agent    bool                   `json:"Agent,omitempty"` // see DeliverToAgent
@@ -52,7 +52,7 @@ type Rung struct {
 	Cause     store.ReleaseCause `json:"Cause"`           // empty if the call has reached the caller
 	Status    int                `json:"Status,omitzero"` // as in store.Ending
 	Q850      store.Q850         `json:"Q850,omitzero"`
-	HasStay   bool               `json:"HasStay,omitempty"`   // the call has taken Ringing.Stay over; an older node never does
+	HasStay   bool               `json:"HasStay,omitempty"`   // the call has taken Ringing.Stay over
 	Redirects []string           `json:"Redirects,omitempty"` // the contacts of the phone's 3xx
 	Diverted  string             `json:"Diverted,omitempty"`  // its reason, if it names one
 	// Picks is the call of the fork in whose place this one answers, at the node Picker.
@@ -305,9 +305,6 @@ func (d *Dialer) unringAt(node store.Place, id store.CallID, why signaling.Reaso
 	if node == d.node.Place {
 		d.Unring(id, why)
 		return
-	}
-	if !d.node.Upgraded() {
-		why = signaling.Reason{}
 	}
 	d.node.Tasks.Notify(func(ctx context.Context) { _ = d.config.Ringers.Unring(ctx, node, id, why) })
 }

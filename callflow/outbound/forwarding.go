@@ -32,7 +32,7 @@ type callee struct {
 
 // settings returns nil if none apply.
 func (c callee) settings() *forwarding.Settings {
-	if c.user.Username == "" || c.in.Delivery == DeliverBack || !c.dialer.node.HasOffice() {
+	if c.user.Username == "" || c.in.Delivery == DeliverBack {
 		return nil
 	}
 	return c.dialer.Forwarding

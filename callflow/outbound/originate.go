@@ -90,13 +90,6 @@ func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
 	if why := d.node.Refusal(); why != "" && !(endpoint && in.covered) { // a caller who is admitted gets through
 		return fmt.Errorf("%w: %s", ErrNodeBusy, why)
 	}
-	if !endpoint {
-		if err := d.Connects(); err != nil {
-			return fmt.Errorf("%w: %w", ErrNodeBusy, err)
-		}
-	} else if in.Role != "" && !d.node.Upgraded() { // an older node would ignore Ringing.Role
-		return fmt.Errorf("%w: SIP users can be called like this when all nodes are upgraded", ErrNodeBusy)
-	}
 	return nil
 }
 

@@ -45,7 +45,7 @@ type Reroute struct {
 	Joins         bool                   `json:"Joins,omitempty"` // and also a success, as the empty cause
 	Back          *roster.Standing       `json:"Back,omitempty"`
 	Steering      *program.Steering      `json:"Steering,omitempty"`
-	Shown         *identity.Presentation `json:"Shown,omitempty"` // an older node sends only Call.From
+	Shown         *identity.Presentation `json:"Shown,omitempty"`
 	Parallel      bool                   `json:"Parallel,omitempty"`
 }
 

@@ -94,11 +94,6 @@ func (c *Client) PeerReport(ctx context.Context, node store.Place, r focus.PeerR
 	return rpc.Call[focus.PeerReport, bool](ctx, c.rpc, c.identity(node), methodPeerReport, r)
 }
 
-// Attend reports whether a node has the target call of an attended transfer.
-func (c *Client) Attend(ctx context.Context, node store.Place, a callflow.Attended) (bool, error) {
-	return rpc.Call[callflow.Attended, bool](ctx, c.rpc, c.identity(node), methodAttend, a)
-}
-
 // Replace asks a node to give up the transferor's other call in an attended transfer.
 func (c *Client) Replace(ctx context.Context, node store.Place, r transfer.Replacement) (transfer.Replaced, error) {
 	return rpc.Call[transfer.Replacement, transfer.Replaced](ctx, c.rpc, c.identity(node), methodReplace, r)

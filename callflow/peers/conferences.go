@@ -25,15 +25,15 @@ type Commands interface {
 // Users authorizes commands that other nodes forward, by the user's token in the context (rpc.Order).
 type Users interface {
 	// MayCommand returns an error unless the user may control a conference of this node.
-	MayCommand(ctx context.Context, from certs.Identity, id store.ConferenceID) error
+	MayCommand(ctx context.Context, id store.ConferenceID) error
 	// MayHear returns an error unless the user may read a recording, of which this node has a folder.
-	MayHear(ctx context.Context, from certs.Identity, id store.RecordingID, folder string) error
+	MayHear(ctx context.Context, id store.RecordingID, folder string) error
 }
 
 // ServeConferences registers the methods that Everywhere calls.
 func ServeConferences(s *rpc.Server, here Conferences, users Users) {
-	rpc.Handle(s, methodCommand, func(ctx context.Context, peer certs.Identity, k conference.Command) (empty, error) {
-		if err := users.MayCommand(ctx, peer, k.Conference); err != nil {
+	rpc.Handle(s, methodCommand, func(ctx context.Context, _ certs.Identity, k conference.Command) (empty, error) {
+		if err := users.MayCommand(ctx, k.Conference); err != nil {
 			return empty{}, err
 		}
 		return empty{}, here.Do(ctx, k)

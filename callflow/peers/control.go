@@ -82,12 +82,9 @@ type remoteCalls struct {
 	node   certs.Identity
 }
 
-// controlResult translates RPC errors. A node without these methods has no controllable calls.
+// controlResult translates RPC errors.
 func controlResult[T any](response T, err error) (T, error) {
-	switch {
-	case errors.Is(err, rpc.ErrNoMethod):
-		err = control.ErrNoCall
-	case errors.Is(err, rpc.ErrUnreachable) || errors.Is(err, rpc.ErrBusy):
+	if errors.Is(err, rpc.ErrUnreachable) || errors.Is(err, rpc.ErrBusy) {
 		err = control.ErrUnsure
 	}
 	return response, err

@@ -10,7 +10,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/envelope"
-	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -23,14 +22,8 @@ const (
 	methodSubscribe   = "events.wish"
 )
 
-const (
-	// eventsLevel is the gossip level from which nodes accept events in the Raft log.
-	eventsLevel = 4
-	// stopMarkerLevel is the gossip level from which nodes keep stop markers from readers.
-	stopMarkerLevel = 10
-	// eventsLabel binds an envelope to its use as a batch of events.
-	eventsLabel = "events"
-)
+// eventsLabel binds an envelope to its use as a batch of events.
+const eventsLabel = "events"
 
 // ServeEvents lets other nodes read this node's events.
 func ServeEvents(s *rpc.Server, hub *events.Hub) {
@@ -67,32 +60,13 @@ type EventStream struct {
 	Run      events.NodeRun
 }
 
-// Ready returns an error until events may be written to the Raft log. The site's dead nodes count too: an old one
-// that came back would stop at the first event.
+// Ready returns an error until the site has formed its Raft group, to whose id the numbers of events belong.
 func (s EventStream) Ready() error {
-	var begun, founded bool
-	var nodes []string
-	if err := s.Group.View(func(r *registry.State) {
-		begun, founded = r.Published() > 0, r.Group() != ""
-		for _, n := range r.Nodes() {
-			if !r.Removed(n.Node) {
-				nodes = append(nodes, n.Node)
-			}
-		}
-	}); err != nil || begun {
+	var founded bool
+	if err := s.Group.View(func(r *registry.State) { founded = r.Published() > 0 || r.Group() != "" }); err != nil || founded {
 		return err
 	}
-	if !founded { // the numbers of events belong to the group's id
-		return fmt.Errorf("site %s has not formed its Raft group", s.Topology.View.Self().Site)
-	}
-	site, members := s.Topology.View.Self().Site, s.Topology.View.Reported()
-	for _, node := range nodes {
-		upgraded := func(m gossip.Member) bool { return m.Site == site && m.Node == node && m.Level >= eventsLevel }
-		if !slices.ContainsFunc(members, upgraded) {
-			return fmt.Errorf("node %s at site %s is not known to run this release: upgrade it, or remove it", node, site)
-		}
-	}
-	return s.Topology.View.Supports(eventsLevel)
+	return fmt.Errorf("site %s has not formed its Raft group", s.Topology.View.Self().Site)
 }
 
 // Publish encrypts a batch and commits it to the site's Raft log.
@@ -103,10 +77,8 @@ func (s EventStream) Publish(ctx context.Context, serial uint64, count int, data
 // Leads reports whether this node is the site's Raft leader.
 func (s EventStream) Leads() bool { return s.Group.Status().Leading }
 
-// Self names this run of the node, and reports whether all nodes know stop markers.
-func (s EventStream) Self() (events.NodeRun, bool) {
-	return s.Run, s.Topology.View.Supports(stopMarkerLevel) == nil
-}
+// Self names this run of the node.
+func (s EventStream) Self() events.NodeRun { return s.Run }
 
 // Sites lists the other sites.
 func (s EventStream) Sites() (sites []string) {

@@ -28,7 +28,7 @@ const (
 )
 
 // Lockouts makes all nodes count wrong access codes and passwords together, so that a caller who is locked out at one is
-// locked out at all. A node that is unreachable, or runs a release without these methods, counts on its own.
+// locked out at all. A node that is unreachable counts on its own.
 type Lockouts struct {
 	Guard  *screening.Guard
 	View   *membership.View

@@ -37,25 +37,3 @@ func TestLockoutsAreShared(t *testing.T) {
 		}
 	}
 }
-
-// A node of an older release does not keep the others from sharing lockouts.
-func TestEarlierNodesCountForThemselves(t *testing.T) {
-	n := clustertest.New(t)
-	n.NoLockouts = true
-	n.StartSite("a", "a1")
-	n.NoLockouts = false
-	n.StartSite("b", "b1", "b2")
-	n.AwaitMembers()
-	who := screening.ByNumber(telephone.Country{}.Read("+4989123456"))
-	for range 7 {
-		n.Nodes["b1"].Guard.Judge(who, false)
-	}
-	n.Await("nodes of this release know", func() bool { return n.Nodes["b2"].Guard.Locked(who) })
-	again := n.Nodes["b2"]
-	again.Stop()
-	n.Start(again)
-	again.Join(t.Context())
-	if !again.Guard.Locked(who) {
-		t.Error("a node that begins anew beside an earlier one does not know")
-	}
-}

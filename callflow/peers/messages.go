@@ -44,7 +44,6 @@ const (
 	methodWhereIs     = "room.where-is"
 	methodReroute     = "call.reroute"
 	methodCallResult  = "call.fate"
-	methodAttend      = "call.attend"
 	methodReplace     = "call.replace"
 	methodFile        = "recording.read"
 	methodCopy        = "recording.read-copy"
@@ -78,8 +77,8 @@ type reserveRequest struct {
 
 type reserveResponse struct {
 	Conference store.ConferenceID `json:"Conference"`
-	Row        store.Conference   `json:"Row,omitzero"`       // an older version sends none
-	Expected   *roster.Standing   `json:"Expected,omitempty"` // likewise
+	Row        store.Conference   `json:"Row,omitzero"`
+	Expected   *roster.Standing   `json:"Expected,omitempty"`
 	Mixed      bool               `json:"Mixed,omitempty"`
 }
 

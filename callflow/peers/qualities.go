@@ -69,7 +69,7 @@ func (q *Qualities) ask(ctx context.Context, node store.Place, ids []store.Parti
 	}
 	got, err := q.client.Qualities(ctx, node, ids)
 	if err != nil {
-		return nil // an older release, or unreachable; the other responses are still useful
+		return nil // the other responses are still useful
 	}
 	return got
 }

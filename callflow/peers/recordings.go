@@ -37,8 +37,8 @@ type filePart struct {
 
 // ServeRecordings registers the method that Recordings calls.
 func ServeRecordings(s *rpc.Server, archive Archive, users Users) {
-	rpc.Handle(s, methodFile, func(ctx context.Context, peer certs.Identity, r fileRequest) (filePart, error) {
-		if err := users.MayHear(ctx, peer, r.Recording, r.Folder); err != nil {
+	rpc.Handle(s, methodFile, func(ctx context.Context, _ certs.Identity, r fileRequest) (filePart, error) {
+		if err := users.MayHear(ctx, r.Recording, r.Folder); err != nil {
 			return filePart{}, err
 		}
 		f, err := archive.Open(r.Folder, r.Format, r.Track)

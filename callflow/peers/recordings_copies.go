@@ -17,11 +17,11 @@ type Library interface {
 	Open(ctx context.Context, r copies.Ref, f store.RecordingFormat, track store.ParticipantID) (io.ReadSeekCloser, error)
 }
 
-// ServeCopies lets users of other nodes read from the library. It has a method of its own, because a node of the previous release
-// would answer by the folder, which two segments may share.
+// ServeCopies lets users of other nodes read from the library. It has a method of its own, because that of ServeRecordings
+// answers by the folder, which two segments may share.
 func ServeCopies(s *rpc.Server, library Library, users Users) {
-	rpc.Handle(s, methodCopy, func(ctx context.Context, peer certs.Identity, r fileRequest) (filePart, error) {
-		if err := users.MayHear(ctx, peer, r.Recording, r.Folder); err != nil {
+	rpc.Handle(s, methodCopy, func(ctx context.Context, _ certs.Identity, r fileRequest) (filePart, error) {
+		if err := users.MayHear(ctx, r.Recording, r.Folder); err != nil {
 			return filePart{}, err
 		}
 		f, err := library.Open(ctx, copies.Ref{Recording: r.Recording, Segment: r.Segment}, r.Format, r.Track)
@@ -74,7 +74,7 @@ func (c *Copies) Open(ctx context.Context, s store.RecordingSegment, f store.Rec
 			return a.source, nil
 		case a.source.method == methodFile:
 			atWriter = a.err
-		case !errors.Is(a.err, store.ErrNotFound) && !errors.Is(a.err, rpc.ErrNoMethod):
+		case !errors.Is(a.err, store.ErrNotFound):
 			unsure = true
 		}
 	}

@@ -48,11 +48,10 @@ func TestDownloadsFindACopy(t *testing.T) {
 	must(t, err)
 	defer empty.Close()
 	addresses := map[string]string{} // the node "dead" has none
-	for name, library := range map[string]Library{"old": nil, "holder": shelf{file: file}} {
+	for name, library := range map[string]Library{"empty": shelf{err: store.ErrNotFound}, "holder": shelf{file: file}} {
 		server := rpc.NewServer(codes, hclog.NewNullLogger())
-		if ServeRecordings(server, empty, users{}); library != nil {
-			ServeCopies(server, library, users{})
-		}
+		ServeRecordings(server, empty, users{})
+		ServeCopies(server, library, users{})
 		address, stop := serve(t, server, bundle(name))
 		defer stop()
 		addresses[name] = address
@@ -76,11 +75,11 @@ func TestDownloadsFindACopy(t *testing.T) {
 		others []string
 		want   error
 	}{
-		{"dead", store.ErrNotFound, []string{"old", "holder"}, nil},
-		{"asks", bucketDown, []string{"old", "holder"}, nil},
-		{"dead", store.ErrNotFound, []string{"old"}, rpc.ErrUnreachable},
-		{"old", bucketDown, []string{"old"}, rpc.ErrUnreachable},
-		{"old", store.ErrNotFound, []string{"old"}, store.ErrNotFound},
+		{"dead", store.ErrNotFound, []string{"empty", "holder"}, nil},
+		{"asks", bucketDown, []string{"empty", "holder"}, nil},
+		{"dead", store.ErrNotFound, []string{"empty"}, rpc.ErrUnreachable},
+		{"empty", bucketDown, []string{"empty"}, rpc.ErrUnreachable},
+		{"empty", store.ErrNotFound, []string{"empty"}, store.ErrNotFound},
 	} {
 		f, err := open("user", c.writer, c.here, c.others...)
 		if !errors.Is(err, c.want) {
@@ -91,7 +90,7 @@ func TestDownloadsFindACopy(t *testing.T) {
 			}
 		}
 	}
-	if _, err := open("stranger", "old", store.ErrNotFound, "holder"); err == nil || !strings.Contains(err.Error(), errRefused.Error()) {
+	if _, err := open("stranger", "empty", store.ErrNotFound, "holder"); err == nil || !strings.Contains(err.Error(), errRefused.Error()) {
 		t.Errorf("a user who may not hear it: %v", err)
 	}
 }

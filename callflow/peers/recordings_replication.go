@@ -19,9 +19,6 @@ const (
 	methodCopyCommit = "copy.commit"
 )
 
-// copiesLevel is the gossip level from which nodes store and read replicas of recordings.
-const copiesLevel = 7
-
 // ServeReplication lets other nodes store replicas of their recordings on disk.
 func ServeReplication(s *rpc.Server, disk *copies.Disk) {
 	rpc.Handle(s, methodCopyHolds, func(ctx context.Context, _ certs.Identity, ids []store.SegmentID) ([]store.SegmentID, error) {
@@ -54,17 +51,14 @@ func (r Replication) Nodes() (list []copies.Node) {
 	for _, m := range view.Members() {
 		if id := view.Identity(m.Site, m.Node); id != view.Self() {
 			list = append(list, copies.Node{Place: topology.PlaceOf(id), Incarnation: m.Incarnation,
-				Up: m.Level >= copiesLevel && slices.Contains(reachable, id), Stores: m.Role != gossip.RoleEdge, Draining: m.Draining})
+				Up: slices.Contains(reachable, id), Stores: m.Role != gossip.RoleEdge, Draining: m.Draining})
 		}
 	}
 	return list
 }
 
-// AllReadCopies is false while a node of an older release is alive, and until this node has met the peers that it expects.
-func (r Replication) AllReadCopies() bool {
-	isolated := r.ExpectsPeers && len(r.Topology.View.Peers()) == 0
-	return !isolated && r.Topology.View.Supports(copiesLevel) == nil
-}
+// Isolated is true until this node has met one of the peers that it expects.
+func (r Replication) Isolated() bool { return r.ExpectsPeers && len(r.Topology.View.Peers()) == 0 }
 
 // Holds returns the segments among ids that a node has.
 func (r Replication) Holds(ctx context.Context, node store.Place, ids []store.SegmentID) ([]store.SegmentID, error) {

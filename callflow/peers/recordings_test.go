@@ -72,11 +72,11 @@ type users struct{}
 
 var errRefused = errors.New("a stranger's order")
 
-func (users) MayCommand(ctx context.Context, _ certs.Identity, _ store.ConferenceID) error {
-	return users{}.MayHear(ctx, certs.Identity{}, "", "")
+func (users) MayCommand(ctx context.Context, _ store.ConferenceID) error {
+	return users{}.MayHear(ctx, "", "")
 }
 
-func (users) MayHear(ctx context.Context, _ certs.Identity, _ store.RecordingID, _ string) error {
+func (users) MayHear(ctx context.Context, _ store.RecordingID, _ string) error {
 	if rpc.TokenOf(ctx) == "stranger" {
 		return errRefused
 	}

@@ -176,7 +176,7 @@ func (r Registrars) Ring(ctx context.Context, node store.Place, want callflow.Ri
 	return err
 }
 
-// Unring cancels such a call. Nodes of release 0.1 take no reason.
+// Unring cancels such a call.
 func (r Registrars) Unring(ctx context.Context, node store.Place, call store.CallID, why signaling.Reason) (err error) {
 	if why == (signaling.Reason{}) {
 		_, err = rpc.Ask[store.CallID, empty](ctx, r.Client, r.Topology.Identity(node), methodUnring, call)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -56,9 +55,7 @@ func (c *Client) Running(ctx context.Context, node store.Place, q conference.Que
 	if err != nil {
 		return nil, err
 	}
-	found, err := expand[[]conference.Running](answer)
-	// A node of the previous release ignores the scope's account.
-	return slices.DeleteFunc(found, func(c conference.Running) bool { return !q.Scope.Covers(c.Row.CustomerID, c.Row.AccountID) }), err
+	return expand[[]conference.Running](answer)
 }
 
 // Origins asks all nodes about callers, until each is known.

@@ -64,7 +64,6 @@ type Dialer interface {
 // Transfers completes attended transfers; a transfer.Service.
 type Transfers interface {
 	Replace(ctx context.Context, r transfer.Replacement) transfer.Replaced
-	Attend(ctx context.Context, a callflow.Attended) bool
 }
 
 // Locator knows where the conferences of its site run; a sites.Cluster.
@@ -116,9 +115,6 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 	rpc.Handle(s, methodCallResult, func(_ context.Context, _ certs.Identity, f callResult) (empty, error) {
 		h.Fate(f.Call, f.Ending)
 		return empty{}, nil
-	})
-	rpc.Handle(s, methodAttend, func(ctx context.Context, _ certs.Identity, a callflow.Attended) (bool, error) {
-		return h.Attend(ctx, a), nil
 	})
 	rpc.Handle(s, methodReplace, func(ctx context.Context, _ certs.Identity, r transfer.Replacement) (transfer.Replaced, error) {
 		return h.Replace(ctx, r), nil

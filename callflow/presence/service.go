@@ -2,7 +2,6 @@ package presence
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -17,9 +16,6 @@ import (
 
 // pollInterval is how often the cluster's state and the registrations are checked.
 const pollInterval = time.Second
-
-// ErrUpgrading is the error of Ready.
-var ErrUpgrading = errors.New("presence is available when all nodes are upgraded")
 
 // Directory finds SIP users. directory.Directory implements it.
 type Directory interface {
@@ -97,14 +93,6 @@ func (s *Service) changed(user activity.Party) {
 	s.announcer.check(user)
 }
 
-// Ready returns ErrUpgrading while nodes of an earlier release run, whose registrations and calls are unknown.
-func (s *Service) Ready() error {
-	if !s.config.Node.HasOffice() {
-		return ErrUpgrading
-	}
-	return nil
-}
-
 // Of returns a user's presence. It reads only memory.
 func (s *Service) Of(customer store.CustomerID, user store.SIPUser) Presence {
 	party, proof := activity.Party{Customer: customer, Name: user.Username}, registrar.ProofOf(user)
@@ -148,9 +136,9 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 func (s *Service) poll(ctx context.Context) {
-	leads := s.Ready() == nil
+	leads := true
 	if cluster := s.config.Cluster; cluster != nil {
-		leads = leads && cluster.IsOldestOfSite()
+		leads = cluster.IsOldestOfSite()
 		if sites := cluster.ReachableSites(); !slices.Equal(sites, *s.sites.Swap(&sites)) {
 			for _, user := range s.registrations.users() {
 				s.changed(user)

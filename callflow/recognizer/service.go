@@ -38,10 +38,8 @@ type Config struct {
 	Timeout time.Duration
 	// Sessions bounds the utterances in progress. One customer gets half of them.
 	Sessions int
-	// Enabled returns an error until all nodes support speech recognition. It may be nil.
-	Enabled func() error
-	Clock   clockwork.Clock
-	Logger  hclog.Logger
+	Clock    clockwork.Clock
+	Logger   hclog.Logger
 }
 
 // Result is recognized text. An interim result is replaced by the next result of its utterance; a final one stays.
@@ -109,13 +107,10 @@ func (s *Service) Run(ctx context.Context) error {
 // Configured reports whether the node has a recognizer. s may be nil.
 func (s *Service) Configured() bool { return s != nil && len(s.engines) > 0 }
 
-// Check returns an error if speech cannot be recognized here: ErrNone, or that of Config.Enabled. s may be nil.
+// Check returns ErrNone if this node has no recognizer. s may be nil.
 func (s *Service) Check() error {
-	switch {
-	case !s.Configured():
+	if !s.Configured() {
 		return ErrNone
-	case s.config.Enabled != nil:
-		return s.config.Enabled()
 	}
 	return nil
 }

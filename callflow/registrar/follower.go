@@ -19,7 +19,7 @@ type Cursor struct {
 type Poll struct {
 	Cursor
 	// Direct has the incarnations of the asking node and of those that it polls. It needs no copies of their changes, which would grow with
-	// the square of a site's nodes. An incarnation is a start time in microseconds, so it identifies a node. Older nodes send all.
+	// the square of a site's nodes. An incarnation is a start time in microseconds, so it identifies a node.
 	Direct []uint64 `json:"Direct,omitempty"`
 }
 

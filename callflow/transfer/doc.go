@@ -20,7 +20,6 @@
 //	transferor.go     a transfer at the transferor's call
 //	ordered.go        a transfer that a command asks for
 //	replace.go        an attended transfer at the transferor's other call, on any node
-//	upgrade.go        transfers while nodes of the previous release run
 //	subscription.go   NOTIFYs
 //	moderator.go      a moderator's REFER
 //	offered.go        a REFER that a customer application handles

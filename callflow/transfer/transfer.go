@@ -45,7 +45,6 @@ type Peers interface {
 	// Others returns all other live nodes.
 	Others() []store.Place
 	Replace(ctx context.Context, node store.Place, r Replacement) (Replaced, error)
-	Attend(ctx context.Context, node store.Place, a Attended) (done bool, err error)
 }
 
 // Service handles the REFERs of a node.

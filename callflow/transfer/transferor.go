@@ -119,8 +119,6 @@ func (t *transferor) attempt() *Refusal {
 		return notConnected
 	case to.Replaces != nil && to.Replaces.Is(t.call.Leg.Dialog()):
 		return sameCall
-	case !s.node.Upgraded():
-		return t.leaveAtOnce(ctx, a)
 	}
 	other := Replaced{To: to.URI}
 	if to.Replaces != nil {

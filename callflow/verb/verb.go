@@ -133,11 +133,6 @@ func Of(name string, properties map[string]any) (v Verb, err error) {
 	return v, v.UnmarshalJSON(text)
 }
 
-// NeedsCallControl reports whether a list has a verb that nodes below gossip level 10 cannot parse.
-func NeedsCallControl(verbs []Verb) bool {
-	return slices.ContainsFunc(verbs, func(v Verb) bool { return v.Name == "alert" || v.Name == "sip:request" || v.Name == "dub" })
-}
-
 // Only says which verb of a list is none of some, for a place where only those can be.
 func Only(verbs []Verb, where string, names ...string) error {
 	for i, v := range verbs {

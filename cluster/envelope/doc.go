@@ -9,6 +9,5 @@
 // The key is derived from the cluster's shared secret, and changes when that is rotated. Retired
 // keys stay in memory only: data in flight remains readable, and old log entries do not.
 //
-// Data that does not begin with the version byte is returned as it is. Nodes of the previous
-// release write such data, and so does a [Sealer] while one of them is in the site.
+// Data that does not begin with the version byte is returned as it is. The Raft log of an early release has such data.
 package envelope

@@ -33,7 +33,6 @@ var ErrUnknownKey = errors.New("encrypted with an unknown key: the cluster's key
 // Sealer encrypts and decrypts. It is safe for concurrent use.
 type Sealer struct {
 	secrets func() [][]byte
-	enabled func() bool
 
 	mu   sync.Mutex
 	keys []key // the current one first; replaced, never changed
@@ -45,9 +44,9 @@ type key struct {
 	aead   cipher.AEAD
 }
 
-// New makes a Sealer. secrets returns at least one, the current one first. Seal encrypts only while enabled returns true.
-func New(secrets func() [][]byte, enabled func() bool) *Sealer {
-	s := &Sealer{secrets: secrets, enabled: enabled}
+// New makes a Sealer. secrets returns at least one, the current one first.
+func New(secrets func() [][]byte) *Sealer {
+	s := &Sealer{secrets: secrets}
 	s.refresh()
 	return s
 }
@@ -89,9 +88,9 @@ func (s *Sealer) Secrets() (secrets [][]byte) {
 	return secrets
 }
 
-// Seal encrypts data, or returns it as it is while encryption is disabled. Open needs the same label.
+// Seal encrypts data. Open needs the same label.
 func (s *Sealer) Seal(label string, data []byte) []byte {
-	if !s.enabled() || fault.Planted(fault.StateUnsealed) {
+	if fault.Planted(fault.StateUnsealed) {
 		return data
 	}
 	k := s.refresh()[0]
@@ -120,9 +119,6 @@ func (s *Sealer) Open(label string, data []byte) ([]byte, error) {
 // Current returns a cheap test of whether data is as Seal would write it now. Other data should be sealed again.
 func (s *Sealer) Current() func(data []byte) bool {
 	header := s.refresh()[0].header
-	if !s.enabled() {
-		return func(data []byte) bool { return !isSealed(data) }
-	}
 	return func(data []byte) bool { return bytes.HasPrefix(data, header) }
 }
 

@@ -18,21 +18,19 @@ func fixed(secrets ...string) func() [][]byte {
 	}
 }
 
-func always() bool { return true }
-
 func TestOnlyTheSameKeyAndLabelOpen(t *testing.T) {
-	sealed := New(fixed("one"), always).Seal("call", []byte(state))
+	sealed := New(fixed("one")).Seal("call", []byte(state))
 	if bytes.Contains(sealed, []byte("1234567")) || len(sealed) != len(state)+Overhead {
 		t.Errorf("sealed: %q", sealed)
 	}
-	other := New(fixed("two", "one"), always)
+	other := New(fixed("two", "one"))
 	if got, err := other.Open("call", sealed); err != nil || string(got) != state {
 		t.Errorf("at another node: %q, %v", got, err)
 	}
 	if _, err := other.Open("another call", sealed); err == nil {
 		t.Error("opened under another label")
 	}
-	if _, err := New(fixed("two"), always).Open("call", sealed); !errors.Is(err, ErrUnknownKey) {
+	if _, err := New(fixed("two")).Open("call", sealed); !errors.Is(err, ErrUnknownKey) {
 		t.Errorf("without the key: %v", err)
 	}
 	for n := 1; n < len(sealed); n++ {
@@ -44,7 +42,7 @@ func TestOnlyTheSameKeyAndLabelOpen(t *testing.T) {
 
 func TestRetiredKeysStayReadable(t *testing.T) {
 	secret := "first"
-	s := New(func() [][]byte { return [][]byte{[]byte(secret)} }, always)
+	s := New(func() [][]byte { return [][]byte{[]byte(secret)} })
 	sealed := s.Seal("call", []byte(state))
 	if !s.Current()(sealed) {
 		t.Error("fresh data is not current")
@@ -60,21 +58,11 @@ func TestRetiredKeysStayReadable(t *testing.T) {
 	}
 }
 
-func TestDataOfThePreviousRelease(t *testing.T) {
-	enabled := false
-	s := New(fixed("one"), func() bool { return enabled })
+func TestUnencryptedDataOfEarlyReleases(t *testing.T) {
+	s := New(fixed("one"))
 	for _, plain := range []string{state, `[{"type":"call"}]`, "\x1f\x8b\x08"} {
-		enabled = false
-		if got := s.Seal("call", []byte(plain)); string(got) != plain || !s.Current()(got) {
-			t.Errorf("beside an older node, %q is written as %q", plain, got)
-		}
-		enabled = true
 		if got, err := s.Open("call", []byte(plain)); err != nil || string(got) != plain || s.Current()(got) {
-			t.Errorf("after the upgrade, %q is read as %q, %v", plain, got, err)
+			t.Errorf("%q is read as %q, %v", plain, got, err)
 		}
-	}
-	sealed := s.Seal("call", []byte(state))
-	if enabled = false; s.Current()(sealed) {
-		t.Error("an older node is back, and encrypted data counts as current")
 	}
 }

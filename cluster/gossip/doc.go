@@ -12,6 +12,8 @@
 // the fix. A restarted node has a higher incarnation. It takes its name over as soon as the earlier run is declared
 // dead, from any address, and the earlier run cannot come back.
 //
+// A [Survey] reads the members before a node joins, and leaves no trace at the nodes that it asks.
+//
 // # After a partition
 //
 // memberlist forgets dead members: if both sides of a partition have declared each other dead, it never joins them

@@ -32,21 +32,8 @@ type Addresses struct {
 }
 
 // Level is this release's protocol level. It grows when Conclave starts to use something that nodes of the previous release do not
-// understand, such as new database rows or new call state for failover. Such a feature is used only when all live nodes have its
-// level.
-//
-//	1  outbound calls
-//	2  merging a local conference into the main one, whisper
-//	3  encrypted calls, registered phones, browsers
-//	4  calls controlled by customer applications, events
-//	5  leases, conferences that are opened through the journal
-//	6  callback phones without a grant, blocked and removed rates
-//	7  SIP over TLS and SRTP between nodes, encrypted calls and events in the Raft log; recordings in copies and buckets
-//	8  the dial plan, and calls that depend on it
-//	9  the office phone system
-//	10 switchboards, billed ad-hoc conferences, tokens for accounts and resellers, more of jambonz's protocol
-//	11 meetings: video, the lobby and chat
-//	12 breakout rooms and interpreters; captions and speech recognition
+// understand, such as new database rows or new call state for failover. Package membership has the level of each feature, and the
+// lowest one that may run beside this release.
 const Level = 12
 
 // Load describes how busy a node is.

@@ -19,7 +19,7 @@ type run struct {
 }
 
 // Began returns the start time of a node's run, by this node's clock. It knows the current and the previous run, but only of nodes
-// that have answered a ping from this node and whose release reports its uptime.
+// that have answered a ping from this node.
 func (g *Gossip) Began(site, node string, incarnation uint64) (at time.Time, known bool) {
 	own := g.self.get()
 	if own.Site == site && own.Node == node && own.Incarnation == incarnation {
@@ -42,7 +42,7 @@ func (p *pool) AckPayload() []byte {
 	return binary.BigEndian.AppendUint64(b, uint64(time.Since(own.Since)))
 }
 
-// NotifyPingComplete implements memberlist.PingDelegate. Older releases answer without a payload.
+// NotifyPingComplete implements memberlist.PingDelegate.
 func (p *pool) NotifyPingComplete(n *memberlist.Node, roundTrip time.Duration, payload []byte) {
 	if len(payload) < 16 {
 		return

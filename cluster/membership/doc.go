@@ -1,5 +1,6 @@
-// Package membership is a node's view of the other nodes: the members that gossip reports, with revoked nodes counted as dead.
+// Package membership is a node's view of the other nodes: the members that gossip reports, with revoked and outdated nodes counted
+// as dead.
 //
-// [View] resolves a node's identity to its RPC address, lists the live nodes, and tells whether all of them have reached a
-// feature level, which gates new features during a rolling upgrade.
+// [View] resolves a node's identity to its RPC address, and lists the live nodes. levels.go has the rules of a rolling upgrade:
+// a node below [MinLevel] is outdated, and a newer feature is used only when all live nodes support it ([View.Supports]).
 package membership

@@ -2,7 +2,6 @@ package membership
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -46,14 +45,14 @@ func (v *View) Identity(site, node string) certs.Identity {
 	return certs.Identity{Cluster: v.self.Cluster, Site: site, Node: node}
 }
 
-// Reported lists the members as gossip reports them, so a revoked node may be alive. The list must not be modified.
+// Reported lists the members as gossip reports them, so a revoked or outdated node may be alive. The list must not be modified.
 func (v *View) Reported() []gossip.Member { return v.source.Members() }
 
-// Members lists all known nodes, including this one. A revoked node is not alive.
+// Members lists all known nodes, including this one. A revoked or outdated node is not alive.
 func (v *View) Members() []gossip.Member {
 	list := slices.Clone(v.source.Members())
 	for i, m := range list {
-		list[i].Alive = m.Alive && !v.Revoked(m)
+		list[i].Alive = v.isAlive(m)
 	}
 	return list
 }
@@ -75,7 +74,9 @@ func (v *View) LiveAt(site string) []gossip.Member {
 	return list
 }
 
-func (v *View) isLive(m gossip.Member) bool { return m.Alive && !m.Left && !v.Revoked(m) }
+func (v *View) isAlive(m gossip.Member) bool { return m.Alive && m.Level >= MinLevel && !v.Revoked(m) }
+
+func (v *View) isLive(m gossip.Member) bool { return !m.Left && v.isAlive(m) }
 
 // Peers lists the other live nodes.
 func (v *View) Peers() (list []certs.Identity) {
@@ -110,29 +111,24 @@ func (v *View) OtherSites() map[string][]gossip.Member {
 
 // Find looks a member up, alive or not.
 func (v *View) Find(site, node string) (gossip.Member, bool) {
+	m, known := v.reported(site, node)
+	m.Alive = v.isAlive(m)
+	return m, known
+}
+
+func (v *View) reported(site, node string) (gossip.Member, bool) {
 	for _, m := range v.Reported() {
 		if m.Site == site && m.Node == node {
-			m.Alive = m.Alive && !v.Revoked(m)
 			return m, true
 		}
 	}
 	return gossip.Member{}, false
 }
 
-// RPCAddress implements rpc.Addresses.
+// RPCAddress implements rpc.Addresses. An outdated node has none.
 func (v *View) RPCAddress(node certs.Identity) (string, bool) {
-	m, known := v.Find(node.Site, node.Node)
-	return m.Addresses.RPC, known && m.Addresses.RPC != ""
-}
-
-// Supports returns an error that names a live node below a gossip level, if there is one.
-func (v *View) Supports(level uint64) error {
-	for _, m := range v.Reported() {
-		if m.Alive && m.Level < level {
-			return fmt.Errorf("node %s at site %s runs an earlier release: upgrade it first", m.Node, m.Site)
-		}
-	}
-	return nil
+	m, _ := v.reported(node.Site, node.Node)
+	return m.Addresses.RPC, m.Addresses.RPC != "" && !Outdated(m)
 }
 
 // Revoked reports whether this incarnation of a member has presented a revoked certificate.

@@ -2,7 +2,6 @@ package membership
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
@@ -14,7 +13,7 @@ type members []gossip.Member
 func (m members) Members() []gossip.Member { return slices.Clone(m) }
 
 func TestRevokedIncarnationCountsAsDead(t *testing.T) {
-	all := members{{Site: "a", Node: "a1", Alive: true}, {Site: "b", Node: "b1", Incarnation: 1, Alive: true}}
+	all := members{{Site: "a", Node: "a1", Level: MinLevel, Alive: true}, {Site: "b", Node: "b1", Incarnation: 1, Level: MinLevel, Alive: true}}
 	v := New(certs.Identity{Site: "a", Node: "a1"}, all)
 	v.SetRevoked(all[1], true)
 	if len(v.Peers()) != 0 || len(v.OtherSites()) != 0 || !v.Reported()[1].Alive {
@@ -23,15 +22,5 @@ func TestRevokedIncarnationCountsAsDead(t *testing.T) {
 	all[1].Incarnation++
 	if len(v.Peers()) != 1 || len(v.SitePeers()) != 0 {
 		t.Errorf("restarted: peers %v, at this site %v", v.Peers(), v.SitePeers())
-	}
-}
-
-func TestOnlyLiveNodesHoldBackAFeature(t *testing.T) {
-	v := New(certs.Identity{}, members{{Node: "dead", Level: 1}, {Node: "old", Level: 2, Alive: true}})
-	if err := v.Supports(2); err != nil {
-		t.Error(err)
-	}
-	if err := v.Supports(3); err == nil || !strings.Contains(err.Error(), "node old") {
-		t.Error(err)
 	}
 }

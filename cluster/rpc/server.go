@@ -37,6 +37,9 @@ const (
 
 // Server serves RPCs from other nodes. Create one with NewServer, add methods with Handle, and Run it.
 type Server struct {
+	// Admit may refuse a node, to which this one then appears unreachable. Set it before Run. It may be nil.
+	Admit certs.Check
+
 	codes   Codes
 	logger  hclog.Logger
 	methods map[string]method
@@ -130,6 +133,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Connection", "close")
 		s.answer(w, failure{Code: codeRevoked, Message: err.Error(), Lists: s.bundle.Lists().PEM()})
 		return
+	}
+	if s.Admit != nil {
+		if err := s.Admit(peer); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
 	}
 	if r.URL.Path == pingPath {
 		w.WriteHeader(http.StatusNoContent)

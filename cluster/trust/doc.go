@@ -16,9 +16,4 @@
 // The cluster's CA signs a list of revoked nodes. Nodes push a new list at once and exchange lists periodically
 // (revocation.go). Each node disconnects the revoked ones. Gossip authenticates by key, not by certificate, so the keys are
 // rotated once all live nodes have the list. A revoked node is told, and drains like a removed one.
-//
-// # User tokens
-//
-// A user's command that another node executes carries the user's API token, and the executing node checks it. Only nodes
-// of the release that predates tokens may omit it (tokens.go).
 package trust

@@ -37,11 +37,8 @@ type Config struct {
 	Disconnect func(refused func(tls.ConnectionState) bool)
 	// ListsChanged is called after new revocation lists took effect. They may name this node.
 	ListsChanged func()
-	// TokenSenders is what SaveTokenSenders stored in an earlier run.
-	TokenSenders     TokenSenders
-	SaveTokenSenders func(TokenSenders) error
-	Clock            clockwork.Clock
-	Logger           hclog.Logger
+	Clock        clockwork.Clock
+	Logger       hclog.Logger
 }
 
 // Manager is a node's part in key rotation and revocation. It is safe for concurrent use.
@@ -51,16 +48,15 @@ type Manager struct {
 	rotator     *rotator
 	revocations *revocations
 	catchUp     *catchUp
-	tokens      *tokenSenders
 }
 
 // New returns a Manager. Call Serve, then Run.
 func New(c Config) *Manager {
-	m := &Manager{bundle: c.Bundle, tokens: newTokenSenders(c.TokenSenders, c.SaveTokenSenders, c.Clock, c.Logger)}
+	m := &Manager{bundle: c.Bundle}
 	m.keyring = &keyring{bundle: c.Bundle, gossip: c.Gossip, installed: c.Bundle.GossipKeys(), clock: c.Clock, logger: c.Logger}
 	m.rotator = &rotator{keyring: m.keyring, view: c.View, client: c.Client, clock: c.Clock, logger: c.Logger}
 	m.revocations = &revocations{bundle: c.Bundle, view: c.View, client: c.Client, logger: c.Logger,
-		disconnect: c.Disconnect, changed: c.ListsChanged, exchanged: m.tokens.add, verified: map[string]uint64{}}
+		disconnect: c.Disconnect, changed: c.ListsChanged, verified: map[string]uint64{}}
 	m.catchUp = &catchUp{bundle: c.Bundle, keyring: m.keyring, revocations: m.revocations, missing: c.Missing, dialer: c.Dialer,
 		clock: c.Clock, logger: c.Logger}
 	return m
@@ -119,20 +115,4 @@ func (m *Manager) Revoke(ctx context.Context, lists certs.Lists) (done Outcome, 
 		done.Problem = err.Error()
 	}
 	return done, nil
-}
-
-// Authorize decides on a user's command that arrived by RPC. check verifies the token in ctx; it is skipped for
-// a node of a release that sends no tokens.
-func (m *Manager) Authorize(ctx context.Context, from certs.Identity, check func() error) error {
-	hasToken := rpc.TokenOf(ctx) != ""
-	// Tokens and revocation lists came with the same release.
-	if !hasToken && !m.tokens.required(from) && m.revocations.unsupportedBy(ctx, from) {
-		return nil
-	}
-	err := check()
-	if err != nil && !hasToken {
-		return fmt.Errorf("%w: node %s sent the command without the user's token; upgrade that node, or use another one",
-			membership.ErrNotNow, from.Node)
-	}
-	return err
 }

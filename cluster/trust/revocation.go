@@ -36,7 +36,6 @@ type revocations struct {
 	client     *rpc.Client
 	disconnect func(refused func(tls.ConnectionState) bool)
 	changed    func()
-	exchanged  func(certs.Identity) // called for each node that supports the exchange
 	logger     hclog.Logger
 
 	mu       sync.Mutex
@@ -67,18 +66,12 @@ func (r *revocations) exchange(ctx context.Context, client *rpc.Client, node cer
 	if err != nil {
 		return err
 	}
-	r.exchanged(node)
 	theirs := r.parse(node, got)
 	r.merge(ctx, theirs)
 	if _, lacks := theirs.Join(own); lacks {
 		return errors.New("it does not trust the CA that signed the list: give it that CA's ca.crt")
 	}
 	return nil
-}
-
-// unsupportedBy reports whether a node runs a release without revocation lists.
-func (r *revocations) unsupportedBy(ctx context.Context, node certs.Identity) bool {
-	return errors.Is(r.exchange(ctx, r.client, node), rpc.ErrNoMethod)
 }
 
 // merge adds lists to the bundle, and enforces them if they are new.
@@ -126,8 +119,6 @@ func (r *revocations) broadcast(ctx context.Context) (have int, failures []Failu
 				have++
 			case errors.Is(err, certs.ErrRevoked):
 				missed = true
-			case errors.Is(err, rpc.ErrNoMethod):
-				failures = append(failures, Failure{node, "it runs an earlier version that does not support revocation: upgrade it"})
 			default:
 				failures = append(failures, Failure{node, err.Error()})
 			}

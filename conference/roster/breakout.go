@@ -158,17 +158,6 @@ func (r *Roster) CloseBreakout(now time.Time, by By) ([]Event, error) {
 	})
 }
 
-// AbortBreakout is CloseBreakout without a moderator's decision, so it mutes those whom it brings back.
-func (r *Roster) AbortBreakout(now time.Time) []Event {
-	if r.ended {
-		return nil
-	}
-	s := r.step(now, By{})
-	s.muteDisplaced(Breakout{})
-	s.closeBreakout()
-	return s.events
-}
-
 // MoveTo puts a member into a room. A guest can only take itself back to the main room.
 func (r *Roster) MoveTo(now time.Time, id store.ParticipantID, g Group, by By) ([]Event, error) {
 	m := r.Member(id)

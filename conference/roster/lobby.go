@@ -79,16 +79,6 @@ func (r *Roster) Deny(now time.Time, id store.ParticipantID, by By) ([]Event, er
 	return r.Leave(now, id, store.CauseEjected, by), nil
 }
 
-// ClearLobby removes all guests who wait.
-func (r *Roster) ClearLobby(now time.Time) (events []Event) {
-	for _, m := range slices.Clone(r.members) {
-		if m.InLobby {
-			events = append(events, r.Leave(now, m.ID, store.CauseEjected, By{})...)
-		}
-	}
-	return events
-}
-
 // Screen returns the state of a participant who has only been in a local conference. If that had no lobby, nobody has admitted it.
 func (r *Roster) Screen(st Standing) Standing {
 	st.InLobby = st.InLobby || r.lobby.On && !st.Lobby.On && NeedsAdmission(st.Role, st.Traits)

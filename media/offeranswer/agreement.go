@@ -92,19 +92,8 @@ type Media struct {
 	PacketTime time.Duration  // how much audio a packet that we send holds, up to codec.MaxPacketTime
 	XR         bool           // the peer wants VoIP metrics in extended reports (RFC 3611 section 5)
 	Refused    Refused        // the dialog's other streams
-	Sequel     Sequel         // the stream that ours is to go on with; zero: none but itself
 	Profile    Profile        // how it is encrypted; zero: not at all
 	Keys       Keys           // the peer's, for that
-}
-
-// Sequel has a sender's stream go on with another's: who has received that notices no change.
-// Nodes of ours tell it one another, in an attribute of their own, when a caller's RTP no longer
-// comes through one of them.
-type Sequel struct {
-	Of        uint32 // the SSRC that the sender has had
-	SSRC      uint32 // the one that it has from now on
-	Sequence  uint16 // what its sequence numbers grow by
-	Timestamp uint32 // likewise
 }
 
 // Refused are the streams of a dialog that nobody uses, as m= lines with port 0. Each later

@@ -72,7 +72,7 @@ func agree(s stream, formats []codec.Format) (Media, bool) {
 		agreed.Mux, agreed.RemoteRTCP = true, s.remote
 	}
 	agreed.PacketTime = packetTime(s, agreed.Format.Frame())
-	agreed.XR, agreed.Sequel = s.metrics, s.sequel
+	agreed.XR = s.metrics
 	agreed.Direction = s.direction.Mirror()
 	agreed.PeerOnHold = !agreed.Direction.Sends() || s.heldByAddress
 	return agreed, true

@@ -20,8 +20,8 @@ func Offer(formats []codec.Format, l Local, d Direction) ([]byte, error) {
 }
 
 // OfferSame describes just what another leg has agreed on, so that its packets can be
-// passed on as they are: its codec, its packet time, and telephone events, extended reports
-// and a sequel only if it has them. It is encrypted as l.Profile says, whatever the other leg is.
+// passed on as they are: its codec, its packet time, and telephone events and extended reports
+// only if it has them. It is encrypted as l.Profile says, whatever the other leg is.
 // The answer is read by ReadAnswer with m.Format alone.
 func OfferSame(m Media, l Local, d Direction) ([]byte, error) {
 	m.Direction, m.Profile = d, l.Profile

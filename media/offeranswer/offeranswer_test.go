@@ -234,7 +234,7 @@ func TestOfferAndAnswerAgree(t *testing.T) {
 
 // What is offered on behalf of a third party names its ports, that of RTCP too.
 func TestOfferOnBehalfOfAnother(t *testing.T) {
-	caller := Media{Format: g726, DTMF: 97, PacketTime: 30 * time.Millisecond, Sequel: Sequel{1 << 31, 2, 1<<16 - 1, 4}}
+	caller := Media{Format: g726, DTMF: 97, PacketTime: 30 * time.Millisecond}
 	caller.Format.PayloadType = 105
 	there := local
 	there.RTCP = 21000
@@ -247,7 +247,7 @@ func TestOfferOnBehalfOfAnother(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Media{Format: caller.Format, DTMF: 97, PacketTime: 30 * time.Millisecond, Direction: RecvOnly, PeerOnHold: true,
-		Remote: there.Addr, RemoteRTCP: netip.AddrPortFrom(there.Addr.Addr(), 21000), Sequel: caller.Sequel}
+		Remote: there.Addr, RemoteRTCP: netip.AddrPortFrom(there.Addr.Addr(), 21000)}
 	if got != want {
 		t.Errorf("agreed\n%+v, want\n%+v\n%s", got, want, text)
 	}

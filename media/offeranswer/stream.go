@@ -17,9 +17,6 @@ const defaultPacketTime = 20 * time.Millisecond
 // block that we ask for.
 const extendedReports, voipMetrics = "rtcp-xr", "voip-metrics"
 
-// sequelAttribute has the numbers of a Sequel, in their order there.
-const sequelAttribute = "conclave-sequel"
-
 // stream is what one m= line says.
 type stream struct {
 	remote, remoteRTCP netip.AddrPort
@@ -30,7 +27,6 @@ type stream struct {
 	metrics            bool // wanted in extended reports
 	mux                bool
 	ssrc               uint32
-	sequel             Sequel
 	profile            Profile
 	keys               Keys
 	payloads           []payload // in the peer's order
@@ -77,7 +73,7 @@ func (d *description) stream(m *section, l Local) (s stream, err error) {
 	wanted, _ := d.attribute(m, extendedReports) // what else it may ask for is not sent
 	s.metrics = slices.Contains(strings.Fields(wanted), voipMetrics)
 	_, s.mux = d.attribute(m, "rtcp-mux")
-	s.ssrc, s.sequel = m.ssrc(), d.sequel(m)
+	s.ssrc = m.ssrc()
 	s.payloads, err = d.payloads(m)
 	return s, err
 }
@@ -152,15 +148,6 @@ func (s *section) ssrc() (ssrc uint32) {
 		ssrc = uint32(n)
 	}
 	return ssrc
-}
-
-// sequel reads that; zero if there is none, or none that can be read.
-func (d *description) sequel(m *section) (q Sequel) {
-	v, _ := d.attribute(m, sequelAttribute)
-	if n, err := fmt.Sscan(v, &q.Of, &q.SSRC, &q.Sequence, &q.Timestamp); n != 4 || err != nil {
-		return Sequel{}
-	}
-	return q
 }
 
 // milliseconds reads a time attribute; zero if absent or not sane.

@@ -13,7 +13,7 @@ import (
 
 // write describes our end: the session, and the audio stream with the given formats among
 // those that were refused. Of m it takes the payload types of events and comfort noise, the
-// packet time, multiplexing, extended reports, the sequel, the profile and the direction. peer is nil in an offer.
+// packet time, multiplexing, extended reports, the profile and the direction. peer is nil in an offer.
 func write(l Local, transport string, formats []codec.Format, m Media, others Refused, peer *Keys) []byte {
 	var b bytes.Buffer
 	line := func(format string, values ...any) { fmt.Fprintf(&b, format+"\r\n", values...) }
@@ -40,9 +40,6 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	line("a=maxptime:%d", codec.MaxPacketTime/time.Millisecond)
 	if m.XR {
 		line("a=%s:%s", extendedReports, voipMetrics)
-	}
-	if q := m.Sequel; q != (Sequel{}) {
-		line("a=%s:%d %d %d %d", sequelAttribute, q.Of, q.SSRC, q.Sequence, q.Timestamp)
 	}
 	line("a=%s", m.Direction)
 	b.WriteString(others.After)

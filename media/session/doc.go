@@ -35,7 +35,6 @@
 //
 //	forward.go  passes audio between the two parties of a call, undecoded; forward_switch.go starts and stops that
 //	relay.go    passes RTP on to another session, undecoded, when another node mixes
-//	sequel.go   continues the stream of such a relay
 //	shared.go   encodes once for many sessions
 //	press.go    sends DTMF to the peer
 //	later.go    paces packets whose ptime is not a multiple of a tick

@@ -148,7 +148,6 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	if !heldByAddress(&m) && !(m.Profile.ICE && s.agreed.Profile.ICE) { // else the way that was checked holds until another one is
 		s.source.arm(m.Remote, now)
 	}
-	s.encode.follow(m.Sequel, s.agreed.Sequel)
 	s.agreed = m
 	s.tellPort()
 	if m.Mux {

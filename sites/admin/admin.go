@@ -51,7 +51,7 @@ type Config struct {
 }
 
 // Authorizer checks that the user whose command another node has forwarded may administer the cluster.
-type Authorizer func(ctx context.Context, from certs.Identity) error
+type Authorizer func(context.Context) error
 
 // Admin accepts commands for any node or site, and applies those for this node. It is safe for concurrent use.
 type Admin struct {

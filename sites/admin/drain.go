@@ -49,8 +49,8 @@ type Drainer struct {
 }
 
 func (d *Drainer) serve(s *rpc.Server, authorize Authorizer) {
-	rpc.Handle(s, methodDrainNode, func(ctx context.Context, peer certs.Identity, r drainNodeRequest) (struct{}, error) {
-		if err := authorize(ctx, peer); err != nil {
+	rpc.Handle(s, methodDrainNode, func(ctx context.Context, _ certs.Identity, r drainNodeRequest) (struct{}, error) {
+		if err := authorize(ctx); err != nil {
 			return struct{}{}, err
 		}
 		if site, known := d.siteOf(r.Node); !known || site != d.self.Site {
@@ -58,8 +58,8 @@ func (d *Drainer) serve(s *rpc.Server, authorize Authorizer) {
 		}
 		return struct{}{}, d.Drain(ctx, r.Node, r.Draining)
 	})
-	rpc.Handle(s, methodDrainSite, func(ctx context.Context, peer certs.Identity, r drainSiteRequest) (struct{}, error) {
-		if err := authorize(ctx, peer); err != nil {
+	rpc.Handle(s, methodDrainSite, func(ctx context.Context, _ certs.Identity, r drainSiteRequest) (struct{}, error) {
+		if err := authorize(ctx); err != nil {
 			return struct{}{}, err
 		}
 		if r.Site != d.self.Site {

@@ -27,7 +27,7 @@ type drainStateRequest struct {
 
 // drainState is a site's knowledge of site drains, and of its own removed nodes.
 type drainState struct {
-	Orders     []registry.Order  `json:"Orders"` // unsigned, of all sites; only older releases accept those of a third site
+	Orders     []registry.Order  `json:"Orders"` // unsigned, of all sites; only those of the sender's site count
 	Statements []certs.Statement `json:"Said"`
 	Epoch      uint64            `json:"Epoch"` // the highest that the site has assigned
 	Removed    []string          `json:"Removed"`

@@ -49,8 +49,8 @@ func StillRunning(node string) error {
 }
 
 func (r *Remover) serve(s *rpc.Server, authorize Authorizer) {
-	rpc.Handle(s, methodRemove, func(ctx context.Context, peer certs.Identity, node store.Place) (struct{}, error) {
-		if err := authorize(ctx, peer); err != nil {
+	rpc.Handle(s, methodRemove, func(ctx context.Context, _ certs.Identity, node store.Place) (struct{}, error) {
+		if err := authorize(ctx); err != nil {
 			return struct{}{}, err
 		}
 		if node.Site != r.self.Site {
@@ -60,7 +60,7 @@ func (r *Remover) serve(s *rpc.Server, authorize Authorizer) {
 	})
 	rpc.Handle(s, methodForget, func(ctx context.Context, peer certs.Identity, node store.Place) (struct{}, error) {
 		if peer.Site != node.Site {
-			if err := authorize(ctx, peer); err != nil {
+			if err := authorize(ctx); err != nil {
 				return struct{}{}, err
 			}
 		}
@@ -87,9 +87,6 @@ func (r *Remover) Remove(ctx context.Context, node store.Place) error {
 	switch {
 	case errors.Is(err, raftgroup.ErrNoQuorum) && node.Site == r.self.Site:
 		return r.abandon(node.Node)
-	case errors.Is(err, rpc.ErrNoMethod):
-		return fmt.Errorf("%w: site %s runs an earlier version, which cannot remove nodes; upgrade it first (%v)",
-			membership.ErrNotNow, node.Site, err)
 	case err != nil:
 		return err
 	}

@@ -65,13 +65,24 @@ func (p Publisher) publish(ctx context.Context) error {
 }
 
 func (p Publisher) list(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, directoryTimeout)
-	defer cancel()
-	addresses, err := p.Directory.NodeAddresses(ctx, p.Self.Cluster, p.Clock.Now().Add(-addressMaxAge))
-	for _, text := range addresses {
-		if a, err := netip.ParseAddrPort(text); err == nil && a != p.Address {
+	addresses, err := List(ctx, p.Directory, p.Self.Cluster, p.Clock.Now())
+	for _, a := range addresses {
+		if a != p.Address {
 			p.Found(a)
 		}
 	}
 	return err
+}
+
+// List returns the addresses that the nodes of a cluster have published recently.
+func List(ctx context.Context, d Directory, cluster string, now time.Time) (addresses []netip.AddrPort, err error) {
+	ctx, cancel := context.WithTimeout(ctx, directoryTimeout)
+	defer cancel()
+	published, err := d.NodeAddresses(ctx, cluster, now.Add(-addressMaxAge))
+	for _, text := range published {
+		if a, err := netip.ParseAddrPort(text); err == nil {
+			addresses = append(addresses, a)
+		}
+	}
+	return addresses, err
 }

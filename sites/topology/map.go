@@ -13,9 +13,6 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// edgeLevel is the gossip level from which edges place outbound calls for processing nodes.
-const edgeLevel = 3
-
 // Verdicts has this node's verdicts on other sites; a probe.Prober.
 type Verdicts interface {
 	Verdict(site string) reach.Verdict
@@ -138,7 +135,7 @@ func (t Map) FailoverTargets() []string {
 
 // Edges lists the edges that place the outbound calls of a node with a role. If there are none, it places them itself.
 func (t Map) Edges(site string, role gossip.Role) (edges []string) {
-	if role != gossip.RoleProcessing || t.View.Supports(edgeLevel) != nil {
+	if role != gossip.RoleProcessing {
 		return nil
 	}
 	for _, m := range t.View.LiveAt(site) {

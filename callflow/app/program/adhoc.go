@@ -56,7 +56,7 @@ func (a adHoc) create(ctx context.Context, bridged bool) (store.Room, error) {
 	}
 	room := control.RoomOf(c.Payer.Customer, owner, "", c.Node.Place.Site)
 	room.Name, room.Opener, room.AfterCut = cmp.Or(want.Name, "Conference of "+c.PublicName()), c.Row.ID, store.AfterCutBridge
-	room.Billed, room.Prompts, room.Music = c.Node.HasCallControl(), want.Prompts, want.Prompts.Music != ""
+	room.Billed, room.Prompts, room.Music = true, want.Prompts, want.Prompts.Music != ""
 	if want.Prompts.Join != "" {
 		room.EntrySound = store.SoundTone
 	}
@@ -109,7 +109,7 @@ func (a adHoc) owner(ctx context.Context) (store.AccountID, error) {
 		}
 		return named, err
 	}
-	if c.Party.User == "" || !c.Node.HasCallControl() {
+	if c.Party.User == "" {
 		return c.Payer.Account, nil
 	}
 	if user, customer := directory.User(ctx, c.Party.User); customer == c.Payer.Customer {

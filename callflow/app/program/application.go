@@ -34,8 +34,6 @@ type Config struct {
 
 	// Cluster reaches the calls of other nodes. It is nil outside a cluster, and so is Enabled.
 	Cluster control.Cluster
-	// Enabled returns an error until all nodes support call control.
-	Enabled func() error
 }
 
 // Application is a call.Factory, a callflow.Extension and a control.Here.
@@ -62,17 +60,6 @@ func New(node *call.Node, c Config) *Application {
 // Board has the calls of all nodes.
 func (a *Application) Board() *control.Board { return a.config.Sessions.Board }
 
-// Steers returns an error until all nodes support call control.
-func (a *Application) Steers() error {
-	if a.config.Enabled == nil {
-		return nil
-	}
-	if err := a.config.Enabled(); err != nil {
-		return fmt.Errorf("%w: %w", control.ErrNotNow, err)
-	}
-	return nil
-}
-
 // Accept gives a call to the customer application of its number, which decides when to answer.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	if rejection := c.Party.CheckHops(); rejection != nil {
@@ -80,10 +67,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	}
 	ctx, cancel := a.node.StoreContext(ctx)
 	defer cancel()
-	app, err := store.Program{}, a.Steers()
-	if err == nil {
-		app, err = a.config.Catalogue.Application(ctx, store.Scope{}, string(c.Number.ApplicationID))
-	}
+	app, err := a.config.Catalogue.Application(ctx, store.Scope{}, string(c.Number.ApplicationID))
 	if err != nil {
 		c.Log().Warn("loading the number's application failed", "error", err)
 		return call.Acceptance{}, &call.Rejection{

@@ -28,9 +28,6 @@ func (a *Application) Control(ctx context.Context, k control.Command) (control.O
 		}
 		execute = func() (control.Outcome, error) { return control.Outcome{}, control.ErrNoCall }
 	}
-	if err := a.Steers(); err != nil {
-		return control.Outcome{}, err
-	}
 	return a.done.Once(ctx, k.Key, a.node.Clock.Now(), execute)
 }
 

@@ -159,9 +159,6 @@ func (ctl *controller) snapshot() *interp.Steering {
 	s := ctl.state
 	s.Meets, s.Held = ctl.seat != nil, ctl.member.Options.Held
 	state, running := ctl.session.State()
-	if verb.NeedsCallControl(state.Verbs) && !ctl.call.Node.HasCallControl() { // an older node could not restore the call
-		state = state.Brief()
-	}
 	if s.Auth = (verb.Auth{}); running {
 		s.Program = &state
 	} else if ctl.started {

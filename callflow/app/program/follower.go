@@ -87,7 +87,7 @@ func (a *Application) newFollower(id store.CallID, saved SavedStream) *follower 
 
 // clustered reports whether other nodes can continue the stream.
 func (f *follower) clustered() bool {
-	return f.app.node.Replication.Custody != nil && f.app.node.HasCallControl()
+	return f.app.node.Replication.Custody != nil
 }
 
 // accompany runs a seated stream until it ends or has moved. ctx ends it for good. unseated is called when it has left its seat.

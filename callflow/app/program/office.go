@@ -36,8 +36,6 @@ type officeCommand struct {
 func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled bool, err error) {
 	rings := k.live.Direction == call.Outbound && k.live.Status == control.Ringing
 	switch handled = true; {
-	case !k.app.node.HasCallControl():
-		handled = false
 	case (k.Verb == control.Answer || k.Verb == control.Deflect) && rings && !k.mayActFor(ctx, k.live.User):
 		err = errOthersPhone
 	case k.Verb == control.Answer && rings:

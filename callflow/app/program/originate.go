@@ -73,9 +73,6 @@ func destinationOf(to verb.Target) dialplan.Destination {
 
 // Make makes a call that the API has asked for. Its errors are those of outbound.Dialer.Invite.
 func (a *Application) Make(ctx context.Context, o control.Order, vacant func() (control.Outcome, error)) (control.Outcome, error) {
-	if err := a.Steers(); err != nil {
-		return control.Outcome{}, err
-	}
 	return a.done.Once(ctx, o.Key, a.node.Clock.Now(), func() (control.Outcome, error) {
 		if made, err := vacant(); err != nil || made.Call != "" {
 			return made, err

@@ -56,7 +56,7 @@ func (ctl *controller) responded(response control.Response) {
 	c.Publish()
 	if r := a.watches.of(id); r != nil {
 		r(id, response)
-	} else if ctl.state.Watched && a.node.HasCallControl() {
+	} else if ctl.state.Watched {
 		data, _ := json.Marshal(response) // it has only text and numbers
 		k := control.Command{Verb: control.Progress, Call: id, From: c.Row.ID, Data: data}
 		a.node.Tasks.Notify(func(ctx context.Context) { _, _ = a.Board().Do(ctx, k) }) // the outcome may have overtaken it

@@ -37,6 +37,8 @@ func stateOf(n v1.Node) string {
 	switch {
 	case n.Revoked:
 		return "revoked"
+	case n.Outdated:
+		return "outdated"
 	case !n.Alive:
 		return "dead"
 	case n.Draining:

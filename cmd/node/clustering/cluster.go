@@ -30,7 +30,6 @@ import (
 // Cluster holds the parts that make a node a member of its cluster. Create one with Open.
 type Cluster struct {
 	topology.Map
-	Features
 	API
 
 	config      checkedConfig
@@ -53,7 +52,7 @@ type Cluster struct {
 	encryption Encryption
 
 	// Set by Serve and the methods beside it.
-	users    authorizer
+	users    Users
 	bindings *peers.BindingReplicator // nil: no phones register
 	lockouts *peers.Lockouts          // nil: lockouts are not shared
 	mixing   atomic.Pointer[Mixing]   // nil: this node mixes no callers of remote conferences
@@ -111,6 +110,7 @@ func (c *Cluster) Run(ctx context.Context, load Load) error {
 	g.Go(func() error { return c.Credentials.Run(ctx) })
 	g.Go(func() error { return c.Admin.Run(ctx) })
 	g.Go(func() error { return c.advertiseLoad(ctx, load) })
+	g.Go(func() error { return c.watchOutdated(ctx) })
 	if c.config.Directory != nil {
 		p := discovery.Publisher{Directory: c.config.Directory, Self: c.View.Self(), Address: c.config.address,
 			Found: func(a netip.AddrPort) { c.gossip.Introduce(otherPort(a, portRPC, portWideGossip)) }, Clock: c.clock, Logger: c.logger}

@@ -138,6 +138,8 @@ func (c checkedConfig) listen(purpose string, port uint16) (net.Listener, error)
 
 func (c checkedConfig) raftDir() string { return filepath.Join(c.DataDir, "raft") }
 
+func (c checkedConfig) seedFile() string { return filepath.Join(c.DataDir, "seeds") }
+
 func list(text string) []string {
 	var items []string
 	for item := range strings.SplitSeq(text, ",") {

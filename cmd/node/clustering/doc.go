@@ -4,6 +4,9 @@
 // [Open] binds the ports. [Cluster.Serve] and the methods beside it register the RPC methods. [Cluster.Run] runs until the
 // node stops, [Cluster.Join] waits until it may take calls, and [Cluster.Close] leaves the cluster.
 //
+// A node below the upgrade floor (membership.MinLevel) keeps this one from starting: [Config.CheckReleases]. If it appears later, it
+// stays in gossip, so that operators see it, but counts as dead, and RPC and Raft refuse it (outdated.go).
+//
 // The protocols are elsewhere:
 //
 //	cluster/trust       key rotation and revocation

@@ -3,13 +3,11 @@ package clustering
 import (
 	"net/netip"
 	"path/filepath"
-	"slices"
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/envelope"
-	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/durable"
@@ -33,22 +31,17 @@ func (b builder) newEncryption() Encryption {
 	}
 	return Encryption{
 		Certificates: nodetls.Certificates{Bundle: b.bundle},
-		Sealer:       envelope.New(b.bundle.HandoverKeys, func() bool { return siteReadsEnvelopes(b.View) }),
+		Sealer:       envelope.New(b.bundle.HandoverKeys),
 		TLS: nodetls.New(nodetls.Config{Peers: func() []nodetls.Peer { return sipPeers(b.View) }, Ping: b.foci.Ping, Pins: pins,
 			Save: func(pins nodetls.Pins) error { return durable.WriteJSON(file, pins) }, Clock: b.clock, Logger: b.logger.Named("sip")}),
 	}
-}
-
-// siteReadsEnvelopes reports whether every live node of the site could take over a call whose state is encrypted.
-func siteReadsEnvelopes(view *membership.View) bool {
-	return !slices.ContainsFunc(view.LiveAt(view.Self().Site), func(m gossip.Member) bool { return m.Level < levelNodeTLS })
 }
 
 func sipPeers(view *membership.View) (peers []nodetls.Peer) {
 	for _, m := range view.Members() {
 		if addr, err := netip.ParseAddrPort(m.Addresses.SIP); err == nil && view.Identity(m.Site, m.Node) != view.Self() {
 			peers = append(peers, nodetls.Peer{Place: store.Place{Site: m.Site, Node: m.Node}, Incarnation: m.Incarnation, SIP: addr,
-				Alive: m.Alive && !m.Left, SpeaksTLS: m.Level >= levelNodeTLS})
+				Alive: m.Alive && !m.Left})
 		}
 	}
 	return peers

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"path/filepath"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
@@ -29,7 +28,6 @@ import (
 	"github.com/conclave-voice/conclave/sites/probe"
 	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/durable"
 )
 
 // Open binds the ports and starts looking for the other nodes, without waiting for them. The caller must Close the result.
@@ -51,23 +49,17 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.handovers = handover.New(run.Place, bundle.HandoverKeys, clock)
 	c.custody = custody.New(custody.Config{Self: registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation},
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
-		Affinity: c.failoverAffinity, Clock: clock, Logger: logger.Named("custody")})
+		Affinity: failoverAffinity, Clock: clock, Logger: logger.Named("custody")})
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle}
 	c.Credentials = b.newTrust()
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
 		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Mixers: c.mixers, Learn: c.Admin.Poll,
-		Brings: func() bool { return c.View.Supports(levelWhisper) == nil }, Clock: clock, Logger: logger.Named("sites")})
+		Clock: clock, Logger: logger.Named("sites")})
 	return c, nil
 }
 
-// failoverAffinity keeps the two calls of a bridge at one node, which can then forward their audio. An older node hashes every call
-// by its id, and nodes that disagree would wait for each other.
-func (c *Cluster) failoverAffinity(checkpoint []byte) string {
-	if c.View.Supports(levelMeetings) != nil {
-		return ""
-	}
-	return string(member.BridgeOf(checkpoint))
-}
+// failoverAffinity keeps the two calls of a bridge at one node, which can then forward their audio.
+func failoverAffinity(checkpoint []byte) string { return string(member.BridgeOf(checkpoint)) }
 
 // codes are the errors that keep their identity across RPC.
 func codes() rpc.Codes {
@@ -92,15 +84,15 @@ func (b builder) openNetwork() (err error) {
 		Addresses: gossip.Addresses{SIP: config.SIP, RPC: config.at(portRPC).String(), HTTP: config.HTTP},
 		Local:     gossip.PoolConfig{Bind: config.at(portLocalGossip), Timing: config.Timing.localGossip()},
 		Wide:      gossip.PoolConfig{Bind: config.at(portWideGossip), Seeds: config.seeds, Timing: config.Timing.wideGossip()},
-		Keys:      b.bundle.GossipKeys(), SeedFile: filepath.Join(config.DataDir, "seeds"), Network: config.Network.Gossip, Logger: b.logger})
+		Keys:      b.bundle.GossipKeys(), SeedFile: config.seedFile(), Network: config.Network.Gossip, Logger: b.logger})
 	if err != nil {
 		return fmt.Errorf("--cluster %s, --join %q: %w", config.Address, config.Join, err)
 	}
 	b.View = membership.New(self, b.gossip)
-	b.Features = Features{b.View}
 	b.client = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), config.Network.Dialer)
 	b.bulk = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), config.Network.Dialer)
 	b.server = rpc.NewServer(codes(), b.logger.Named("rpc"))
+	b.server.Admit = b.View.CheckPeer
 	return nil
 }
 
@@ -127,7 +119,7 @@ func (b builder) openRaft() error {
 	b.group, err = raftgroup.Start(raftgroup.Config{
 		Node: b.View.Self().Node, Incarnation: b.incarnation, Addresses: []string{b.config.at(portRPC).String()},
 		Dir: b.config.raftDir(), Listener: listener, Dialer: b.config.Network.Dialer, Seeds: b.config.founders,
-		ServerTLS: b.bundle.ServerTLS(b.bundle.SameSite()), ClientTLS: b.bundle.ClientTLS(b.bundle.SameSite()),
+		ServerTLS: b.bundle.ServerTLS(b.admitToRaft), ClientTLS: b.bundle.ClientTLS(b.admitToRaft),
 		Forwarder: link, Live: link.Live, Announce: link.Announce,
 		Events: peers.DecryptEvents(b.encryption.Sealer, b.config.Events, b.logger), RunEnded: b.config.RunEnded,
 		Timing: b.config.Timing.raft(), Logger: b.logger.Named("raft")})
@@ -148,11 +140,6 @@ func (b builder) newAdmin() *admin.Admin {
 }
 
 func (b builder) newTrust() *trust.Manager {
-	file := filepath.Join(b.config.DataDir, "tokened.json")
-	senders, err := durable.ReadJSON[trust.TokenSenders](file)
-	if err != nil {
-		b.logger.Error("cannot read the list of nodes that must send user tokens", "error", err)
-	}
 	missing := func(ctx context.Context) (list []netip.AddrPort) {
 		for _, a := range b.gossip.Missing(ctx) {
 			list = append(list, otherPort(a, portWideGossip, portRPC))
@@ -160,8 +147,7 @@ func (b builder) newTrust() *trust.Manager {
 		return list
 	}
 	return trust.New(trust.Config{Bundle: b.bundle, View: b.View, Client: b.client, Gossip: b.gossip, Missing: missing,
-		Dialer: b.config.Network.Dialer, Disconnect: b.group.CutOff, ListsChanged: b.Admin.Apply, Clock: b.clock, Logger: b.logger,
-		TokenSenders: senders, SaveTokenSenders: func(s trust.TokenSenders) error { return durable.WriteJSON(file, s) }})
+		Dialer: b.config.Network.Dialer, Disconnect: b.group.CutOff, ListsChanged: b.Admin.Apply, Clock: b.clock, Logger: b.logger})
 }
 
 func (c *Cluster) reporter() clusterstatus.Reporter {

@@ -27,7 +27,7 @@ type Calls interface {
 
 // Serve registers the RPC methods that every node has. Call it before Run, and before the other Serve and Share methods.
 func (c *Cluster) Serve(calls Calls, conferences peers.Conferences, users Users) {
-	c.users = authorizer{c.Credentials, users}
+	c.users = users
 	peers.Serve(c.server, calls, c.locator)
 	peers.ServeFailover(c.server, c.bundle, c.custody, calls)
 	peers.ServeConferences(c.server, conferences, c.users)

@@ -22,7 +22,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/trust"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/loopback"
@@ -51,7 +50,7 @@ func TestRPCWireFormat(t *testing.T) {
 	}
 	defer c.Close()
 	c.ServeMixing(nil, &link.Hub{})
-	c.Serve(nil, nil, nil)
+	c.Serve(nil, nil, struct{ Users }{})
 	c.ServeVideo(nil)
 	c.ServeRecordings(nil)
 	c.ServeCaptions(nil)
@@ -142,7 +141,6 @@ func TestRPCErrorCodes(t *testing.T) {
 func TestFileFormats(t *testing.T) {
 	wiretest.Check(t, "testdata/files.golden", map[string]reflect.Type{
 		"tls-peers.json": reflect.TypeFor[nodetls.Pins](),
-		"tokened.json":   reflect.TypeFor[trust.TokenSenders](),
 		"database.json":  reflect.TypeFor[store.Generation](),
 	})
 }

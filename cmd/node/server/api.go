@@ -46,18 +46,11 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Carriers:    n.desk,
 		Codecs:      api.Codecs(n.codecs),
 
-		Cluster:            n.apiCluster(),
-		UngrantedCallbacks: n.ungrantedCallbacks,
-		RateStates:         n.rateStates,
-		Trunking:           n.trunking,
-		OfficeFeatures:     n.officeFeatures,
-		CallControl:        n.callControl,
-		Meetings:           n.host.Meetings,
-		Breakout:           n.host.Groups,
-		OfficeState:        n.office.State,
-		Mailboxes:          n.office.Mailboxes,
-		Groups:             n.office.Groups,
-		Presence:           n.office.Presence,
+		Cluster:     n.apiCluster(),
+		OfficeState: n.office.State,
+		Mailboxes:   n.office.Mailboxes,
+		Groups:      n.office.Groups,
+		Presence:    n.office.Presence,
 
 		PhoneServer:      n.phoneServer(),
 		CustomerSIPUsers: n.config.CustomerSIPUsers,
@@ -120,45 +113,6 @@ func (n *Node) foci() *peers.Client {
 		return nil
 	}
 	return n.cluster.Foci()
-}
-
-func (n *Node) rateStates() error {
-	if n.cluster == nil {
-		return nil
-	}
-	return n.cluster.RateStates()
-}
-
-// trunking returns an error while a node of an earlier release is in the cluster.
-func (n *Node) trunking() error {
-	if n.cluster == nil {
-		return nil
-	}
-	return n.cluster.DialPlan()
-}
-
-// officeFeatures returns an error while a node of an earlier release is in the cluster.
-func (n *Node) officeFeatures() error {
-	if n.cluster == nil {
-		return nil
-	}
-	return n.cluster.OfficeFeatures()
-}
-
-// callControl returns an error while a node of an earlier release is in the cluster.
-func (n *Node) callControl() error {
-	if n.cluster == nil {
-		return nil
-	}
-	return n.cluster.CallControl()
-}
-
-// ungrantedCallbacks returns an error while a node of an earlier release is in the cluster.
-func (n *Node) ungrantedCallbacks() error {
-	if n.cluster == nil {
-		return nil
-	}
-	return n.cluster.UngrantedCallbacks()
 }
 
 // apiStore is the store, except that tokens are also checked against the local replica. So conferences can be controlled

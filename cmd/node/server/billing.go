@@ -96,8 +96,7 @@ func (n *Node) makeBilling(s settings) (err error) {
 			return err
 		}
 		options = append(options, billing.WithExternal(billing.External{System: n.radius, Tell: len(s.radius.Accounting) > 0,
-			Decide: len(s.radius.Authentication) > 0, Unanswered: n.config.RadiusUnanswered,
-			Upgraded: func() bool { return n.calls.Node.Upgraded() }}))
+			Decide: len(s.radius.Authentication) > 0, Unanswered: n.config.RadiusUnanswered}))
 	}
 	n.billing = billing.NewService(n.books(), s.policy, n.clock, n.logger.Named("billing"), options...)
 	n.recovery = billing.NewRecovery(n.billing.Accounted(n.retainedStore()), n.journal.Drained, n.goingOn, n.run,

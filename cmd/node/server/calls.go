@@ -41,9 +41,6 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
-		CallsOut: n.cluster.CallsOut, Modern: n.cluster.Modern, OlderNodes: func() bool { return n.cluster.DialPlan() != nil },
-		LacksOffice:      func() bool { return n.cluster.OfficeFeatures() != nil },
-		LacksCallControl: func() bool { return n.cluster.CallControl() != nil },
 		Replication: call.Replication{
 			Custody: n.cluster.Custody(), Began: n.cluster.Began, Leaderless: func() bool { return n.cluster.Raft().Leader == "" },
 		},
@@ -65,7 +62,7 @@ func (n *Node) registerApplications(s settings) {
 		Directory: core.Directory,
 	}
 	if n.cluster != nil {
-		config.Cluster, config.Enabled = n.cluster.Switchboards(), n.cluster.Steers
+		config.Cluster = n.cluster.Switchboards()
 	}
 	n.control = programapp.New(core.Node, config)
 	n.callbacks = callback.New(core.Node, core.Dialer, n.reader, n.reader)

@@ -81,6 +81,9 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	defer cancel()
 	away := n.store.Ping(contact)
 	if away == nil {
+		if err := n.checkListedReleases(ctx, s); err != nil {
+			return err
+		}
 		if err := n.prepareStore(ctx); err != nil {
 			return err
 		}

@@ -11,16 +11,11 @@ import (
 	"github.com/conclave-voice/conclave/store/breaker"
 )
 
-// deferring reports whether calls go ahead of the database, by the journal and by leases.
-func (n *Node) deferring() bool {
-	return n.distance.Distant() && (n.cluster == nil || n.cluster.Leasing().Ready() == nil)
-}
-
 // opensAhead reports whether a conference is opened through the journal. A site that has lost all its disks gives
 // epochs again that the database has seen, and only the database can refuse those.
 func (n *Node) opensAhead(c store.Conference) bool {
 	floor := n.epochFloor.Load()
-	return n.deferring() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
+	return n.distance.Distant() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
 }
 
 // guardedEpochs reads epochs through the breaker: a caller who arrives as a conference ends must not wait for a
@@ -39,7 +34,7 @@ func (g guardedEpochs) RoomEpoch(ctx context.Context, room store.RoomID) (epoch 
 func (n *Node) makeLeases() {
 	c := lease.Config{
 		Self: store.LeaseHolder{Place: n.run.Place, Incarnation: n.run.Incarnation}, Store: n.store,
-		Wanted: n.deferring, Reachable: func() bool { return !n.breaker.Open() },
+		Wanted: n.distance.Distant, Reachable: func() bool { return !n.breaker.Open() },
 		Timeout: n.config.StorePatience, Clock: n.clock, Logger: n.logger.Named("billing"),
 	}
 	if n.config.ClusterDir != "" {

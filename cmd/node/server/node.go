@@ -74,6 +74,8 @@ type Node struct {
 	run     store.NodeRun
 	country telephone.Country // of numbers that do not say theirs
 
+	releasesChecked bool // another node has answered checkReleases
+
 	lock       *os.File
 	store      *sqlstore.Store
 	breaker    *breaker.Breaker
@@ -160,8 +162,8 @@ func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logg
 	if err := n.own.look(); err != nil {
 		return nil, err
 	}
-	for _, step := range []func(context.Context, settings) error{n.openData, n.openStore, n.openJournal, n.begin,
-		n.openObservers, n.makeParts, n.bind} {
+	for _, step := range []func(context.Context, settings) error{n.openData, n.checkReleases, n.openStore, n.openJournal,
+		n.begin, n.openObservers, n.makeParts, n.bind} {
 		if err := step(ctx, s); err != nil {
 			n.close()
 			return nil, err
@@ -234,15 +236,13 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
 		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.overloaded.Load, Video: n.video.Router,
-		Clock: n.clock, Logger: n.logger.Named("conference"), Recognition: n.stt.Recognition, CaptionsMissed: n.stt.Recognizer.NoteMissed,
-		Mixing:   mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
-		Happened: n.events.Decided,
-		Closed:   func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },
-		CallOut:  func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
-		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
-	}
-	if n.cluster != nil {
-		hosting.Aside, hosting.Meetings, hosting.Groups = n.cluster.TalksAside, n.cluster.Meetings, n.cluster.Groups
+		Clock: n.clock, Logger: n.logger.Named("conference"), Recognizes: n.stt.Recognizer.Configured(),
+		CaptionsMissed: n.stt.Recognizer.NoteMissed,
+		Mixing:         mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
+		Happened:       n.events.Decided,
+		Closed:         func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },
+		CallOut:        func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
+		Invitees:       control.Invitees{Board: func() *control.Board { return n.control.Board() }},
 	}
 	if n.voices != nil {
 		hosting.Voices, hosting.Tell, hosting.Relays = n.voices, n.cluster.Foci().Tell, n.config.Role == "edge"

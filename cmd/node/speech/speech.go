@@ -39,8 +39,6 @@ type Config struct {
 type System struct {
 	Recognizer *recognizer.Service
 	Captions   *captions.Service
-	// Recognition is conference.Config.Recognition.
-	Recognition func() error
 	// VoiceMail is Recognizer, or nil if messages get no text.
 	VoiceMail *recognizer.Service
 
@@ -56,13 +54,10 @@ func New(c Config) (*System, error) {
 	recognition.Clock, recognition.Logger = c.Clock, c.Logger
 	captioning := captions.Config{Place: c.Place, Events: c.Events, Append: c.Journal.AppendTranscript, Logger: c.Logger}
 	if c.Cluster != nil {
-		recognition.Enabled, captioning.Send = c.Cluster.Recognition, c.Cluster.Foci().ShowCaptions
+		captioning.Send = c.Cluster.Foci().ShowCaptions
 	}
 	captioning.Recognizer = recognizer.New(recognition)
 	s := &System{Recognizer: captioning.Recognizer, Captions: captions.New(captioning), config: c}
-	if s.Recognizer.Configured() {
-		s.Recognition = s.Recognizer.Check
-	}
 	if c.Settings.VoiceMail {
 		s.VoiceMail = s.Recognizer
 	}

@@ -40,7 +40,6 @@ type Config struct {
 type System struct {
 	Router *sfu.Router
 
-	cluster    *clustering.Cluster
 	pairs      []*sockets.VideoPair
 	browsers   *webrtc.Server // nil if video is off
 	phones     *phone.Pool
@@ -50,7 +49,7 @@ type System struct {
 
 // Open takes the ports: browsers use the even ones, and other nodes the first odd one. Close the system.
 func Open(c Config) (*System, error) {
-	s := &System{cluster: c.Cluster, balancedAt: time.Now()}
+	s := &System{balancedAt: time.Now()}
 	if err := s.takePorts(c); err != nil {
 		s.Close()
 		return nil, fmt.Errorf("open a port of --rtp for video, at the address of --sip: %w", err)
@@ -99,24 +98,13 @@ func (s *System) takePorts(c Config) error {
 	return nil
 }
 
-// Enabled reports whether this node has video, and all nodes know of it.
-func (s *System) Enabled() bool {
-	return s.browsers != nil && (s.cluster == nil || s.cluster.Meetings() == nil)
-}
-
-// Browsers returns the server for browsers, or nil unless Enabled.
+// Browsers returns the server for browsers, or nil if video is off.
 func (s *System) Browsers() *webrtc.Server {
-	if !s.Enabled() {
-		return nil
-	}
 	return s.browsers
 }
 
-// Phones returns the pool for SIP phones, or nil unless Enabled.
+// Phones returns the pool for SIP phones, or nil if video is off.
 func (s *System) Phones() *phone.Pool {
-	if !s.Enabled() {
-		return nil
-	}
 	return s.phones
 }
 

@@ -152,7 +152,7 @@ func TestLifeOfASegmentInABucket(t *testing.T) {
 		}
 	}
 
-	c.node("a2").old = true
+	c.node("a2").unmet, a1.isolated, c.node("b1").isolated = true, true, true
 	r := a1.record()
 	c.after(0)
 	c.heldBy(r, "a1 b1") // while the bucket is away
@@ -162,8 +162,8 @@ func TestLifeOfASegmentInABucket(t *testing.T) {
 	bucket.cut = false
 	c.after(retryAfter)
 	objects(3)
-	c.heldBy(r, "a1 b1") // the previous release reads only the writer's disk
-	c.node("a2").old = false
+	c.heldBy(r, "a1 b1") // an isolated node releases nothing
+	c.node("a2").unmet, a1.isolated, c.node("b1").isolated = false, false, false
 	c.after(0)
 	c.heldBy(r, "")
 	c.node("a2").plays(r)

@@ -39,7 +39,8 @@ type node struct {
 	config       Config
 	incarnation  uint64
 	off, removed bool
-	old          bool // of the previous release
+	unmet        bool // it has not joined yet, and only records
+	isolated     bool // see Peers
 	disk         *Disk
 	replicator   *Replicator
 	auditor      *Auditor
@@ -96,7 +97,7 @@ func (c *cluster) after(d time.Duration) {
 	ctx := c.Context()
 	for range 2 {
 		for _, n := range c.nodes {
-			if n.off || n.old {
+			if n.off || n.unmet {
 				continue
 			}
 			n.replicator.holders.verify(ctx)
@@ -184,15 +185,13 @@ func (n *node) plays(r recorded) {
 func (n *node) Nodes() (list []Node) {
 	for _, o := range n.cluster.nodes {
 		if o != n && !o.removed {
-			list = append(list, Node{Place: o.config.Self, Incarnation: o.incarnation, Up: !o.off && !o.old, Stores: true})
+			list = append(list, Node{Place: o.config.Self, Incarnation: o.incarnation, Up: !o.off && !o.unmet, Stores: true})
 		}
 	}
 	return list
 }
 
-func (n *node) AllReadCopies() bool {
-	return !slices.ContainsFunc(n.cluster.nodes, func(o *node) bool { return o.old })
-}
+func (n *node) Isolated() bool { return n.isolated }
 
 func (n *node) Holds(ctx context.Context, to store.Place, ids []store.SegmentID) ([]store.SegmentID, error) {
 	return n.cluster.node(to.Node).disk.Holds(ctx, ids)

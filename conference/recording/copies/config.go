@@ -39,8 +39,8 @@ type Node struct {
 type Peers interface {
 	// Nodes lists the other nodes, always in the same order.
 	Nodes() []Node
-	// AllReadCopies reports whether every live node can read a segment from a replica or the bucket, not only from its writer.
-	AllReadCopies() bool
+	// Isolated is true until this node has met one of the peers that it expects.
+	Isolated() bool
 	Holds(ctx context.Context, node store.Place, ids []store.SegmentID) ([]store.SegmentID, error)
 	Offer(ctx context.Context, node store.Place, o Offer) (Progress, error)
 	Write(ctx context.Context, node store.Place, c Chunk) error

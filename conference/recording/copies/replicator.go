@@ -125,7 +125,7 @@ func (r *Replicator) pass(ctx context.Context, l lane) bool {
 
 // mayRelease reports whether files that are in the bucket may leave the disk.
 func (r *Replicator) mayRelease() bool {
-	return r.config.Peers == nil || r.config.Peers.AllReadCopies()
+	return r.config.Peers == nil || !r.config.Peers.Isolated()
 }
 
 // place takes a segment one step toward where it belongs. While the bucket fails, that is another node.

@@ -103,23 +103,23 @@ func TestSurplusCopyIsDeletedOnlyIfTheOthersConfirmTheirs(t *testing.T) {
 	}
 }
 
-func TestSegmentsOfThePreviousReleaseArePickedUp(t *testing.T) {
+func TestSegmentsWithoutCopiesArePickedUp(t *testing.T) {
 	c := newCluster(t, nil, "a1", "b1")
 	a1, b1 := c.node("a1"), c.node("b1")
-	a1.old, b1.old = true, true
+	a1.unmet, b1.unmet = true, true
 	r := a1.record()
 	c.after(100 * 24 * time.Hour)
-	a1.old = false
+	a1.unmet = false
 	a1.start()
 	c.after(0)
 	if s := a1.replicator.Stats(); s.Single != 1 || !s.SingleSince.Equal(c.clock.Now()) || s.Failures != 0 {
-		t.Errorf("beside a node of the previous release: %+v", s)
+		t.Errorf("before the other node has joined: %+v", s)
 	}
-	b1.old = false
+	b1.unmet = false
 	c.after(0)
 	c.heldBy(r, "a1 b1")
 	if s := a1.replicator.Stats(); s.Held != 1 || s.Single != 0 || !s.SingleSince.IsZero() {
-		t.Errorf("after the upgrade: %+v", s)
+		t.Errorf("after that: %+v", s)
 	}
 }
 

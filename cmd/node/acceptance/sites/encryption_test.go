@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
@@ -78,61 +77,6 @@ func TestNothingReadableBetweenSites(t *testing.T) {
 			t.Errorf("the Raft log of %s shows a caller", n.Name)
 		}
 	}
-}
-
-// A rolling upgrade from the release before turns encryption on, and a downgrade raises an alarm.
-func TestUpgradeTurnsEncryptionOn(t *testing.T) {
-	previous := os.Getenv("CONCLAVE_TEST_PREVIOUS")
-	if previous == "" {
-		t.Skip("CONCLAVE_TEST_PREVIOUS names no build of a release without encryption between nodes")
-	}
-	t.Parallel()
-	current, links := node.Several(t), t.TempDir()
-	w := newWorldBy(t, previous, lab.Spec{}, func(n lab.Node, c *lab.Command) {
-		c.Path = filepath.Join(links, n.Name)
-		if err := os.Symlink(previous, c.Path); err != nil {
-			t.Fatal(err)
-		}
-		if n.Site == "beta" {
-			c.Args = append(c.Args, "--role", "edge")
-		}
-	}, 1, 3)
-	install := func(name, program string) {
-		p, link := w.process(name), filepath.Join(links, name)
-		w.must(p.Stop(w.ctx), os.Remove(link), os.Symlink(program, link), p.Restart(w.ctx))
-	}
-	alarms := func(text string) bool { return strings.Contains(w.do("alpha-1", "cluster", "alarms"), text) }
-	listen := func(all ...one) []string {
-		stop := w.WAN().Capture()
-		fresh := w.callFrom("beta", "beta-1")
-		w.hear(append(all, fresh)...)
-		w.hangUp(fresh)
-		return readable(slices.DeleteFunc(stop(), func(p wan.Packet) bool { return p.Link.From == "db" || p.Link.To == "db" }), nil)
-	}
-	w.until("three nodes of beta vote", func() bool { return w.metrics("beta-3")["conclave_raft_voters"] == 3 })
-	install("alpha-1", current)
-	home, far := w.callFrom("alpha", "alpha-1"), w.callFrom("beta", "beta-1")
-	w.until("an alarm names the older nodes", func() bool { return alarms("Node beta-3 runs an earlier release") })
-	found := listen(home, far)
-	if !slices.Contains(found, "SIP") || !slices.Contains(found, "audio") || !w.raftLogHas(w.process("beta-1").Node, callerName) {
-		t.Errorf("of the release before, the search finds only %v", found)
-	}
-	for _, name := range []string{"beta-1", "beta-2", "beta-3"} {
-		install(name, current)
-		w.hear(home, far)
-	}
-	w.until("no alarm is left", func() bool { return !alarms("encrypt") })
-	if found := listen(home, far); len(found) > 0 {
-		t.Errorf("readable after the upgrade: %v", found)
-	}
-	install("beta-1", previous)
-	w.until("the downgrade raises an alarm", func() bool { return alarms("Node beta-1 was downgraded") })
-	for _, name := range []string{"beta-2", "beta-3"} { // the older node may have to take the call over
-		install(name, current)
-		w.hear(home, far)
-	}
-	w.goesOn(home, far)
-	w.hangUp(home, far)
 }
 
 // callFrom has a caller at any site call a node, under a name and number that can be searched for.

@@ -35,8 +35,6 @@ type Network struct {
 	*testing.T
 	Authority string           // the CA's directory
 	Nodes     map[string]*Node // the nodes that AwaitMembers expects
-	// NoLockouts starts the next nodes without shared lockouts, like an older release.
-	NoLockouts bool
 
 	join string
 	log  syncLog
@@ -148,9 +146,7 @@ func (n *Network) Start(node *Node) {
 	c.Serve(nil, nil, users{})
 	node.Guard, err = screening.NewGuard(screening.DefaultGuardConfig(), clock)
 	n.Must(err)
-	if !n.NoLockouts {
-		c.ShareGuesses(node.Guard)
-	}
+	c.ShareGuesses(node.Guard)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- c.Run(ctx, func() int { return 0 }) }()

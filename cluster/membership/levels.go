@@ -1,0 +1,54 @@
+package membership
+
+import (
+	"fmt"
+
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/gossip"
+)
+
+const (
+	// MinLevel is the lowest gossip level that may run beside this release.
+	MinLevel = 12
+	// MinRelease is the first release of that level. Earlier builds report the same version, so it names the commit.
+	MinRelease = "0.1.0 (commit 08d754c)"
+)
+
+// Feature is something that a node must not use until all live nodes understand it. Its value is its name in messages.
+type Feature string
+
+// featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
+// Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
+var featureLevels = map[Feature]uint64{}
+
+// Supports returns an error that names a live node without the feature, if there is one.
+func (v *View) Supports(feature Feature) error {
+	level, known := featureLevels[feature]
+	if !known {
+		return fmt.Errorf("the feature %q has no gossip level", feature)
+	}
+	for _, m := range v.Reported() {
+		if m.Level < level && v.isLive(m) {
+			return fmt.Errorf("node %s at site %s runs a release without %s: upgrade it first", m.Node, m.Site, feature)
+		}
+	}
+	return nil
+}
+
+// Outdated reports whether a member is running, and is below MinLevel.
+func Outdated(m gossip.Member) bool { return m.Level < MinLevel && m.Alive && !m.Left }
+
+// CheckLevel returns an error with the fix if a member is outdated.
+func CheckLevel(m gossip.Member) error {
+	if !Outdated(m) {
+		return nil
+	}
+	return fmt.Errorf("node %s at site %s runs a release that is too old for this one (protocol level %d, at least %d is needed): "+
+		"upgrade it to %s first, or stop it", m.Node, m.Site, m.Level, MinLevel, MinRelease)
+}
+
+// CheckPeer is CheckLevel for the other end of a connection. A node that gossip has not reported yet passes.
+func (v *View) CheckPeer(node certs.Identity) error {
+	m, _ := v.reported(node.Site, node.Node)
+	return CheckLevel(m)
+}
