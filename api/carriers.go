@@ -140,7 +140,7 @@ func (s *server) putCarrier(ctx context.Context, in *struct {
 			return nil, err
 		}
 	}
-	b, old := in.Body, c
+	b := in.Body
 	c.Address, c.Transport, c.Username, c.Codecs, c.TariffID, c.Off, c.Before = b.Address, cmp.Or(b.Transport, "udp"), b.Username, b.Codecs, "", b.Off, "+"
 	c.Registers, c.AtOnce, c.PerSecond = b.Register, b.AtOnce, b.PerSecond
 	if b.Before != nil {
