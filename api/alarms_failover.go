@@ -58,7 +58,7 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 	alarms := lostSpans(list, checkpoints)
 	if nodes := withoutCheckpoints(sites, checkpoints); len(nodes) > 0 {
 		for i := range alarms {
-			alarms[i].What += " Charges and top-ups at " + strings.Join(nodes, ", ") + " are lost too: the database has no journal checkpoint of theirs."
+			alarms[i].What += " Charges and top-ups at " + strings.Join(nodes, ", ") + " are lost too: they have no checkpoint to replay from."
 		}
 	}
 	return alarms

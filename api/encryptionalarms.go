@@ -49,7 +49,8 @@ func TLSAlarm(from string, p v1.TLSProblem) v1.Alarm {
 	case nodetls.Blocked:
 		alarm.What = fmt.Sprintf("Calls from %s to node %s are not encrypted: it answers plain SIP, but TLS is blocked.", from, p.Node)
 	default: // a node of 0.1.0 reports a peer that is too old for TLS
-		alarm.What, alarm.Do = fmt.Sprintf("Node %s runs an earlier release. Calls from %s to it are not encrypted.", p.Node, from), "Upgrade it."
+		alarm.What = fmt.Sprintf("Node %s runs an earlier release. Calls from %s to it are not encrypted.", p.Node, from)
+		alarm.Do = "Upgrade it."
 	}
 	return alarm
 }

@@ -76,6 +76,7 @@ const remedy = alarm => alarm.do.replace('conclave cluster alarms --acknowledge'
 
 function state(n) {
   if (n.revoked) return word('revoked', 'bad');
+  if (n.outdated) return word('outdated', 'bad');
   if (!n.alive) return [word('down', 'bad'), ' for ', since(n.since)];
   if (n.draining) return word('draining', 'warn');
   if (n.problem) return h('span', { class: 'warn', title: n.problem }, 'unreachable from here');
