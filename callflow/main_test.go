@@ -9,6 +9,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testenv.ParallelPerCPU(8)
+	testenv.ParallelPerCPU(4)
 	goleak.VerifyTestMain(m)
 }

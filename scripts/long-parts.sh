@@ -106,7 +106,7 @@ run_tests_of() { # PART
 	selection=$(select_tests "$1")
 	while read -ra words && [ ${#words[@]} -gt 0 ]; do
 		side_by_side=()
-		if printf '%s\n' "${words[@]:2}" | grep -E "$callers" >/dev/null; then
+		if printf '%s\n' "${words[@]:2}" | grep -E "$callers|/(cmd/node|testenv|chaos)/" >/dev/null; then
 			compile_ahead "${words[@]:2}"
 			side_by_side=(-p 1) # phones and nodes keep real time
 		fi

@@ -11,6 +11,7 @@
 //	populate   fills a database with rooms, rates and usage records, for benchmarks
 //	freeradius a RADIUS server
 //	node       the real executable, built once, started with ports of its own
+//	released   the programs of earlier releases, built from the history
 //	sipp       SIPp: callers by script, refusals, late offer, CANCEL, load
 //	baresip    a softphone that talks, sends DTMF, holds, and records
 //	linphone   another softphone

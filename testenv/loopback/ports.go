@@ -138,15 +138,18 @@ func free(port int) bool {
 	// the port would look bound to whom it is dealt.
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	udp, err := net.ListenPacket("udp4", Address(port))
+	return binds(syscall.SOCK_DGRAM, port) && binds(syscall.SOCK_STREAM, port)
+}
+
+// binds uses the bare system calls, because a test may ask for hundreds of ports, and package net takes several times as long.
+func binds(kind, port int) bool {
+	socket, err := syscall.Socket(syscall.AF_INET, kind|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return false
 	}
-	udp.Close()
-	tcp, err := net.Listen("tcp4", Address(port))
-	if err != nil {
-		return false
+	defer syscall.Close(socket)
+	if kind == syscall.SOCK_STREAM { // as listeners do: a connection in TIME_WAIT is no obstacle
+		_ = syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1)
 	}
-	tcp.Close()
-	return true
+	return syscall.Bind(socket, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}}) == nil
 }

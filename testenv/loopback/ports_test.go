@@ -1,6 +1,7 @@
 package loopback
 
 import (
+	"io"
 	"net"
 	"os/exec"
 	"slices"
@@ -54,15 +55,20 @@ func TestAClaimedBlockIsNotClaimedAgain(t *testing.T) {
 }
 
 func TestABoundPortIsNotDealt(t *testing.T) {
-	first := Ports(t, 2)
-	dealer.giveBack(first, 2)
-	conn, err := net.ListenPacket("udp4", Address(first))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	if other := Ports(t, 2); other == first {
-		t.Errorf("port %d is dealt while it is bound", first)
+	for network, listen := range map[string]func(address string) (io.Closer, error){
+		"UDP": func(address string) (io.Closer, error) { return net.ListenPacket("udp4", address) },
+		"TCP": func(address string) (io.Closer, error) { return net.Listen("tcp4", address) },
+	} {
+		first := Ports(t, 2)
+		dealer.giveBack(first, 2)
+		conn, err := listen(Address(first))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		if free(first) || Ports(t, 2) == first {
+			t.Errorf("port %d is dealt while it is bound for %s", first, network)
+		}
 	}
 }
 
