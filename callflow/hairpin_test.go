@@ -301,7 +301,7 @@ func TestHairpinFailsOver(t *testing.T) {
 	}
 }
 
-// A node of an older release has ended the inbound call. The outbound one, and the caller, end too.
+// Another node has ended the inbound call. The outbound one, and the caller, end too.
 func TestHairpinWithoutItsOtherEnd(t *testing.T) {
 	t.Parallel()
 	p := newHairpins(newPair(t, 100*money.Unit))
@@ -309,7 +309,7 @@ func TestHairpinWithoutItsOtherEnd(t *testing.T) {
 	out, in := p.ends()
 	keeper{keeping: p.site, node: in.Node.Node}.Release(in.ID)
 	p.site.mu.Lock()
-	p.site.owner[in.ID] = "older"
+	p.site.owner[in.ID] = "other"
 	p.site.mu.Unlock()
 	p.nodes[in.Node.Node].engine.Lost(in.ID)
 	p.moveCall(out.ID, "c")
