@@ -35,3 +35,29 @@ func TestCancelSaysThatAnotherPhoneHasAnswered(t *testing.T) {
 		}
 	}
 }
+
+// The caller gives up while the first provisional response is being handled, so both events ask for the CANCEL.
+func TestCancelIsSentOnce(t *testing.T) {
+	e := serve(t, Config{}, newAnswering())
+	p := newPeer(t, address0(e, "udp"))
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	done := make(chan error, 1)
+	go func() {
+		request := DialRequest{Target: p.uri(""), Offer: []byte(testOffer), Progress: func(int, []byte) { giveUp() }}
+		_, _, err := e.Dial(ctx, request, newRecorder())
+		done <- err
+	}()
+	invite := p.expectRequest("INVITE")
+	p.respond(invite, 180, "")
+	p.respond(p.expectRequest("CANCEL"), 200, "")
+	p.respond(invite, 487, "")
+	if err := wait(t, done, "the end"); !errors.Is(err, context.Canceled) {
+		t.Errorf("Dial: %v", err)
+	}
+	e.tasks.callGroup.close()
+	e.tasks.callGroup.wait() // for all CANCEL transactions
+	if sent := e.Stats().Sent; sent[Outcome{Method: "CANCEL", Status: 200}] != 1 || sent[Outcome{Method: "CANCEL"}] != 0 {
+		t.Errorf("want one CANCEL, and its response: %v", sent)
+	}
+}

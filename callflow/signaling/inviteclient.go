@@ -41,6 +41,9 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 		ended                 = ctx.Done()
 	)
 	cancel := func() {
+		if cancelled {
+			return // a second transaction with the same key would never get its response
+		}
 		cancelled = true
 		giveUp = cl.config.Clock.After(64 * cl.config.T1)
 		cl.tasks.spawn(func() { _, _ = cl.exchange(context.Background(), cancelFor(ctx, req), f) })
@@ -59,7 +62,7 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 			if hooks.serve != nil {
 				hooks.serve(t.final.Load)
 			}
-			if proceeding = true; ctx.Err() != nil && !cancelled {
+			if proceeding = true; ctx.Err() != nil {
 				cancel()
 			}
 		case <-hooks.requests:
@@ -74,7 +77,7 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 				return nil, context.Cause(ctx)
 			}
 		case <-hooks.over:
-			if !cancelled && proceeding {
+			if proceeding {
 				cancel()
 			}
 			cl.tasks.spawn(func() { cl.drain(t, f, nil, nil) })
