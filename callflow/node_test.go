@@ -202,6 +202,9 @@ func (p *pair) dialFrom(
 		p.held()
 	}
 	dialog, answer, err := n.sip.Dial(ctx, r, h)
+	if p.joined != nil && l.participant != "" {
+		p.joined()
+	}
 	if l.answer.Store(&answer); p.stands != nil {
 		<-p.stands
 	}

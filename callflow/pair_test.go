@@ -55,6 +55,7 @@ type pair struct {
 	deaf   atomic.Bool    // no node answers a question about media
 	stands chan bool      // when set: a standing was told, and no answer to an INVITE is seen before
 	held   func()         // when set: before the call to the seat that was reserved
+	joined func()         // when set: after the focus has answered that call, and before the ingress learns of it
 	silent netip.AddrPort // when set: where calls between nodes go, and nobody answers
 	parted atomic.Bool    // a and b have lost each other, but for RTP
 	lost   atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -186,7 +187,35 @@ func TestCauseOfAHangupIsPassedOn(t *testing.T) {
 	p.nothingLeft()
 }
 
-// So does that of a CANCEL.
+// The callee hangs up when the focus has connected it, and its own node does not know that yet.
+func TestCauseOfAnImmediateHangupIsPassedOn(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var legs atomic.Int32
+	hungUp, release := context.WithCancel(ctx)
+	defer release()
+	p.joined = func() {
+		if legs.Add(1) == 2 {
+			<-hungUp.Done()
+		}
+	}
+	caller, callee := p.handset(0, 0), p.handset(1, 0)
+	answered := caller.earlyCall(ctx, p.forwardedTo("5550400", callee.uri("pbx")))
+	callee.lift()
+	p.must(<-answered)
+	p.must(callee.dialog.Hangup(ctx, signaling.ReasonFor(200, 30, "")))
+	p.learnsOfHangup("a")
+	release()
+	if end := <-caller.ended; end.Q850() != 30 {
+		t.Errorf("the BYE has the reason %q, want Q.850 cause 30", end.Reason)
+	}
+	p.recorded("in 200 hangup 30", "out 200 hangup 30")
+	p.nothingLeft()
+}
+
+// The Q.850 cause of a CANCEL reaches the other party too.
 func TestCauseOfACancelIsPassedOn(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)

@@ -37,8 +37,7 @@ type Call struct {
 	RejectStatus int
 
 	app          App
-	otherLeg     store.Ending // see PassOn
-	hangupCause  atomic.Uint32
+	otherLeg     store.Ending           // see PassOn
 	parts        atomic.Pointer[[]Part] // the newest first; copied on write
 	state        state
 	stopHandled  bool

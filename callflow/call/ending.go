@@ -15,7 +15,7 @@ import (
 func (c *Call) PassOn(other store.Ending) { c.otherLeg = other }
 
 // HangupCause returns the Q.850 cause with which the endpoint has hung up, or 0. Any goroutine may call it.
-func (c *Call) HangupCause() store.Q850 { return store.Q850(c.hangupCause.Load()) }
+func (c *Call) HangupCause() store.Q850 { return store.Q850(c.Leg.HangupCause.Load()) }
 
 // recordsCause makes dial record the Q.850 cause of its latest final response.
 func (c *Call) recordsCause(dial ladder.Dial) ladder.Dial {

@@ -139,7 +139,6 @@ func (c legEvents) Ended(end signaling.End, at time.Time) {
 	}
 	c.Step("bye", end.By.String(), strings.TrimSpace(string(end.Cause)+" "+end.Reason))
 	c.Row.Q850 = store.Q850(end.Q850())
-	c.hangupCause.Store(uint32(c.Row.Q850))
 	c.Emit(Disconnected{cause, at})
 	c.Charge.Settle(at, cause)
 	c.Row.Cause = cmp.Or(c.Row.Cause, cause)

@@ -83,6 +83,9 @@ type Peer struct {
 // Leg is one telephone at the end of a call.
 type Leg struct {
 	turns
+	// HangupCause is the Q.850 cause with which the endpoint has hung up, or 0. It is set before HungUp is true.
+	HangupCause atomic.Uint32
+
 	config Config
 	app    Application
 	media  *session.Session
@@ -180,6 +183,7 @@ var (
 // Ended: the dialog is over.
 func (h handler) Ended(end signaling.End) {
 	if at := h.config.Clock.Now(); h.current() {
+		h.HangupCause.Store(uint32(end.Q850()))
 		h.hungUp.Store(true)
 		h.Do(func() {
 			if h.current() {

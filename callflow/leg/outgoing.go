@@ -22,6 +22,7 @@ func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string
 	r.MakeOffer = func(server netip.Addr, room int) ([]byte, error) { return l.sdp.firstOffer(server, codecs, room) }
 	serial, _ := l.dialogs.next()
 	l.hungUp.Store(false)
+	l.HangupCause.Store(0)
 	r.Early = &l.early
 	defer l.early.end()
 	dialog, answer, err := l.config.Dial(ctx, r, handler{l, serial})

@@ -234,6 +234,7 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	}
 	s, err := dialFocus(ctx, m, where.Focus, a, got.Mixed)
 	if err == nil && c.Leg.HungUp() {
+		s.PassOn(c.HangupCause()) // the focus has connected the other party of a bridge already
 		s.hangUp(store.CauseHangup)
 		s.close()
 		err = errHungUp
