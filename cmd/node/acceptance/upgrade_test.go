@@ -88,12 +88,10 @@ func (in *installation) start(program string, names ...string) {
 func (c *cluster) awaitVersions(by string, want map[string]string) {
 	c.Helper()
 	await(c.T, c.ctx, "nodes list shows the versions", func() (map[string]string, bool) {
-		var list []v1.Node
-		must(c.T, c.nodes[by].Read(c.ctx, &list, "nodes", "list"))
 		got := map[string]string{}
-		for _, n := range list {
-			if n.Alive {
-				got[n.Node] = n.Version
+		for line := range strings.Lines(command(c.T, c.ctx, c.nodes[by], "nodes", "list")) {
+			if columns := strings.Fields(line); len(columns) > 3 && columns[2] == "alive" {
+				got[columns[1]] = columns[len(columns)-1]
 			}
 		}
 		return got, maps.Equal(got, want)
@@ -162,6 +160,12 @@ func TestUpgradeIsRefusedBesideAnOutdatedNode(t *testing.T) {
 	}
 	if log := n.Log(); !strings.Contains(log, "node a1 at site a") || !strings.Contains(log, "0.1.0 (commit 08d754c)") {
 		t.Errorf("it does not name the node and the version to go through:\n%s", log)
+	}
+	for _, other := range []string{"init", "doctor"} {
+		args := append([]string{other, "--data", in.options["a2"].DataDir, "--sip", n.SIP()}, in.options["a2"].Flags...)
+		if out, err := exec.CommandContext(ctx, current, args...).CombinedOutput(); err == nil || !strings.Contains(string(out), "too old") {
+			t.Errorf("conclave %s beside the old node: %v\n%s", other, err, out)
+		}
 	}
 	if now := in.columns(); now != schema {
 		t.Errorf("the database had %d columns, and has %d", schema, now)

@@ -27,8 +27,8 @@ func listNodes(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return table(t.printer, each(list), "SITE NODE STATE SINCE ROLE PARTICIPANTS CAPACITY SIP HTTP", func(n v1.Node) []any {
-				return []any{n.Site, n.Node, stateOf(n), n.Since, n.Role, n.Participants, orNone(n.Capacity), n.SIP, n.HTTP}
+			return table(t.printer, each(list), "SITE NODE STATE SINCE ROLE PARTICIPANTS CAPACITY SIP HTTP VERSION", func(n v1.Node) []any {
+				return []any{n.Site, n.Node, stateOf(n), n.Since, n.Role, n.Participants, orNone(n.Capacity), n.SIP, n.HTTP, n.Version}
 			})
 		})}
 }

@@ -72,7 +72,9 @@ func database(ctx context.Context, p *patient) {
 		"%s answers within %v", about.Version, about.RoundTrip.Round(10*time.Microsecond))
 	off := about.Ahead.Round(time.Millisecond)
 	p.add("clock", offLevel(off), clockFix, "the database's clock is %v off from this machine's", off.Abs())
-	if err := s.CheckSchema(ctx); err != nil {
+	if err := p.config.CheckReleases(ctx, s); err != nil {
+		p.add("other nodes", Error, "docs/operator/operations.md#upgrade", "%v", err)
+	} else if err := s.CheckSchema(ctx); err != nil {
 		p.add("database", Error, "run conclave init with this configuration to create or migrate the schema", "%v", err)
 	} else if strings.HasPrefix(about.Version, "PostgreSQL") && !s.Fence().Identifies() {
 		p.add("database", Warning, "grant the functions pg_control_system and pg_walfile_name, or keep a former primary from starting",

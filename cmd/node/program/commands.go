@@ -183,6 +183,9 @@ func prepare(ctx context.Context, config server.Config, token string) (secret st
 		return "", err
 	}
 	defer s.Close()
+	if err := config.CheckReleases(ctx, s); err != nil {
+		return "", err
+	}
 	if err := s.Migrate(ctx); err != nil {
 		return "", err
 	}
