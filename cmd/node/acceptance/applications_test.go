@@ -46,7 +46,7 @@ func talk(t *testing.T, ctx context.Context, a *baresip.Phone, nthA int, b *bare
 func TestProgramAsksAndConnects(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":        `[{"verb":"tag","data":{"order":42}},{"verb":"gather","play":{"url":"/tone/5","loop":"forever"},"finishOnKey":"#","actionHook":"/chosen"}]`,
 		"/chosen":  `[{"verb":"dial","target":[{"type":"phone","number":"+12025550123"}],"actionHook":"/refused"}]`,
@@ -77,7 +77,7 @@ func TestProgramAsksAndConnects(t *testing.T) {
 func TestMistakesOfPrograms(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n, w := startRun(t, ctx, forPrograms...), loadWords(t)
+	n, w := startRun(t, ctx, forPrograms(t)...), loadWords(t)
 	p := startProgram(t, ctx, map[string]string{"/wrong": `[{"verb":"answer"},{"verb":"sing"}]`, "/many": "[" + strings.Repeat(`{"verb":"answer"},`, 100) + `{"verb":"answer"}]`,
 		"/none": `[]`, "/fails": "fail", "/hangs": "hang", "/circles": `[{"verb":"redirect","actionHook":"/circles"}]`, "/spare": `[{"verb":"play","url":"/tone/5"}]`})
 	script := filepath.Join(t.TempDir(), "spare.yaml")
@@ -138,7 +138,7 @@ func TestDeclineReferAndKeys(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{"/decline": `[{"verb":"sip:decline","status":486}]`,
 		"/refer": `[{"verb":"dtmf","dtmf":"1w2"},{"verb":"sip:refer","referTo":"bob","actionHook":"/referred"}]`})
 	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/decline"))
@@ -163,7 +163,7 @@ func TestDeclineReferAndKeys(t *testing.T) {
 func TestProgramMakesAConference(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/caller":     `[{"verb":"conference","name":"help","startConferenceOnEnter":false,"waitHook":"/waits","actionHook":"/over"}]`,
 		"/waits":      `[{"verb":"play","url":"/tone/5"}]`,
@@ -201,7 +201,7 @@ func TestProgramMakesAConference(t *testing.T) {
 func TestFloodOfWrongMessages(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"play","url":"/tone/5","loop":"forever"}]`})
 	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/"))
 	api, err := client.New(n.API(), n.Token())

@@ -254,7 +254,7 @@ func TestSpeechInputAndVoiceMailText(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
 	server := stt.Start(t)
-	n := startRun(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms...)...)
+	n := startRun(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms(t)...)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":      `[{"verb": "gather", "input": ["speech"], "actionHook": "/heard", "recognizer": {"language": "es", "hints": ["sí"]}}]`,
 		"/heard": `[{"verb": "transcribe", "transcriptionHook": "/text"}]`,
@@ -286,7 +286,7 @@ func TestSpeechOfBothPartiesOfADial(t *testing.T) {
 	node.Several(t)
 	ctx := within(t, 4*time.Minute)
 	server := stt.Start(t)
-	c := startClusterWith(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms...), []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms(t)...), []string{"inside1", "edge1", "edge2"})
 	n, p := c.nodes["inside1"], startProgram(t, ctx, map[string]string{
 		"/": `[{"verb": "dial", "target": [{"type": "phone", "number": "+49891234567"}], "referHook": "/refer",
 			"transcribe": {"transcriptionHook": "/text", "recognizer": {"language": "de"}}}]`,

@@ -149,7 +149,7 @@ func inOrder(t *testing.T, all []event, from string, want ...string) {
 func TestEventsOfACall(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
 	posted := make(chan string, 10)
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { body, _ := io.ReadAll(r.Body); posted <- string(body) }))

@@ -85,6 +85,7 @@ func TestFailoverBehindPgBouncer(t *testing.T) {
 	books(dsn, 1)
 	must(t, exec.CommandContext(ctx, node.Program(t), "adopt-database", "--store", dsn).Run())
 	books(dsn, 2)
+	must(t, n.AwaitMetric(ctx, "conclave_store_away", nil, func(v float64) bool { return v == 0 })) // the replay ends after its last row
 	command(t, ctx, n, "billing", "verify")
 }
 

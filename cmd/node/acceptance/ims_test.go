@@ -142,7 +142,7 @@ func TestIMSServesAnApplication(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
 	const screened = "+498912345603"
-	n := startApplicationServer(t, ctx, forPrograms...)
+	n := startApplicationServer(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"dial","callerId":"` + screened + `",
 		"target":[{"type":"phone","number":"` + screened + `"}]}]`})
 	lead(t, ctx, n, "bob", screened, "--url", p.http("/"))

@@ -46,7 +46,7 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 	post := smtp.New(t)
 	post.Start(t)
 	n := startRunWith(t, ctx, node.Options{Env: env, RTPPorts: 500,
-		Flags: append(flags{"--mail-server", post.Address, "--mail-from", "conclave@example.com"}, forPrograms...)})
+		Flags: append(flags{"--mail-server", post.Address, "--mail-from", "conclave@example.com"}, forPrograms(t)...)})
 	for _, group := range filepath.SplitList(os.Getenv("CONCLAVE_TEST_CGROUPS")) {
 		must(t, os.WriteFile(filepath.Join(group, "cgroup.procs"), []byte(strconv.Itoa(n.PID())), 0))
 	}

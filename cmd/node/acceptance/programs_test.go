@@ -21,12 +21,17 @@ import (
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // What the tests of programs share: a customer's program, and a customer's way to the API.
 
-// forPrograms are the flags of a node whose customers have their programs on this machine.
-var forPrograms = flags{"--webhook-private", "--speech", "espeak-ng --stdout -v {language}"}
+// forPrograms returns the flags of a node whose customers have their programs on this machine.
+func forPrograms(t *testing.T) flags {
+	t.Helper()
+	tools.Need(t, tools.Espeak)
+	return flags{"--webhook-private", "--speech", "espeak-ng --stdout -v {language}"}
+}
 
 // program answers each hook with the same verbs, by HTTP and by WebSocket. /tone/N is a file with the nth caller's tone, and
 // WebSockets to /audio are handed to the test.

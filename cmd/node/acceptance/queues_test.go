@@ -20,7 +20,7 @@ import (
 func TestQueueOutlivesItsNode(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
 	a1, a2, a3 := c.nodes["a1"], c.nodes["a2"], c.nodes["a3"]
 	p := startProgram(t, ctx, map[string]string{
 		"/usual":  `[{"verb":"enqueue","name":"help","waitHook":"/waits","actionHook":"/left"}]`,
@@ -71,7 +71,7 @@ func TestAgentsOfAllKinds(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{"/brief": `[{"verb":"enqueue","name":"help","timeout":1,"actionHook":"/left"}]`, "/left": `[{"verb":"enqueue","name":"help"}]`,
 		"/agent": `[{"verb":"dequeue","name":"help","timeout":30}]`})
 	lead(t, ctx, n, "conf1234", "4930111", "--url", p.http("/brief"))
@@ -100,7 +100,7 @@ func TestLongQueue(t *testing.T) {
 	testenv.Long(t)
 	const callers = 300
 	ctx := within(t, 3*time.Minute)
-	n, phones := startRun(t, ctx, forPrograms...), crowd(t)
+	n, phones := startRun(t, ctx, forPrograms(t)...), crowd(t)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"enqueue","name":"help","waitHook":"/waits"}]`, "/waits": `[{"verb":"play","url":"/tone/5"}]`})
 	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/"))
 	before, err := n.Goroutines(ctx)

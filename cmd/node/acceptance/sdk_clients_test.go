@@ -31,7 +31,7 @@ func TestSDKClients(t *testing.T) {
 	ctx := within(t, 10*time.Minute)
 	dir := installNPM(t, ctx, "@jambonz/sdk@0.10.1", "@jambonz/node-client@0.4.11", "@jambonz/node-client-ws@0.2.13",
 		"@jambonz/schema@0.4.15", "express@5.3.0", "ajv@8.21.0")
-	cluster := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
+	cluster := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
 	c := clients{ctx: ctx, node: cluster.nodes["a1"], port: loopback.Ports(t, 2)}
 	c.start(t, dir)
 	c.caller, c.carrier, c.bob = startAgent(t, ctx), startAgent(t, ctx), startAgent(t, ctx)

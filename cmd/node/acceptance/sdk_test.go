@@ -34,7 +34,7 @@ func TestSDK(t *testing.T) {
 		againAlone(t, ctx, sdkDir+"="+installNPM(t, ctx, "@jambonz/sdk@0.10.1", "express@5.3.0", "tsx@4.23.16"))
 		return
 	}
-	c := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
 	s := sdk{ctx: ctx, steady: c.nodes["a1"], taker: c.nodes["a2"]}
 	must(t, s.steady.Read(ctx, &s.account, "accounts", "show", "acme-1"))
 	addUser(t, ctx, s.steady, "support-queue", "acme-1")

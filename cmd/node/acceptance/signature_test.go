@@ -21,7 +21,7 @@ func TestHooksOfACallWithoutAnApplicationAreSigned(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	command(t, ctx, n, "accounts", "add", "acme-1", "--customer", "Acme", "--tariff", "Standard", "--balance", "10.00")
 	var oldest v1.Application
 	must(t, n.Read(ctx, &oldest, "applications", "add", "First", "--account", "acme-1", "--url", "https://example.com/"))

@@ -21,7 +21,7 @@ import (
 func TestCallBecomesAConference(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
-	n, p := startRun(t, ctx, forPrograms...), startProgram(t, ctx, nil)
+	n, p := startRun(t, ctx, forPrograms(t)...), startProgram(t, ctx, nil)
 	addUser(t, ctx, n, "ann", "conf1234")
 	addUser(t, ctx, n, "bob", "conf1234")
 	ann, bob := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{}), deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{Answers: true})
@@ -88,7 +88,7 @@ func TestCallsAreSteeredFromAnyNode(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
 	a1, a2, a3 := c.nodes["a1"], c.nodes["a2"], c.nodes["a3"]
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"pause","length":100},{"verb":"pause","length":100}]`, "/made": `[{"verb":"play","url":"/tone/5","loop":0}]`})
 	lead(t, ctx, a1, "acme-1", "4930111", "--url", p.ws("/"))
@@ -135,7 +135,7 @@ func TestSupervisorDropsIn(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{"/caller": `[{"verb":"enqueue","name":"help"}]`, "/supervisor": `[{"verb":"answer"},{"verb":"pause","length":100}]`,
 		"/agent": `[{"verb":"dequeue","name":"help"},{"verb":"play","url":"/tone/5","loop":0}]`})
 	var phones []*baresip.Phone

@@ -49,7 +49,7 @@ func TestStreamFollowsItsConference(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"inside1", "inside2", "edge"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "inside2", "edge"})
 	edge, p := c.nodes["edge"], startProgram(t, ctx, nil)
 	ann := c.call(0, "edge")
 	conf := inConference(t, ctx, edge, 1)[0].ConferenceID
@@ -97,7 +97,7 @@ func TestConferenceHooksSurviveFailover(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"a1", "a2", "a3"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"conference","name":"team","listen":{"url":"/audio"},
 		"statusHook":"/events","statusEvents":["start","end","join","leave"]}]`})
 	lead(t, ctx, c.nodes["a1"], "acme-1", "4930111", "--url", p.ws("/"))
@@ -136,7 +136,7 @@ func TestStreamAndHooksAtAnEdge(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge1", "edge2"})
 	inside := c.nodes["inside1"]
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"dial","target":[{"type":"phone","number":"+49891234567"}],
 		"listen":{"url":"/audio","mixType":"mixed"},"dtmfCapture":["*2"],"dtmfHook":"/keys","actionHook":"/dialed"},
@@ -172,7 +172,7 @@ func TestStreamOfARelayedCall(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge1", "edge2"})
 	inside, p := c.nodes["inside1"], startProgram(t, ctx, nil)
 	ann, desk := phone(t, 0, baresip.Options{}), baresip.Start(t, baresip.Options{Name: "desk", Tone: tone.Caller(1), Answers: true})
 	command(t, ctx, inside, "numbers", "add", "4989111", "--forward", "sip:desk@"+desk.Address(), "--account", "acme-1")

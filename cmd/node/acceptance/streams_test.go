@@ -93,7 +93,7 @@ func (s stream) sings(nth, rate int, d time.Duration) {
 func TestAudioOfACallToAProgram(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":     `[{"verb":"listen","url":"/audio","sampleRate":16000,"metadata":{"topic":"rent"},"finishOnKey":"#","actionHook":"/next"}]`,
 		"/next": `[{"verb":"stream","url":"/audio","format":"twilio"}]`})
@@ -132,7 +132,7 @@ func TestAudioOfACallToAProgram(t *testing.T) {
 func TestProgramIsAParticipant(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n, p, w := startRun(t, ctx, forPrograms...), startProgram(t, ctx, nil), loadWords(t)
+	n, p, w := startRun(t, ctx, forPrograms(t)...), startProgram(t, ctx, nil), loadWords(t)
 	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
 	phones := []*baresip.Phone{phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{})}
 	for _, p := range phones {
@@ -183,7 +183,7 @@ func TestMinutesOfAConference(t *testing.T) {
 	must(t, err)
 	minutes := process.Start(t, process.Command{Name: "minutes", Path: example, Args: []string{"--listen", address}})
 	must(t, minutes.Poll(ctx, func() error { return listens(address) }))
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
 	dialIn(t, ctx, n, baresip.Start(t, baresip.Options{Codecs: []baresip.Codec{baresip.G722}, Speaks: tone.Join(said, tone.Silence(said.Rate, 2*time.Second))}), "1111111")
 	call := live(t, ctx, n, "it is in", func(calls []v1.LiveCall) bool { return len(calls) == 1 && calls[0].ConferenceID != "" })[0]

@@ -55,7 +55,7 @@ func TestTokensOfAnAccountAndAReseller(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"answer"},{"verb":"pause","length":300}]`})
 	command(t, ctx, n, "customers", "add", "Other")
 	command(t, ctx, n, "customers", "add", "Third")

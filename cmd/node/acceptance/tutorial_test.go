@@ -19,11 +19,13 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/process"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // The shell blocks of docs/tutorial.md work as written, on an empty machine and on `conclave dev`. Only the ports differ.
 func TestTutorial(t *testing.T) {
 	t.Parallel()
+	tools.Need(t, tools.Baresip)
 	t.Run("empty", func(t *testing.T) {
 		t.Parallel()
 		ports := loopback.Ports(t, 4)

@@ -31,7 +31,7 @@ func TestVerbsShapeSIP(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"inside1", "edge"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge"})
 	n := c.nodes["inside1"]
 	pbx := sipp.Answer(t, sipp.Answerer{Username: "gate", Password: "sesame", End: sipp.AwaitBye})
 	p := startProgram(t, ctx, map[string]string{
@@ -95,7 +95,7 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 4*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms, []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge1", "edge2"})
 	n, p := c.nodes["inside1"], startProgram(t, ctx, map[string]string{})
 	dial := `{"verb":"dial","target":[{"type":"phone","number":"%s"}],"referHook":"/refer","onHoldHook":"/held","actionHook":"/dialed",
 		"dub":[{"action":"addTrack","track":"b","play":"/tone/4","loop":true}]}`
@@ -166,7 +166,7 @@ func TestReferHookOfConfig(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms...)
+	n := startRun(t, ctx, forPrograms(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":      `[{"verb":"config","referHook":"/refer"},{"verb":"play","url":"/tone/4","loop":0}]`,
 		"/refer": `[{"verb":"play","url":"/tone/5","loop":0}]`,
