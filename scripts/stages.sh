@@ -4,6 +4,7 @@
 gotestsum=gotest.tools/gotestsum@v1.13.0
 work=$(mktemp -d)
 trap finish EXIT
+trap 'exit 130' INT TERM # otherwise an interrupted run would be reported as passed
 
 say() { printf '\n== %s\n' "$*"; }
 
