@@ -14,3 +14,8 @@ func ParallelPerCPU(n int) {
 		panic(err)
 	}
 }
+
+// SpareProcessors adds as many processors to Go's scheduler as a node does. A package whose tests carry audio or route packets in
+// their own process calls it in TestMain, after [ParallelPerCPU]. Otherwise a busy machine stops all of that whenever it preempts
+// one thread for each CPU.
+func SpareProcessors() { runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + 14) }

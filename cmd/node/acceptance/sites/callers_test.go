@@ -150,7 +150,11 @@ func (w *world) goesOn(all ...one) {
 func (w *world) homeAgain(at string, home, far one) one {
 	w.Helper()
 	for healed := time.Now(); ; {
-		fresh := w.call(at)
+		fresh, called := w.call(at), time.Now()
+		w.until("the new caller is in one of the conferences", func() bool { // only then does it have a stay
+			heard := fresh.Timeline()
+			return heard.Share(home.tone, called, time.Now()) > 0 || heard.Share(far.tone, called, time.Now()) > 0
+		})
 		within, cancel := context.WithTimeout(w.ctx, 5*time.Second)
 		err := fresh.AwaitTone(within, home.tone, steady)
 		cancel()

@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 	"go.uber.org/goleak"
 
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/process"
@@ -33,6 +34,7 @@ func TestMain(m *testing.M) {
 	if err := parallel.Set(strconv.Itoa(min(parallel.(flag.Getter).Get().(int), runtime.NumCPU()))); err != nil {
 		panic(err)
 	}
+	testenv.SpareProcessors()
 	goleak.VerifyTestMain(m)
 }
 
