@@ -78,8 +78,9 @@ func TestGap(t *testing.T) {
 	}
 	fill(1, 700)
 	<-writing // it stands still, and takes nothing more: else there may be room again, and a second gap
-	full := len(k.ring.heads)
-	fill(full+500, 700) // 500 ticks at least do not fit: what was taken before is not known
+	// The write that hangs may be of the frame before, and this one still in the ring.
+	free := len(k.ring.heads) - int(k.ring.in.Load()-k.ring.out.Load())
+	fill(free+500, 700) // 500 ticks at least do not fit: what was taken before is not known
 	gate.Unlock()
 	k.written()
 	k.play(50, 8000, map[*mixer.Port]float64{p: 1100})
