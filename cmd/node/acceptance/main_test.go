@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testenv.ParallelPerCPU(3)
+	testenv.ParallelPerCPU(2)
 	m.Run()
 }
