@@ -182,9 +182,9 @@ func (c site) admit(ctx context.Context, scope store.Scope, typed, pin, from str
 	return phone, nil
 }
 
-// rest is how much longer than a PIN takes nobody else's is looked at: strangers are not to use up a processor
-// that callers need.
-const rest = 4
+// After each PIN the checks pause for restFactor times as long, so that strangers cannot use up a processor that callers need. A
+// check that was slow because the machine is busy must not make the next request time out, so the pause is at most maxRest.
+const restFactor, maxRest = 4, time.Second
 
 // compare says whether a PIN has a hash.
 func (c site) compare(ctx context.Context, hash []byte, pin string) (bool, error) {
@@ -195,6 +195,6 @@ func (c site) compare(ctx context.Context, hash []byte, pin string) (bool, error
 	}
 	began := time.Now()
 	right := bcrypt.CompareHashAndPassword(hash, []byte(pin)) == nil
-	time.AfterFunc(rest*time.Since(began), func() { <-c.turn })
+	time.AfterFunc(min(restFactor*time.Since(began), maxRest), func() { <-c.turn })
 	return right, nil
 }

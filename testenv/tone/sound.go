@@ -32,6 +32,9 @@ func (s Sound) Between(from, to time.Duration) Sound {
 // none lies on a noise probe of another or on a frequency of DTMF.
 var callers = [...]float64{420, 620, 1010, 1400, 1720, 1930, 2270, 2620, 2930}
 
+// Rare is the caller for a test that a tone is never heard. The greetings and the music contain the lower tones for moments.
+const Rare = 7
+
 // Caller returns the frequency in Hz of the tone of the nth caller of a test, 0
 // to 8. It panics outside of that.
 func Caller(n int) float64 { return callers[n] }

@@ -19,7 +19,7 @@ func TestListenOnly(t *testing.T) {
 	ctx := within(t, 90*time.Second)
 	n, w := startNode(t, ctx), loadWords(t)
 	addRoom(t, ctx, n, "Lecture", "555111", "555222", "--guest-role", "listen-only")
-	host, guest := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{})
+	host, guest := phone(t, 0, baresip.Options{}), phone(t, tone.Rare, baresip.Options{})
 	dialIn(t, ctx, n, host, "555222#")
 	dialIn(t, ctx, n, guest, "555111#")
 	w.hears(ctx, guest, prompt.ListenOnly)
@@ -28,7 +28,7 @@ func TestListenOnly(t *testing.T) {
 	w.hears(ctx, guest, prompt.Unmuted)
 	heard, err := host.Heard()
 	must(t, err)
-	if share := tone.Share(heard.Samples, heard.Rate, 0, heard.Duration(), tone.Caller(1)); share > 0 {
+	if share := tone.Share(heard.Samples, heard.Rate, 0, heard.Duration(), tone.Caller(tone.Rare)); share > 0 {
 		t.Errorf("the moderator has heard a listen-only guest for %.1f %% of the time", 100*share)
 	}
 }
