@@ -89,7 +89,11 @@ func (c *cluster) awaitVersions(by string, want map[string]string) {
 	c.Helper()
 	await(c.T, c.ctx, "nodes list shows the versions", func() (map[string]string, bool) {
 		got := map[string]string{}
-		for line := range strings.Lines(command(c.T, c.ctx, c.nodes[by], "nodes", "list")) {
+		list := exec.CommandContext(c.ctx, node.Several(c.T), "nodes", "list") // the node's own program may lack the column
+		list.Env = append(list.Environ(), "CONCLAVE_API="+c.nodes[by].API(), "CONCLAVE_TOKEN="+c.nodes[by].Token())
+		out, err := list.Output()
+		must(c.T, err)
+		for line := range strings.Lines(string(out)) {
 			if columns := strings.Fields(line); len(columns) > 3 && columns[2] == "alive" {
 				got[columns[1]] = columns[len(columns)-1]
 			}
