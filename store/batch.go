@@ -42,6 +42,16 @@ type Receipt struct {
 	Unknown    []ParticipantID // of Roles: the stays are not known yet
 }
 
+// LockedAccounts is the error of a batch that would have to wait for these accounts. It has had no effect.
+type LockedAccounts []AccountID
+
+func (l LockedAccounts) Error() string {
+	return fmt.Sprint("another transaction keeps accounts locked: ", []AccountID(l))
+}
+
+// Unwrap says that nothing is wrong with the records.
+func (LockedAccounts) Unwrap() error { return ErrUnreached }
+
 // PromisedStay is a stay that began, or was extended, on a node's word.
 type PromisedStay struct {
 	Participant Participant

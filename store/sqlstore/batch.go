@@ -43,6 +43,9 @@ func (s *Store) deliver(ctx context.Context, what string, b store.Batch) error {
 		if err := stays.apply(b, charges, &receipt); err != nil {
 			return err
 		}
+		if err := s.stillLocked(ctx, stays.money.changes); err != nil {
+			return err
+		}
 		if err := stays.money.warn(ctx, s, r, write); err != nil {
 			return err
 		}
@@ -60,8 +63,11 @@ func (s *Store) deliver(ctx context.Context, what string, b store.Batch) error {
 		}
 		insertEvents(write, b.Events)
 		insertSpoken(write, b.Spoken)
+		if len(stays.money.changes) > 0 {
+			write.limitLockWaits()
+		}
 		stays.write(write)
-		return r.run(ctx, write)
+		return s.explainLockTimeout(ctx, r.run(ctx, write), stays.money.changes)
 	})
 	if err == nil && b.Receipt != nil {
 		*b.Receipt = receipt

@@ -87,7 +87,7 @@ func TestWritersOfOneAccountDoNotCompete(t *testing.T) {
 			return nil
 		})
 	}
-	if err := all.Wait(); err != nil || cutter.commits.Load()-before != nodes*rounds*4 {
+	if err := all.Wait(); err != nil || cutter.commits.Load()-before > nodes*rounds*4 { // admissions may share one
 		t.Errorf("%d attempts for %d writes, %v", cutter.commits.Load()-before, nodes*rounds*4, err)
 	}
 	w.consistent(t)

@@ -69,5 +69,6 @@ func (c class) aborted() bool {
 // manyRows is how a statement for many rows is written.
 type manyRows struct {
 	parameters int  // that it has at most
+	fewSizes   bool // it has one of a few numbers of rows, because statements are kept prepared
 	unnumbered bool // they are "?": SQLite and its driver search all numbers for each one
 }

@@ -25,9 +25,10 @@
 //
 // # Transactions
 //
-// The database may be distant, so round trips count. Each write that calls depend on is one [pipeline]: reservations
-// (reserving.go), leases (leases.go), and the journal's batches (batch.go, with openings.go, stays.go, corrections.go
-// and postings.go). Pipelines lock in this order: room_epoch, conference, participant, account.
+// The database may be distant, so round trips count. Each write that calls depend on is one [pipeline]: admissions
+// (admission.go), extensions (reserving.go), leases (leases.go), and the journal's batches (batch.go, with openings.go,
+// stays.go, corrections.go and postings.go). All transactions lock in this order: node_run, room_epoch, conference,
+// participant, account, lease. lockorder_test.go checks it.
 //
 // Customers, accounts, rooms, numbers and SIP users are changed through a [draft]: it reads in bulk outside any
 // transaction, and writes with one guarded pipeline at READ COMMITTED. Other transactions send BEGIN with their first

@@ -87,15 +87,19 @@ const leaseHeld = "amount + seats + calls + spend > 0"
 func (s *Store) LeaseHolders(ctx context.Context, accounts []store.AccountID) (holders map[store.AccountID][]store.LeaseHolder, err error) {
 	err = s.readAll(ctx, "holders of leases", func(p *pipeline) {
 		holders = map[store.AccountID][]store.LeaseHolder{}
-		queryAmong(p, func(r scanner) error {
-			var account store.AccountID
-			var h store.LeaseHolder
-			err := r.Scan(&account, &h.Site, &h.Node, &h.Incarnation)
-			holders[account] = append(holders[account], h)
-			return err
-		}, "SELECT account_id, site, node, incarnation FROM lease WHERE "+leaseHeld+" AND account_id", accounts)
+		readHolders(p, accounts, holders)
 	})
 	return holders, err
+}
+
+func readHolders(p *pipeline, accounts []store.AccountID, into map[store.AccountID][]store.LeaseHolder) {
+	queryAmong(p, func(r scanner) error {
+		var account store.AccountID
+		var h store.LeaseHolder
+		err := r.Scan(&account, &h.Site, &h.Node, &h.Incarnation)
+		into[account] = append(into[account], h)
+		return err
+	}, "SELECT account_id, site, node, incarnation FROM lease WHERE "+leaseHeld+" AND account_id", accounts)
 }
 
 // LeasedAccounts are those of which a run holds a lease.

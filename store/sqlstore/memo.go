@@ -54,11 +54,6 @@ func (s *Store) readAll(ctx context.Context, what string, build func(*pipeline))
 		case !p.remote:
 			return p.runOn(ctx, q)
 		}
-		for part := range p.messages() {
-			if err := s.send(ctx, &pipeline{statements: part}); err != nil {
-				return err
-			}
-		}
-		return nil
+		return s.send(ctx, p)
 	})
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 const runColumns = "node, incarnation, site, started_at, heartbeat_at, stopped_at, heartbeat_steady"
@@ -74,6 +76,12 @@ func (s *Store) LastRun(ctx context.Context, node string) (store.NodeRun, error)
 		err = r.Scan(&run.Node, &run.Incarnation, &run.Site, instant{&run.StartedAt}, instant{&run.HeartbeatAt}, instant{&run.StoppedAt}, span{&run.Steady, time.Microsecond})
 		return run, err
 	}, "SELECT "+runColumns+" FROM node_run WHERE node = $1 ORDER BY incarnation DESC LIMIT 1", node)
+}
+
+// RunningNodes returns the nodes with a run that has neither stopped nor fallen silent.
+func (s *Store) RunningNodes(ctx context.Context) ([]string, error) {
+	return all(ctx, s, "running nodes", scanID, `SELECT DISTINCT node FROM node_run WHERE stopped_at = 0 AND heartbeat_at >= $1`,
+		micros(fault.Clock().Now().Add(-silentFor)))
 }
 
 func (s *Store) StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error {

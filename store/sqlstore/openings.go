@@ -78,9 +78,7 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 			fresh = append(fresh, c)
 		}
 	}
-	slices.SortFunc(fresh, func(a, b store.Conference) int {
-		return cmp.Or(cmp.Compare(a.RoomID, b.RoomID), cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.ID, b.ID))
-	})
+	slices.SortFunc(fresh, byRoomAndEpoch)
 	raiseEpochs(p, fresh, rooms)
 	closeConferences(p, ends)
 	supersede(p, fresh)
@@ -103,6 +101,10 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 		return err
 	}, "SELECT id FROM conference WHERE end_reason = 'superseded' AND id", slices.Collect(maps.Keys(own)))
 	return nil
+}
+
+func byRoomAndEpoch(a, b store.Conference) int {
+	return cmp.Or(cmp.Compare(a.RoomID, b.RoomID), cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.ID, b.ID))
 }
 
 // fenced reports whether a conference competes with others of its room.

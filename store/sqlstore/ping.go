@@ -10,7 +10,11 @@ import (
 // connections busy, and that is no outage.
 func (s *Store) Ping(ctx context.Context) error {
 	ping := s.read.PingContext // on SQLite not the one connection that writes
-	if pool := s.read.Stats(); s.spares != nil && 2*pool.InUse >= pool.MaxOpenConnections {
+	switch pool := s.read.Stats(); {
+	case 2*pool.InUse < pool.MaxOpenConnections:
+	case s.spares == nil:
+		return nil // SQLite is at work, within this process
+	default:
 		ping = s.pingBesidePool
 	}
 	if err := ping(ctx); err != nil {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
+	"math/bits"
 	"slices"
 	"strings"
 
@@ -15,9 +17,9 @@ import (
 //
 // PostgreSQL and CockroachDB get it as one message of the simple protocol, which is one implicit transaction and one
 // round trip. The server reads the whole message before it runs any of it, so no lock is ever held while the network
-// is waited for, not even when the link is cut. On PostgreSQL the isolation is READ COMMITTED: a statement waits for a
-// row's other writer and goes on, where a serializable one would fail. So a pipeline that was planned from rows read
-// earlier must say what it relies on, by lockRows, require and expect.
+// is waited for, not even when the link is cut. One that writes runs at READ COMMITTED: a statement waits for a row's other
+// writer and goes on, where a serializable one would fail, and on CockroachDB reading waits for nobody. So a pipeline that was
+// planned from rows read earlier must say what it relies on, by lockRows, require and expect.
 //
 // SQLite, and a transaction under way, run the statements one by one.
 type pipeline struct {
@@ -56,6 +58,14 @@ func (p *pipeline) require(condition string, args ...any) {
 	p.add(statement{text: "SELECT CASE WHEN " + condition + " THEN 1 ELSE 0 END", args: args, guard: true})
 }
 
+// requireEach is require for a condition on each of the rows, which it reads as the table v.
+func (p *pipeline) requireEach(columns string, rows [][]any, condition string) {
+	for part := range p.chunks(rows) {
+		p.add(statement{with: p.relation(columns, part), args: slices.Concat(part...), guard: true,
+			text: "SELECT CASE WHEN EXISTS (SELECT 1 FROM v WHERE NOT (" + condition + ")) THEN 0 ELSE 1 END"})
+	}
+}
+
 func (p *pipeline) add(s statement) {
 	p.writes = p.writes || s.each == nil && !s.guard
 	p.statements = append(p.statements, s)
@@ -79,7 +89,7 @@ func (p *pipeline) lock(query string, args ...any) {
 
 // queryAmong adds a SELECT whose text ends with a column, for the rows that have one of the ids there.
 func queryAmong[ID ~string](p *pipeline, each func(scanner) error, text string, ids []ID) {
-	for part := range slices.Chunk(ids, p.parameters) {
+	for part := range divide(ids, p.parameters, p.fewSizes) {
 		condition, args := among("", part)
 		p.query(each, text+condition, args...)
 	}
@@ -114,11 +124,27 @@ func (p *pipeline) expect(columns string, rows [][]any, text string) {
 }
 
 // chunks divides rows so that no statement has too many parameters.
-func (p *pipeline) chunks(rows [][]any) func(func([][]any) bool) {
+func (p *pipeline) chunks(rows [][]any) iter.Seq[[][]any] {
 	if len(rows) == 0 {
 		return func(func([][]any) bool) {}
 	}
-	return slices.Chunk(rows, p.parameters/len(rows[0]))
+	return divide(rows, p.parameters/len(rows[0]), p.fewSizes)
+}
+
+// divide yields parts of at most most elements. With fewSizes their lengths are powers of four, so that statements repeat.
+func divide[T any](all []T, most int, fewSizes bool) iter.Seq[[]T] {
+	return func(yield func([]T) bool) {
+		for rest := all; len(rest) > 0; {
+			n := min(len(rest), most)
+			if fewSizes {
+				n = 1 << ((bits.Len(uint(n)) - 1) &^ 1)
+			}
+			if !yield(rest[:n]) {
+				return
+			}
+			rest = rest[n:]
+		}
+	}
 }
 
 // relation defines the table v. Parameters have no types, so the columns are cast by the values of the first row:
@@ -148,7 +174,11 @@ type runner struct {
 func (s *Store) pipelined(ctx context.Context, what string, do func(runner) error) error {
 	if s.tx != nil || !s.dialect.pipelines {
 		return s.transact(ctx, what, func(q tx) error {
-			return do(runner{func(ctx context.Context, p *pipeline) error { return p.runOn(ctx, q) }, q.unsure})
+			run := q.run
+			if s.dialect.pipelines { // in one message, a failed guard would abort the caller's transaction
+				run = func(ctx context.Context, p *pipeline) error { return p.runOn(ctx, q) }
+			}
+			return do(runner{run, q.unsure})
 		})
 	}
 	unsure := false
@@ -175,7 +205,7 @@ func (p *pipeline) runOn(ctx context.Context, q querier) error {
 func (s statement) runOn(ctx context.Context, q querier) error {
 	switch {
 	case s.guard:
-		held, err := count(ctx, q, s.text, s.args...)
+		held, err := count(ctx, q, s.plain(), s.args...)
 		if err == nil && held != 1 {
 			return errGuard
 		}
@@ -203,10 +233,13 @@ func (s statement) plain() string {
 func (s statement) checked() string {
 	switch {
 	case s.guard:
-		return "SELECT 1 / (" + s.text + ")"
+		return "SELECT 1 / (" + s.plain() + ")"
 	case s.rows != 0:
-		return fmt.Sprintf("WITH %s, written AS (%s RETURNING 1) SELECT 1 / CASE WHEN COUNT(*) = %d THEN 1 ELSE 0 END FROM written",
-			s.with, s.text, s.rows)
+		with := "written AS (" + s.text + " RETURNING 1)"
+		if s.with != "" {
+			with = s.with + ", " + with
+		}
+		return fmt.Sprintf("WITH %s SELECT 1 / CASE WHEN COUNT(*) = %d THEN 1 ELSE 0 END FROM written", with, s.rows)
 	}
 	return s.plain()
 }
@@ -219,13 +252,15 @@ func (s *Store) send(ctx context.Context, p *pipeline) error {
 	if len(p.statements) == 0 {
 		return nil
 	}
+	if parts := slices.Collect(p.messages()); len(parts) > 1 {
+		return s.sendInParts(ctx, p)
+	}
 	var batch pgx.Batch
-	for i, st := range p.statements {
-		text := st.checked()
-		if i == 0 && p.writes {
-			text = transactionMark + text
-		}
-		if q := batch.Queue(text, clean(st.args)...); st.each != nil {
+	if p.writes {
+		batch.Queue(transactionMark + "SET TRANSACTION ISOLATION LEVEL " + string(readCommitted))
+	}
+	for _, st := range p.statements {
+		if q := batch.Queue(st.checked(), clean(st.args)...); st.each != nil {
 			q.Query(st.read)
 		}
 	}
@@ -239,6 +274,16 @@ func (s *Store) send(ctx context.Context, p *pipeline) error {
 		return errGuard
 	}
 	return err
+}
+
+// sendInParts runs a pipeline that is too large for one message.
+func (s *Store) sendInParts(ctx context.Context, p *pipeline) error {
+	t, err := s.begin(ctx, readCommitted)
+	if err != nil {
+		return err
+	}
+	defer t.close(ctx)
+	return t.commit(ctx, p)
 }
 
 func (s statement) read(r pgx.Rows) error {

@@ -55,7 +55,7 @@ func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error
 	if config.RuntimeParams["idle_in_transaction_session_timeout"] == "" {
 		config.AfterConnect = limitTransactions
 	}
-	config.OnNotice = s.noticed
+	config.OnNotice, config.Tracer = s.noticed, o.tracer
 	// Preparing a statement would cost a round trip on each connection. pgx takes the mode of a batch from the
 	// connection, so that is set for pipelines, and single statements name theirs.
 	mode := config.DefaultQueryExecMode

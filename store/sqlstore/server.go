@@ -10,10 +10,16 @@ import (
 type Server struct {
 	Version   string        // such as "PostgreSQL 15.4"
 	RoundTrip time.Duration // of a question on a connection that is open
+	// Admission is how long a transaction takes that reads the tables of an admission, in as many statements. It can be several
+	// round trips on CockroachDB, where the member that answers goes to the primary region for each. 0: there are no tables.
+	Admission time.Duration
 	// Ahead is by how much its clock is ahead of this machine's, and less than 0 if it is
 	// behind; right to within half the round trip.
 	Ahead time.Duration
 }
+
+// admissionStatements is about how many an admission has.
+const admissionStatements = 12
 
 // clockQuery gives µs since 1970.
 const clockQuery = "SELECT CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000000 AS BIGINT)"
@@ -41,8 +47,31 @@ func (s *Store) Server(ctx context.Context) (about Server, err error) {
 		}
 		return nil
 	})
+	if err == nil {
+		about.Admission = s.timeAdmission(ctx)
+	}
 	about.Version, _, _ = strings.Cut(about.Version, " (") // the rest tells of the compiler
 	return about, err
+}
+
+// timeAdmission returns the shortest of a few attempts, or 0 if they fail.
+func (s *Store) timeAdmission(ctx context.Context) (shortest time.Duration) {
+	p := s.newPipeline()
+	for range admissionStatements / 4 {
+		for _, table := range []string{"room_epoch", "conference", "participant", "account"} {
+			p.query(func(scanner) error { return nil }, "SELECT 1 FROM "+table+" LIMIT 1")
+		}
+	}
+	for range 3 {
+		began := time.Now()
+		if s.send(ctx, p) != nil {
+			return 0
+		}
+		if took := time.Since(began); shortest == 0 || took < shortest {
+			shortest = took
+		}
+	}
+	return shortest
 }
 
 // Probe reads from the accounts, which are where money is decided, in one round trip. It reports whether readers wait for

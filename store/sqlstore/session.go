@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"iter"
+	"reflect"
 	"slices"
 	"time"
 
@@ -36,18 +37,21 @@ type session interface {
 
 func (s *Store) begin(ctx context.Context, level isolation) (session, error) {
 	if !s.dialect.pipelines {
-		t, err := s.write.BeginTx(ctx, s.dialect.isolation)
-		return localSession{t}, err
+		t, err := s.writes.begin(ctx)
+		return localSession{t.Tx, t}, err
 	}
 	conn, err := s.write.Conn(ctx)
 	return &remoteSession{Conn: conn, level: level}, err
 }
 
 // localSession is a transaction of SQLite.
-type localSession struct{ *sql.Tx }
+type localSession struct {
+	*sql.Tx
+	prepared preparedTx // for pipelines
+}
 
 func (l localSession) run(ctx context.Context, p *pipeline) error {
-	return p.runOn(ctx, texts{querier: &repeating{Tx: l.Tx}})
+	return p.runOn(ctx, texts{querier: l.prepared})
 }
 
 func (l localSession) commit(ctx context.Context, last *pipeline) error {
@@ -190,8 +194,10 @@ func (p *pipeline) messages() iter.Seq[[]statement] {
 		for i, st := range p.statements {
 			n := len(st.with) + len(st.text)
 			for _, a := range st.args {
-				text, _ := a.(string)
-				n += max(len(text), 16)
+				if v := reflect.ValueOf(a); v.Kind() == reflect.String {
+					n += v.Len()
+				}
+				n += 8 // the digits of a number, or quotes
 			}
 			if size += n; size > maxMessage && i > from {
 				if !yield(p.statements[from:i]) {

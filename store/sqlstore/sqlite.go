@@ -41,9 +41,10 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 	if s.read, err = sqlitePool(path, sqliteReaders, "query_only(1)", readerCache); err != nil {
 		return err
 	}
+	s.writes = newPreparedWrites(s.write)
 	s.lookups = &lookups{DB: s.read, prepared: map[string]*sql.Stmt{}}
 	s.dialect = dialect{name: "SQLite", classify: classifySQLite, isolation: &sql.TxOptions{},
-		manyRows: manyRows{parameters: 500, unnumbered: true}, // their cost grows with their square
+		manyRows: manyRows{parameters: 500, fewSizes: true, unnumbered: true}, // their cost grows with their square
 		goose:    goose.DialectSQLite3, migrations: func(files fs.FS) fs.FS { return strict{files} },
 		locker: func() (lock.Locker, error) { return &fileLocker{path: path + ".migrating"}, nil }, baseline: sqliteBaseline}
 	ctx, cancel := context.WithTimeout(ctx, openTime)

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,24 +14,30 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/jackc/pgx/v5"
 )
 
 // Store keeps everything in a SQL database. It implements store.Store and is safe
 // for concurrent use.
 type Store struct {
-	write   *sql.DB  // transactions
-	read    *sql.DB  // single SELECTs; on PostgreSQL the same pool
-	lookups *lookups // read, with statements that are remembered; nil: the driver does that
-	dialect dialect
-	logger  hclog.Logger
-	nearby  atomic.Bool            // the nearest replica may be asked: see CheckRegion
-	notice  atomic.Pointer[string] // the last about CockroachDB's licence
-	spares  *spares                // nil: connecting costs nothing
-	fence   *Fence                 // nil: SQLite
-	pings   singleflight.Group
-	edits   editLog
-	tx      *tx   // set within Once: everything happens in it
-	memo    *memo // set within a draft: it answers find and all
+	write      *sql.DB         // transactions
+	read       *sql.DB         // single SELECTs; on PostgreSQL the same pool
+	lookups    *lookups        // read, with statements that are remembered; nil: the driver does that
+	writes     *preparedWrites // write, with statements that are remembered; nil: not SQLite
+	dialect    dialect
+	logger     hclog.Logger
+	nearby     atomic.Bool            // the nearest replica may be asked: see CheckRegion
+	notice     atomic.Pointer[string] // the last about CockroachDB's licence
+	spares     *spares                // nil: connecting costs nothing
+	fence      *Fence                 // nil: SQLite
+	pings      singleflight.Group
+	admissions admissionQueue
+	locked     sync.Map // by store.AccountID: those that batches do not wait for again (locked.go)
+	edits      editLog  // by this Store and, as far as they have announced them, by other nodes
+	ownEdits   editLog
+	tx         *tx   // set within Once: everything happens in it
+	memo       *memo // set within a draft: it answers find and all
 }
 
 var _ store.Store = (*Store)(nil)
@@ -44,6 +51,7 @@ type options struct {
 	unasked     bool
 	claims      bool
 	known       store.Generation
+	tracer      pgx.QueryTracer // for tests
 }
 
 // WithLogger logs what is tried again, and why. Without it nothing is logged.

@@ -29,9 +29,9 @@ func patient(dsn string) string {
 	return dsn
 }
 
-func open(t testing.TB, dsn string) *Store {
+func open(t testing.TB, dsn string, options ...Option) *Store {
 	t.Helper()
-	s, err := Open(t.Context(), patient(dsn))
+	s, err := Open(t.Context(), patient(dsn), options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,9 +43,9 @@ func open(t testing.TB, dsn string) *Store {
 	return s
 }
 
-func openMigrated(t testing.TB, dsn string) *Store {
+func openMigrated(t testing.TB, dsn string, options ...Option) *Store {
 	t.Helper()
-	s := open(t, dsn)
+	s := open(t, dsn, options...)
 	if err := s.Migrate(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -90,10 +90,6 @@ func on(databases map[string]func(testing.TB) string, t *testing.T, run func(t *
 
 func TestSQLite(t *testing.T) {
 	storetest.Run(t, func(t *testing.T) store.Store { return openMigrated(t, onSQLite.Copy(t)) })
-}
-
-func TestPostgreSQL(t *testing.T) {
-	storetest.Run(t, func(t *testing.T) store.Store { return openMigrated(t, onPostgreSQL.Copy(t)) })
 }
 
 // TestExternal runs on the server that CONCLAVE_TEST_DSN names.

@@ -217,9 +217,15 @@ const rewritten = `conference_id, ingress_site, ingress_node, focus_site, focus_
 	ingress_term, rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, leg, joined_steady,
 	service, carriage, waited_s, reserved_conferencing, reserved`
 
+const stayColumns = participantColumns + ", reserved"
+
+// insertStays ends the pipeline with errGuard if one of the stays is there already.
+func insertStays(p *pipeline, rows [][]any) {
+	p.expect(stayColumns, rows, "INSERT INTO participant ("+stayColumns+") SELECT * FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING")
+}
+
 // write adds the changes to a pipeline. If a stay is not as it was read, the pipeline has no effect.
 func (b *stayBook) write(p *pipeline) {
-	const columns = participantColumns + ", reserved"
 	var added, changed, roles [][]any
 	var locked []store.ParticipantID
 	for _, id := range slices.Sorted(maps.Keys(b.stays)) {
@@ -249,8 +255,8 @@ func (b *stayBook) write(p *pipeline) {
 	// The ids are named a second time, for else SQLite reads the whole table.
 	const same = " FROM v WHERE participant.id = v.id AND participant.id IN (SELECT id FROM v)"
 	lockRows(p, "participant", "id", locked)
-	p.expect(columns, added, "INSERT INTO participant ("+columns+") SELECT * FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING")
-	p.expect(columns+", old_term, old_reserved, old_left_at", changed, "UPDATE participant SET "+strings.Join(set, ", ")+same+
+	insertStays(p, added)
+	p.expect(stayColumns+", old_term, old_reserved, old_left_at", changed, "UPDATE participant SET "+strings.Join(set, ", ")+same+
 		" AND participant.ingress_term = v.old_term AND participant.reserved = v.old_reserved AND participant.left_at = v.old_left_at")
 	p.each("id, role, owner", roles, "UPDATE participant SET role = v.role, owner = v.owner"+same)
 	b.records.write(p)

@@ -192,6 +192,22 @@ func (s *Store) RateFor(ctx context.Context, a store.Account, service store.Serv
 	return r, err
 }
 
+// RateSpan returns the time around at in which RateFor has the same answer. until is zero if no later rate is known.
+func (s *Store) RateSpan(ctx context.Context, a store.Account, service store.Service, number string, at time.Time,
+) (from, until time.Time, err error) {
+	err = s.query(ctx, fmt.Sprintf("rates of account %q for %s by %q", a.Name, service, number), func(q querier) error {
+		tariff, err := tariffOfProduct(ctx, q, a, service, number)
+		if err != nil {
+			return err
+		}
+		condition, args := startsOf(number, tariff, service, micros(at))
+		return q.QueryRowContext(ctx, `SELECT COALESCE(MAX(CASE WHEN begins_at <= $3 THEN begins_at END), 0),
+			COALESCE(MIN(CASE WHEN begins_at > $3 THEN begins_at END), 0)
+			FROM tariff_rate WHERE tariff_id = $1 AND service = $2 AND `+condition, args...).Scan(instant{&from}, instant{&until})
+	})
+	return from, until, err
+}
+
 // firstInForce picks among the current rates of a number's prefixes, the longest first.
 func firstInForce(rates []store.Rate) (store.Rate, error) {
 	for _, r := range rates {

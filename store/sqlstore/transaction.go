@@ -99,7 +99,7 @@ func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, do fu
 	if err := do(q); err != nil {
 		return false, err
 	}
-	defer s.edits.add(*q.edits) // also after an error: the commit may have succeeded
+	defer s.noteEdits(*q.edits) // also after an error: the commit may have succeeded
 	return true, t.commit(ctx, q.later)
 }
 

@@ -70,6 +70,10 @@ func database(ctx context.Context, p *patient) {
 	}
 	p.add("database", level, "name a server nearer to this machine, or set --store-timeout above three round trips",
 		"%s answers within %v", about.Version, about.RoundTrip.Round(10*time.Microsecond))
+	if about.Admission > p.config.StorePatience {
+		p.add("database", Warning, "name a server in the primary region, or raise --store-timeout",
+			"admitting a call without a lease takes about %v, which is longer than --store-timeout", about.Admission.Round(time.Millisecond))
+	}
 	off := about.Ahead.Round(time.Millisecond)
 	p.add("clock", offLevel(off), clockFix, "the database's clock is %v off from this machine's", off.Abs())
 	if err := p.config.CheckReleases(ctx, s); err != nil {
