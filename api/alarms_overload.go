@@ -17,10 +17,10 @@ const (
 	repeatedly = 3
 )
 
-// overloadAlarms report a database that is too slow without being down. The nodes share it, so each symptom gives one
-// alarm that names all affected nodes.
+// overloadAlarms report nodes that cannot keep up with new calls, and a database that is too slow without being down. Each symptom
+// gives one alarm that names all affected nodes.
 func overloadAlarms(sites []v1.SiteDetail) (list []v1.Alarm) {
-	var timeouts, failures, behind, holding, drew affected
+	var timeouts, failures, behind, holding, drew, refusing affected
 	var lag time.Duration
 	for _, s := range sites {
 		for _, n := range s.Members {
@@ -37,6 +37,9 @@ func overloadAlarms(sites []v1.SiteDetail) (list []v1.Alarm) {
 				behind.add(n, int(n.JournalRecords), n.JournalOldest)
 				lag = max(lag, journalLag(n.NodeStatus))
 			}
+			if n.OverloadRefusals.Count > 0 {
+				refusing.add(n, n.OverloadRefusals.Count, n.OverloadRefusals.Since)
+			}
 			if n.OfflineCreditStays > 0 {
 				holding.add(n, n.OfflineCreditStays, n.OfflineStays.Since)
 			} else if n.OfflineStays.Count > 0 {
@@ -46,6 +49,9 @@ func overloadAlarms(sites []v1.SiteDetail) (list []v1.Alarm) {
 	}
 	recently := fmt.Sprintf("in the last %.0f minutes", v1.RecentWindow.Minutes())
 	return slices.Concat(
+		refusing.alarm(true,
+			fmt.Sprintf("Call setup was overloaded at %s: %s refused with 503 %s.", refusing.names(), refusing.counted("call"), recently),
+			"Carriers should try another node after a 503. Spread the calls over more nodes, or give these more processors."),
 		timeouts.alarm(true,
 			fmt.Sprintf("The database keeps timing out for %s: %d times %s.", timeouts.names(), timeouts.total, recently),
 			"Queries fail or exceed --store-timeout; the node's log has the errors. Check the database's load and the round trip to it."),

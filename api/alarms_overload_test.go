@@ -41,6 +41,8 @@ func TestOverloadAlarms(t *testing.T) {
 		{"credit in use", `{"store":"ok","offlineCreditStays":1,"offlineStays":{"count":9}}`,
 			[]string{"!Offline credit is in use at node m1 for 1 stay that"}},
 		{"credit in use in an outage", `{"store":"away","offlineCreditStays":2}`, []string{outage, "!Offline credit is in use"}},
+		{"overload", `{"store":"ok","overloadRefusals":{"count":70}}`,
+			[]string{"!Call setup was overloaded at node m1: 70 calls refused with 503 in the last 5 minutes."}},
 		{"credit was used", `{"store":"ok","offlineStays":{"count":9}}`,
 			[]string{"Offline credit was used at node m1 for 9 stays in the last 5 minutes."}},
 	} {

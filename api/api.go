@@ -38,10 +38,11 @@ import (
 type Config struct {
 	Store Store
 	// Database tracks whether the store is available.
-	Database *Database
-	Ledger   Ledger
-	Leases   Leases // may be nil
-	Losses   Losses
+	Database  *Database
+	Ledger    Ledger
+	Leases    Leases // may be nil
+	Losses    Losses
+	Coherence Coherence // may be nil
 	// Focus returns the command interface of the conferences that a node hosts.
 	Focus func(node store.Place) Focus
 	// Hosted finds an active conference on this node, so that a command to it need not wait for the database.

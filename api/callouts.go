@@ -77,7 +77,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 // RefusesCall reports whether an error rejects the call to one number, rather than the whole request.
 func RefusesCall(err error) bool {
 	for _, refusal := range []error{callflow.ErrEmergency, callflow.ErrNoRoute, callflow.ErrNodeBusy, callflow.ErrClosed,
-		billing.ErrNotCallable, billing.ErrTooDear, billing.ErrBlocked,
+		billing.ErrNotCallable, billing.ErrTooDear, billing.ErrBlocked, billing.ErrOutage,
 		store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull, store.ErrInvalid} {
 		if errors.Is(err, refusal) {
 			return true

@@ -88,6 +88,10 @@ type direct struct{}
 
 func (direct) Do(ctx context.Context, ask func(context.Context) error) error { return ask(ctx) }
 
+func (direct) Contend(ctx context.Context, _ store.AccountID, ask func(context.Context) error) error {
+	return ask(ctx)
+}
+
 // recordingFocus notes the commands that it is given.
 type recordingFocus struct {
 	commands []string

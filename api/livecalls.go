@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -199,7 +200,7 @@ func commandedView(o control.Outcome, err error) (*reply[v1.Commanded], error) {
 
 // asRefusal gives status 409 to the rejection of a call, unless the error has a status of its own.
 func asRefusal(err error) error {
-	if RefusesCall(err) && !errors.Is(err, store.ErrInvalid) && !errors.Is(err, store.ErrInsufficientFunds) {
+	if RefusesCall(err) && !errors.Is(err, store.ErrInvalid) && !errors.Is(err, store.ErrInsufficientFunds) && !errors.Is(err, billing.ErrOutage) {
 		return problem.New(http.StatusConflict, "%s", err)
 	}
 	return err

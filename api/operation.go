@@ -94,7 +94,8 @@ func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boun
 			ctx, cancel = context.WithTimeout(ctx, requestTime)
 			defer cancel()
 		}
-		out, err := answer(ctx, s, e, func(ctx context.Context) (any, error) { return carryOut(ctx, s, e, in, handle) })
+		audited := func(ctx context.Context) (any, error) { return carryOut(ctx, s, e, in, handle) }
+		out, err := answer(ctx, s, e, coherent(s.Coherence, e, audited))
 		if err == nil {
 			return out, nil
 		}

@@ -40,6 +40,7 @@ func statuses() []struct {
 		{store.ErrClosed, http.StatusConflict},
 		{store.ErrVersion, http.StatusPreconditionFailed},
 		{store.ErrInsufficientFunds, http.StatusPaymentRequired},
+		{billing.ErrOutage, http.StatusServiceUnavailable},
 		{store.ErrInvalid, http.StatusUnprocessableEntity},
 		{store.ErrNoFreeCode, http.StatusConflict},
 		{store.ErrRandomOnly, http.StatusTooManyRequests},

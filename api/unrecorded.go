@@ -14,8 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A node that is far from the database writes conferences, participants and calls through its journal, so their rows
-// arrive after the callers are in. Until then the nodes complete what the database says.
+// A node writes conferences, participants and calls through its journal, so their rows arrive after the callers are in. Commands do not
+// wait for them, and reads only briefly. Until then the nodes complete what the database says.
 
 // unrecordedTimeout is how long an answer of the database waits for the nodes. Without them it stands as it is.
 const unrecordedTimeout = time.Second

@@ -28,8 +28,8 @@ func (s *Stay) begin(ctx context.Context, by beginning, twoParty bool) error {
 		service.noteSpend(p, spendOf(p, shares[0]))
 		return nil
 	}
-	mayHaveBegun := !store.Answered(err) && !errors.Is(err, store.ErrNotAsked)
-	if service.journal != nil && !store.Answered(err) && ctx.Err() == nil {
+	mayHaveBegun := !answered(err) && !errors.Is(err, store.ErrNotAsked)
+	if service.journal != nil && !answered(err) && ctx.Err() == nil {
 		s.half = s.half || twoParty && s.scarce(service.credit.available(s.Account))
 		err = s.beginOffline(ctx, shares[0], err)
 	}

@@ -241,7 +241,7 @@ func (s *Stay) secure(ctx context.Context, p store.Participant, lasted time.Dura
 			s.extended(total)
 			return nil
 		}
-		if !store.Answered(err) && s.service.journal != nil {
+		if !answered(err) && s.service.journal != nil {
 			if err = s.extendOffline(ctx, p, total); err == nil {
 				return nil
 			}

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -11,9 +12,16 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// ErrOfflineCredit means that the database is unavailable and this node's offline credit for the account is used up. It wraps
-// store.ErrInsufficientFunds.
-var ErrOfflineCredit = fmt.Errorf("%w: the database is unavailable, and the offline credit is used up", store.ErrInsufficientFunds)
+// ErrOutage means that a stay gets no money because of a failure in the cluster, although its account may have it.
+var ErrOutage = errors.New("the account's funds cannot be confirmed")
+
+// ErrOfflineCredit means that the database is unavailable and this node's offline credit for the account is used up.
+var ErrOfflineCredit = fmt.Errorf("%w: the database is unavailable, and the offline credit is used up", ErrOutage)
+
+// AutoCredit, as the limit of NewCredit, gives each account a quarter of its funds at a site, and at least leastAutoCredit.
+const AutoCredit money.Amount = -1
+
+const leastAutoCredit = 20 * money.Unit
 
 // Credit is the offline credit: it bounds the reservations (promises) that this node makes on its own while the database is
 // unavailable. An account gets at most this node's part of its credit at the site, and no more than its funds at the last refresh
@@ -29,7 +37,8 @@ type Credit struct {
 	spend  *recentSpend
 
 	mu       sync.Mutex
-	parts    int // the site's sums are divided into so many, of which this node has one; 0: it has none
+	parts    int       // the site's sums are divided into so many, of which this node has one; 0: it has none
+	swept    time.Time // the copy of the last sweep
 	promises map[store.ParticipantID]*promise
 	owed     map[store.AccountID]owed
 }
@@ -117,7 +126,18 @@ func (c *Credit) siteCredit(account store.Account) money.Amount {
 	if account.OfflineCredit != nil {
 		return *account.OfflineCredit
 	}
+	if c.limit == AutoCredit {
+		return max(account.Funds()/4, leastAutoCredit)
+	}
 	return c.limit
+}
+
+// lack returns why a stay of the account cannot be promised more.
+func (c *Credit) lack(account store.Account, more money.Amount) error {
+	if account.Funds()-c.Promised(account.ID) < more {
+		return store.ErrInsufficientFunds
+	}
+	return ErrOfflineCredit
 }
 
 // available returns the amount that this node can still promise the account.
@@ -166,6 +186,10 @@ func (c *Credit) add(account store.AccountID, amount money.Amount) {
 // sweep forgets what the copy knows of. The lock is held.
 func (c *Credit) sweep() {
 	copied := c.copied()
+	if copied.Equal(c.swept) {
+		return
+	}
+	c.swept = copied
 	for id, p := range c.promises {
 		if !p.told.IsZero() && copied.After(p.told) {
 			c.set(id, promise{})

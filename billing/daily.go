@@ -38,7 +38,7 @@ func spendOf(p store.Participant, total money.Amount) money.Amount {
 
 // noMoney reports whether a reservation was refused for its size, so that a smaller one may succeed.
 func noMoney(err error) bool {
-	return errors.Is(err, store.ErrInsufficientFunds) || errors.Is(err, store.ErrCallsADay)
+	return errors.Is(err, store.ErrInsufficientFunds) || errors.Is(err, store.ErrCallsADay) || errors.Is(err, ErrOutage)
 }
 
 // dailyLeft is what the daily limit has left, by the store or else by the replica.

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -18,7 +19,7 @@ func (i *island) talkToTheEnd(stays []*Stay) (spent money.Amount) {
 	for until := i.clock.Now().Add(2 * time.Hour); len(running) > 0; i.clock.Advance(20 * time.Second) {
 		running = slices.DeleteFunc(running, func(s *Stay) bool {
 			over := i.last(time.Nanosecond, s)
-			if over && !s.DailyLimit() {
+			if over && !errors.Is(s.Lack(), store.ErrCallsADay) {
 				i.t.Errorf("a call has ended, and not by the daily limit")
 			}
 			if over = over || i.clock.Now().After(until); over {

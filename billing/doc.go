@@ -40,7 +40,8 @@
 // limit. If the funds do not cover a share, the stay gets less, down to the smallest possible charge. If they do not
 // cover even that, the caller is refused.
 //
-// A node far from the database takes shares from its lease of the account (package lease).
+// As a rule a node takes shares from its lease of the account (package lease), and the database only decides those that a lease
+// does not cover.
 //
 // The [Meter] requests the next share before the last one is used up. When the funds run out, it warns the participant,
 // and releases the call once the reservation is used up. The participant does not pay for a late release.
@@ -52,7 +53,7 @@
 // offline reservations: each account has an offline credit for each site, and each node of the site has a part of it.
 // No account is granted more than it had in the replica. So an outage can take an account below its credit limit by at
 // most that amount for each site. If the database reports that the funds are used up and then fails, the stay gets no
-// credit. Stays on offline credit are counted ([Stats]) and logged.
+// credit. A stay that gets no money although its account has some fails with [ErrOutage]. Stays on offline credit are counted ([Stats]) and logged.
 //
 // Outbound calls use the same credit. Their limits come from the replica, and the nodes of a site add up their concurrent
 // calls and their recent spend by RPC ([SitePeers]).

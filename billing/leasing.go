@@ -3,6 +3,7 @@ package billing
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing/lease"
@@ -58,8 +59,16 @@ func (s *Service) atStore(ctx context.Context, account store.AccountID, reserve 
 	if s.leases == nil {
 		return reserve()
 	}
-	return s.leases.Insist(ctx, account, reserve)
+	err := s.leases.Insist(ctx, account, reserve)
+	if short, refused := errors.AsType[*store.Shortage](err); refused && errors.Is(err, lease.ErrHeld) {
+		short.Reason = fmt.Errorf("%w: %w", ErrOutage, lease.ErrHeld)
+		return short
+	}
+	return err
 }
+
+// answered is store.Answered for the results of atStore and reserveFirst.
+func answered(err error) bool { return store.Answered(err) || errors.Is(err, ErrOutage) }
 
 // beginning is the store's method that begins a stay.
 type beginning func(context.Context, store.Participant, money.Amount) error
@@ -77,15 +86,20 @@ func (s *Service) reserveFirst(ctx context.Context, p store.Participant, account
 		ended = s.journal.Charges(account.ID)
 	}
 	left, err = s.firstAtStore(ctx, p, shares, begin)
-	if _, refused := errors.AsType[*store.Shortage](err); refused && ended != nil && delivered(ctx, ended) {
-		return s.firstAtStore(ctx, p, shares, begin)
+	if _, refused := errors.AsType[*store.Shortage](err); !refused || ended == nil {
+		return left, err
 	}
-	return left, err
+	if !delivered(ctx, ended) {
+		return left, errChargesLate
+	}
+	return s.firstAtStore(ctx, p, shares, begin)
 }
 
 // chargesTime is how long a refused caller waits for the stays that have just ended at this node to free their money
 // and seats. It may be one of them, who dials again.
 const chargesTime = 2 * time.Second
+
+var errChargesLate = fmt.Errorf("%w: its ended stays have not reached the database", ErrOutage)
 
 func delivered(ctx context.Context, charges <-chan struct{}) bool {
 	ctx, cancel := context.WithTimeout(ctx, chargesTime)

@@ -109,7 +109,7 @@ func (s *Stay) borrow(ctx context.Context, account store.Account, p store.Partic
 	}
 	if !credit.grant(account, p.ID, total, s.known) {
 		credit.spend.giveBack(p, spend)
-		return ErrOfflineCredit
+		return credit.lack(account, total-had)
 	}
 	if err := s.service.journal.RecordStay(ctx, s.holding(p, total), total, s.known); err != nil {
 		credit.grant(account, p.ID, had, s.known)
@@ -151,7 +151,7 @@ func (s *Service) settle(x store.XDR) {
 	}
 }
 
-// refuse ends a stay of which nobody knows whether the store has begun it, or will.
+// refuse ends a stay without an xDR, whether or not the store has begun it, or will.
 func (s *Service) refuse(p store.Participant) {
 	if s.journal == nil {
 		s.settler.refuse(p)

@@ -156,7 +156,7 @@ func TestDailyLimitInAnOutage(t *testing.T) {
 	other.last(2*time.Minute, first)
 	first.Settle(i.clock.Now(), store.CauseHangup, nil)
 	second := i.call()
-	if !i.last(time.Hour, second) || !second.DailyLimit() {
+	if !i.last(time.Hour, second) || !errors.Is(second.Lack(), store.ErrCallsADay) {
 		t.Fatal("the daily limit has not ended the call")
 	}
 	second.Settle(i.clock.Now(), store.CauseFunds, nil)

@@ -19,6 +19,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/store/storetest"
+
+	"github.com/jonboulle/clockwork"
 )
 
 // Do makes flaky the journal's guard, too. A question that has to wait for the journal,
@@ -30,6 +32,10 @@ func (f *flaky) Do(ctx context.Context, ask func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, f.budget)
 	defer cancel()
 	return ask(ctx)
+}
+
+func (f *flaky) Contend(ctx context.Context, _ store.AccountID, ask func(context.Context) error) error {
+	return f.Do(ctx, ask)
 }
 
 func (f *flaky) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
@@ -210,14 +216,14 @@ func TestOfflineCreditEnds(t *testing.T) {
 	if s.MaxDuration() != 3*time.Minute {
 		t.Errorf("may last %v for 0.10", s.MaxDuration())
 	}
-	if _, err := i.join(); !errors.Is(err, ErrOfflineCredit) || !errors.Is(err, store.ErrInsufficientFunds) {
+	if _, err := i.join(); !errors.Is(err, ErrOfflineCredit) || errors.Is(err, store.ErrInsufficientFunds) {
 		t.Errorf("a second stay: %v", err)
 	}
 	if !i.last(time.Hour, s) || i.clock.Now().Sub(s.Participant.JoinedAt) > 3*time.Minute+10*time.Second {
 		t.Errorf("ended after %v", i.clock.Now().Sub(s.Participant.JoinedAt))
 	}
-	if x := s.Settle(i.clock.Now(), store.CauseFunds, nil); x.Amount != 90_000 {
-		t.Errorf("cost %s", x.Amount)
+	if x := s.Settle(i.clock.Now(), store.CauseOutage, nil); x.Amount != 90_000 || !errors.Is(s.Lack(), ErrOutage) {
+		t.Errorf("cost %s, and ended for %v", x.Amount, s.Lack())
 	}
 	i.flaky.away.Store(false)
 	i.delivered()
@@ -247,7 +253,7 @@ func TestNoOfflineCredit(t *testing.T) {
 		want           error
 	}{
 		{"none is given", money.Unit, 0, false, ErrOfflineCredit},
-		{"nothing is left", 20_000, money.Unit, false, ErrOfflineCredit},
+		{"nothing is left", 20_000, money.Unit, false, store.ErrInsufficientFunds},
 		{"blocked", money.Unit, money.Unit, true, ErrBlocked},
 	} {
 		i := newIsland(t, openSQLite(t), t.TempDir(), c.balance, c.limit)
@@ -425,7 +431,7 @@ func (m *castaway) begin(*rapid.T) {
 	case err == nil:
 		m.open = append(m.open, s)
 		m.begun++
-	case !errors.Is(err, store.ErrInsufficientFunds):
+	case !noMoney(err):
 		m.t.Fatal(err)
 	}
 }
@@ -482,4 +488,26 @@ func (m *castaway) crash(*rapid.T) {
 	m.conf.ID, m.conf.Incarnation, m.conf.Epoch, m.conf.StartedAt = store.NewConferenceID(), m.run.Incarnation, uint64(at.UnixMicro()), at
 	m.must(m.db.OpenConference(ctx, m.conf))
 	m.refresh()
+}
+
+// By default an account may spend a quarter of its funds at a site, and a small one 20.00.
+func TestOfflineCreditFollowsTheFunds(t *testing.T) {
+	own := 6 * money.Unit
+	for _, c := range []struct {
+		limit   money.Amount
+		account store.Account
+		want    money.Amount // at one of two nodes
+	}{
+		{AutoCredit, store.Account{Balance: 10_000 * money.Unit}, 1250 * money.Unit},
+		{AutoCredit, store.Account{CreditLimit: 800 * money.Unit}, 100 * money.Unit},
+		{AutoCredit, store.Account{Balance: 30 * money.Unit}, 10 * money.Unit},
+		{AutoCredit, store.Account{Balance: 2 * money.Unit}, 2 * money.Unit},
+		{AutoCredit, store.Account{Balance: 10_000 * money.Unit, OfflineCredit: &own}, 3 * money.Unit},
+		{20 * money.Unit, store.Account{Balance: 10_000 * money.Unit}, 10 * money.Unit},
+	} {
+		credit := NewCredit(c.limit, time.Now, clockwork.NewRealClock())
+		if credit.Divide(2); credit.available(c.account) != c.want {
+			t.Errorf("%s with the setting %s for %+v, want %s", credit.available(c.account), c.limit, c.account, c.want)
+		}
+	}
 }

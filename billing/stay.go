@@ -14,7 +14,7 @@ import (
 // after a failure grows, so that a store that hangs does not keep a call from its keys.
 const extendTime = 2 * time.Second
 
-// Stay is a billed session that has been authorized and is active. One goroutine uses it, and ends it once, by Settle or Void.
+// Stay is a billed session that has been authorized and is active. One goroutine uses it, and ends it once, by Settle, Void or Withdraw.
 type Stay struct {
 	Participant store.Participant
 	Account     store.Account
@@ -27,7 +27,7 @@ type Stay struct {
 	scores      *scores      // for the record; nil until the stay ends
 	offline     bool         // it has gone on beyond what the store has reserved
 	closed      bool         // somebody has settled it who thought that this node was lost
-	limited     bool         // the daily limit has refused the last extension
+	lack        error        // why the last extension was refused; nil: it was not
 	half        bool         // it is one of two calls that end together
 	unpaid      bool         // the store knows nothing of it: see Service.Unpaid
 
@@ -64,7 +64,7 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	for {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
-			if s.countOffline(now); a.Kind == End && s.limited {
+			if s.countOffline(now); a.Kind == End && errors.Is(s.lack, store.ErrCallsADay) {
 				s.service.alarm(ctx, s.Account, withPlus(s.Participant.Caller), store.ErrCallsADay)
 			}
 			return a
@@ -79,7 +79,7 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 		case err == nil:
 			s.extended(a.Total)
 		case noMoney(err):
-			s.refusal, s.limited = err, errors.Is(err, store.ErrCallsADay)
+			s.refusal, s.lack = err, err
 			s.meter.Refused(now)
 		default:
 			s.service.logger.Warn("failed to extend a reservation", "participant", s.Participant.ID, "error", err)
@@ -88,8 +88,13 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	}
 }
 
-// DailyLimit reports whether the stay is limited by the account's daily spending limit rather than by its funds.
-func (s *Stay) DailyLimit() bool { return s.limited }
+// Lack returns why Tick warns or ends the stay, unless it is for lack of funds: store.ErrCallsADay or ErrOutage.
+func (s *Stay) Lack() error {
+	if errors.Is(s.lack, store.ErrInsufficientFunds) {
+		return nil
+	}
+	return s.lack
+}
 
 // goOnClosed lets a stay go on that somebody has settled because its node was thought to be lost.
 // Its record is provisional, and is corrected when the stay ends. No more can be reserved for it
@@ -146,7 +151,7 @@ func (s *Stay) charged(ctx context.Context) (sum, spent money.Amount, err error)
 // extended: the store has reserved total, or has closed the stay, and the money is there.
 func (s *Stay) extended(total money.Amount) {
 	s.meter.Extended(total)
-	s.known, s.refusal, s.limited = total, nil, false
+	s.known, s.refusal, s.lack = total, nil, nil
 	if s.service.credit != nil {
 		s.service.credit.reserved(s.Participant.ID)
 	}
@@ -155,11 +160,11 @@ func (s *Stay) extended(total money.Amount) {
 // failed: the store could not be asked. Then the credit decides, where there is one.
 func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
 	if s.service.journal == nil {
+		s.lack = ErrOutage
 		s.meter.Failed(now)
 		return
 	}
-	err := s.extendOffline(ctx, s.Participant, a.Total)
-	if s.limited = errors.Is(err, store.ErrCallsADay); err != nil {
+	if s.lack = s.extendOffline(ctx, s.Participant, a.Total); s.lack != nil {
 		s.meter.Refused(now)
 	}
 }
@@ -247,6 +252,18 @@ func (s *Stay) Move(conf store.Conference, focus store.Place, epoch uint64) {
 // releases the reservation.
 func (s *Stay) Void(at time.Time, cause store.ReleaseCause) store.XDR {
 	return s.end(blank(s.Participant, s.RoomName, s.recorded(at), cause))
+}
+
+// Withdraw is Void for a caller who will try again at once. It writes no xDR, so that the call has only one.
+func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
+	s.report(Elsewhere.Stop, blank(s.Participant, s.RoomName, s.recorded(at), cause))
+	if s.unpaid {
+		return
+	}
+	if credit := s.service.credit; credit != nil {
+		credit.ended(s.Participant.ID, 0)
+	}
+	s.service.refuse(s.Participant)
 }
 
 func (s *Stay) end(x store.XDR) store.XDR {

@@ -19,6 +19,31 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
+// senderOf returns whose share of the node a new call uses under overload: the customer of its login or its number, or else its trunk.
+func (e *Engine) senderOf(ctx context.Context, in *signaling.Invite) string {
+	if e.Directory.HasLogins() {
+		if _, customer := e.Directory.Logins.User(e.Directory.Realm, in.From().User); customer != "" {
+			return string(customer)
+		}
+	}
+	// A number that was not found names nobody.
+	number, _ := e.Node.Billing.AuthorizeNumber(ctx, e.Node.Called(in))
+	customer := number.CustomerID
+	switch {
+	case customer != "":
+	case number.RoomID != "":
+		room, _ := e.Directory.Room(ctx, store.Scope{}, number.RoomID)
+		customer = room.CustomerID
+	case number.Forwarding.AccountID != "":
+		account, _ := e.Directory.Account(ctx, store.Scope{}, number.Forwarding.AccountID)
+		customer = account.CustomerID
+	case number.ApplicationID != "":
+		application, _ := e.admission.Applications.Application(ctx, store.Scope{}, string(number.ApplicationID))
+		customer = application.CustomerID
+	}
+	return cmp.Or(string(customer), in.Source().Addr().String())
+}
+
 // admit screens an INVITE by the call rules and, where they ask for one, the caller's password. It sets the call's party and number.
 func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) (rejection *call.Rejection) {
 	if in.Flow().Internal() {

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/ims"
+	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -86,6 +87,8 @@ type Admission struct {
 	IMSPeers ims.Peers
 	// MaxCalls limits the calls in any state; 0 means no limit.
 	MaxCalls int
+	// Intake makes new calls wait, or refuses them, under overload. It may be nil.
+	Intake *intake.Queue
 	// Refuses returns why the node takes no new calls, or "". Callers from other nodes are exempt. It may be nil.
 	Refuses func() (reason string)
 }

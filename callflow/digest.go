@@ -19,6 +19,7 @@ type digestResult struct {
 	user      store.SIPUser // if accepted
 	accepted  bool
 	malformed bool
+	wrong     bool // the password, or the user is locked out
 	detail    string
 	ruling    screening.Ruling
 	challenge []signaling.Header
@@ -51,7 +52,7 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 			d.accepted, d.user = true, verdict.User
 			return d
 		}
-		if d.ruling.Ignored {
+		if d.wrong = true; d.ruling.Ignored {
 			d.detail = "too many wrong passwords"
 		}
 	case screening.Malformed:
@@ -67,6 +68,9 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 // authenticate sets the call's user, or challenges the caller.
 func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.Invite, fromTrusted bool) *call.Rejection {
 	r := screening.Request{Authorization: in.Header("Authorization"), Method: "INVITE", URI: in.URI(), Source: in.Source().Addr()}
+	if len(r.Authorization) > 0 {
+		c.AnswersChallenge()
+	}
 	d, err := e.checkDigest(ctx, r, fromTrusted)
 	switch {
 	case err != nil:
@@ -79,7 +83,7 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 		return &call.Rejection{Status: 400, Step: "digest", Detail: "unusable credentials"}
 	}
 	d.ruling.Log(c.Log(), "passwords", "user", call.Readable(d.username), "source", r.Source)
-	return &call.Rejection{Status: 401, Step: "digest", Detail: d.detail, Headers: d.challenge}
+	return &call.Rejection{Status: 401, Step: "digest", Detail: d.detail, Headers: d.challenge, Challenge: !d.wrong}
 }
 
 // Login authenticates a request other than INVITE. Any rule that admits calls admits it, but it always needs a password.

@@ -67,7 +67,7 @@ var (
 // New returns an engine without applications. Register them, and then call Run.
 func New(c Config) *Engine {
 	e := &Engine{
-		Directory: directory.Directory{Catalogue: directory.NewCache(c.Catalogue, c.Clock), Realm: c.Admission.Realm, Logins: c.Admission.Logins},
+		Directory: directory.Directory{Catalogue: c.Catalogue, Realm: c.Admission.Realm, Logins: c.Admission.Logins},
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
 		TURN:      c.TURN,
 		admission: c.Admission,
@@ -148,8 +148,13 @@ func (e *Engine) poll(ctx context.Context) {
 
 // ServeInvite handles a new call until it is answered or has early media.
 func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
-	if !e.Focus.ServeInvite(ctx, in) && !e.browsers.ServeReconnect(ctx, in) {
+	switch {
+	case e.Focus.ServeInvite(ctx, in) || e.browsers.ServeReconnect(ctx, in): // these belong to running calls
+	case in.Flow().Internal() || e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
 		e.serveCall(ctx, in)
+	default:
+		// No record, and no Retry-After: a carrier would send this node nothing for that time (RFC 3261 section 21.5.4).
+		_ = in.Reject(signaling.Rejection{Status: 503, Warning: "overload"}) // fails if the caller has cancelled
 	}
 }
 

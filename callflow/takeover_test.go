@@ -170,6 +170,7 @@ type asked struct {
 	*sqlstore.Store
 	answer atomic.Pointer[chan struct{}] // nil: at once
 	late   atomic.Bool
+	began  atomic.Pointer[func()]
 }
 
 func (a *asked) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {

@@ -54,7 +54,7 @@ func Farewell(cause store.ReleaseCause) []prompt.ID {
 		return []prompt.ID{prompt.FundsEnded}
 	case store.CauseLeft:
 		return []prompt.ID{prompt.Goodbye}
-	case store.CauseShutdown:
+	case store.CauseShutdown, store.CauseOutage:
 		return []prompt.ID{prompt.ServiceError}
 	case store.CauseBusy, store.CauseDeclined:
 		return []prompt.ID{prompt.CalledBusy}

@@ -91,7 +91,7 @@ func (h *Host) Attend(a Admission, focus store.Place, give func(Command) error) 
 	h.config.Prompts.Want(string(a.Room.CustomerID)) // the focus has loaded them only for its own callers
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if a.From == nil && h.isFull(a) {
+	if a.From == nil && h.isFull() {
 		return nil, ErrNodeFull
 	}
 	of := place{use{a.Room.ID, a.Kind, a.Alone}, focus, a.Epoch}

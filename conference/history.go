@@ -40,8 +40,7 @@ func (b *backlog) take() (events []store.ConferenceEvent) {
 	return events
 }
 
-// writeHistory queues events for the store. A write takes along those that have come since: else all conferences
-// together could do no more each second than the disk has fsyncs.
+// writeHistory queues events for the store. A write takes along those that have come since, which saves records.
 func (h *Host) writeHistory(list []store.ConferenceEvent) {
 	h.backlog.add(list)
 	taken := sync.OnceValue(h.backlog.take) // the write may be tried again

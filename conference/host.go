@@ -57,8 +57,6 @@ type Config struct {
 	Prompts         *prompt.Library
 	Mixing          mixer.Config // for all conferences; Music is set per room
 	Recorder        Recorder     // nil: recording is disabled
-	// Busy reports whether admission control refuses new participants to protect audio quality. It may be nil.
-	Busy func() bool
 	// Happened receives a conference's events in order, and its end last. It must not block. It may be nil.
 	Happened func(store.Conference, []roster.Event)
 	// Closed is called for each conference whose end has been stored. It may be nil.
@@ -170,6 +168,9 @@ func (h *Host) Run(ctx context.Context) error {
 	}
 }
 
+// Flush waits until the Store has the history so far, or ctx is done.
+func (h *Host) Flush(ctx context.Context) { h.outbox.Flush(ctx) }
+
 // Admission is a request to join a conference.
 type Admission struct {
 	Room        store.Room          `json:"Room"`
@@ -266,7 +267,7 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	if a.Run != 0 && a.Run != uint64(h.config.Incarnation) {
 		return nil, false, ErrEpochOver // with the run that it was given to
 	}
-	if a.Mixer == (store.Place{}) && a.From == nil && h.isFull(a) {
+	if a.Mixer == (store.Place{}) && a.From == nil && h.isFull() {
 		return nil, false, ErrNodeFull
 	}
 	if a.AccountLimit > 0 && h.accounts[a.Room.AccountID] >= a.AccountLimit {
@@ -296,11 +297,7 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 }
 
 // isFull says whether this node mixes nobody else. The lock is held.
-func (h *Host) isFull(a Admission) bool {
-	// Who returns had a place, and has lost its node.
-	if busy := h.config.Busy; busy != nil && a.Standing == nil && busy() {
-		return true
-	}
+func (h *Host) isFull() bool {
 	return h.config.MaxParticipants > 0 && h.seats >= h.config.MaxParticipants
 }
 

@@ -130,6 +130,7 @@ const (
 	CauseEjected       ReleaseCause = "ejected"       // by a moderator or the API
 	CauseEnded         ReleaseCause = "ended"         // the conference was ended, or its last moderator left
 	CauseFunds         ReleaseCause = "no-funds"      // the money was used up
+	CauseOutage        ReleaseCause = "outage"        // the funds could not be confirmed
 	CauseLost          ReleaseCause = "lost"          // the caller could no longer be reached
 	CauseNodeFailure   ReleaseCause = "node-failure"  // found open after the node had died
 	CauseShutdown      ReleaseCause = "shutdown"      // the node was stopped

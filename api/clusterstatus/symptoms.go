@@ -24,6 +24,7 @@ type StoreSample struct {
 	Failed      uint64    // journal deliveries
 	Offline     uint64    // stays that drew on offline credit
 	OnCredit    int       // stays that hold offline credit now
+	Refused     uint64    // new calls, for overload
 }
 
 func (s StoreSample) lag() time.Duration {
@@ -33,13 +34,14 @@ func (s StoreSample) lag() time.Duration {
 	return max(s.At.Sub(s.Oldest), 0)
 }
 
-// Symptoms remembers recent trouble with the database. An overloaded database answers pings, so the breaker's
+// Symptoms remembers recent overload of the node and trouble with the database. An overloaded database answers pings, so the breaker's
 // present state does not show it. The zero value is ready, and safe for concurrent use.
 type Symptoms struct {
 	mu       sync.Mutex
 	last     StoreSample
 	timeouts recentCount
 	offline  recentCount
+	refused  recentCount
 	failures v1.Occurrences
 }
 
@@ -50,6 +52,7 @@ func (s *Symptoms) Observe(read func() StoreSample) {
 	now := read()
 	s.timeouts.add(now.At, int(now.Trips-s.last.Trips))
 	s.offline.add(now.At, int(now.Offline-s.last.Offline))
+	s.refused.add(now.At, int(now.Refused-s.last.Refused))
 	switch failed := int(now.Failed - s.last.Failed); {
 	case now.lag() <= stalledAfter:
 		s.failures = v1.Occurrences{}
@@ -67,7 +70,7 @@ func (s *Symptoms) Describe(status *v1.NodeStatus) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	status.JournalOldest, status.JournalLagSeconds, status.JournalFailures = s.last.Oldest, s.last.lag().Seconds(), s.failures
-	status.StoreTimeouts = s.timeouts.Occurrences
+	status.StoreTimeouts, status.OverloadRefusals = s.timeouts.Occurrences, s.refused.Occurrences
 	status.OfflineStays, status.OfflineCreditStays = s.offline.Occurrences, s.last.OnCredit
 }
 

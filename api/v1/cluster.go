@@ -53,6 +53,8 @@ type NodeStatus struct {
 	OfflineCreditStays int         `json:"offlineCreditStays,omitempty" doc:"Stays that hold offline credit now"`
 	StoreProblem       string      `json:"storeProblem,omitempty" enum:"superseded,read-only,old-schema,replaying" doc:"Why a reachable database is not used"`
 
+	OverloadRefusals Occurrences `json:"overloadRefusals,omitzero" doc:"New calls refused with 503 for overload in the last 5 minutes"`
+
 	Unencrypted       *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
 	Recordings        RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
 	Carriers          *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier fails at this node"`
@@ -67,7 +69,7 @@ const (
 	StoreReplaying  = "replaying" // the node delivers records again that the database has lost
 )
 
-// RecentWindow is how far back NodeStatus counts timeouts and offline stays.
+// RecentWindow is how far back NodeStatus counts timeouts, offline stays and refusals.
 const RecentWindow = 5 * time.Minute
 
 // Occurrences counts a recurring problem.

@@ -1,4 +1,4 @@
-// Package lease lets a node that is far from the database admit calls without querying it.
+// Package lease lets a node admit calls without querying the database.
 //
 // The node leases a part of an account in advance: of its funds, and of its cluster-wide limits on participants, calls
 // and daily spending. The database counts a lease as used, so no other node can spend it. The node makes promises
@@ -18,7 +18,7 @@
 // # Lease size
 //
 // A lease is sized to last about ten seconds at the recent call rate, and holds at most a quarter of the account's
-// remaining funds. So leases shrink with the funds, and the database authorizes an account's last stays one by one. If
+// remaining funds. So leases shrink with the funds, and the database authorizes an account's last stays. If
 // it refuses a stay while leases exist, they are recalled and the request is retried. An idle lease is returned
 // automatically. A dead node's lease remains until the node has delivered its journal or has been removed, because
 // nobody else knows how much of it was promised.

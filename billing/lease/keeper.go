@@ -10,6 +10,8 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+
+	"golang.org/x/sync/singleflight"
 )
 
 // Store is the database that holds the leases.
@@ -26,6 +28,8 @@ type Config struct {
 	Wanted func() bool
 	// Reachable reports whether the database is believed to be available.
 	Reachable func() bool
+	// Flush waits until the database has the promises made so far. It may be nil.
+	Flush func(context.Context)
 	// Ask calls Yield at another node by RPC. It is nil if there are no other nodes.
 	Ask func(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error)
 	// Timeout bounds a caller's wait for a renewal, and for each step of a recall.
@@ -47,8 +51,9 @@ const (
 
 // Keeper manages the leases of a node. Create one with NewKeeper, and call Run. It is safe for concurrent use.
 type Keeper struct {
-	config Config
-	wake   chan struct{}
+	config    Config
+	wake      chan struct{}
+	recalling singleflight.Group // by account
 
 	mu       sync.Mutex
 	accounts map[store.AccountID]*entry
@@ -296,8 +301,7 @@ func (k *Keeper) giveBack(ctx context.Context) {
 	k.mu.Lock()
 	for id, e := range k.accounts {
 		if !e.held.IsZero() {
-			k.revision++
-			requests = append(requests, k.signed(id, e.yield(k.config.Clock.Now(), k.revision)))
+			requests = append(requests, k.yield(id))
 		}
 	}
 	k.mu.Unlock()

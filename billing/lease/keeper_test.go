@@ -2,6 +2,7 @@ package lease
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -127,7 +128,7 @@ func TestNewLimitsEndALease(t *testing.T) {
 func TestALateRequestUndoesNothing(t *testing.T) {
 	w := newWorld(t, sqltest.SQLite(t), 100*money.Unit, 0, store.CallLimits{})
 	n := w.nodes[0]
-	late, err := n.Yield(n.config.Self, w.account.ID)
+	late, err := n.Yield(t.Context(), n.config.Self, w.account.ID)
 	w.must(err)
 	w.clock.Advance(recallPause)
 	w.warm(n)
@@ -157,5 +158,42 @@ func TestUnwantedLeasesGoBack(t *testing.T) {
 	n.config.Wanted = func() bool { return false }
 	if w.renew(n); w.read().Leased != 0 {
 		t.Errorf("%s are leased", w.read().Leased)
+	}
+}
+
+// The last funds of an account are in the lease of a node that does not answer.
+func TestFundsOfASilentHolderAreNotMissing(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 100, 0, store.CallLimits{})
+	holder, other := w.nodes[0], w.nodes[1]
+	first, need := w.stay(1, false)
+	w.fromLease(holder, first, need)
+	w.renew(holder)
+	begin := func(amount money.Amount) error {
+		p, _ := w.stay(amount, false)
+		return other.Insist(w.ctx, w.account.ID, func() error { return w.db.BeginStay(w.ctx, p, amount) })
+	}
+	holder.silent = true
+	if err := begin(100); !errors.Is(err, ErrHeld) {
+		t.Errorf("while the holder is silent: %v", err)
+	}
+	holder.silent = false
+	w.must(begin(100))
+	if err := begin(1); !errors.Is(err, store.ErrInsufficientFunds) || errors.Is(err, ErrHeld) {
+		t.Errorf("an empty account: %v", err)
+	}
+}
+
+// A promise that reaches the database during a recall must not count twice.
+func TestARecallWaitsForPromises(t *testing.T) {
+	w := newWorld(t, sqltest.SQLite(t), 100, 0, store.CallLimits{})
+	n := w.nodes[0]
+	n.config.Flush = func(context.Context) { w.deliver(n, len(n.journal)) }
+	p, need := w.stay(1, false)
+	w.fromLease(n, p, need)
+	if w.renew(n); !w.fromLease(n, p, need) {
+		t.Fatal("no lease")
+	}
+	if r, err := n.Yield(w.ctx, n.config.Self, w.account.ID); err != nil || !r.Keep.IsZero() || len(n.journal) > 0 {
+		t.Errorf("%+v, %v; %d records wait", r, err, len(n.journal))
 	}
 }

@@ -10,18 +10,34 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// mostRecalls bounds how often leases are recalled for one stay. A second recall gets the promises that were on
-// their way to the store during the first.
+// mostRecalls bounds how often leases are recalled for one stay. A second recall gets those that were granted during the first.
 const mostRecalls = 3
+
+// ErrHeld accompanies a refusal for lack of funds if a lease could not be recalled. The account may have the money.
+var ErrHeld = errors.New("a node that does not answer holds a part of the funds")
 
 // Insist runs a reservation in the database. While that is refused and the account has leases, it recalls them and retries.
 func (k *Keeper) Insist(ctx context.Context, account store.AccountID, reserve func() error) error {
 	for recalls := 0; ; recalls++ {
 		err := reserve()
 		short, refused := errors.AsType[*store.Shortage](err)
-		if !refused || recalls == mostRecalls || !k.recall(ctx, account, short.Holders) {
+		if !refused || len(short.Holders) == 0 {
 			return err
 		}
+		// The callers of a burst share a recall, so none of them may cancel it.
+		missed := 0
+		if recalls < mostRecalls {
+			n, _, _ := k.recalling.Do(string(account), func() (any, error) {
+				return k.recall(context.WithoutCancel(ctx), account, short.Holders), nil
+			})
+			if missed = n.(int); missed < len(short.Holders) {
+				continue
+			}
+		}
+		if missed > 0 && short.Reason == store.ErrInsufficientFunds && short.Available >= 0 { // else the money was taken out since
+			return fmt.Errorf("%w: %w", ErrHeld, err)
+		}
+		return err
 	}
 }
 
@@ -45,8 +61,8 @@ func (k *Keeper) Recall(ctx context.Context, accounts ...store.AccountID) {
 }
 
 // recall asks the holders to yield, and tells the store for them: a holder may be in reach when the store is not in
-// its reach. It reports whether the store has been told of any.
-func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []store.LeaseHolder) bool {
+// its reach. It returns how many of the leases are still held.
+func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []store.LeaseHolder) (missed int) {
 	answers := make([]store.LeaseRequest, len(holders))
 	var asking sync.WaitGroup
 	for i, holder := range holders {
@@ -65,20 +81,20 @@ func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []
 		}
 	}
 	if len(requests) == 0 {
-		return false
+		return len(holders)
 	}
 	ctx, cancel := context.WithTimeout(ctx, k.config.Timeout)
 	defer cancel()
-	_, err := k.config.Store.RenewLeases(ctx, requests)
-	if err != nil {
+	if _, err := k.config.Store.RenewLeases(ctx, requests); err != nil {
 		k.config.Logger.Warn("failed to return recalled leases to the database", "account", account, "error", err)
+		return len(holders)
 	}
-	return err == nil
+	return len(holders) - len(requests)
 }
 
 func (k *Keeper) ask(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
 	if holder.Node == k.config.Self.Node || k.config.Ask == nil {
-		return k.Yield(holder, account)
+		return k.Yield(ctx, holder, account)
 	}
 	ctx, cancel := context.WithTimeout(ctx, k.config.Timeout)
 	defer cancel()
@@ -87,13 +103,28 @@ func (k *Keeper) ask(ctx context.Context, holder store.LeaseHolder, account stor
 
 // Yield gives up the unpromised part of a lease, and takes no new lease for a while. It returns the request that reports this to
 // the database, which any node may send. It fails if holder is not this run of the node.
-func (k *Keeper) Yield(holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
+func (k *Keeper) Yield(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
 	if holder != k.config.Self {
 		return store.LeaseRequest{}, fmt.Errorf("yield a lease of run %d of node %s: %w", holder.Incarnation, holder.Node, store.ErrNotFound)
 	}
 	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.revision++
 	k.stats.Recalls++
-	return k.signed(account, k.entry(account).yield(k.config.Clock.Now(), k.revision)), nil
+	request := k.yield(account)
+	k.mu.Unlock()
+	if request.Keep.IsZero() || k.config.Flush == nil || !k.config.Reachable() {
+		return request, nil
+	}
+	// A promise that arrives after the request would count twice, and could refuse a stay that fits.
+	ctx, cancel := context.WithTimeout(ctx, k.config.Timeout/2)
+	defer cancel()
+	k.config.Flush(ctx)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.yield(account), nil
+}
+
+// yield needs the lock.
+func (k *Keeper) yield(account store.AccountID) store.LeaseRequest {
+	k.revision++
+	return k.signed(account, k.entry(account).yield(k.config.Clock.Now(), k.revision))
 }

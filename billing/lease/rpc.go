@@ -28,9 +28,9 @@ type Peers struct {
 }
 
 // Serve has yield answer the recalls of other nodes. Call it before the server runs.
-func (p Peers) Serve(yield func(store.LeaseHolder, store.AccountID) (store.LeaseRequest, error)) {
-	rpc.Handle(p.Server, methodRecall, func(_ context.Context, _ certs.Identity, r recallRequest) (store.LeaseRequest, error) {
-		return yield(r.Holder, r.Account)
+func (p Peers) Serve(yield func(context.Context, store.LeaseHolder, store.AccountID) (store.LeaseRequest, error)) {
+	rpc.Handle(p.Server, methodRecall, func(ctx context.Context, _ certs.Identity, r recallRequest) (store.LeaseRequest, error) {
+		return yield(ctx, r.Holder, r.Account)
 	})
 }
 

@@ -78,7 +78,7 @@ func (w *world) keeper(self store.LeaseHolder) *Keeper {
 func (w *world) ask(_ context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
 	for _, n := range w.nodes {
 		if n.config.Self.Node == holder.Node && !n.silent {
-			return n.Yield(holder, account)
+			return n.Yield(context.Background(), holder, account)
 		}
 	}
 	return store.LeaseRequest{}, errors.New("no answer")

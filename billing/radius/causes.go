@@ -37,6 +37,7 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseDeclined:      {rfc2866.AcctTerminateCause_Value_UserError, 21}, // call rejected
 	store.CauseNoNumber:      {rfc2866.AcctTerminateCause_Value_UserError, 1},  // unassigned number
 	store.CauseProgramFailed: {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 41},
+	store.CauseOutage:        {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 41},
 	store.CauseError:         {rfc2866.AcctTerminateCause_Value_NASError, 41},
 }
 

@@ -74,6 +74,8 @@ type Rejection struct {
 	Step, Detail string
 	RetryAfter   time.Duration
 	Headers      []signaling.Header
+	// Challenge is set if the caller is expected to repeat the INVITE with credentials.
+	Challenge bool
 }
 
 // WithWarning adds a sentence that a phone may show to its user.

@@ -31,7 +31,8 @@ type Base struct {
 	// Stopping is set when the node stops.
 	Stopping Latch
 
-	trace trace
+	trace      trace
+	challenged bool // its record is held back by Node.challenges
 }
 
 // Now returns the time with its monotonic reading, so that setting the system clock changes no duration.
@@ -52,10 +53,13 @@ func (b *Base) Contain(f func()) error {
 func (b *Base) Reject(in *signaling.Invite, r *Rejection) {
 	b.Step(r.Step, Refused, r.Detail)
 	b.Row.SIPStatus, b.Row.Cause = r.Status, cmp.Or(r.Cause, store.CauseRefused)
+	b.challenged = r.Challenge && b.Node.challenges.begin(b)
 	if err := in.Reject(signaling.Rejection{Status: r.Status, RetryAfter: r.RetryAfter, Headers: r.Headers}); err != nil {
 		b.Log().Debug("sending the rejection failed", "error", err)
 	}
-	b.Log().Info("call refused", "status", r.Status, "step", r.Step, "detail", r.Detail)
+	if !b.challenged {
+		b.Log().Info("call refused", "status", r.Status, "step", r.Step, "detail", r.Detail)
+	}
 }
 
 // StoreFailed logs a failed database query, and returns the rejection for it.

@@ -41,9 +41,10 @@ type Call struct {
 	parts        atomic.Pointer[[]Part] // the newest first; copied on write
 	state        state
 	stopHandled  bool
-	listed       bool      // in Node.Calls, and guarded by its lock
-	answeredAt   time.Time // by this node's clock, whichever node answered
-	hangUpAt     time.Time // at the latest, while releasing
+	listed       bool          // in Node.Calls, and guarded by its lock
+	closed       chan struct{} // likewise; nil while nobody waits for the end
+	answeredAt   time.Time     // by this node's clock, whichever node answered
+	hangUpAt     time.Time     // at the latest, while releasing
 	live         atomic.Pointer[control.Call]
 	renegotiated atomic.Pointer[func()]
 }

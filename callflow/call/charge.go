@@ -3,6 +3,7 @@ package call
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
@@ -100,20 +101,25 @@ func (ch *Charge) meterStay(stay *billing.Stay, now time.Time) {
 	switch a := stay.Tick(ctx, now); a.Kind {
 	case billing.Warn:
 		c.Step("funds", "low", a.Left.Round(time.Second).String()+" left")
-		c.Emit(FundsLow{})
+		c.Emit(FundsLow{Outage: errors.Is(stay.Lack(), billing.ErrOutage)})
 	case billing.End:
-		why := ""
-		if stay.DailyLimit() {
-			why = store.ErrCallsADay.Error()
-		}
-		ch.Exhausted(why)
+		ch.Exhausted(stay.Lack())
 	}
 }
 
-// Exhausted releases the call for lack of funds.
-func (ch *Charge) Exhausted(detail string) {
-	ch.call.Step("funds", "used up", detail)
-	ch.call.Release(store.CauseFunds, prompt.FundsEnded)
+// Exhausted releases the call because its stay gets no more money. reason is nil if the funds are used up.
+func (ch *Charge) Exhausted(reason error) {
+	c, detail := ch.call, ""
+	if reason != nil {
+		detail = reason.Error()
+	}
+	if errors.Is(reason, billing.ErrOutage) {
+		c.Step("funds", Failed, detail)
+		c.Release(store.CauseOutage, prompt.ServiceError)
+		return
+	}
+	c.Step("funds", "used up", detail)
+	c.Release(store.CauseFunds, prompt.FundsEnded)
 }
 
 // Settle ends the stays, if there are any, and writes their usage records.

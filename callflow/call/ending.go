@@ -48,7 +48,7 @@ func (c *Call) disconnect() {
 	if row.Q850 = other.Q850; !c.Answered() {
 		status = cmp.Or(c.RejectStatus, other.Status, StatusOf(other.Cause), StatusOf(row.Cause), 403)
 		switch row.Cause {
-		case store.CauseError, store.CauseShutdown, store.CauseNodeFailure:
+		case store.CauseError, store.CauseOutage, store.CauseShutdown, store.CauseNodeFailure:
 			status = 503
 		}
 		row.SIPStatus = status

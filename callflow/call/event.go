@@ -44,10 +44,13 @@ type (
 	Answered struct{ View control.Call }
 	// Delivered is emitted by a part when the call has reached its destination. It may come more than once.
 	Delivered struct{}
-	// FundsLow comes shortly before the stay's money runs out.
-	FundsLow struct{}
+	// FundsLow comes shortly before the stay's money runs out. Outage is set if the account is not the reason.
+	FundsLow struct{ Outage bool }
 	// ExtraExhausted reports that the money for an extra service has run out. Its part must stop the service.
-	ExtraExhausted struct{ Service store.Service }
+	ExtraExhausted struct {
+		Service store.Service
+		Reason  error // store.ErrInsufficientFunds or billing.ErrOutage
+	}
 	// Settling comes before the stay is settled. Parts may add to Quality, which is nil for an unanswered call.
 	Settling struct {
 		Participant store.ParticipantID

@@ -2,6 +2,7 @@ package call
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
@@ -73,7 +74,11 @@ func (ch *Charge) meterExtra(ctx context.Context, service store.Service, now tim
 	case now.After(e.expires):
 		ch.EndExtra(service, store.CauseEnded)
 	case e.Stay.Tick(ctx, now).Kind == billing.End:
-		ch.EndExtra(service, store.CauseFunds)
-		ch.call.Emit(ExtraExhausted{service})
+		cause, reason := store.CauseFunds, store.ErrInsufficientFunds
+		if errors.Is(e.Stay.Lack(), billing.ErrOutage) {
+			cause, reason = store.CauseOutage, billing.ErrOutage
+		}
+		ch.EndExtra(service, cause)
+		ch.call.Emit(ExtraExhausted{service, reason})
 	}
 }

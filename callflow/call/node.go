@@ -91,8 +91,9 @@ type Node struct {
 	Activity *activity.Board
 	Grades   mediastats.Histogram // of finished stays
 
-	traces    traceWriter
-	failovers failoverCounts
+	traces     traceWriter
+	challenges challenges
+	failovers  failoverCounts
 }
 
 // NewNode returns a node without calls. Call Run.
@@ -118,13 +119,28 @@ func (n *Node) Run(ctx context.Context, serve, stop func()) error {
 	}
 	stop()
 	n.Tasks.running.Wait()
+	n.challenges.recordUnanswered(n.Clock.Now().Add(answerTime))
 	n.traces.writeLate(n.Clock.Now().Add(lastMessageTime))
 	stopWriting()
 	return <-written
 }
 
 // Poll does the node's periodic work. Call it about once a second.
-func (n *Node) Poll() { n.traces.writeLate(n.Clock.Now().Add(-lastMessageTime)) }
+func (n *Node) Poll() {
+	n.challenges.recordUnanswered(n.Clock.Now().Add(-answerTime))
+	n.traces.writeLate(n.Clock.Now().Add(-lastMessageTime))
+}
+
+// Flush waits until the calls that have hung up are settled, and all traces so far are written, or until ctx is done.
+func (n *Node) Flush(ctx context.Context) {
+	for _, closed := range n.Calls.hungUp() {
+		select {
+		case <-closed:
+		case <-ctx.Done():
+		}
+	}
+	n.traces.outbox.Flush(ctx)
+}
 
 // Write queues a database write behind the traces. It blocks while the queue is full.
 func (n *Node) Write(w outbox.Write) { n.traces.outbox.Put(w) }

@@ -29,7 +29,8 @@ func (c *Call) Release(cause store.ReleaseCause, prompts ...prompt.ID) {
 		return
 	}
 	c.Leg.Attach()
-	if cause == store.CauseFunds || cause == store.CauseShutdown { // these interrupt the application, whose sounds may be long
+	switch cause {
+	case store.CauseFunds, store.CauseOutage, store.CauseShutdown: // these interrupt the application, whose sounds may be long
 		c.Audio.Stop()
 	}
 	c.hangUpAt = c.Now().Add(farewellTimeout)
@@ -78,6 +79,10 @@ func (c *Call) complete() {
 	c.Step("end", OK, endDetail(c.Row))
 	c.broadcast(Completed{})
 	c.trace.span.End(c.Row)
+	if c.challenged {
+		c.Node.challenges.hold(&c.Base)
+		return
+	}
 	c.Flush()
 	c.Node.traces.finish(c.Row.ID, &c.trace)
 	c.Log().Info("call ended", "cause", c.Row.Cause)

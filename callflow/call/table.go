@@ -47,6 +47,26 @@ func (t *Table) remove(c *Call) {
 		delete(t.calls, c.Row.ID)
 		t.tasks.Done()
 	}
+	if c.closed != nil {
+		close(c.closed)
+		c.closed = nil
+	}
+}
+
+// hungUp returns a channel for each call whose endpoint has hung up. It is closed with the call.
+func (t *Table) hungUp() (closed []chan struct{}) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, c := range t.calls {
+		if !c.Leg.HungUp() {
+			continue
+		}
+		if c.closed == nil {
+			c.closed = make(chan struct{})
+		}
+		closed = append(closed, c.closed)
+	}
+	return closed
 }
 
 // Len returns the number of calls in any state.

@@ -110,7 +110,8 @@ var refusals = []Refusal{
 	{billing.ErrNotAllowed, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrAdHocOff, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrBlocked, store.CauseRefused, prompt.NotAllowed},
-	{billing.ErrOfflineCredit, store.CauseFunds, prompt.NoFunds}, // first, so that the trace does not blame the balance
+	{billing.ErrOfflineCredit, store.CauseOutage, prompt.ServiceError}, // first, because it says more
+	{billing.ErrOutage, store.CauseOutage, prompt.ServiceError},
 	{store.ErrInsufficientFunds, store.CauseFunds, prompt.NoFunds},
 	{store.ErrCallsADay, store.CauseFunds, prompt.NoFunds},
 }

@@ -262,7 +262,7 @@ func (m *Member) startCharging(stay *billing.Stay) {
 	ctx, cancel := m.call.Node.StoreContext(context.Background())
 	defer cancel()
 	if err := stay.Opens(ctx, m.call.Now()); err != nil {
-		m.call.Charge.Exhausted(err.Error())
+		m.call.Charge.Exhausted(err)
 		return
 	}
 	m.call.Step("open", call.OK, "free until now: "+stay.Participant.Waited.String())

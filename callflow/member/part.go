@@ -115,7 +115,9 @@ func (m part) Handle(e call.Event) (consumed bool) {
 	case call.Held:
 		m.held()
 	case call.FundsLow:
-		if m.Joined() {
+		if m.Joined() && e.Outage {
+			m.seat.Say(prompt.EndingSoon)
+		} else if m.Joined() {
 			m.seat.Say(prompt.FundsLow)
 		}
 	case call.Settling:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/journey"
@@ -42,6 +43,9 @@ type router struct {
 	// previous is the old seat during a planned move.
 	previous        seat
 	leavePreviousAt time.Time
+	// voided is the stay of the attempt that has just failed, or nil.
+	voided    *billing.Stay
+	voidCause store.ReleaseCause
 }
 
 func newRouter(m *Member) router {
@@ -56,7 +60,8 @@ func (r *router) begin() {
 // attempt tries to enter the conference, if an attempt is due.
 func (r *router) attempt() {
 	m, c := r.member, r.member.call
-	reached := "locate" // the trace step
+	reached := "locate"      // the trace step
+	defer r.endVoided(false) // after a panic
 	for step := r.journey.Next(c.Now()); ; {
 		switch step.Kind {
 		case journey.Locate:
@@ -74,6 +79,7 @@ func (r *router) attempt() {
 				return
 			}
 			step = r.journey.Failed(c.Now(), failureOf(reached, err), err)
+			r.endVoided(step.Kind == journey.Wait && !c.Leg.HungUp())
 		case journey.Wait:
 			if step.Err != nil {
 				c.Log().Info("joining the conference failed; retrying", "step", reached, "error", step.Err)
@@ -185,7 +191,7 @@ func (r *router) admission(where sites.Assignment) conference.Admission {
 	if stay := m.stay(); stay != nil && (m.HasJoined() || !m.Policy().SeparateStays) {
 		a.Participant = stay.Participant.ID
 	} else {
-		a.Participant = store.NewParticipantID() // for each attempt: a voided stay may have a record
+		a.Participant = store.NewParticipantID() // for each attempt: a voided stay cannot begin again
 	}
 	return a
 }
@@ -326,23 +332,31 @@ func (r *router) authorize(
 	return nil
 }
 
-// void reverts authorize for a caller who has not got in.
+// void reverts authorize for a caller who has not got in. endVoided must follow.
 func (r *router) void(cause store.ReleaseCause) {
 	c := r.member.call
 	switch stay := c.Charge.Stay; {
 	case !r.member.Policy().ChargesStays:
 	case r.member.Policy().SeparateStays:
-		if conferencing := c.Charge.Conferencing; conferencing != nil {
-			conferencing.Void(c.Now(), cause)
-			c.Charge.Conferencing = nil
-		}
+		r.voided, r.voidCause, c.Charge.Conferencing = c.Charge.Conferencing, cause, nil
 	case stay.Participant.CalledOut:
 		ctx, cancel := c.Node.StoreContext(context.Background())
 		defer cancel()
 		stay.Exit(ctx)
 	default:
-		stay.Void(c.Now(), cause)
-		c.Charge.Stay = nil
+		r.voided, r.voidCause, c.Charge.Stay = stay, cause, nil
+	}
+}
+
+// endVoided ends the stay of a failed attempt. Only the last attempt gets a usage record.
+func (r *router) endVoided(retries bool) {
+	stay, now := r.voided, r.member.call.Now()
+	switch r.voided = nil; {
+	case stay == nil:
+	case retries:
+		stay.Withdraw(now, r.voidCause)
+	default:
+		stay.Void(now, r.voidCause)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -27,7 +26,7 @@ const probeAfter = time.Minute
 
 // ServeSubscribe begins, refreshes or ends a subscription.
 func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) *signaling.Rejection {
-	ctx, cancel := s.node.StoreContext(directory.AllowCache(ctx))
+	ctx, cancel := s.node.StoreContext(ctx)
 	defer cancel()
 	user, rejection := s.config.Login(ctx, req.Origin, "SUBSCRIBE", req.Dialog.User())
 	if rejection != nil {

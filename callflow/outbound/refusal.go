@@ -66,6 +66,9 @@ func RefusalPrompt(err error) prompt.ID {
 }
 
 func refusalCause(err error) store.ReleaseCause {
+	if errors.Is(err, billing.ErrOutage) {
+		return store.CauseOutage
+	}
 	if StatusOf(err) == 503 {
 		return store.CauseError
 	}

@@ -93,7 +93,7 @@ func (m *meter) Handle(e call.Event) bool {
 		}
 	case call.ExtraExhausted:
 		if e.Service == store.ServiceTranscription {
-			m.refuse(store.ErrInsufficientFunds)
+			m.refuse(e.Reason)
 		}
 	case call.Closing:
 		for _, s := range slices.Clone(m.sessions) {

@@ -56,7 +56,7 @@ func (m *meter) Handle(e call.Event) bool {
 		m.tick(e.Now)
 	case call.ExtraExhausted:
 		if e.Service == store.ServiceVideo {
-			m.refuse(store.ErrInsufficientFunds)
+			m.refuse(e.Reason)
 		}
 	case call.Settling:
 		if e.Quality != nil {
@@ -145,6 +145,8 @@ func (m *meter) refuse(err error) {
 	reason := sfu.AccountLimit
 	if errors.Is(err, store.ErrInsufficientFunds) {
 		reason = sfu.NoFunds
+	} else if errors.Is(err, billing.ErrOutage) {
+		reason = sfu.Overload // pages of all releases know it, and it does not blame the account
 	} else if errors.Is(err, billing.ErrExtraOff) {
 		reason = sfu.AccountOff
 	}

@@ -17,9 +17,12 @@ const (
 // Feature is something that a node must not use until all live nodes understand it. Its value is its name in messages.
 type Feature string
 
+// Coherence has nodes announce their changes to one another, and deliver their journals on request.
+const Coherence Feature = "announced changes"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
-var featureLevels = map[Feature]uint64{}
+var featureLevels = map[Feature]uint64{Coherence: 13}
 
 // Supports returns an error that names a live node without the feature, if there is one.
 func (v *View) Supports(feature Feature) error {

@@ -174,6 +174,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} uses offline credit, or did in the last 5 minutes"
           runbook: "The database did not authorize these stays in time. Callers are refused once an account's offline credit is used up. Check the database and the network to it."
+      - alert: CallSetupOverload
+        expr: increase(conclave_setup_refused_total[5m]) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.node }} has refused new calls for overload in the last 5 minutes"
+          runbook: "Carriers should try another node after a 503. Spread the calls over more nodes, or give this one more processors."
       - alert: JournalFills
         expr: conclave_journal_bytes / conclave_journal_max_bytes > 0.5
         for: 1m

@@ -158,6 +158,21 @@ tests:
               runbook: "No record is lost. Look for lock conflicts and slow statements in the database, or for another node that is cut off from it. The node logs the errors at --log-level debug."
       - {eval_time: 6m, alertname: JournalDeliveriesFail}
 
+  - name: a burst only waits (m1), or is too large (m2)
+    interval: 15s
+    input_series:
+      - {series: 'conclave_setup_refused_total{site="munich",node="m1"}', values: "0x49"}
+      - {series: 'conclave_setup_refused_total{site="munich",node="m2"}', values: "0x3 70x45"}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CallSetupOverload
+        exp_alerts:
+          - exp_labels: {severity: page, site: munich, node: m2}
+            exp_annotations:
+              summary: "m2 has refused new calls for overload in the last 5 minutes"
+              runbook: "Carriers should try another node after a 503. Spread the calls over more nodes, or give this one more processors."
+      - {eval_time: 10m, alertname: CallSetupOverload}
+
   - name: offline credit was used between two scrapes (m1), is held (m2), or was used long ago (m3)
     interval: 15s
     input_series:

@@ -18,7 +18,7 @@ var ErrOpen = errors.New("the database is unavailable")
 
 // Config is how long things take.
 type Config struct {
-	// Budget bounds each question.
+	// Budget bounds a read, and a ping.
 	Budget time.Duration
 	// Probe is the pause before the store is asked how it is, and between such
 	// questions. It doubles, up to ProbeMost, each time that the breaker opens again
@@ -44,24 +44,34 @@ func (c Config) Validate() error {
 	return nil
 }
 
+// patience times the budget bounds a write that waits for an account's row. Queries that time out for so long open the breaker.
+const patience = 3
+
 // Breaker guards questions to one store. It is safe for concurrent use.
 type Breaker struct {
-	ping   func(context.Context) error
+	// Ping must not wait behind other queries. It may be set before the breaker is used; by default it is the probe.
+	Ping func(context.Context) error
+
+	probe  func(context.Context) error
 	clock  clockwork.Clock
 	logger hclog.Logger
-	opened chan struct{} // wakes Run
+	wake   chan struct{} // of size 1: the breaker has opened, or a query is slow
 
 	mu     sync.Mutex
 	state  state
-	closed chan struct{} // closed while the breaker is
+	closed chan struct{}   // closed while the breaker is
+	trust  context.Context // ends when the breaker opens
+	lose   context.CancelFunc
 	trips  uint64
 }
 
-// New makes a closed breaker; call Run. ping asks the store how it is. The configuration
-// is one that Validate accepts.
-func New(c Config, ping func(context.Context) error, clock clockwork.Clock, logger hclog.Logger) *Breaker {
-	b := &Breaker{ping: ping, clock: clock, logger: logger, opened: make(chan struct{}, 1), state: state{config: c}, closed: make(chan struct{})}
+// New makes a closed breaker; call Run. probe tells whether the store may be used again. The configuration is one that Validate
+// accepts.
+func New(c Config, probe func(context.Context) error, clock clockwork.Clock, logger hclog.Logger) *Breaker {
+	b := &Breaker{Ping: probe, probe: probe, clock: clock, logger: logger, wake: make(chan struct{}, 1), state: state{config: c},
+		closed: make(chan struct{})}
 	close(b.closed)
+	b.trust, b.lose = context.WithCancel(context.Background())
 	return b
 }
 
@@ -69,17 +79,69 @@ func New(c Config, ping func(context.Context) error, clock clockwork.Clock, logg
 // once. Errors that are answers (store.Answered) come back as they are and count as
 // success. So does that ctx is done: it is the caller's doing.
 func (b *Breaker) Do(ctx context.Context, ask func(context.Context) error) error {
-	if b.Open() {
+	return b.ask(ctx, b.state.config.Budget, "", ask)
+}
+
+// Contend is Do for a write that competes for the row of an account. It may take longer, as long as the store answers pings.
+func (b *Breaker) Contend(ctx context.Context, account store.AccountID, ask func(context.Context) error) error {
+	return b.ask(ctx, patience*b.state.config.Budget, account, ask)
+}
+
+func (b *Breaker) ask(ctx context.Context, timeout time.Duration, account store.AccountID, ask func(context.Context) error) error {
+	b.mu.Lock()
+	trust := b.trust
+	b.mu.Unlock()
+	if trust.Err() != nil {
 		return ErrOpen
 	}
-	within, cancel := context.WithTimeout(ctx, b.state.config.Budget)
+	began := time.Now()
+	within, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	defer context.AfterFunc(trust, cancel)()
+	defer time.AfterFunc(b.state.config.Budget/4, b.alert).Stop()
 	err := ask(within)
-	if store.Answered(err) || ctx.Err() != nil {
-		return err
+	switch {
+	case store.Answered(err):
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.state.answered()
+	case ctx.Err() != nil || trust.Err() != nil:
+	case within.Err() == nil || b.timedOut(began, account):
+		b.failed(err)
 	}
-	b.failed(err)
 	return err
+}
+
+func (b *Breaker) timedOut(began time.Time, account store.AccountID) (stalled bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.state.timedOut(began, time.Now(), account)
+}
+
+// alert has Run look at the store.
+func (b *Breaker) alert() {
+	select {
+	case b.wake <- struct{}{}:
+	default: // Run has not looked since the last time, and will
+	}
+}
+
+// Check opens the breaker if the store does not answer a ping. A timeout that is noticed late shows that this node has stalled, so
+// the store gets a second one.
+func (b *Breaker) Check(ctx context.Context) {
+	budget := b.state.config.Budget
+	for second := false; !b.Open(); second = true {
+		began := time.Now()
+		within, cancel := context.WithTimeout(ctx, budget)
+		err := b.Ping(within)
+		cancel()
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		if second || time.Since(began) < budget+budget/4 {
+			b.failed(err)
+		}
+	}
 }
 
 func (b *Breaker) failed(err error) {
@@ -91,10 +153,8 @@ func (b *Breaker) failed(err error) {
 	b.trips++
 	b.closed = make(chan struct{})
 	b.logger.Error("database unavailable (query failed or timeout); continuing without it", "error", err)
-	select {
-	case b.opened <- struct{}{}:
-	default: // Run has not looked since the last time, and will
-	}
+	b.lose()
+	b.alert()
 }
 
 // Open says whether the store counts as away.
@@ -124,20 +184,21 @@ func (b *Breaker) WaitClosed(ctx context.Context) error {
 	}
 }
 
-// Run probes while the breaker is open, until ctx is done.
+// Run checks the store after slow queries, and probes while the breaker is open, until ctx is done.
 func (b *Breaker) Run(ctx context.Context) error {
 	for {
 		select {
-		case <-b.opened:
-			b.probe(ctx)
+		case <-b.wake:
+			b.Check(ctx)
+			b.awaitStore(ctx)
 		case <-ctx.Done():
 			return nil
 		}
 	}
 }
 
-// probe asks until the store answers or ctx is done.
-func (b *Breaker) probe(ctx context.Context) {
+// awaitStore probes until the breaker is closed or ctx is done.
+func (b *Breaker) awaitStore(ctx context.Context) {
 	for {
 		b.mu.Lock()
 		wait, open := b.state.next.Sub(b.clock.Now()), b.state.open
@@ -153,7 +214,7 @@ func (b *Breaker) probe(ctx context.Context) {
 			return
 		}
 		within, cancel := context.WithTimeout(ctx, b.state.config.Budget)
-		err := b.ping(within)
+		err := b.probe(within)
 		cancel()
 		b.probed(err)
 	}
@@ -167,5 +228,6 @@ func (b *Breaker) probed(err error) {
 		return
 	}
 	close(b.closed)
+	b.trust, b.lose = context.WithCancel(context.Background())
 	b.logger.Info("database available again")
 }

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var errAway = errors.New("away")
 
-// One caller waits for the budget; those behind it do not wait, and nobody does for
+// One caller waits for a ping; those behind it do not wait, and nobody does for
 // the probes.
 func TestOneCallerWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -47,8 +47,9 @@ func TestOneCallerWaits(t *testing.T) {
 		}
 		took(nil)
 		away.Store(true)
-		if d := took(context.DeadlineExceeded); d != DefaultConfig().Budget {
-			t.Errorf("the first waited %v", d)
+		began := time.Now()
+		if err := b.Contend(ctx, "account", hang); err == nil || time.Since(began) != DefaultConfig().Budget*5/4 {
+			t.Errorf("the first waited %v: %v", time.Since(began), err)
 		}
 		for range 100 {
 			if d := took(ErrOpen); d != 0 {
@@ -110,5 +111,61 @@ func TestFlapping(t *testing.T) {
 	now = now.Add(2 * time.Minute)
 	if s.failed(now); s.next.Sub(now) != time.Second {
 		t.Errorf("after a stable time: probe after %v", s.next.Sub(now))
+	}
+}
+
+// While the store answers pings, a slow query is no outage: it may wait for a connection, or for one account. Queries about
+// different things that keep timing out are one.
+func TestSlowQueries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := New(DefaultConfig(), func(context.Context) error { return nil }, clockwork.NewRealClock(), hclog.NewNullLogger())
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		go func() { _ = b.Run(ctx) }()
+		hang := func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
+		quick := func(context.Context) error { return nil }
+		trips := func(want uint64, after string) {
+			t.Helper()
+			if b.Trips() != want {
+				t.Errorf("%d trips after %s", b.Trips(), after)
+			}
+		}
+		for range 10 {
+			_, _ = b.Do(ctx, hang), b.Do(ctx, quick)
+		}
+		trips(0, "single slow reads")
+		if err := b.Contend(ctx, "a", func(context.Context) error { time.Sleep(2 * DefaultConfig().Budget); return nil }); err != nil {
+			t.Error(err)
+		}
+		for range 10 {
+			if err := b.Contend(ctx, "a", hang); !errors.Is(err, context.DeadlineExceeded) {
+				t.Error(err)
+			}
+		}
+		trips(0, "timeouts of one account")
+		time.Sleep(time.Minute)
+		_ = b.Contend(ctx, "b", hang)
+		trips(0, "one of another account, much later")
+		_ = b.Contend(ctx, "a", hang)
+		trips(1, "timeouts of two accounts")
+	})
+}
+
+// A node that was frozen during a ping blames the store only if a second one fails too.
+func TestAStallOfTheNodeIsNoOutage(t *testing.T) {
+	for _, second := range []error{nil, errAway} {
+		synctest.Test(t, func(t *testing.T) {
+			pings := 0
+			b := New(DefaultConfig(), func(ctx context.Context) error {
+				if pings++; pings > 1 {
+					return second
+				}
+				time.Sleep(5 * time.Second)
+				return ctx.Err()
+			}, clockwork.NewRealClock(), hclog.NewNullLogger())
+			if b.Check(t.Context()); b.Open() != (second != nil) {
+				t.Errorf("open: %v; the second ping: %v", b.Open(), second)
+			}
+		})
 	}
 }

@@ -1,14 +1,41 @@
 package breaker
 
-import "time"
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
 
 // state decides. It is pure: whoever owns it tells it the time.
 type state struct {
-	config Config
-	open   bool
-	since  time.Time     // of the present state
-	pause  time.Duration // before the next probe
-	next   time.Time     // the next probe, while open
+	config  Config
+	open    bool
+	since   time.Time     // of the present state
+	pause   time.Duration // before the next probe
+	next    time.Time     // the next probe, while open
+	silence silence
+}
+
+// silence is a series of timeouts without an answer between them. The zero value is none.
+type silence struct {
+	from, to time.Time
+	account  store.AccountID // that all of them were about; empty if there is none
+	timeouts int
+}
+
+// answered ends a silence.
+func (s *state) answered() { s.silence = silence{} }
+
+// timedOut counts a query, and reports whether the store has stalled: it has been silent for long, and not only about one account.
+func (s *state) timedOut(began, now time.Time, account store.AccountID) bool {
+	long, q := patience*s.config.Budget, &s.silence
+	if q.timeouts == 0 || began.Sub(q.to) > long {
+		*q = silence{from: began, account: account}
+	}
+	if q.to, q.timeouts = now, q.timeouts+1; q.account != account {
+		q.account = ""
+	}
+	return q.timeouts > 1 && q.account == "" && now.Sub(q.from) >= long
 }
 
 // failed: a question had no answer. It says whether that opened the breaker.
@@ -21,7 +48,7 @@ func (s *state) failed(now time.Time) bool {
 	} else {
 		s.pause = min(2*s.pause, s.config.ProbeMost)
 	}
-	s.open, s.since, s.next = true, now, now.Add(s.pause)
+	s.open, s.since, s.next, s.silence = true, now, now.Add(s.pause), silence{}
 	return true
 }
 

@@ -1,6 +1,6 @@
 // Package distance tells whether the database is too far away for calls to wait for it.
 //
-// A node near its database queries it at each step of a call, and so never acts on stale data. A distant node reads its
-// replica, opens conferences through its journal and pays from leases. [Gauge] decides between the two by timing a
+// That matters to a node that does not learn of all changes (package coherence). It queries a near database at each step of a
+// call, and so never acts on stale data; with a distant one it relies on its replica all the same. [Gauge] decides by timing a
 // query. A busy machine makes single queries slow, so only a series without a quick one counts as distance.
 package distance

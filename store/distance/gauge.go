@@ -86,12 +86,12 @@ func (g *Gauge) measure(ctx context.Context) time.Duration {
 	switch {
 	case blocks || g.slow >= slowProbes && g.clock.Since(g.slowSince) >= slowTime:
 		if !g.distant.Swap(true) {
-			g.logger.Info("the database is distant: calls use the local replica, the journal and leases", "round_trip", took)
+			g.logger.Info("the database is distant", "round_trip", took)
 		}
 	case g.slow > 0 && !g.Distant():
 		return suspectEvery
 	case g.slow == 0 && g.distant.Swap(false):
-		g.logger.Info("the database is near: calls query it directly", "round_trip", took)
+		g.logger.Info("the database is near", "round_trip", took)
 	}
 	return probeEvery
 }

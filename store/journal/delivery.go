@@ -84,6 +84,7 @@ func (d *delivery) loop(done <-chan struct{}, deadline <-chan time.Time) {
 	defer timer.Stop()
 	for {
 		unread := d.fill()
+		d.schedule.urgent = d.endFlushes()
 		wake := d.launch()
 		d.look()
 		if deadline != nil && d.schedule.held == 0 {
@@ -194,13 +195,21 @@ func (d *delivery) try(deliver func() error) error { return store.Try(d.journal.
 // finish decides what becomes of records after an attempt.
 func (d *delivery) finish(a result) {
 	d.schedule.ended(len(a.work))
+	if locked, is := errors.AsType[store.LockedAccounts](a.err); is {
+		blocked := func(r record) bool { return slices.Contains(locked, accountOf(r.body)) }
+		if slices.ContainsFunc(a.work, blocked) {
+			d.failed(a.err, "records", len(a.work))
+			d.schedule.setAside(a.work, blocked, d.journal.clock.Now())
+			return
+		}
+	}
 	if len(a.work) == 1 {
 		d.finishOne(a.work[0], a.err)
 		return
 	}
 	switch {
 	case a.err == nil:
-		d.schedule.fits(len(a.work), d.journal.clock.Now())
+		d.schedule.fits()
 		for _, r := range a.work {
 			if d.schedule.isTaken(r.Key) { // else one before it waits, and it is delivered again
 				d.finishOne(r, outcome(r.body, a.receipt))
@@ -303,6 +312,11 @@ func (j *Journal) tell(r record, err error) {
 		j.forget(string(b.XDR.ID))
 		if j.config.Settled != nil {
 			j.config.Settled(b.XDR.ID)
+		}
+	case *stayRefused:
+		j.forget(string(b.Participant.ID))
+		if j.config.Settled != nil {
+			j.config.Settled(b.Participant.ID)
 		}
 	case *stayDiscarded:
 		j.forget(string(b.XDR.ID))

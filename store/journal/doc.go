@@ -6,13 +6,12 @@
 // [Journal] has the methods of the store. Most of them record a past event: they return when the record is on the disk
 // ([wal]), and it is delivered right after that.
 //
-// Two kinds of writes need a response: whether a conference may be opened under its epoch, and whether the funds
-// suffice (BeginStay, ExtendReservation). They go to the database directly, after the records of the same room that the
-// response depends on. If the database is distant or unavailable:
+// That includes a conference, whose epoch already fences it, and a stay that package billing has authorized from a lease or on
+// offline credit (RecordStay). If another conference has a higher epoch, the node is notified later (Config.Superseded).
 //
-//   - OpenConference writes the conference to the journal. If another has a higher epoch, the node is notified later
-//     (Config.Superseded).
-//   - Package billing authorizes the stay, and reports its reservation with RecordStay.
+// Where a node cannot decide by itself, a write needs a response: whether a conference may be opened under its epoch, and
+// whether the funds suffice (BeginStay, ExtendReservation). These go to the database directly, after the records of the same
+// room that the response depends on.
 //
 // # Order
 //
@@ -20,7 +19,7 @@
 // After a crash, a record may be delivered again. It counts once, because every write names an id.
 //
 // Records go in batches: many keys in one transaction of two round trips. If a batch fails, its halves are tried, and
-// finally single records. A busy node collects records for a moment, unless a caller may be waiting for one of them.
+// finally single records. Records gather for a moment between batches, unless somebody waits for them ([Journal.Flush]).
 //
 // # After delivery
 //
@@ -35,6 +34,7 @@
 //     dead-letters.jsonl with the reason, and is counted ([Stats]) and logged. Later records continue.
 //     [Journal.Requeue] requeues dead letters once the cause is fixed. [Journal.Discard] drops them, and records the
 //     author and the reason in discarded-letters.jsonl.
+//   - An account is locked for long: the rooms with its stays wait, and the others go on.
 //   - One record fails a hundred times while others succeed: it becomes a dead letter too. Exceptions are timeouts,
 //     because its account may be locked, and an unreachable part of the database (ErrUnreached).
 //   - A stay arrives before its conference, because that is still in another node's journal, or was lost with its disk.

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal/wal"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/outbox"
 )
 
 // Store is what records are delivered to.
@@ -53,6 +54,8 @@ type Store interface {
 // Guard asks the store within a short time, or says at once that it does not answer.
 type Guard interface {
 	Do(ctx context.Context, ask func(context.Context) error) error
+	// Contend is Do for a write that may have to wait for an account's row.
+	Contend(ctx context.Context, account store.AccountID, ask func(context.Context) error) error
 }
 
 // Config is how a journal is kept.
@@ -71,7 +74,7 @@ type Config struct {
 	Reserved func(id store.ParticipantID, total money.Amount)
 	// Deferred reports whether a conference is opened without asking the store; nil: none is.
 	Deferred func(store.Conference) bool
-	// Gather is how long records wait for others while many come, so that the store has fewer transactions; 0: not at all.
+	// Gather is the pause between deliveries that nobody waits for, so that the store has fewer transactions.
 	Gather time.Duration
 	// Retention keeps delivered records; nil: they are forgotten.
 	Retention *Retention
@@ -93,10 +96,12 @@ type Journal struct {
 	mu      sync.Mutex
 	pending tally // all records, by key
 	ahead   tally // those that the store has to know before it is asked about their key
-	charges tally // usage records, by account
+	charges tally // the ends of stays, by account
+	flushes []flush
 	// rooms says under which key conferences and stays are kept, while they go on.
 	rooms    map[string]string
-	promises map[store.ParticipantID]Promise // found when it was opened
+	payers   map[store.ParticipantID]store.AccountID // of the stays in rooms
+	promises map[store.ParticipantID]Promise         // found when it was opened
 
 	letters                             sync.Mutex // the file of dead letters
 	delivered, failed, dying, recovered atomic.Uint64
@@ -135,7 +140,8 @@ func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger
 	}
 	j := &Journal{config: c, store: s, guard: g, log: log, dead: deadLetters{filepath.Join(c.Dir, "dead-letters.jsonl")},
 		clock: clock, logger: logger, wake: make(chan struct{}, 1),
-		pending: tally{}, ahead: tally{}, charges: tally{}, rooms: map[string]string{}, promises: map[store.ParticipantID]Promise{}}
+		pending: tally{}, ahead: tally{}, charges: tally{}, rooms: map[string]string{}, promises: map[store.ParticipantID]Promise{},
+		payers: map[store.ParticipantID]store.AccountID{}}
 	for _, d := range damages {
 		if d.Torn {
 			logger.Warn("dropped the journal's last record, which a crash truncated; it had not been acknowledged",
@@ -245,31 +251,40 @@ func (j *Journal) Close() (err error) {
 func (j *Journal) Verify(ctx context.Context) error { return j.retention.verify(ctx) }
 
 // append keeps records, all or none, and returns when they are on the disk. Essential is what money
-// depends on.
-func (j *Journal) append(essential bool, records ...record) (err error) {
+// depends on. In a write of an outbox, the outbox waits for the disk instead.
+func (j *Journal) append(ctx context.Context, essential bool, records ...record) (err error) {
 	texts := make([][]byte, len(records))
 	for i, r := range records {
 		if texts[i], err = encode(r.Key, j.clock.Now().UTC(), r.body); err != nil {
 			return fmt.Errorf("journal: %w (%w)", store.ErrInvalid, err)
 		}
 	}
-	return j.put(essential, records, texts...)
+	return j.put(ctx, essential, records, texts...)
 }
 
-func (j *Journal) put(essential bool, records []record, texts ...[]byte) error {
+func (j *Journal) put(ctx context.Context, essential bool, records []record, texts ...[]byte) error {
 	for _, r := range records {
 		j.expect(r.Key, r.body)
 	}
-	if _, err := j.log.Append(essential, texts...); err != nil {
+	unkept := func(err error) error {
 		for _, r := range records {
 			j.gone(r.Key, r.body)
 		}
 		j.unkept.Store(&err)
 		return fmt.Errorf("journal: %w", err)
 	}
-	j.unkept.Store(nil)
-	j.poke()
-	return nil
+	_, commit, err := j.log.Begin(essential, texts...)
+	if err != nil {
+		return unkept(err)
+	}
+	return outbox.Commit(ctx, func() error {
+		if err := commit(); err != nil {
+			return unkept(err)
+		}
+		j.unkept.Store(nil)
+		j.poke()
+		return nil
+	})
 }
 
 // poke has Run look for records to deliver.
@@ -288,8 +303,8 @@ func (j *Journal) expect(key string, b body) {
 	if precedes(b) {
 		j.ahead.add(key)
 	}
-	if s, ok := b.(*staySettled); ok {
-		j.charges.add(string(s.XDR.AccountID))
+	if account, ends := endedStay(b); ends {
+		j.charges.add(string(account))
 	}
 }
 
@@ -301,8 +316,8 @@ func (j *Journal) gone(key string, b body) {
 	if precedes(b) {
 		j.ahead.drop(key)
 	}
-	if s, ok := b.(*staySettled); ok {
-		j.charges.drop(string(s.XDR.AccountID))
+	if account, ends := endedStay(b); ends {
+		j.charges.drop(string(account))
 	}
 }
 
@@ -314,6 +329,7 @@ func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 	if passed == nil {
 		return nil
 	}
+	j.hurry()
 	select {
 	case <-passed:
 		return nil

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -81,7 +82,7 @@ func (j *Journal) Requeue(ids []string, by string) (int, error) {
 			return fmt.Errorf("%w: dead letter %s: %w; discard it, or requeue it with the Conclave version that wrote it",
 				store.ErrInvalid, l.id(), err)
 		}
-		if err := j.put(true, []record{r}, l.Record); err != nil {
+		if err := j.put(context.Background(), true, []record{r}, l.Record); err != nil {
 			return err
 		}
 		j.logger.Info("dead letter requeued", "id", l.id(), "kind", r.Kind, "key", r.Key, "by", by)

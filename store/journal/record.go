@@ -1,11 +1,13 @@
 package journal
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -190,6 +192,29 @@ func precedes(b body) bool {
 	return false
 }
 
+// endedStay returns the account of a record that releases a stay's seat and money.
+func endedStay(b body) (account store.AccountID, ends bool) {
+	switch b := b.(type) {
+	case *staySettled:
+		return b.XDR.AccountID, true
+	case *stayRefused:
+		return b.Participant.AccountID, true
+	}
+	return "", false
+}
+
+// accountOf returns the account whose row a record writes, if it names one.
+func accountOf(b body) store.AccountID {
+	switch b := b.(type) {
+	case *stayRecorded:
+		return b.Participant.AccountID
+	case *stayTaken:
+		return b.Participant.AccountID
+	}
+	account, _ := endedStay(b)
+	return account
+}
+
 // early says whether the store did not take a record because it does not know yet what the
 // record refers to: the conference of a stay, if another node hosts it; the recording of a
 // segment, if another node began it.
@@ -304,7 +329,11 @@ func encode(key string, at time.Time, b body) ([]byte, error) {
 
 // decode reads a record. One that cannot be read has what could be read of it.
 func decode(text []byte) (r record, err error) {
-	if err := json.Unmarshal(text, &r); err != nil {
+	// encode writes the body last. Cutting it off spares it a second parse.
+	head, rest, _ := bytes.Cut(text, []byte(`,"body":`))
+	if body, ends := bytes.CutSuffix(rest, []byte("}")); ends && json.Unmarshal(append(slices.Clip(head), '}'), &r) == nil && !r.At.IsZero() {
+		r.Body = body
+	} else if err := json.Unmarshal(text, &r); err != nil {
 		return r, fmt.Errorf("unreadable record: %w", err)
 	}
 	make, known := kinds[r.Kind]

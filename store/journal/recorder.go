@@ -27,7 +27,7 @@ func (j *Journal) direct(ctx context.Context, key string, ask func(context.Conte
 // report returns when a record is on the disk or, where that takes no more, when the store itself
 // has it, behind all that waits of the same key. "On the disk" below means either.
 func (j *Journal) report(ctx context.Context, essential bool, key string, b body) error {
-	unkept := j.append(essential, record{Key: key, body: b})
+	unkept := j.append(ctx, essential, record{Key: key, body: b})
 	if unkept == nil || errors.Is(unkept, store.ErrInvalid) {
 		return unkept
 	}
@@ -41,7 +41,7 @@ func (j *Journal) report(ctx context.Context, essential bool, key string, b body
 // reportAll reports records that are not essential, by one fsync. If the log does not take them, each is reported by itself, so
 // that one which the store refuses takes no other with it.
 func (j *Journal) reportAll(ctx context.Context, records []record) (refused error) {
-	if j.append(false, records...) == nil {
+	if j.append(ctx, false, records...) == nil {
 		return nil
 	}
 	for _, r := range records {
@@ -87,9 +87,22 @@ func (j *Journal) keep(id, key string) {
 	j.rooms[id] = key
 }
 
+func (j *Journal) keepStay(p store.Participant) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.rooms[string(p.ID)], j.payers[p.ID] = roomKey(p.RoomID), p.AccountID
+}
+
+func (j *Journal) payerOf(id store.ParticipantID) store.AccountID {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.payers[id]
+}
+
 func (j *Journal) forget(id string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	delete(j.payers, store.ParticipantID(id))
 	delete(j.rooms, id)
 }
 
@@ -101,7 +114,7 @@ func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error 
 		return fmt.Errorf("open conference: %w", err)
 	}
 	key := roomKey(c.RoomID)
-	if j.config.Deferred != nil && j.config.Deferred(c) && j.append(true, record{Key: key, body: &conferenceOpened{c}}) == nil {
+	if j.config.Deferred != nil && j.config.Deferred(c) && j.append(ctx, true, record{Key: key, body: &conferenceOpened{c}}) == nil {
 		j.keep(string(c.ID), key)
 		return nil
 	}
@@ -111,7 +124,7 @@ func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error 
 		return j.store.OpenConference(ctx, c)
 	}))
 	if !store.Answered(err) && (asked || ctx.Err() == nil) {
-		err = j.append(true, record{Key: key, body: &conferenceOpened{c}})
+		err = j.append(ctx, true, record{Key: key, body: &conferenceOpened{c}})
 	}
 	if err == nil {
 		j.keep(string(c.ID), key)
@@ -204,10 +217,10 @@ func (j *Journal) begin(ctx context.Context, p store.Participant, amount money.A
 	if inOrder {
 		err = j.direct(ctx, key, asking)
 	} else {
-		err = j.guard.Do(ctx, asking)
+		err = j.guard.Contend(ctx, p.AccountID, asking)
 	}
 	if err == nil {
-		j.keep(string(p.ID), key)
+		j.keepStay(p)
 	}
 	if !asked && !store.Answered(err) {
 		return fmt.Errorf("%w: %w", store.ErrNotAsked, err)
@@ -237,7 +250,7 @@ func (j *Journal) ExtendCalledStay(ctx context.Context, id store.ParticipantID, 
 func (j *Journal) extend(ctx context.Context, r *reservationRaised, ask func(context.Context) error) error {
 	key := j.keyOf(string(r.ID), "participant/"+string(r.ID))
 	ask = j.retaining(key, r, ask)
-	if err := j.guard.Do(ctx, ask); !errors.Is(err, store.ErrNotFound) {
+	if err := j.guard.Contend(ctx, j.payerOf(r.ID), ask); !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
 	return j.direct(ctx, key, j.confirming(ask))
@@ -246,14 +259,14 @@ func (j *Journal) extend(ctx context.Context, r *reservationRaised, ask func(con
 // RecordStay records that a stay was promised total, of which the store has reserved known.
 // It returns when that is on the disk. A stay that begins leaves the last
 // eighth of the log to those that have begun, and have to be settled.
-func (j *Journal) RecordStay(_ context.Context, p store.Participant, total, known money.Amount) error {
+func (j *Journal) RecordStay(ctx context.Context, p store.Participant, total, known money.Amount) error {
 	if err := errors.Join(p.Validate(), store.ValidateReservation(total)); err != nil {
 		return fmt.Errorf("record a stay: %w", err)
 	}
 	key := roomKey(p.RoomID)
 	begun := j.keyOf(string(p.ID), "") != ""
-	j.keep(string(p.ID), key)
-	err := j.append(begun, record{Key: key, body: &stayRecorded{p, total, known}})
+	j.keepStay(p)
+	err := j.append(ctx, begun, record{Key: key, body: &stayRecorded{p, total, known}})
 	if err != nil && !begun {
 		j.forget(string(p.ID))
 	}
@@ -266,7 +279,7 @@ func (j *Journal) TakeStay(ctx context.Context, p store.Participant, total money
 		return fmt.Errorf("take a stay over: %w", err)
 	}
 	key := roomKey(p.RoomID)
-	j.keep(string(p.ID), key)
+	j.keepStay(p)
 	return j.report(ctx, true, key, &stayTaken{p, total})
 }
 
@@ -277,7 +290,7 @@ func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, er
 		return false, fmt.Errorf("settle a stay: %w", err)
 	}
 	key := j.keyOf(string(x.ID), roomKey(x.RoomID))
-	unkept := j.append(true, record{Key: key, body: &staySettled{x}})
+	unkept := j.append(ctx, true, record{Key: key, body: &staySettled{x}})
 	if unkept == nil {
 		return true, nil
 	}

@@ -226,7 +226,7 @@ func (r *replay) handOver(records ...record) (err error) {
 		}
 	}
 	if err == nil {
-		err = r.journal.put(true, records, texts...)
+		err = r.journal.put(context.Background(), true, records, texts...)
 	}
 	if err != nil {
 		return fmt.Errorf("save a record that the database rejected: %w", err)

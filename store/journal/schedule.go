@@ -18,9 +18,8 @@ const (
 	batchMost = 4096
 	// splitMost is the size of a failed batch up to which its records are tried one by one. A larger one is halved.
 	splitMost = 8
-	// A transaction costs as much as a dozen records. So after a batch of smallLeast to smallMost, records gather for a while.
-	// With fewer the node is quiet, and with more it is behind.
-	smallLeast, smallMost = 4, 256
+	// A transaction costs as much as a dozen records. So after each one records gather for a while, until there are gatherMost.
+	gatherMost = 512
 )
 
 // schedule decides which records are delivered when: in order within a key, the keys side
@@ -36,7 +35,7 @@ type schedule struct {
 	batch      bool      // one of them is of several records
 	room       int       // how many records a batch holds at most: fewer when one was not taken in time
 	held       int       // records in all lanes
-	awaited    int       // of those, how many a caller may wait for: then none gather
+	urgent     bool      // somebody waits for records, so none gather
 	gathering  time.Time // until when records wait that may be in a batch
 
 	failures  int       // in a row, of whatever record
@@ -81,9 +80,6 @@ func (s *schedule) add(r record) {
 	}
 	l.records = append(l.records, r)
 	s.held++
-	if precedes(r.body) {
-		s.awaited++
-	}
 }
 
 // next is what to deliver now, one record or a batch; else when there may be something, zero
@@ -101,7 +97,7 @@ func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 	if s.underWay >= most {
 		return nil, wake
 	}
-	gathers := s.failures == 0 && s.awaited == 0 && now.Before(s.gathering)
+	gathers := s.failures == 0 && !s.urgent && s.held < gatherMost && s.room == batchMost && now.Before(s.gathering)
 	if s.failures == 0 && !s.batch && !gathers {
 		work = s.gather()
 	}
@@ -115,6 +111,9 @@ func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 		return nil, wake
 	}
 	s.underWay++
+	if work[0].joins() {
+		s.gathering = now.Add(s.gatherTime)
+	}
 	s.batch = s.batch || len(work) > 1
 	return work, time.Time{}
 }
@@ -188,9 +187,6 @@ func (s *schedule) ended(records int) {
 func (s *schedule) over(key string, answered bool) {
 	l := s.lanes[key]
 	s.held--
-	if precedes(l.records[0].body) {
-		s.awaited--
-	}
 	if answered {
 		s.failures, s.notUntil = 0, time.Time{}
 		s.successes++
@@ -223,12 +219,31 @@ func (s *schedule) unanswered(batch []record, now time.Time) {
 	s.fail(now)
 }
 
-// fits: a batch was taken. The next may be larger again.
-func (s *schedule) fits(records int, now time.Time) {
-	if records >= smallLeast && records < min(smallMost, s.room) {
-		s.gathering = now.Add(s.gatherTime)
+// setAside pauses the lanes of an attempt that have a blocked record. The others are tried again at once.
+func (s *schedule) setAside(work []record, blocked func(record) bool, now time.Time) {
+	for _, r := range work {
+		switch l := s.lanes[r.Key]; {
+		case l.taken == 0:
+		case slices.ContainsFunc(l.records[:l.taken], blocked):
+			l.taken, l.waits, l.notUntil = 0, max(l.waits, 1), now.Add(pauseMost)
+			s.paused = append(s.paused, l)
+		default:
+			l.taken, s.ready = 0, append(s.ready, l)
+		}
 	}
-	s.room = min(2*s.room, batchMost)
+}
+
+// fits: a batch was taken. The next may be larger again.
+func (s *schedule) fits() { s.room = min(2*s.room, batchMost) }
+
+// expects reports whether a record up to a sequence number is held that is not being retried.
+func (s *schedule) expects(upTo uint64) bool {
+	for _, l := range s.lanes {
+		if l.records[0].seq <= upTo && l.strikes == 0 && l.waits == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // split has the records of a batch that failed tried first, in batches of half the size, and at last one by one. That
@@ -311,7 +326,7 @@ func (s *schedule) pause(l *lane, attempts int, now time.Time) bool {
 
 // hurry ends all pauses.
 func (s *schedule) hurry() {
-	s.notUntil, s.gathering = time.Time{}, time.Time{}
+	s.notUntil, s.gathering, s.gatherTime = time.Time{}, time.Time{}, 0
 	for _, l := range s.paused {
 		l.notUntil = time.Time{}
 	}

@@ -63,7 +63,7 @@ func TestSchedule(t *testing.T) {
 				s.failed(first.Key, now)
 				return
 			case len(work) > 1:
-				s.fits(len(work), now)
+				s.fits()
 			}
 			for _, r := range work {
 				over[r.Key]++
@@ -116,48 +116,45 @@ func TestSchedule(t *testing.T) {
 	})
 }
 
-// While many records come they gather, but for those that are delivered by themselves, and unless a caller may wait for one.
+// After a delivery records gather, but for those that are delivered by themselves, and unless they are many or somebody waits.
 func TestRecordsGather(t *testing.T) {
 	const gather = 50 * time.Millisecond
 	now, keys := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), 0
 	for _, c := range []struct {
-		name   string
-		before int // records of the last batch
-		with   body
-		want   int // that leave at once, of three
+		name          string
+		pause         time.Duration // since the last delivery
+		with          body
+		urgent        bool
+		records, want int // that are added, and that leave at once
 	}{
-		{"a quiet node", smallLeast - 1, &trailEntered{}, 3},
-		{"a busy node", smallLeast, &trailEntered{}, 0},
-		{"a node that is behind", smallMost, &trailEntered{}, 3},
-		{"one that is in no batch", smallLeast, &segmentPut{}, 1},
-		{"one that a caller may wait for", smallLeast, &stayRecorded{}, 3},
+		{"a quiet node", gather, &trailEntered{}, false, 3, 3},
+		{"a busy node", 0, &stayRecorded{}, false, 3, 0},
+		{"a node that is behind", 0, &trailEntered{}, false, gatherMost, gatherMost},
+		{"records that are in no batch", 0, &segmentPut{}, false, 1, 1},
+		{"somebody waits", 0, &trailEntered{}, true, 3, 3},
 	} {
 		s := newSchedule(4, gather)
-		add := func(bodies ...body) {
-			for _, b := range bodies {
+		add := func(n int, b body) {
+			for range n {
 				keys++
 				s.add(record{Key: fmt.Sprint(keys), body: b})
 			}
 		}
-		add(slices.Repeat([]body{&stayRecorded{}}, c.before)...)
-		work, _ := s.next(now)
-		s.ended(len(work))
-		s.fits(len(work), now)
-		for _, r := range work {
-			s.over(r.Key, true)
-		}
-		add(&conferenceEvents{}, &conferenceEvents{}, c.with)
-		if work, _ = s.next(now); len(work) != c.want {
+		add(1, &trailEntered{})
+		first, _ := s.next(now)
+		s.ended(1)
+		s.over(first[0].Key, true)
+		add(c.records, c.with)
+		s.urgent = c.urgent
+		work, wake := s.next(now.Add(c.pause))
+		if len(work) != c.want {
 			t.Errorf("%s: %d leave at once, want %d", c.name, len(work), c.want)
 		}
-		if c.want == 3 {
+		if c.want > 0 {
 			continue
 		}
-		if _, wake := s.next(now); !wake.Equal(now.Add(gather)) {
-			t.Errorf("%s: it wakes after %v", c.name, wake.Sub(now))
-		}
-		if work, _ = s.next(now.Add(gather)); len(work) != 3-c.want {
-			t.Errorf("%s: %d leave later", c.name, len(work))
+		if work, _ = s.next(wake); !wake.Equal(now.Add(gather)) || len(work) != c.records {
+			t.Errorf("%s: %d leave after %v", c.name, len(work), wake.Sub(now))
 		}
 	}
 }

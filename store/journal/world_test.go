@@ -68,6 +68,10 @@ func (g *gate) Do(ctx context.Context, ask func(context.Context) error) error {
 	return ask(ctx)
 }
 
+func (g *gate) Contend(ctx context.Context, _ store.AccountID, ask func(context.Context) error) error {
+	return g.Do(ctx, ask)
+}
+
 // through carries out a write, or loses it, or its answer.
 func (g *gate) through(do func() error) error {
 	g.mu.Lock()
@@ -155,11 +159,13 @@ func newWorldAt(t *testing.T, db *sqlstore.Store) *world {
 	w := &world{T: t, gate: &gate{Store: db}, clock: clockwork.NewFakeClockAt(t0)}
 	w.config = Config{Config: wal.Config{Dir: storetest.Folder(t), SegmentBytes: 16 << 10}, Superseded: func(c store.Conference) { w.superseded = append(w.superseded, c.ID) }}
 	ctx := t.Context()
-	customer := store.Customer{ID: store.NewCustomerID(), Name: "c", CreatedAt: t0}
+	name := string(store.NewCustomerID()) // worlds may share a store
+	customer := store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: t0}
 	w.must(db.CreateCustomer(ctx, customer))
-	tariff := store.Tariff{ID: store.NewTariffID(), Name: "t", Currency: "EUR"}
+	tariff := store.Tariff{ID: store.NewTariffID(), Name: name, Currency: "EUR"}
 	w.must(db.CreateTariff(ctx, tariff))
-	w.account = store.Account{ID: store.NewAccountID(), CustomerID: customer.ID, Name: "a", Currency: "EUR", TariffID: tariff.ID, Balance: 1000 * money.Unit}
+	w.account = store.Account{ID: store.NewAccountID(), CustomerID: customer.ID, Name: name, Currency: "EUR",
+		TariffID: tariff.ID, Balance: 1000 * money.Unit}
 	w.must(db.CreateAccount(ctx, w.account, "test"))
 	var err error
 	w.room, err = db.CreateRoom(ctx, store.Room{ID: store.NewRoomID(), CustomerID: customer.ID, AccountID: w.account.ID, Name: "r", CodeSpace: "s",
@@ -241,7 +247,7 @@ func (w *world) stay(c store.Conference) (store.Participant, store.XDR) {
 // xdrs counts the records in the store, and checks the account's money.
 func (w *world) xdrs() int {
 	w.Helper()
-	all, err := w.Store.ListXDRs(w.Context(), store.Scope{}, store.XDRFilter{}, store.Page{Limit: 1000})
+	all, err := w.Store.ListXDRs(w.Context(), store.Scope{}, store.XDRFilter{AccountID: w.account.ID}, store.Page{Limit: 1000})
 	w.must(err)
 	a, err := w.Store.Account(w.Context(), store.Scope{}, w.account.ID)
 	w.must(err)

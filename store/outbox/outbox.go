@@ -37,6 +37,20 @@ func New(capacity int, logger hclog.Logger) *Outbox {
 // Put queues a write, behind those before it. It waits while the outbox is full.
 func (o *Outbox) Put(w Write) { o.queue <- w }
 
+// Flush waits until the writes that are queued now are done, or ctx is.
+func (o *Outbox) Flush(ctx context.Context) {
+	done := make(chan struct{})
+	select {
+	case o.queue <- Write{What: "nothing", Do: func(context.Context) error { return nil }, Done: func() { close(done) }}:
+	case <-ctx.Done():
+		return
+	}
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
+}
+
 // Waiting is how many writes are queued.
 func (o *Outbox) Waiting() int { return len(o.queue) }
 
@@ -46,7 +60,7 @@ func (o *Outbox) Run(ctx context.Context) error {
 	for {
 		select {
 		case w := <-o.queue:
-			o.write(ctx, w)
+			o.writeGroup(ctx, w)
 		case <-ctx.Done():
 			o.drain()
 			return nil
@@ -54,15 +68,11 @@ func (o *Outbox) Run(ctx context.Context) error {
 	}
 }
 
-// write tries until it succeeds, is refused for good, or ctx is done; then it
+// retry repeats a write that has failed with err, until it succeeds, is refused for good, or ctx is done; then it
 // tries a last time. The pauses are in real time, for it is a real store that
 // recovers in them.
-func (o *Outbox) write(ctx context.Context, w Write) {
-	for delay := retryFirst; ; delay = min(2*delay, retryMost) {
-		err := o.attempt(context.WithoutCancel(ctx), w)
-		if err == nil {
-			return
-		}
+func (o *Outbox) retry(ctx context.Context, w Write, err error) {
+	for delay := retryFirst; err != nil; delay = min(2*delay, retryMost) {
 		o.logger.Warn("database write failed; retrying", "what", w.What, "error", err, "again_in", delay)
 		timer := time.NewTimer(delay)
 		select {
@@ -72,6 +82,7 @@ func (o *Outbox) write(ctx context.Context, w Write) {
 			o.last(context.WithoutCancel(ctx), w)
 			return
 		}
+		err = o.attempt(context.WithoutCancel(ctx), w)
 	}
 }
 
@@ -94,17 +105,29 @@ func (o *Outbox) last(ctx context.Context, w Write) {
 	}
 }
 
-// attempt writes once. An error that will never go away counts as done.
+// attempt writes once.
 func (o *Outbox) attempt(ctx context.Context, w Write) error {
+	err := o.start(ctx, w)
+	if err == nil {
+		o.done(w)
+	}
+	return err
+}
+
+// start calls Do. An error that will never go away counts as success.
+func (o *Outbox) start(ctx context.Context, w Write) error {
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
 	defer cancel()
 	err := store.Try(o.logger, func() error { return w.Do(ctx) })
 	if err != nil && store.Answered(err) {
 		o.logger.Error("database write failed: rejected", "what", w.What, "error", err)
-		err = nil
-	}
-	if err == nil && w.Done != nil {
-		_ = store.Try(o.logger, func() error { w.Done(); return nil }) // it has been written
+		return nil
 	}
 	return err
+}
+
+func (o *Outbox) done(w Write) {
+	if w.Done != nil {
+		_ = store.Try(o.logger, func() error { w.Done(); return nil }) // it has been written
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
@@ -78,4 +79,59 @@ func TestADistantStoreIsNotAsked(t *testing.T) {
 	w.clock.Advance(currentAge)
 	everything(t, w, reader)
 	expect(8, "when the copy is not refreshed")
+}
+
+// Another node's change holds from its announcement on, although the old row is in memory.
+func TestAnAnnouncedChangeHoldsAtOnce(t *testing.T) {
+	w := newWorld(t)
+	ctx, r, other := t.Context(), w.open(), sqltest.Open(t, w.dsn)
+	reader := NewReader(w.source, r, new(trips)).Preferring(func() bool { return true })
+	w.must(r.Refresh(ctx))
+	blocked := func() bool {
+		a, err := reader.Account(ctx, store.Scope{}, w.room.AccountID)
+		w.must(err)
+		return a.Blocked
+	}
+	for _, whole := range []bool{false, true} {
+		was, before := blocked(), other.OwnEdits()
+		w.must(other.SetAccountLimits(ctx, store.Scope{}, w.room.AccountID, 0, 0, !was))
+		if blocked() != was {
+			t.Fatal("the store was asked")
+		}
+		edits := other.OwnEditsSince(before)
+		if whole {
+			edits[0].ID = ""
+		}
+		own := w.source.OwnEdits()
+		if w.source.Learn(edits); blocked() == was || w.source.OwnEditsSince(own) != nil {
+			t.Errorf("after %+v: blocked is %v; to be announced again: %v", edits, blocked(), w.source.OwnEditsSince(own))
+		}
+		if w.must(r.Refresh(ctx)); blocked() == was {
+			t.Error("the old row is back after the refresh")
+		}
+	}
+}
+
+// A rate in memory holds to the microsecond.
+func TestCachedRatesFollowTheirTimes(t *testing.T) {
+	w := newWorld(t)
+	ctx, r := t.Context(), w.open()
+	account, err := w.source.Account(ctx, store.Scope{}, w.room.AccountID)
+	w.must(err)
+	change := time.Date(2040, 1, 1, 0, 0, 0, 500_000_000, time.UTC)
+	old, err := w.source.RateFor(ctx, account, store.ServiceConferencing, "1866", change)
+	w.must(err)
+	dearer := old
+	dearer.From, dearer.PerMinute = change, old.PerMinute+1
+	w.must(w.source.PutRate(ctx, dearer))
+	w.must(r.Refresh(ctx))
+	for _, first := range []time.Duration{-time.Microsecond, 0} {
+		r.dropCache()
+		for _, after := range []time.Duration{first, -time.Hour, -time.Microsecond, 0, time.Hour} {
+			got, err := r.cache.Load().RateFor(ctx, account, store.ServiceConferencing, "1866", change.Add(after))
+			if err != nil || (got.PerMinute == dearer.PerMinute) != (after >= 0) {
+				t.Errorf("%v after the change: %s, %v", after, got.PerMinute, err)
+			}
+		}
+	}
 }

@@ -8,13 +8,13 @@
 // consistent snapshot, and is applied atomically. A node that starts without the database uses the replica of its last
 // run.
 //
-// Calls read through [Reader]. It queries a near database, through package breaker, and falls back to the replica if
-// there is no answer. The database's answer is authoritative, even "not found". A replica that is too old is not used,
-// so that an outage does not reopen a room that was closed a week ago.
+// Calls read through [Reader]. It answers from the replica, and keeps the most frequent answers in memory (cache.go). The database is
+// queried for rows that have been edited since the last refresh, as far as this node knows (package coherence), for a room, account,
+// application or token that the replica lacks, and to confirm a refusal (store.Confirm).
 //
-// If the database is distant, the replica is read first. The database is still queried for rows that this node has
-// written since the last refresh, for a room, account, application or token that the replica lacks, and to confirm a
-// refusal (store.Confirm). Other changes reach calls with the next refresh.
+// A node that does not learn of all edits queries a near database first, through package breaker. The database's answer is
+// authoritative, even "not found". If there is none, the replica answers, unless it is too old: an outage must not reopen a room that
+// was closed a week ago.
 //
 // Registrations read [Logins], which has the SIP users and call rules in memory.
 //

@@ -75,12 +75,12 @@ func (l *Logins) Rules() []store.CallRule {
 	return l.rules
 }
 
-// Office reads a customer's settings from the replica's file.
+// Office reads a customer's settings from the replica.
 func (l *Logins) Office(ctx context.Context, c store.CustomerID) (store.Office, error) {
-	return l.replica.copy.Office(ctx, c)
+	return l.replica.cache.Load().Office(ctx, c)
 }
 
-// Outdated reports whether this node has made a change to a user or the rules that is not in memory yet.
+// Outdated reports whether a change to a user or the rules is known that is not in memory yet.
 func (l *Logins) Outdated(name string) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

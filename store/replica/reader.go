@@ -49,22 +49,21 @@ type Guard interface {
 	Do(ctx context.Context, ask func(context.Context) error) error
 }
 
-// Reader reads from the store, and from the copy when the store does not answer. It is
-// safe for concurrent use.
+// Reader reads from the copy or the store, as the package documentation says. It is safe for concurrent use.
 type Reader struct {
 	store   Reads
 	replica *Replica
 	guard   Guard
-	distant func() bool // nil: never
+	prefers func() bool // the copy; nil: never
 	copied  atomic.Uint64
 }
 
 // NewReader reads from a store, and a replica of it.
 func NewReader(s Reads, r *Replica, g Guard) *Reader { return &Reader{store: s, replica: r, guard: g} }
 
-// Preferring has the copy read first while distant reports true. It returns r, and is for before r is used.
-func (r *Reader) Preferring(distant func() bool) *Reader {
-	r.distant = distant
+// Preferring has the copy read first while prefers reports true. It returns r, and is for before r is used.
+func (r *Reader) Preferring(prefers func() bool) *Reader {
+	r.prefers = prefers
 	return r
 }
 
@@ -102,7 +101,7 @@ func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(c
 		return found, false, nil
 	}
 	id := ""
-	switch found, err = ask(ctx, r.copy); {
+	switch found, err = ask(ctx, r.cache.Load()); {
 	case err == nil && from.id != nil:
 		id = from.id(found)
 	case err != nil && (from.expected || !errors.Is(err, store.ErrNotFound)):
@@ -113,7 +112,7 @@ func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(c
 
 // read asks the store, or the copy. If neither can be asked the error tells of both.
 func read[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (found T, err error) {
-	if r.distant != nil && r.distant() && store.ReadsReplica(ctx) {
+	if r.prefers != nil && r.prefers() && store.ReadsReplica(ctx) {
 		if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {
 			return found, err
 		}
@@ -133,7 +132,7 @@ func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Cont
 	if err := r.replica.Usable(); err != nil {
 		return found, errors.Join(away, err)
 	}
-	found, err = ask(ctx, r.replica.copy)
+	found, err = ask(ctx, r.replica.cache.Load())
 	if err == nil || store.Answered(err) {
 		r.copied.Add(1)
 		return found, err

@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// readReplicaFirst uses the replica whenever it is current, even if the store is near. It is for what anonymous requests read, so
+// readReplicaFirst uses the replica whenever it is current, whatever the Reader prefers. It is for what anonymous requests read, so
 // that they put no load on the database.
 func readReplicaFirst[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (T, error) {
 	if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {

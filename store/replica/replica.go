@@ -71,8 +71,9 @@ type Replica struct {
 	config Config
 	source *sqlstore.Store
 	copy   *sqlstore.Store
-	copier *sqlstore.Copier // Run's, once it runs
-	whole  bool             // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
+	cache  atomic.Pointer[cache] // of copy
+	copier *sqlstore.Copier      // Run's, once it runs
+	whole  bool                  // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
 	logins *Logins
 	clock  clockwork.Clock
 	logger hclog.Logger
@@ -81,7 +82,7 @@ type Replica struct {
 
 	mu    sync.Mutex
 	stats Stats
-	edits uint64 // of this node that the copy has
+	edits uint64 // of the store, which the copy has
 }
 
 // Stats tell how the copy is.
@@ -119,6 +120,7 @@ func (r *Replica) open(ctx context.Context) error {
 	if r.copy, err = sqlstore.Open(ctx, "sqlite://"+path, sqlstore.WithLogger(r.logger)); err != nil {
 		return err
 	}
+	r.dropCache()
 	if err = r.copy.Migrate(ctx); err == nil {
 		r.copier = sqlstore.NewCopier(r.source, r.copy, r.config.Overlap, r.config.Silence)
 		r.stats.CopyTimes, err = r.copier.Times(ctx)
@@ -131,6 +133,9 @@ func (r *Replica) open(ctx context.Context) error {
 	}
 	return nil
 }
+
+// dropCache is called after the file may have changed, and before current says so.
+func (r *Replica) dropCache() { r.cache.Store(newCache(r.copy)) }
 
 // moveAside moves a SQLite file with its logs.
 func moveAside(path, aside string) error {
@@ -180,7 +185,7 @@ func (r *Replica) Usable() error {
 // that a refresh of everything does not send calls to a distant store.
 const currentAge = time.Minute
 
-// current reports whether the copy follows the store, and how many of this node's edits it has.
+// current reports whether the copy follows the store, and how many of the store's edits it has.
 func (r *Replica) current() (edits uint64, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -260,6 +265,7 @@ func (r *Replica) refresh(ctx context.Context) error {
 		if err := r.copier.Balances(slow, have.Balances, now); err != nil {
 			return err
 		}
+		r.dropCache()
 		balances = now
 	}
 	r.mu.Lock()
@@ -274,7 +280,11 @@ func (r *Replica) refresh(ctx context.Context) error {
 func (r *Replica) changes(ctx context.Context, since, now time.Time, patience time.Duration) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	return r.copier.Changes(ctx, since, now)
+	n, err := r.copier.Changes(ctx, since, now)
+	if n > 0 {
+		r.dropCache()
+	}
+	return n, err
 }
 
 // due says whether it is time again; also after the clock was set back.
@@ -289,6 +299,7 @@ func (r *Replica) all(ctx context.Context, now time.Time) error {
 	if err := r.copier.All(slow, now); err != nil {
 		return err
 	}
+	r.dropCache()
 	if err := r.logins.loadAll(slow); err != nil {
 		r.whole = false
 		return err

@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/clusterstatus"
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
@@ -66,6 +67,7 @@ func codes() rpc.Codes {
 	list := peers.Codes()
 	list["not-found"], list["invalid"], list["no-quorum"] = store.ErrNotFound, store.ErrInvalid, raftgroup.ErrNoQuorum
 	list["not-now"], list["no-funds"] = membership.ErrNotNow, store.ErrInsufficientFunds
+	list["outage"] = billing.ErrOutage
 	list["no-call"], list["call-not-now"], list["call-unsure"] = control.ErrNoCall, control.ErrNotNow, control.ErrUnsure
 	return list
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 // Calls are the calls of this node.
@@ -135,6 +137,11 @@ type Leasing = lease.Peers
 // Leasing returns this node's.
 func (c *Cluster) Leasing() Leasing {
 	return Leasing{View: c.View, Client: c.client, Server: c.server, Reachable: c.Reachable}
+}
+
+// Coherence lets nodes announce their changes and collect one another's records.
+func (c *Cluster) Coherence() coherence.Cluster {
+	return coherence.Cluster{View: c.View, Client: c.client, Server: c.server, Reachable: c.Reachable}
 }
 
 // CallUsage lets the nodes of the site add up an account's calls during a database outage.

@@ -26,6 +26,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
+
+	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 type noPhones struct{ Phones }
@@ -62,6 +64,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
 	c.CallUsage().Serve(nil)
+	new(coherence.Coordinator).Join(c.Coherence())
 	c.Office().Replicator(nil, nil)
 	c.Office().ServePhones(nil)
 	new(park.Application).Join(park.Cluster{}, c.server)

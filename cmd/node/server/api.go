@@ -27,9 +27,10 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Journal:  n.journal,
 		Rewinds:  n.store.Checkpoints(),
 
-		Leases: n.leases,
-		Ledger: billing.NewLedger(n.journal.Direct(), n.clock),
-		Losses: billing.NewLosses(n.retainedStore(), n.clock, n.logger.Named("billing")),
+		Coherence: n.coherence,
+		Leases:    n.leases,
+		Ledger:    billing.NewLedger(n.journal.Direct(), n.clock),
+		Losses:    billing.NewLosses(n.retainedStore(), n.clock, n.logger.Named("billing")),
 
 		Focus:  func(at store.Place) api.Focus { return conferences.At(at) },
 		Hosted: n.host.Hosted,

@@ -32,6 +32,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 		Admission: callflow.Admission{
 			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
 			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses, Logins: n.replica.Logins(),
+			Intake: n.intake,
 		},
 		TURN: s.turn, BrowserVideo: n.video.Browsers, PhoneVideo: n.video.Phones, StorePatience: n.config.StorePatience,
 	}

@@ -120,7 +120,7 @@ type Config struct {
 	SendBatching string // of RTP packets: BatchAuto or BatchOff
 
 	StorePatience    time.Duration // for a question on a call's way, until the node goes on without the store
-	OfflineCredit    string        // decimal; what an account may use at the site meanwhile beyond what the store knows of
+	OfflineCredit    string        // decimal or auto; what an account may use at the site meanwhile beyond what the store knows of
 	CopyMaxAge       time.Duration // of the copy that calls are decided by meanwhile; 0: any age
 	JournalSize      int           // MiB; bounds what waits for the store
 	JournalRetention time.Duration // how long delivered records are kept
@@ -166,8 +166,8 @@ func DevConfig() Config {
 		SocketHeartbeat: controlsocket.DefaultHeartbeat, SocketTimeout: controlsocket.DefaultTimeout,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
-		StorePatience: time.Second, OfflineCredit: "20.00", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
-		journalGather:    50 * time.Millisecond,
+		StorePatience: time.Second, OfflineCredit: "auto", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
+		journalGather:    100 * time.Millisecond,
 		MailPerDay:       mail.DefaultPerDay,
 		CustomerCPU:      6,
 		CustomerSIPUsers: 100, OfficeMemory: 1024,
@@ -370,9 +370,12 @@ func (c Config) offline() (money.Amount, error) {
 	case c.JournalSize < minJournal || c.JournalSize > maxJournal:
 		return 0, fmt.Errorf("--journal-size %d: write %d to %d MiB", c.JournalSize, minJournal, maxJournal)
 	}
+	if strings.EqualFold(c.OfflineCredit, "auto") {
+		return billing.AutoCredit, nil
+	}
 	credit, err := money.Parse(c.OfflineCredit)
 	if err != nil || credit < 0 {
-		return 0, fmt.Errorf("--offline-credit %q: write an amount of 0 or more, such as 20.00", c.OfflineCredit)
+		return 0, fmt.Errorf("--offline-credit %q: write auto, or an amount of 0 or more such as 20.00", c.OfflineCredit)
 	}
 	return credit, nil
 }

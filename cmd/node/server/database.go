@@ -23,6 +23,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
+
+	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 // Files and folders in the data directory. If the store is SQLite, it is there, too.
@@ -67,6 +69,8 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	guard := breaker.DefaultConfig()
 	guard.Budget = n.config.StorePatience
 	n.breaker = breaker.New(guard, func(ctx context.Context) error { return n.failover.Probe(ctx) }, n.clock, logger)
+	n.breaker.Ping = n.store.Ping
+	n.coherence = &coherence.Coordinator{Node: n.config.Node, Store: n.store, Flush: n.flush, Logger: logger}
 	n.database = api.NewDatabase(n.store.Ping, n.clock)
 	n.database.SetShares(n.store.Connections(), n.customerShare)
 	c := replica.DefaultConfig(filepath.Join(n.config.DataDir, replicaFile))
@@ -76,7 +80,7 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	}
 	n.failover = n.newFailover(generation)
 	n.distance = distance.NewGauge(n.store.Probe, clockwork.NewRealClock(), logger) // the network is real
-	n.reader = replica.NewReader(n.store, n.replica, n.breaker).Preferring(n.distance.Distant)
+	n.reader = replica.NewReader(n.store, n.replica, n.breaker).Preferring(n.decidesLocally)
 	contact, cancel := context.WithTimeout(ctx, contactTime)
 	defer cancel()
 	away := n.store.Ping(contact)
@@ -264,9 +268,7 @@ func (n *Node) watch(ctx context.Context) error {
 	var complexity overload.Complexity
 	for n.sleep(ctx, watchEvery) == nil {
 		n.applyOverload(&detector, &complexity)
-		if err := n.breaker.Do(ctx, n.store.Ping); err != nil && !errors.Is(err, breaker.ErrOpen) {
-			n.logger.Debug("database ping failed", "error", err)
-		}
+		n.breaker.Check(ctx)
 		full, refusing := n.journal.Accepts(), n.full.Load() != nil
 		switch {
 		case full != nil && !refusing:

@@ -59,7 +59,7 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("sip_connections", "Connections by TCP, TLS and WebSocket.", func() float64 { return float64(n.sip.Stats().Connections) })
 	r.MustRegister(sipRequests{n.sip.Stats}, stayGrades{n.calls.Node.Grades.Snapshot}, contain.Panics())
 	n.dataMetrics(gauge, counter)
-	n.distanceMetrics(gauge, counter)
+	n.admissionMetrics(gauge, counter)
 	n.recordingMetrics(gauge, counter)
 	n.voiceMetrics(gauge, counter)
 	n.video.Metrics(gauge, counter)

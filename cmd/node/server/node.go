@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"runtime"
 	"sync/atomic"
 	"syscall"
 
@@ -29,6 +30,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/capture"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -64,6 +66,8 @@ import (
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/store/telephone"
+
+	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 // Node is everything that runs. Make one with New; call Run.
@@ -83,6 +87,8 @@ type Node struct {
 	replica    *replica.Replica
 	reader     *replica.Reader
 	distance   *distance.Gauge
+	coherence  *coherence.Coordinator
+	intake     *intake.Queue
 	leases     *lease.Keeper
 	credit     *billing.Credit
 	parts      *billing.Parts
@@ -235,7 +241,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	n.ports.Hold()
 	hosting := conference.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
-		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Busy: n.overloaded.Load, Video: n.video.Router,
+		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Video: n.video.Router,
 		Clock: n.clock, Logger: n.logger.Named("conference"), Recognizes: n.stt.Recognizer.Configured(),
 		CaptionsMissed: n.stt.Recognizer.NoteMissed,
 		Mixing:         mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
@@ -255,6 +261,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		return err
 	}
 	n.messages = ladder.NewBook(n.run.Node, n.clock)
+	n.intake = intake.NewQueue(intake.NewProcessors(runtime.GOMAXPROCS(0)).Busy, n.logger.Named("call"))
 	n.calls = callflow.New(n.callConfig(s, locator, prompts, challenger))
 	n.registerApplications(s)
 	if err := n.openOffice(); err != nil {
@@ -280,6 +287,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.ShareClients(n.clients)
 		n.cluster.ShareEvents(n.events)
 		n.cluster.Leasing().Serve(n.leases.Yield)
+		n.coherence.Join(n.cluster.Coherence())
 		n.cluster.CallUsage().Serve(n.billing.Usage)
 	}
 	return nil

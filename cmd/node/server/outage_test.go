@@ -75,13 +75,14 @@ func (c *coast) keysTheCode() sipp.Caller {
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}}
 }
 
-// joinAlone lets a caller in while the store is away.
+// joinAlone lets a caller in while the store is away, on a lease or on offline credit.
 func (c *coast) joinAlone() *sipp.Running {
 	c.Helper()
-	before, seats := c.node.billing.Stats().Offline, c.node.host.Load().Seats
+	promises := func() uint64 { return c.node.billing.Stats().Offline + c.node.leases.Stats().Promised }
+	before, seats := promises(), c.node.host.Load().Seats
 	call := sipp.Start(c.T, c.keysTheCode())
 	c.eventually("the caller is in", func() bool {
-		return c.node.billing.Stats().Offline == before+1 && c.node.host.Load().Seats == seats+1 && c.seen()
+		return promises() > before && c.node.host.Load().Seats == seats+1 && c.seen()
 	})
 	return call
 }

@@ -43,11 +43,12 @@ func carrierHealth(problems []trunk.Problem) *v1.CarrierHealth {
 	return h
 }
 
-// storeSample reads the counters that show trouble with the database.
+// storeSample reads the counters that show overload, or trouble with the database.
 func (n *Node) storeSample() clusterstatus.StoreSample {
 	journal := n.journal.Stats()
 	return clusterstatus.StoreSample{At: n.clock.Now(), Unavailable: n.breaker.Open(), Trips: n.breaker.Trips(),
-		Oldest: journal.Oldest, Failed: journal.Failed, Offline: n.billing.Stats().Offline, OnCredit: n.credit.Stays()}
+		Oldest: journal.Oldest, Failed: journal.Failed, Offline: n.billing.Stats().Offline, OnCredit: n.credit.Stays(),
+		Refused: n.intake.Stats().Refused}
 }
 
 // sampleSymptoms samples until ctx is done, so that events are dated when they happen and not when an operator asks.

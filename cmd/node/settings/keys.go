@@ -131,11 +131,12 @@ func keys() []key {
 			"directory, where conclave prompts build puts them", func(c *server.Config) *string { return &c.Prompts }),
 
 		duration(sectionAway, "store-timeout", "`TIME` after which a database query during call setup times out, 50ms to 5s, and "+
-			"above three round trips; that call and later ones then use the local replica in the data directory. "+
+			"above three round trips. If a ping takes as long, calls continue without the database. "+
 			"Its former name, store-patience, still works",
 			func(c *server.Config) *time.Duration { return &c.StorePatience }),
 		text(sectionAway, "offline-credit", "`AMOUNT` that each account may spend at this site while the database is unavailable, in "+
-			"the account's currency, and at most its last known funds; the balance may fall below the credit limit by as much. The "+
+			"the account's currency, and at most its last known funds; the balance may fall below the credit limit by as much. "+
+			"auto: a quarter of these funds, and at least 20.00. The "+
 			"same at all nodes of the site, which split it equally; conclave accounts edit overrides it for an account. 0: no stay "+
 			"begins, and active stays end when their reservation is used up", func(c *server.Config) *string { return &c.OfflineCredit }),
 		duration(sectionAway, "copy-max-age", "maximum age (`TIME`) of the local replica; an older one authorizes no calls. 0: no limit",

@@ -186,17 +186,29 @@ func (l *Log) holding(seq uint64) *segment {
 // are on the disk. Those that are not essential leave an eighth of the log to those
 // that are. The error is ErrFull, or the disk's.
 func (l *Log) Append(essential bool, bodies ...[]byte) (first uint64, err error) {
+	first, commit, err := l.Begin(essential, bodies...)
+	if err == nil {
+		err = commit()
+	}
+	if err != nil {
+		return 0, err
+	}
+	return first, nil
+}
+
+// Begin is the first half of Append. The entries are on the disk when commit has returned nil.
+func (l *Log) Begin(essential bool, bodies ...[]byte) (first uint64, commit func() error, err error) {
+	about := func(err error) error {
+		if err != nil {
+			return fmt.Errorf("append to the log %s: %w", l.config.Dir, err)
+		}
+		return nil
+	}
 	var b *batch
 	if err = l.rotate(); err == nil {
 		first, b, err = l.write(essential, bodies)
 	}
-	if err == nil {
-		err = l.commit(b)
-	}
-	if err != nil {
-		return 0, fmt.Errorf("append to the log %s: %w", l.config.Dir, err)
-	}
-	return first, nil
+	return first, func() error { return about(l.commit(b)) }, about(err)
 }
 
 // write hands entries to the operating system.
@@ -351,6 +363,13 @@ func (l *Log) After(seq uint64, n int) ([]Entry, error) {
 		}
 	}
 	return list, nil
+}
+
+// Last returns the sequence number of the last entry that was appended.
+func (l *Log) Last() uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.active().end() - 1
 }
 
 // Done takes an entry away. It does not wait for the disk.

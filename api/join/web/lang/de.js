@@ -211,6 +211,7 @@ export default {
   'ending.limit': 'Die Konferenz ist gesperrt oder voll.',
   'ending.closed': 'In diesem Raum findet zurzeit keine Konferenz statt.',
   'ending.error': 'Im Konferenzdienst ist ein Fehler aufgetreten. Versuchen Sie es erneut.',
+  'ending.outage': 'Im Konferenzdienst ist ein Fehler aufgetreten. Versuchen Sie es erneut.',
   'ending.shutdown': 'Der Konferenzdienst wird neu gestartet. Versuchen Sie es gleich noch einmal.',
   'ending.no-funds': 'Das Guthaben des Raums ist aufgebraucht.',
 

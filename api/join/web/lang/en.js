@@ -211,6 +211,7 @@ export default {
   'ending.limit': 'The conference is locked or full.',
   'ending.closed': 'The room has no conference at this time.',
   'ending.error': 'The conference service has failed. Try again.',
+  'ending.outage': 'The conference service has failed. Try again.',
   'ending.shutdown': 'The conference service is being restarted. Try again in a moment.',
   'ending.no-funds': 'The room’s account has no funds left.',
 

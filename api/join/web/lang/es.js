@@ -211,6 +211,7 @@ export default {
   'ending.limit': 'La conferencia está bloqueada o llena.',
   'ending.closed': 'La sala no tiene ninguna conferencia a esta hora.',
   'ending.error': 'El servicio ha fallado. Inténtalo de nuevo.',
+  'ending.outage': 'El servicio ha fallado. Inténtalo de nuevo.',
   'ending.shutdown': 'El servicio se está reiniciando. Inténtalo de nuevo en un momento.',
   'ending.no-funds': 'La cuenta de la sala se ha quedado sin saldo.',
 

@@ -25,9 +25,11 @@ func TestNoCallerWaitsForEpochsInAnOutage(t *testing.T) {
 	config := breaker.DefaultConfig()
 	config.Budget = time.Millisecond
 	epochs := guardedEpochs{silentEpochs{}, breaker.New(config, nil, clockwork.NewFakeClock(), hclog.NewNullLogger())}
+	epochs.breaker.Ping = func(context.Context) error { return store.ErrUnreached }
 	for _, want := range []error{context.DeadlineExceeded, breaker.ErrOpen} {
 		if _, err := epochs.RoomEpoch(t.Context(), store.NewRoomID()); !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
 		}
+		epochs.breaker.Check(t.Context())
 	}
 }

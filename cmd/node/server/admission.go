@@ -11,11 +11,24 @@ import (
 	"github.com/conclave-voice/conclave/store/breaker"
 )
 
+// decidesLocally reports whether calls are admitted from the replica, leases and the journal. Otherwise each asks the database, because
+// another node may change it unannounced. Calls cannot wait for a distant one, and do without that guarantee.
+func (n *Node) decidesLocally() bool { return n.coherence.Informed() || n.distance.Distant() }
+
+// flush delivers what calls and conferences have recorded so far.
+func (n *Node) flush(ctx context.Context) {
+	if !n.breaker.Open() {
+		n.calls.Node.Flush(ctx)
+		n.host.Flush(ctx)
+		n.journal.Flush(ctx)
+	}
+}
+
 // opensAhead reports whether a conference is opened through the journal. A site that has lost all its disks gives
 // epochs again that the database has seen, and only the database can refuse those.
 func (n *Node) opensAhead(c store.Conference) bool {
 	floor := n.epochFloor.Load()
-	return n.distance.Distant() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
+	return n.decidesLocally() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
 }
 
 // guardedEpochs reads epochs through the breaker: a caller who arrives as a conference ends must not wait for a
@@ -34,7 +47,7 @@ func (g guardedEpochs) RoomEpoch(ctx context.Context, room store.RoomID) (epoch 
 func (n *Node) makeLeases() {
 	c := lease.Config{
 		Self: store.LeaseHolder{Place: n.run.Place, Incarnation: n.run.Incarnation}, Store: n.store,
-		Wanted: n.distance.Distant, Reachable: func() bool { return !n.breaker.Open() },
+		Wanted: n.decidesLocally, Reachable: func() bool { return !n.breaker.Open() }, Flush: n.journal.Flush,
 		Timeout: n.config.StorePatience, Clock: n.clock, Logger: n.logger.Named("billing"),
 	}
 	if n.config.ClusterDir != "" {
@@ -45,16 +58,21 @@ func (n *Node) makeLeases() {
 	n.leases = lease.NewKeeper(c)
 }
 
-// tendDistant prepares what calls need of a distant database, until ctx is done.
-func (n *Node) tendDistant(ctx context.Context) error {
+// tendAdmission prepares what calls need in order not to wait for the database, until ctx is done.
+func (n *Node) tendAdmission(ctx context.Context) error {
 	for raised := false; ; {
-		if n.distance.Distant() {
-			if !raised {
-				err := n.raiseEpochs(ctx)
-				if raised = err == nil; !raised {
-					n.logger.Debug("cannot raise the epochs; conferences are still opened directly in the database", "error", err)
-				}
+		within, cancel := context.WithTimeout(ctx, contactTime)
+		if err := n.coherence.Survey(within); err != nil {
+			n.logger.Debug("cannot list the nodes that use the database", "error", err)
+		}
+		cancel()
+		if !raised && n.decidesLocally() {
+			err := n.raiseEpochs(ctx)
+			if raised = err == nil; !raised {
+				n.logger.Debug("cannot raise the epochs; conferences are still opened directly in the database", "error", err)
 			}
+		}
+		if n.distance.Distant() {
 			if err := n.store.PrepareConnections(ctx); err != nil {
 				n.logger.Debug("no spare database connection", "error", err)
 			}
@@ -85,8 +103,11 @@ func (n *Node) raiseEpochs(ctx context.Context) error {
 	return n.cluster.Locator().RaiseEpochs(ctx, *n.epochFloor.Load())
 }
 
-// distanceMetrics are about a distant database.
-func (n *Node) distanceMetrics(gauge, counter metric) {
+func (n *Node) admissionMetrics(gauge, counter metric) {
+	gauge("setup_waiting", "New calls that wait because the node is busy.", func() float64 { return float64(n.intake.Stats().Waiting) })
+	counter("setup_delayed_total", "New calls that had to wait.", func() float64 { return float64(n.intake.Stats().Delayed) })
+	counter("setup_refused_total", "New calls refused with 503 for overload.", func() float64 { return float64(n.intake.Stats().Refused) })
+	gauge("admission_local", "1 while calls are admitted without the database as a rule.", func() float64 { return flag(n.decidesLocally()) })
 	gauge("store_round_trip_seconds", "Duration of the last probe query that the database answered.",
 		func() float64 { return n.distance.RoundTrip().Seconds() })
 	gauge("store_distant", "1 while the database is too far away for calls to wait for it.",

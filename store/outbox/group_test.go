@@ -1,0 +1,41 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/hashicorp/go-hclog"
+)
+
+// Queued writes are all started before the first waits for the disk. One whose wait fails is repeated, and is done only then.
+func TestWritesShareTheirWaitForTheDisk(t *testing.T) {
+	o := New(8, hclog.NewNullLogger())
+	var log []string
+	failing := true
+	for i := range 3 {
+		note := func(event string) { log = append(log, fmt.Sprint(event, i)) }
+		o.Put(Write{Done: func() { note("done") }, Do: func(ctx context.Context) error {
+			note("write")
+			return Commit(ctx, func() error {
+				if note("sync"); i == 1 && failing {
+					failing = false
+					return errors.New("I/O error")
+				}
+				return nil
+			})
+		}})
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	stopped := make(chan error)
+	go func() { stopped <- o.Run(ctx) }()
+	o.Flush(ctx)
+	want := []string{"write0", "write1", "write2", "sync0", "sync1", "sync2", "done0", "write1", "sync1", "done1", "done2"}
+	if !slices.Equal(log, want) {
+		t.Errorf("%v\nwant\n%v", log, want)
+	}
+	stop()
+	<-stopped
+}
