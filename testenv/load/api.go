@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/testenv/load/codecs"
 )
@@ -20,24 +21,34 @@ type Room struct {
 	Code string // the access code
 }
 
-// AddRooms is like [Target.AddFundedRooms], and raises the offline credit as well: callers may come faster than the store lets
-// them in, and some 130 of them would then use up the default.
+// AddRooms makes rooms of the demo account, with money for all who will be in them.
 func (t *Target) AddRooms(ctx context.Context, n int) ([]Room, error) {
-	if err := t.call(ctx, http.MethodPatch, "/accounts/conf1234", map[string]any{"offlineCredit": "100000.00"}, nil); err != nil {
-		return nil, err
-	}
-	return t.AddFundedRooms(ctx, n)
+	return t.AddAccountsRooms(ctx, n, 0, 1)
 }
 
-// AddFundedRooms makes rooms without announcements or music, and money for all who will be in
-// them. What is recorded is not announced, for a voice is no caller's tone.
-func (t *Target) AddFundedRooms(ctx context.Context, n int) (rooms []Room, err error) {
-	if err := t.call(ctx, http.MethodPost, "/accounts/conf1234/top-ups", map[string]any{"amount": "100000.00", "reason": "load"}, nil); err != nil {
+// AddAccountsRooms is AddRooms for several accounts, which take turns. Every second of several has a participant limit that just
+// suffices for rooms of the given size. The rooms have no announcements or music, for a voice is no caller's tone.
+func (t *Target) AddAccountsRooms(ctx context.Context, n, size, accounts int) (rooms []Room, err error) {
+	const demo, funds = "conf1234", "100000.00"
+	if err := t.call(ctx, http.MethodPost, "/accounts/"+demo+"/top-ups", map[string]any{"amount": funds, "reason": "load"}, nil); err != nil {
 		return nil, err
+	}
+	var first struct{ CustomerID, TariffID string }
+	if err := t.call(ctx, http.MethodGet, "/accounts/"+demo, nil, &first); err != nil {
+		return nil, err
+	}
+	names := []string{demo}
+	for i := 1; i < accounts; i++ {
+		names = append(names, fmt.Sprint("load-", i))
+		account := map[string]any{"name": names[i], "customerId": first.CustomerID, "tariffId": first.TariffID, "openingBalance": funds,
+			"maxParticipants": i % 2 * size * ((n + accounts - 1) / accounts)}
+		if err := t.call(ctx, http.MethodPost, "/accounts", account, nil); err != nil {
+			return nil, err
+		}
 	}
 	for i := range n {
 		code := strconv.Itoa(5000000 + i)
-		room := map[string]any{"account": "conf1234", "name": "load " + code, "guestCode": code, "entrySound": "none", "exitSound": "none",
+		room := map[string]any{"account": names[i%accounts], "name": "load " + code, "guestCode": code, "entrySound": "none", "exitSound": "none",
 			"announceCount": false, "music": false, "recording": map[string]any{"announce": false}}
 		made := Room{Code: code}
 		if err := t.call(ctx, http.MethodPost, "/rooms", room, &made); err != nil {
@@ -46,6 +57,29 @@ func (t *Target) AddFundedRooms(ctx context.Context, n int) (rooms []Room, err e
 		rooms = append(rooms, made)
 	}
 	return rooms, nil
+}
+
+// Records returns the number of usage records, after waiting some seconds for the expected number. It is an error if the ledger does
+// not agree with them.
+func (t *Target) Records(ctx context.Context, expected int) (int, error) {
+	for deadline := time.Now().Add(10 * time.Second); ; {
+		var audit struct {
+			Records int
+			Wrong   []any
+		}
+		if err := t.call(ctx, http.MethodGet, "/billing/audit", nil, &audit); err != nil {
+			return 0, err
+		}
+		if len(audit.Wrong) > 0 {
+			return audit.Records, fmt.Errorf("the ledger does not add up: %v", audit.Wrong)
+		}
+		if audit.Records >= expected || time.Now().After(deadline) {
+			return audit.Records, nil
+		}
+		if err := Sleep(ctx, time.Second); err != nil {
+			return 0, err
+		}
+	}
 }
 
 // Codes are the access codes of rooms.
@@ -113,6 +147,9 @@ func (t *Target) request(ctx context.Context, method, url string, body any) ([]b
 	}
 	if body != nil {
 		req.Header.Set("Content-Type", "application/json")
+	}
+	if t.token != "" {
+		req.Header.Set("Authorization", "Bearer "+t.token)
 	}
 	res, err := t.client.Do(req)
 	if err != nil {

@@ -13,14 +13,14 @@
 //	load.go      the load's configuration; the simple run: all join, stay, and leave
 //	crowd.go     the callers of a run, and the goroutines that serve them
 //	seats.go     each caller's room, codec, and whether it speaks
-//	churn.go     callers come and go
+//	churn.go     callers come and go; flood.go short calls at a fixed rate
 //	phone.go     their signalling; call.go its messages
 //	audio.go     their RTP: sockets and batches; stream.go one caller's, spool.go what it hears
 //	addresses.go an address for each, at one socket; unpolled.go keeps that from the poller
 //	window.go    the measurements of one time window
 //	attendance.go, hear.go   when each caller was present, and the listeners' audio
 //	target.go    the node; api.go its API, figures.go its metrics,
-//	             recordings.go its recordings
+//	             recordings.go its recordings, demo.go its setup on PostgreSQL
 //	commands.go  a customer application beside the callers
 //	bare.go      what a bare loop costs on this machine
 //	other.go     the same callers on another mixer (load/janus)

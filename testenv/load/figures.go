@@ -26,6 +26,7 @@ type Figures struct {
 	Descriptors  int
 	Ports        int // pairs for RTP and RTCP
 	Recordings   int
+	OfflineStays int // since its start
 
 	VideoShedding int   // its step
 	Events        int64 // published since its start
@@ -62,6 +63,7 @@ func (t *Target) Figures(ctx context.Context) (f Figures, err error) {
 		Goroutines:   int(value("go_goroutines")),
 		Descriptors:  int(value("process_open_fds")),
 		Ports:        int(value("conclave_rtp_port_pairs_in_use")),
+		OfflineStays: int(value("conclave_offline_stays_total")),
 		Recordings:   int(value("conclave_recordings")),
 	}
 	f.VideoShedding = int(sum(families["conclave_video_shedding"])) // older nodes lack it

@@ -29,6 +29,7 @@ type phone struct {
 type Calls struct {
 	Begun, Answered int
 	Failed          int      // refused, hung up by the node, or without a response
+	Refused         int      // of those, with 503
 	Up              int      // at the moment
 	Problems        []string // the first few failures, in words
 }
@@ -191,6 +192,9 @@ func (p *phone) final(c *call, code int, text, first string) {
 	p.send(c.message("ACK", 1, p.local(), p.uri(), "", ""))
 	if c.state != calling {
 		return
+	}
+	if code == 503 {
+		p.count.Refused++
 	}
 	if code >= 300 {
 		p.fail(c, fmt.Sprintf("%v: %s", c.seat, first))

@@ -18,15 +18,17 @@ import (
 // Target is a node that the tool has started for itself: `conclave dev` with one processor
 // and a fresh store.
 type Target struct {
-	SIP    netip.AddrPort
-	Start  time.Duration // from the start of its process until it was ready
-	client *http.Client  // each question has a connection of its own: none stays open in the node, to be counted
-	api    string
-	pprof  string
-	dir    string
-	cmd    *exec.Cmd
-	done   chan error
-	log    *os.File
+	SIP     netip.AddrPort
+	Start   time.Duration // from the start of its process until it was ready
+	client  *http.Client  // each question has a connection of its own: none stays open in the node, to be counted
+	program string
+	api     string
+	token   string // empty: the API is open
+	pprof   string
+	dir     string
+	cmd     *exec.Cmd
+	done    chan error
+	log     *os.File
 }
 
 // TargetOptions say how to start the node.
@@ -36,6 +38,7 @@ type TargetOptions struct {
 	SIP, HTTP netip.AddrPort // on the port after that of HTTP there are profiles
 	RTP       string         // ports, "FIRST-LAST"
 	Flags     []string       // further ones
+	Store     string         // the DSN of an empty database; "": SQLite
 	Defaults  bool           // it runs as a user starts it: with its full log, and GOMAXPROCS left to the node
 }
 
@@ -47,13 +50,22 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 		return nil, fmt.Errorf("make a directory for the node: %w", err)
 	}
 	profiles := netip.AddrPortFrom(o.HTTP.Addr(), o.HTTP.Port()+1).String()
-	t := &Target{SIP: o.SIP, client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, api: "http://" + o.HTTP.String(), pprof: "http://" + profiles + "/debug/pprof/", dir: dir, done: make(chan error, 1)}
+	t := &Target{SIP: o.SIP, program: o.Program, client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}},
+		api: "http://" + o.HTTP.String(), pprof: "http://" + profiles + "/debug/pprof/", dir: dir, done: make(chan error, 1)}
 	if t.log, err = os.Create(filepath.Join(dir, "log")); err != nil {
 		os.RemoveAll(dir)
 		return nil, fmt.Errorf("make the node's log: %w", err)
 	}
 	args := []string{o.Program, "dev", "--data", filepath.Join(dir, "data"), "--sip", o.SIP.String(), "--http", o.HTTP.String(), "--rtp", o.RTP,
 		"--profiling", profiles}
+	if o.Store != "" {
+		args[1] = "run"
+		args = append(args, "--store", o.Store)
+		if t.token, err = initialize(ctx, o.Program, o.Store, dir); err != nil {
+			t.remove()
+			return nil, err
+		}
+	}
 	env := os.Environ()
 	if !o.Defaults {
 		args, env = append(args, "--log-level", "warn"), append(env, "GOMAXPROCS=1")
@@ -75,6 +87,12 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 		return nil, fmt.Errorf("%w: %s", err, said)
 	}
 	t.Start = time.Since(began)
+	if o.Store != "" {
+		if err := t.addDemo(ctx); err != nil {
+			t.Stop()
+			return nil, err
+		}
+	}
 	return t, nil
 }
 

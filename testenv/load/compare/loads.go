@@ -99,7 +99,7 @@ func registrations(ctx context.Context, o Options, node *load.Target) ([]float64
 
 // openCrowd prepares callers of one account, in rooms of four. All of them speak G.711.
 func openCrowd(ctx context.Context, node *load.Target, callers int, rate float64) (crowd *load.Crowd, err error) {
-	rooms, err := node.AddFundedRooms(ctx, (callers+roomSize-1)/roomSize)
+	rooms, err := node.AddRooms(ctx, (callers+roomSize-1)/roomSize)
 	if err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ by ffmpeg and checked: their own room's tones and no others, level, clipping, ga
 	f.BoolVar(&o.onePort, "one-port", false, "all callers send from one address and port, so that each needs a port of the node")
 	f.BoolVar(&o.autoGain, "auto-gain", true, "the node's setting; without it, rooms of two are forwarded like two-party calls")
 	root.AddCommand(holdCommand(o), rampCommand(o), soakCommand(o), videoCommand(o))
-	root.AddCommand(registerCommand(o), compareCommand(o))
+	root.AddCommand(registerCommand(o), compareCommand(o), burstCommand(o), floodCommand(o))
 	return root
 }
 
