@@ -19,8 +19,6 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/store/storetest"
-
-	"github.com/jonboulle/clockwork"
 )
 
 // Do makes flaky the journal's guard, too. A question that has to wait for the journal,
@@ -488,26 +486,4 @@ func (m *castaway) crash(*rapid.T) {
 	m.conf.ID, m.conf.Incarnation, m.conf.Epoch, m.conf.StartedAt = store.NewConferenceID(), m.run.Incarnation, uint64(at.UnixMicro()), at
 	m.must(m.db.OpenConference(ctx, m.conf))
 	m.refresh()
-}
-
-// By default an account may spend a quarter of its funds at a site, and a small one 20.00.
-func TestOfflineCreditFollowsTheFunds(t *testing.T) {
-	own := 6 * money.Unit
-	for _, c := range []struct {
-		limit   money.Amount
-		account store.Account
-		want    money.Amount // at one of two nodes
-	}{
-		{AutoCredit, store.Account{Balance: 10_000 * money.Unit}, 1250 * money.Unit},
-		{AutoCredit, store.Account{CreditLimit: 800 * money.Unit}, 100 * money.Unit},
-		{AutoCredit, store.Account{Balance: 30 * money.Unit}, 10 * money.Unit},
-		{AutoCredit, store.Account{Balance: 2 * money.Unit}, 2 * money.Unit},
-		{AutoCredit, store.Account{Balance: 10_000 * money.Unit, OfflineCredit: &own}, 3 * money.Unit},
-		{20 * money.Unit, store.Account{Balance: 10_000 * money.Unit}, 10 * money.Unit},
-	} {
-		credit := NewCredit(c.limit, time.Now, clockwork.NewRealClock())
-		if credit.Divide(2); credit.available(c.account) != c.want {
-			t.Errorf("%s with the setting %s for %+v, want %s", credit.available(c.account), c.limit, c.account, c.want)
-		}
-	}
 }

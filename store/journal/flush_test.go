@@ -38,7 +38,7 @@ func TestFlush(t *testing.T) {
 	w.gate.set(true)
 	call()
 	if w.journal.Flush(ctx); w.xdrs() != 3 || ctx.Err() != nil {
-		t.Errorf("%d records in a store that is away; %v", w.xdrs(), ctx.Err())
+		t.Errorf("%d records were delivered despite the outage; %v", w.xdrs(), ctx.Err())
 	}
 	w.gate.set(false)
 }

@@ -219,7 +219,8 @@ func readStanding(p *pipeline, batch []*admission) standing {
 		s.left[id] = a
 		return err
 	}, demandColumns, demand,
-		fmt.Sprintf("SELECT account.id, %s, %s, %s, %s FROM v JOIN account ON account.id = v.account_id", left.funds, left.seats, left.calls, left.spend))
+		fmt.Sprintf("SELECT account.id, %s, %s, %s, %s FROM v JOIN account ON account.id = v.account_id",
+			left.funds, left.seats, left.calls, left.spend))
 	readHolders(p, accounts, s.holders)
 	return s
 }

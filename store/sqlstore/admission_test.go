@@ -82,8 +82,10 @@ func TestABatchOfAdmissionsKeepsEachLimit(t *testing.T) {
 			{begin: func(*world) error { return s.BeginStay(ctx, again, money.Unit) }, want: each},
 			{begin: func(w *world) error { return s.BeginStay(ctx, w.newStay(), w.account.Balance/7) }, want: 7, refusal: store.ErrInsufficientFunds},
 			{begin: func(w *world) error { p := w.newStay(); p.Places = 5; return s.BeginStay(ctx, p, 1) }, want: 5, refusal: store.ErrAccountFull},
-			{begin: func(w *world) error { return call(w, store.CallLimits{AtOnce: 3, ADay: 99 * money.Unit}) }, want: 3, refusal: store.ErrCallsAtOnce},
-			{begin: func(w *world) error { return call(w, store.CallLimits{AtOnce: 99, ADay: 4 * money.Unit}) }, want: 4, refusal: store.ErrCallsADay},
+			{begin: func(w *world) error { return call(w, store.CallLimits{AtOnce: 3, ADay: 99 * money.Unit}) },
+				want: 3, refusal: store.ErrCallsAtOnce},
+			{begin: func(w *world) error { return call(w, store.CallLimits{AtOnce: 99, ADay: 4 * money.Unit}) },
+				want: 4, refusal: store.ErrCallsADay},
 			{begin: func(w *world) error {
 				p := w.newStay()
 				p.ConferenceID = store.NewConferenceID()

@@ -75,7 +75,7 @@ func (c *coast) keysTheCode() sipp.Caller {
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}}
 }
 
-// joinAlone lets a caller in while the store is away, on a lease or on offline credit.
+// joinAlone lets a caller in during a database outage, on a lease or on offline credit.
 func (c *coast) joinAlone() *sipp.Running {
 	c.Helper()
 	promises := func() uint64 { return c.node.billing.Stats().Offline + c.node.leases.Stats().Promised }
