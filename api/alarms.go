@@ -28,16 +28,18 @@ func alarmsOf(list []v1.SiteDetail, others ...v1.Alarm) []v1.Alarm {
 		a.site(s)
 		for _, n := range s.Members {
 			if n.Problem == "" || !n.Alive || s.Verdict != "down" { // else the link is to blame
-				a.node(n)
+				a.node(s, n)
 			}
 		}
 		a.links(s)
+		a.list = append(a.list, failoverAlarms(s)...)
 	}
 	a.database(list)
 	a.encryption(list)
 	a.list = append(a.list, overloadAlarms(list)...)
 	a.list = append(a.list, refusedAlarms(list)...)
 	a.list = append(a.list, carrierAlarms(list)...)
+	a.list = append(a.list, clockAlarms(list)...)
 	slices.SortStableFunc(a.list, func(x, y v1.Alarm) int {
 		if x.Severe != y.Severe {
 			return map[bool]int{true: -1, false: 1}[x.Severe]
@@ -84,7 +86,7 @@ func (a *alarms) leaderless(site string, voters []string) {
 	a.add(true, site, "", time.Time{}, fmt.Sprintf("Site %s has no Raft leader: %s. %s", site, cause, effect), fix)
 }
 
-func (a *alarms) node(n v1.NodeDetail) {
+func (a *alarms) node(s v1.SiteDetail, n v1.NodeDetail) {
 	site, name := n.Site, n.Node.Node
 	switch {
 	case n.Revoked:
@@ -95,8 +97,7 @@ func (a *alarms) node(n v1.NodeDetail) {
 			"Stop it, and start it with the release of the other nodes.")
 		return
 	case !n.Alive:
-		a.add(true, site, name, n.Since, fmt.Sprintf("Node %s of site %s is down. Its calls fail over to the other nodes.", name, site),
-			"Check its machine and start it. If it is permanently gone: conclave nodes remove "+name)
+		a.list = append(a.list, downAlarm(s, n))
 		return
 	case n.Problem != "":
 		a.add(false, site, name, time.Time{}, fmt.Sprintf("Node %s is alive but does not report its status.", name),
@@ -141,8 +142,9 @@ func (a *alarms) links(s v1.SiteDetail) {
 	}
 	for _, v := range down {
 		a.add(true, s.Site.Site, "", v.Since,
-			fmt.Sprintf("Site %s cannot reach site %s. Their callers are in separate conferences.", v.From.Site, s.Site.Site),
-			"Check the network between them. Once the partition heals, new callers join the same conferences again.")
+			fmt.Sprintf("Site %s cannot reach site %s. Their callers are in separate conferences, and calls between them are silent.",
+				v.From.Site, s.Site.Site),
+			"Check the network between them. If it is back within 30 s, all callers are together again; otherwise only new ones are.")
 	}
 }
 

@@ -88,6 +88,13 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	}
 }
 
+// Thawed tells the stay that its node was stalled. If its reservation has run out meanwhile, it requests more before it ends.
+func (s *Stay) Thawed(now time.Time) {
+	if m := s.meter; !m.endInSight() && !now.Before(m.Limit()) {
+		m.Resumed(m.start, now)
+	}
+}
+
 // Lack returns why Tick warns or ends the stay, unless it is for lack of funds: store.ErrCallsADay or ErrOutage.
 func (s *Stay) Lack() error {
 	if errors.Is(s.lack, store.ErrInsufficientFunds) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -57,17 +58,11 @@ func (s *Stay) HandedOver() { s.service.calls.remove(s) }
 // The returned stay must be ended by Settle, even after an error. An error only means that the database was not updated; the stay
 // continues because its caller is still connected.
 func (s *Service) Resume(ctx context.Context, st StayState, kept time.Time, at store.Place, incarnation int64) (*Stay, error) {
-	p := st.Participant
-	began := p.JoinedAt
-	if !kept.IsZero() {
-		began = kept.Add(-st.Lasted)
-	}
+	stay, began := s.restore(st, kept)
+	p := &stay.Participant
 	p.Ingress, p.Incarnation = at, incarnation
 	p.IngressTerm++
 	p.Steady = store.Steady(began)
-	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, known: st.Reserved,
-		granted: st.Granted, callGrant: st.CallGrant, half: st.Half, unpaid: st.Unpaid, meter: s.newMeter(p, st.Reserved, st.Half)}
-	stay.meter.Resumed(began, s.clock.Now())
 	stay.applyGrants()
 	if !began.After(s.clock.Now()) { // else it still rings
 		stay.scheduleUpdates()
@@ -76,9 +71,35 @@ func (s *Service) Resume(ctx context.Context, st StayState, kept time.Time, at s
 		return stay, nil
 	}
 	stay.count()
-	if err := s.store.TakeStay(ctx, reserving(p, st.Reserved), st.Reserved); err != nil {
+	if err := s.store.TakeStay(ctx, reserving(*p, st.Reserved), st.Reserved); err != nil {
 		return stay, fmt.Errorf("record the failover of participant %s's stay to this node: %w", p.ID, err)
 	}
 	s.logger.Info("failover: stay taken over", "participant", p.ID, "account", p.AccountID, "term", p.IngressTerm, "reserved", st.Reserved)
 	return stay, nil
+}
+
+// SettleLost ends the stay of a call that has not survived its node's failure. It ends at that node's last sign of life, and costs at
+// most its reservation. kept is as in Resume, and by the same clock as lastAlive.
+//
+// The xDR is provisional, and leaves the stay with that node: the node may only be cut off, and its own xDR then corrects this one.
+func (s *Service) SettleLost(st StayState, kept, lastAlive time.Time) store.XDR {
+	if fault.Planted(fault.OutageBilled) {
+		lastAlive = s.clock.Now()
+	}
+	stay, _ := s.restore(st, kept)
+	x := atMost(store.DeadStay{Participant: stay.Participant, LastSeen: stay.recorded(lastAlive), Reserved: st.Reserved}, st.RoomName, s.logger)
+	x.Provisional = true
+	return stay.end(x)
+}
+
+// restore returns the stay of a checkpoint, and its start by this node's clock.
+func (s *Service) restore(st StayState, kept time.Time) (_ *Stay, began time.Time) {
+	p := st.Participant
+	if began = p.JoinedAt; !kept.IsZero() {
+		began = kept.Add(-st.Lasted)
+	}
+	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, known: st.Reserved,
+		granted: st.Granted, callGrant: st.CallGrant, half: st.Half, unpaid: st.Unpaid, meter: s.newMeter(p, st.Reserved, st.Half)}
+	stay.meter.Resumed(began, s.clock.Now())
+	return stay, began
 }

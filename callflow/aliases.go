@@ -17,7 +17,6 @@ import (
 type (
 	Catalogue = directory.Catalogue
 	Custody   = call.Custody
-	TakeOvers = call.Failovers
 	Traces    = call.Traces
 
 	Claims      = mediastats.Claims

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/contain"
@@ -151,9 +152,24 @@ func (e *Engine) restore(cp *call.Checkpoint) (*call.Call, error) {
 }
 
 // Lost drops a call that another node has taken over.
-func (e *Engine) Lost(id store.CallID) {
+func (e *Engine) Lost(id store.CallID, over bool) {
 	for _, x := range e.apps.extensions {
 		x.Lost(id)
 	}
-	e.Node.Lost(id)
+	e.Node.Lost(id, over)
+}
+
+// Keeps reports whether a call can go on here although another node tries to take it over.
+func (e *Engine) Keeps(id store.CallID, over bool) bool { return e.Node.Keeps(id, over) }
+
+// Reclaimed tells such a call that it is this node's again.
+func (e *Engine) Reclaimed(id store.CallID) { e.Node.Reclaimed(id) }
+
+// PlacementOf keeps the two calls of a bridge at one node, which can then forward their audio, and a call with its service address.
+func PlacementOf(checkpoint []byte) custody.Placement {
+	p := custody.Placement{Affinity: string(member.BridgeOf(checkpoint))}
+	if cp, err := call.ReadCheckpoint(checkpoint); err == nil {
+		p.Address = cp.ServiceAddress
+	}
+	return p
 }

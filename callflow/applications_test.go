@@ -76,7 +76,7 @@ func TestANewApplication(t *testing.T) {
 		defer p.site.mu.Unlock()
 		return bytes.Contains(bytes.Join(slices.Collect(maps.Values(p.site.states)), nil), []byte(`"Digits":"12"`))
 	})
-	p.nodes["a"].engine.Lost(p.take(ctx, "c"))
+	p.nodes["a"].engine.Lost(p.take(ctx, "c"), false)
 	h.sendKeys("3#")
 	<-h.ended
 	p.eventually("the trace has all digits", func() bool { return p.traced("got 123") })

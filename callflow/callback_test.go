@@ -141,7 +141,7 @@ func TestRoomCallsBackAssertedNumbersOnly(t *testing.T) {
 			h.sendKeys(testCode + "#")
 			p.entered("a", 1)
 			p.eventually("the stay is kept", func() bool { k, _ := p.kept(); return k.Stay != nil })
-			p.nodes["a"].engine.Lost(p.take(ctx, "c"))
+			p.nodes["a"].engine.Lost(p.take(ctx, "c"), false)
 			p.entered("c", 1)
 			p.loseInCallBackRoom(p.onlyCall("c"), false)
 			p.eventually("the call-back is decided", func() bool { return len(h.rang) > 0 || p.traced(call.ErrNotAsserted.Error()) })

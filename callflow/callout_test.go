@@ -74,7 +74,7 @@ func TestCalledPersonIsTakenOver(t *testing.T) {
 	h := p.invite(ctx, "a", p.handset(0, ear.port))
 	h.lift()
 	ear.hearsSaid(promptSound(t, prompt.AcceptCall))
-	p.nodes["a"].engine.Lost(p.take(ctx, "b"))
+	p.nodes["a"].engine.Lost(p.take(ctx, "b"), false)
 	p.eventually("the node that had it has let go", func() bool { return p.nodes["a"].engine.Calls() == 0 })
 	heard := h.newest(time.Hour).Duration()
 	h.hearsWords(heard)
@@ -90,7 +90,7 @@ func TestCalledPersonIsTakenOver(t *testing.T) {
 	p.eventually("the other has gone", func() bool {
 		return slices.ContainsFunc(p.xdrs(), func(x store.XDR) bool { return x.Caller == "caller1" })
 	})
-	p.nodes["b"].engine.Lost(p.take(ctx, "a"))
+	p.nodes["b"].engine.Lost(p.take(ctx, "a"), false)
 	p.eventually("the node that had it has let go", func() bool { return p.nodes["b"].engine.Calls() == 0 })
 	p.eventually("it is still in", func() bool { return p.in("b") == 1 })
 	h.hangUp(ctx)

@@ -85,7 +85,7 @@ func TestKeysDuringATakeOver(t *testing.T) {
 	p.fails <- errors.New("no seat yet")
 	id := p.take(t.Context(), "c")
 	h.sendKeys("*6")
-	p.nodes["a"].engine.Lost(id)
+	p.nodes["a"].engine.Lost(id, false)
 	near := p.joins(1, "b")
 	near.hearsAnew(tone.Caller(0))
 	h.hangUp(t.Context())

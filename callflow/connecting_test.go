@@ -113,7 +113,7 @@ func TestConnectedCallsAreTakenOver(t *testing.T) {
 	second.lift()
 	first.hears(tone.Caller(1), true)
 	for _, id := range p.takeAll(ctx, "c") {
-		p.nodes["a"].engine.Lost(id)
+		p.nodes["a"].engine.Lost(id, false)
 	}
 	p.eventually("the nodes that had them have let go", func() bool { return p.nodes["a"].engine.Calls()+p.nodes["b"].engine.Calls() == 0 })
 	first.hearsAnew(tone.Caller(1))
@@ -136,8 +136,8 @@ func TestConnectedCallsAreDisowned(t *testing.T) {
 	p.eventually("both calls are kept", func() bool { return len(p.states()) == 2 })
 	states := p.states()
 	for id := range states {
-		p.nodes["a"].engine.Lost(id)
-		p.nodes["b"].engine.Lost(id)
+		p.nodes["a"].engine.Lost(id, false)
+		p.nodes["b"].engine.Lost(id, false)
 	}
 	p.eventually("both have a record that costs nothing", func() bool {
 		list := p.xdrs()

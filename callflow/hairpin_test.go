@@ -285,7 +285,7 @@ func TestHairpinFailsOver(t *testing.T) {
 				p.moveCall(in.ID, inboundTo)
 			}
 			p.moveCall(out.ID, "c")
-			p.eventually("node c has both", func() bool { return p.nodes["c"].engine.Node.Failovers().Reached == 2 })
+			p.eventually("node c has both", func() bool { return p.nodes["c"].engine.Node.Outcomes.Totals().Moved == 2 })
 			forwarded.hearsAnew(tone.Caller(1))
 			direct.hearsAnew(tone.Caller(0))
 			forwarded.sendKeys("*6")
@@ -311,7 +311,7 @@ func TestHairpinWithoutItsOtherEnd(t *testing.T) {
 	p.site.mu.Lock()
 	p.site.owner[in.ID] = "other"
 	p.site.mu.Unlock()
-	p.nodes[in.Node.Node].engine.Lost(in.ID)
+	p.nodes[in.Node.Node].engine.Lost(in.ID, false)
 	p.moveCall(out.ID, "c")
 	<-forwarded.ended
 	direct.hangUp(p.ctx)

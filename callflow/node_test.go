@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -145,6 +146,10 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 		Cluster: Cluster{Foci: others, Links: n.voices, Handovers: p.proofs, Replication: call.Replication{
 			Custody: keeper{p.site, name}, Leaderless: p.unled.Load,
 			Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() },
+			Run: func(store.Place, int64) call.NodeRun {
+				return call.NodeRun{Heard: *cmp.Or(p.lastHeard.Load(), new(time.Now()))}
+			},
+			Heartbeat: func(store.Place, int64) time.Time { return time.Time{} }, Timeout: 5 * time.Second,
 		}},
 	})
 	n.register(p.store)

@@ -34,8 +34,9 @@ import (
 // pair is two nodes that share a store. Everything is real but what the nodes use
 // between them besides SIP and RTP, which is a call of the other's methods.
 type pair struct {
-	strangers atomic.Bool // the nodes have not known each other's last runs
-	began     time.Time   // of all nodes
+	strangers atomic.Bool               // the nodes have not known each other's last runs
+	lastHeard atomic.Pointer[time.Time] // of the node that calls are taken from; nil: now
+	began     time.Time                 // of all nodes
 	testing.TB
 	store  *sqlstore.Store
 	asked  *asked
@@ -159,6 +160,10 @@ func (p *pair) Follow(ctx context.Context, room store.Room, _, over sites.Assign
 	return p.Locate(ctx, room, over)
 }
 
+func (p *pair) Main(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error) {
+	return p.Locate(ctx, room, over)
+}
+
 func (p *pair) Around(context.Context, store.Room, sites.Assignment) (sites.Assignment, error) {
 	if p.parted.Load() {
 		return p.moveToC(), nil
@@ -171,7 +176,7 @@ func (p *pair) Around(context.Context, store.Room, sites.Assignment) (sites.Assi
 
 func (p *pair) Current(store.RoomID) (sites.Assignment, bool) { return sites.Assignment{}, false }
 
-func (p *pair) Healed(store.Room) bool { return p.healed.Load() }
+func (p *pair) Healed(store.Room, bool) bool { return p.healed.Load() }
 
 func (p *pair) at(node store.Place) *Engine { return p.nodes[node.Node].engine }
 
@@ -241,6 +246,10 @@ func (p from) Transfer(_ context.Context, node store.Place, id store.Participant
 
 func (p from) PeerReport(_ context.Context, node store.Place, r focus.PeerReport) (bool, error) {
 	return p.at(node).Focus.PeerReport(r), nil
+}
+
+func (p from) LoseParty(_ context.Context, node store.Place, lost conference.LostParty) error {
+	return p.at(node).Focus.LoseParty(lost)
 }
 
 // from is what a node asks others by.
@@ -321,7 +330,7 @@ func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old 
 func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error)) *pair {
 	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]Handover{}}, nodes: map[string]*testNode{},
 		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
-	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id) }
+	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id, false) }
 	p.focus.Store(&store.Place{Site: "here", Node: "b"})
 	p.store = sqltest.SQLite(t)
 	p.asked = &asked{Store: p.store}

@@ -83,7 +83,7 @@ func TestTelephoneTellsOfATakeOver(t *testing.T) {
 	id := p.take(t.Context(), "b")
 	h.sendKeys(testCode + "#")
 	p.eventually("the node that had it has let go", func() bool { return a.Calls() == 0 })
-	if got := a.Node.Failovers(); got.Lost != 1 {
+	if got := a.Node.Outcomes.Totals(); got.Taken != 1 {
 		t.Errorf("it has ended call %s as its own: %+v", id, got)
 	}
 	p.entered("b", 1)

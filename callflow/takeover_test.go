@@ -69,10 +69,19 @@ func (k keeper) Claim(ctx context.Context, calls custody.Calls, call store.CallI
 	return found, nil
 }
 
-func (k keeper) Mine(_ context.Context, call store.CallID) bool {
+func (k keeper) Offer(context.Context, store.CallID) error { return custody.ErrNotOffered }
+
+func (k keeper) Confirm(call store.CallID) bool {
+	return k.Owner(context.Background(), call) == custody.Mine
+}
+
+func (k keeper) Owner(_ context.Context, call store.CallID) custody.Ownership {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.owner[call] == k.node
+	if owner, known := k.owner[call]; known && owner != k.node {
+		return custody.Moved
+	}
+	return custody.Mine
 }
 
 // take gives the one call that is kept to a node, without a word to the one that has it.
@@ -160,7 +169,7 @@ func TestTakenCallHasOneNode(t *testing.T) {
 		}
 	}
 	p.nothingLeft()
-	if got := p.nodes["b"].engine.Node.Failovers(); got.Reached != 2 {
+	if got := p.nodes["b"].engine.Node.Outcomes.Totals(); got.Moved != 2 {
 		t.Errorf("%+v", got)
 	}
 }
@@ -265,7 +274,7 @@ func TestTakenCallerIsAskedAgain(t *testing.T) {
 	p.must(phone.Call(ctx, testNumber, p.nodes["a"].sip.Addrs()[0].Addr.String()))
 	p.eventually("it is kept", func() bool { _, ok := p.kept(); return ok })
 	id := p.take(ctx, "b")
-	p.nodes["a"].engine.Lost(id)
+	p.nodes["a"].engine.Lost(id, false)
 	p.eventually("the node that had it has let go", func() bool { return p.nodes["a"].engine.Calls() == 0 })
 	p.must(phone.SendDigits(ctx, testCode+"#"))
 	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
@@ -281,7 +290,7 @@ func TestTakenCallerIsAskedAgain(t *testing.T) {
 	p.site.mu.Unlock()
 	p.take(ctx, "a")
 	p.eventually("it is forgotten", func() bool { _, ok := p.kept(); return !ok })
-	if got := p.nodes["a"].engine.Node.Failovers(); got.Unreached != 1 || len(p.xdrs()) != 1 {
+	if got := p.nodes["a"].engine.Node.Outcomes.Totals(); got.Unreached != 1 || len(p.xdrs()) != 1 {
 		t.Errorf("%+v, %d records", got, len(p.xdrs()))
 	}
 	p.nothingLeft()
@@ -327,15 +336,15 @@ func TestTakenCallWithoutAPort(t *testing.T) {
 		defer other.Close()
 	}
 	id := p.take(ctx, "c")
-	p.nodes["a"].engine.Lost(id)
+	p.nodes["a"].engine.Lost(id, false)
 	_, err := phone.Closed(ctx)
 	p.must(err)
 	p.eventually("the call is over", func() bool { return p.nodes["c"].engine.Calls() == 0 })
 	p.eventually("the node that took it has the last word", func() bool {
 		list := p.xdrs() // the first may have told of its end before
-		return len(list) == 1 && (list[0].Cause == store.CauseLost || list[0].Correction.Cause == store.CauseLost)
+		return len(list) == 1 && (list[0].Cause == store.CauseNodeFailure || list[0].Correction.Cause == store.CauseNodeFailure)
 	})
-	if got := p.nodes["c"].engine.Node.Failovers(); got.Unreached != 1 {
+	if got := p.nodes["c"].engine.Node.Outcomes.Totals(); got.Unreached != 1 {
 		t.Errorf("%+v", got)
 	}
 }

@@ -340,7 +340,7 @@ func TestTransferorFailsOver(t *testing.T) {
 	state := f.states()[id]
 	f.nodes["c"].engine.TakeOver(f.ctx, id, state)
 	f.entered("c", 1)
-	f.nodes["a"].engine.Lost(id)
+	f.nodes["a"].engine.Lost(id, false)
 	outside.lift()
 	bob.notified(statuses, 200)
 	ann.talksTo(outside)

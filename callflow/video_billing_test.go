@@ -77,7 +77,7 @@ func TestVideoIsChargedOnceThroughAFailover(t *testing.T) {
 	c := p.onlyCall("a")
 	awaitMetered(p, c, startCamera(p, c))
 
-	p.nodes["a"].engine.Lost(p.take(ctx, "c"))
+	p.nodes["a"].engine.Lost(p.take(ctx, "c"), false)
 	p.entered("c", 1)
 	c, failedOver := p.onlyCall("c"), time.Now()
 	peer := startCamera(p, c)

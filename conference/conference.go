@@ -54,7 +54,8 @@ type Conference struct {
 	watched   bool        // it has been asked for its active speakers
 	homeward  bool        // it goes on in the main conference of its room
 	summoned  bool        // whom the room calls has been called
-	q850      store.Q850  // with which one party of a bridge has ended it
+	parting   Parting     // of the party that has ended a bridge
+	displaced time.Time   // see Displaced
 	last      lastCaller
 	leaveBy   time.Time // its callers have followed it to another node, or are let go; zero: it stays
 }
@@ -161,6 +162,9 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 		if m := c.room.MaxParticipants; m > 0 && len(c.seats) >= m+c.roster.ExtraSeats() {
 			return nil, roster.ErrFull
 		}
+	}
+	if at := c.host.config.Clock.Now().Add(-a.Displaced); a.Displaced > 0 && (c.displaced.IsZero() || at.Before(c.displaced)) {
+		c.displaced = at
 	}
 	s := newSeat(c, a)
 	switch {

@@ -96,7 +96,8 @@ type Host struct {
 	mu        sync.Mutex
 	rooms     map[use]*Conference
 	following map[place]*following
-	over      map[use]uint64          // epochs that have ended here
+	over      map[use]uint64 // epochs that have ended here
+	lost      lostBridges
 	seats     int                     // of those whom this node mixes
 	accounts  map[store.AccountID]int // seats by account
 }
@@ -164,6 +165,7 @@ func (h *Host) Run(ctx context.Context) error {
 				}
 			}
 			h.tidy()
+			h.expireLostBridges()
 		}
 	}
 }
@@ -194,6 +196,8 @@ type Admission struct {
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
 	// lock, the lobby and the participant limit then apply.
 	Newcomer bool `json:"Newcomer,omitempty"`
+	// Displaced is how long ago a partition took the participant out of the main conference, or 0.
+	Displaced time.Duration `json:"Displaced,omitempty"`
 	// From is the rejoining participant's previous Caller; nil if this node did not mix it.
 	From *Caller `json:"-"`
 	// Mixer is the node that mixes the participant. The zero value means the focus.
@@ -272,6 +276,9 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	}
 	if a.AccountLimit > 0 && h.accounts[a.Room.AccountID] >= a.AccountLimit {
 		return nil, false, ErrAccountFull
+	}
+	if a.Standing != nil && h.lost.has(a.Room.ID) {
+		return nil, false, ErrGone
 	}
 	of := use{a.Room.ID, a.Kind, a.Alone}
 	c = h.rooms[of]

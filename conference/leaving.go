@@ -35,6 +35,13 @@ func (c *Conference) GoHome() {
 	c.leave(store.EndMoved)
 }
 
+// Displaced returns when a partition first took a caller of this local conference out of the main one, or the zero time if none was.
+func (c *Conference) Displaced() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.displaced
+}
+
 // leave tells the callers.
 func (c *Conference) leave(reason string) {
 	_ = c.command(func(*roster.Roster, time.Time) ([]roster.Event, error) {

@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -60,20 +61,46 @@ func (c *Conference) GiveUp(callee store.Ending) {
 		}
 		events := r.GiveUp(now, e.Cause)
 		if len(events) > 0 {
-			c.q850 = e.Q850
+			c.parting.Q850 = e.Q850
 		}
 		return events, nil
 	})
 }
 
-// PassOn gives the other party of a bridge the Q.850 cause with which this one has hung up. Leave must follow.
-func (s *Seat) PassOn(q850 store.Q850) {
+// Parting is how the call of a bridge's party has ended. The other party's call ends in the same way.
+type Parting struct {
+	Q850 store.Q850 // or 0
+	// Outage is how long the party had given no sign of life. Neither party is charged for that time.
+	Outage time.Duration
+}
+
+// PassOn gives the other party of a bridge the parting of this one. Leave must follow.
+func (s *Seat) PassOn(p Parting) {
 	c := s.conference
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.policy.TwoParty && s.state == seatIn && !c.roster.Transferring() {
-		c.q850 = q850
+		c.parting = p
 	}
+}
+
+// Peer returns the node that mixes the other party of a bridge, and how long the media link to it has been down. It returns false if
+// the roster has no such party.
+func (c *Caller) Peer() (node store.Place, down time.Duration, present bool) {
+	b := c.branch
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, m := range c.view.roster.Members() {
+		if m.ID != c.id && !m.Program {
+			node, present = cmp.Or(m.Node, c.view.focus), true
+		}
+	}
+	for _, l := range b.lines {
+		if present && l.Node() == lineTo(node) {
+			down = l.Down()
+		}
+	}
+	return node, down, present
 }
 
 // PassedKey is a DTMF digit from one party of a bridge to the other. It is not a roster event, because events are stored and the

@@ -41,16 +41,16 @@ type Seat struct {
 	told       atomic.Pointer[func()] // nil: nobody wants to know
 
 	// Guarded by the conference's lock.
-	state  seatState
-	cause  store.ReleaseCause
-	q850   store.Q850
-	leftAt time.Time
+	state   seatState
+	cause   store.ReleaseCause
+	parting Parting
+	leftAt  time.Time
 }
 
 // Release describes the end of a participant's time in a conference.
 type Release struct {
 	Cause   store.ReleaseCause
-	Q850    store.Q850 // of the other party of a bridge, or 0
+	Parting // of the other party of a bridge
 	At      time.Time
 	Prompts []prompt.ID // to play to the caller; nil if the caller hung up
 }
@@ -224,7 +224,7 @@ func (s *Seat) leave(cause store.ReleaseCause) bool {
 		return false
 	}
 	s.state, s.cause, s.leftAt = seatOut, cause, s.conference.host.config.Clock.Now() // with its monotonic reading, by which the stay is charged
-	s.q850 = s.conference.q850
+	s.parting = s.conference.parting
 	if s.Caller != nil {
 		s.branch.rise(s.Caller)
 	}
@@ -233,7 +233,7 @@ func (s *Seat) leave(cause store.ReleaseCause) bool {
 
 // tellReleased wakes the call.
 func (s *Seat) tellReleased() {
-	s.released <- Release{Cause: s.cause, Q850: s.q850, At: s.leftAt, Prompts: Farewell(s.cause)}
+	s.released <- Release{Cause: s.cause, Parting: s.parting, At: s.leftAt, Prompts: Farewell(s.cause)}
 	if f := s.told.Load(); f != nil {
 		(*f)()
 	}

@@ -183,7 +183,7 @@ func (c *Conference) recall(r *roster.Roster, now time.Time) {
 // outcome is, and a wrong number fails before any phone can hang up. The lock is held.
 func (s *Seat) recallIfTransferFailed(r *roster.Roster, now time.Time) {
 	if c := s.conference; c.transfer != nil && c.transfer.User != "" && r.ReopenTransfer(now, s.id) {
-		c.q850 = 0 // this hangup does not end the call
+		c.parting = Parting{} // this hangup does not end the call
 		c.recall(r, now)
 	}
 }

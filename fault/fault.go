@@ -19,10 +19,14 @@ const (
 	NeverTrusted Fault = "never-trusted"
 	// FocusUnwatched: callers stay with a node that is lost.
 	FocusUnwatched Fault = "focus-unwatched"
+	// AddressTakenEarly: a node serves a service address without waiting for its lease to expire.
+	AddressTakenEarly Fault = "address-taken-early"
 	// JournalUnsynced: the journal says that a record is on the disk before it is.
 	JournalUnsynced Fault = "journal-unsynced"
 	// ChargedTwice: what is taken from an account is taken from its balance twice.
 	ChargedTwice Fault = "charged-twice"
+	// OutageBilled: a call that has not survived its node's failure is charged until another node gives it up.
+	OutageBilled Fault = "outage-billed"
 	// ReservationKept: money that was reserved for a stay is not given back at its end.
 	ReservationKept Fault = "reservation-kept"
 	// BlockIgnored: a blocked prefix is called at the rate of a shorter one.

@@ -49,6 +49,8 @@ type Config struct {
 	// Reachable reports whether callers who are already in a conference may be moved to another site. Welcomes reports whether new
 	// callers may go there, which is true sooner after the site has come back.
 	Reachable, Welcomes func(site string) bool
+	// HasQuorum reports whether this node knows a leader of its site's Raft group.
+	HasQuorum func() bool
 	// Mixers returns the nodes that are known to have callers of a room's conference. If the focus is lost, one of them is the best
 	// successor.
 	Mixers func(store.RoomID) []store.Place
@@ -115,33 +117,49 @@ func (c *Cluster) Follow(ctx context.Context, room store.Room, from, over Assign
 	return c.find(ctx, room, over, c.config.Reachable)
 }
 
-// Healed reports whether a partition is over for a room, so that the callers of its local conference may join the main one: its
-// home is another site, which accepts new callers.
-func (c *Cluster) Healed(room store.Room) bool {
+// Main is Follow for a caller who must not be moved to a local conference. It fails while the main one cannot be reached, and
+// does not wait for the hold-down of its site.
+func (c *Cluster) Main(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
+	return c.main(ctx, room, over, func(string) bool { return true })
+}
+
+// Healed reports whether a partition is over for a room, so that the callers of its local conference may join the main one. alone is
+// as in the conference's Assignment.
+func (c *Cluster) Healed(room store.Room, alone bool) bool {
 	home := c.Home(room.HomeSite)
-	return home != c.config.Self.Site && c.config.Welcomes(home) && !c.isSilent(home)
+	if home == c.config.Self.Site {
+		return alone && c.config.HasQuorum()
+	}
+	return c.config.Welcomes(home) && !c.isSilent(home)
 }
 
 // find is Locate, with another site asked only if it is usable.
 func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, usable func(site string) bool) (Assignment, error) {
-	home := c.Home(room.HomeSite)
-	if home == c.config.Self.Site {
-		a, err := c.here(ctx, room.ID, store.KindMain, over.of(store.KindMain))
-		if !lost(err) {
-			return a, err
-		}
+	a, err := c.main(ctx, room, over, usable)
+	switch home := c.Home(room.HomeSite); {
+	case err == nil:
+		return a, nil
+	case home != c.config.Self.Site:
+		c.config.Logger.Warn("failover to a local conference: the room's home site is unreachable", "room", room.ID, "home", home, "error", err)
+		return c.local(ctx, room, over)
+	case lost(err):
 		c.config.Logger.Warn("hosting a local conference on this node: the site has no quorum", "room", room.ID, "error", err)
 		return c.alone(over), nil
 	}
+	return a, err
+}
+
+// main asks the room's home site for its main conference.
+func (c *Cluster) main(ctx context.Context, room store.Room, over Assignment, usable func(site string) bool) (Assignment, error) {
+	home := c.Home(room.HomeSite)
+	if home == c.config.Self.Site {
+		return c.here(ctx, room.ID, store.KindMain, over.of(store.KindMain))
+	}
 	a, err := c.askHome(ctx, home, room, over.of(store.KindMain), usable)
 	if errors.Is(err, ErrNotHome) && home != room.HomeSite { // its drain is over
-		a, err = c.askHome(ctx, room.HomeSite, room, over.of(store.KindMain), usable)
+		return c.askHome(ctx, room.HomeSite, room, over.of(store.KindMain), usable)
 	}
-	if err == nil {
-		return a, nil
-	}
-	c.config.Logger.Warn("failover to a local conference: the room's home site is unreachable", "room", room.ID, "home", home, "error", err)
-	return c.local(ctx, room, over)
+	return a, err
 }
 
 // local is the room's local conference of this site.

@@ -11,6 +11,8 @@
 //  3. If the RPC fails, or this node considers that site unreachable, this site's registry places a local conference.
 //  4. If this site has no quorum, this node hosts a local conference by itself. Callers can always talk.
 //
+// The parties of a two-party call skip the last two steps, which would separate them ([Cluster.Main]).
+//
 // When an epoch has ended, its conference is never opened again. A caller who arrives too late repeats the lookup, and
 // names the ended epoch.
 //

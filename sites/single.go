@@ -40,13 +40,18 @@ func (s *Single) Follow(ctx context.Context, room store.Room, _, over Assignment
 	return s.Locate(ctx, room, over)
 }
 
+// Main is the same as Locate.
+func (s *Single) Main(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
+	return s.Locate(ctx, room, over)
+}
+
 // Around always fails, because there is no other node.
 func (s *Single) Around(context.Context, store.Room, Assignment) (Assignment, error) {
 	return Assignment{}, ErrNoWay
 }
 
 // Healed always returns false, because there are no other sites.
-func (s *Single) Healed(store.Room) bool { return false }
+func (s *Single) Healed(store.Room, bool) bool { return false }
 
 // Current returns the room's assignment, if it has one.
 func (s *Single) Current(room store.RoomID) (Assignment, bool) {

@@ -18,7 +18,7 @@ type Discrepancy struct {
 	// What is wrong: the "balance" of an account, against its entries; what it has "reserved",
 	// against its open stays and leases; the "charge" or the "correction" of a record, against its entries; or
 	// an entry whose "record" is missing, or is of another "account", or that is in the wrong
-	// "book"; or the "currency" of a record, which is not its account's.
+	// "book"; or the "currency" of a record, which is not its account's; or a record that charges for the "outage" of its node.
 	What string
 	Says money.Amount // what the row says
 	Sum  money.Amount // what it should be

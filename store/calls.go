@@ -132,7 +132,8 @@ const (
 	CauseFunds         ReleaseCause = "no-funds"      // the money was used up
 	CauseOutage        ReleaseCause = "outage"        // the funds could not be confirmed
 	CauseLost          ReleaseCause = "lost"          // the caller could no longer be reached
-	CauseNodeFailure   ReleaseCause = "node-failure"  // found open after the node had died
+	CausePeerLost      ReleaseCause = "peer-lost"     // the other party of a two-party call was lost
+	CauseNodeFailure   ReleaseCause = "node-failure"  // the call has not survived the failure of its node
 	CauseShutdown      ReleaseCause = "shutdown"      // the node was stopped
 	CauseMoved         ReleaseCause = "moved"         // the room's conference goes on at another node
 	CauseRefused       ReleaseCause = "refused"       // not admitted

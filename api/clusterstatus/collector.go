@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -87,10 +88,10 @@ func (c *Collector) Site(ctx context.Context, site string) (v1.SiteDetail, error
 	if at < 0 {
 		return v1.SiteDetail{}, fmt.Errorf("site %q: %w", site, store.ErrNotFound)
 	}
-	d := newDetail(list[at])
+	d, asked := newDetail(list[at]), fault.Clock().Now()
 	collect(ctx, c, methodStatus, statusRequest{Site: site}, c.local.status, func(n v1.Node, r statusResponse, err error) {
 		if n.Site == site {
-			addMember(&d, n, r, err)
+			addMember(&d, n, r, err, asked)
 		} else if err == nil {
 			d.Views = append(d.Views, r.View)
 		}
@@ -101,7 +102,7 @@ func (c *Collector) Site(ctx context.Context, site string) (v1.SiteDetail, error
 
 // Overview is Site for all sites, with one RPC to each node.
 func (c *Collector) Overview(ctx context.Context) []v1.SiteDetail {
-	list := []v1.SiteDetail{}
+	list, asked := []v1.SiteDetail{}, fault.Clock().Now()
 	for _, s := range c.Sites() {
 		list = append(list, newDetail(s))
 	}
@@ -109,7 +110,7 @@ func (c *Collector) Overview(ctx context.Context) []v1.SiteDetail {
 		for i := range list {
 			d := &list[i]
 			if n.Site == d.Site.Site {
-				addMember(d, n, r, err)
+				addMember(d, n, r, err, asked)
 			} else if v, known := r.Views[d.Site.Site]; known {
 				d.Views = append(d.Views, v)
 			}
@@ -172,18 +173,26 @@ func newDetail(s v1.Site) v1.SiteDetail {
 }
 
 // addMember adds the response of one of the site's nodes, or its error.
-func addMember(d *v1.SiteDetail, n v1.Node, r statusResponse, err error) {
+func addMember(d *v1.SiteDetail, n v1.Node, r statusResponse, err error, asked time.Time) {
 	if err != nil {
 		d.Members = append(d.Members, v1.NodeDetail{Node: n, Problem: err.Error()})
 		return
 	}
 	n.Participants = r.Status.Seats // an overloaded node inflates the number in gossip
-	d.Members = append(d.Members, v1.NodeDetail{Node: n, NodeStatus: r.Status})
+	d.Members = append(d.Members, v1.NodeDetail{Node: n, NodeStatus: r.Status, ClockOffsetSeconds: clockOffset(r.Status.Time, asked)})
 	d.Conferences += r.Status.Conferences
 	d.Calls += r.Status.Calls
 	if d.Raft == nil || r.Raft.Term > d.Raft.Term || r.Raft.Term == d.Raft.Term && r.Raft.Commit > d.Raft.Commit {
 		d.Raft = &r.Raft
 	}
+}
+
+// clockOffset returns how far a time in a response is outside the span from the request until now, in seconds.
+func clockOffset(told, asked time.Time) float64 {
+	if told.IsZero() { // a node of an earlier release
+		return 0
+	}
+	return (min(told.Sub(asked), 0) + max(told.Sub(fault.Clock().Now()), 0)).Seconds()
 }
 
 func sortDetail(d *v1.SiteDetail) {

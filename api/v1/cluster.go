@@ -55,10 +55,34 @@ type NodeStatus struct {
 
 	OverloadRefusals Occurrences `json:"overloadRefusals,omitzero" doc:"New calls refused with 503 for overload in the last 5 minutes"`
 
+	Time             time.Time        `json:"time,omitzero" doc:"The node's clock"`
+	StuckCalls       int              `json:"stuckCalls,omitempty" doc:"Calls of a draining node that no other node can reach; a stop ends them"`
+	Failovers        []Failover       `json:"failovers,omitempty" doc:"Its part in the latest failover of each node, for a day"`
+	ServiceAddresses []ServiceAddress `json:"serviceAddresses,omitempty" doc:"Its own, and those of other nodes that it serves"`
+
 	Unencrypted       *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
 	Recordings        RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
 	Carriers          *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier fails at this node"`
 	RecognizerProblem string           `json:"recognizerProblem,omitempty" doc:"Why speech recognition fails at this node. Absent if it does not"`
+}
+
+// Failover counts what has become of a node's calls when it failed, stalled, drained or stopped. Each call is counted at one node.
+type Failover struct {
+	Node    string    `json:"node" doc:"The node that had the calls"`
+	Moved   int       `json:"moved" doc:"Calls that continue at the reporting node"`
+	Kept    int       `json:"kept" doc:"Calls that stay where they were, because no other node reached them"`
+	Lost    int       `json:"lost" doc:"Calls that have ended"`
+	Pending int       `json:"pending" doc:"Calls that the reporting node is still trying to reach"`
+	Since   time.Time `json:"since"`
+	Latest  time.Time `json:"latest" doc:"When a count last changed"`
+}
+
+// ServiceAddress is an address that moves between the nodes of a site with its calls.
+type ServiceAddress struct {
+	Address string `json:"address" example:"192.0.2.21"`
+	Home    string `json:"home" doc:"The node that has it in its configuration"`
+	Served  bool   `json:"served" doc:"Whether the reporting node serves it"`
+	Problem string `json:"problem,omitempty" doc:"Why the reporting node cannot serve it, or why its hook fails"`
 }
 
 // Values of NodeStatus.StoreProblem.
@@ -82,7 +106,8 @@ type Occurrences struct {
 type NodeDetail struct {
 	Node
 	NodeStatus
-	Problem string `json:"problem,omitempty" doc:"Why its status is missing"`
+	Problem            string  `json:"problem,omitempty" doc:"Why its status is missing"`
+	ClockOffsetSeconds float64 `json:"clockOffsetSeconds,omitempty" doc:"How far its clock is ahead of the queried node's, at least"`
 }
 
 // SiteDetail is all that is known of a site.

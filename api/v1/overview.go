@@ -59,7 +59,7 @@ type LoadPoint struct {
 type DrainPreview struct {
 	Moves  []DrainMove  `json:"moves" nullable:"false" doc:"Destinations of the conferences, which move with all participants and without an audio gap"`
 	Stays  []DrainStay  `json:"stays" nullable:"false" doc:"Conferences that cannot move and stay until they end; the largest 100"`
-	Calls  int          `json:"calls" doc:"Calls that entered there. They continue until hangup, wherever their conferences are"`
+	Calls  int          `json:"calls" doc:"Calls that entered there. They continue, at another node of the site if one reaches them"`
 	Silent []SilentNode `json:"silent,omitempty" nullable:"false" doc:"Nodes that did not report their conferences"`
 }
 

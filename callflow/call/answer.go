@@ -35,7 +35,9 @@ func (c *Call) Peer() leg.Peer {
 // Accept opens the media of an inbound call, and answers it or starts early media. It returns false if the call is over.
 func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) bool {
 	c.Switch(a.App)
-	if err := c.Leg.Open(c.Peer()); err != nil {
+	peer := c.Peer()
+	peer.Local = netip.AddrPortFrom(in.Flow().Local.Addr(), 0)
+	if err := c.Leg.Open(peer); err != nil {
 		c.Reject(in, c.NoPort(err, 30*time.Second))
 		return false
 	}

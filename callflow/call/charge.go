@@ -122,8 +122,13 @@ func (ch *Charge) Exhausted(reason error) {
 	c.Release(store.CauseFunds, prompt.FundsEnded)
 }
 
-// Settle ends the stays, if there are any, and writes their usage records.
+// Settle ends the stays, if there are any, and writes their usage records. If the call ends in an outage, they end at its beginning.
 func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
+	end := &Ending{Earliest(at, ch.call.Failover.stall.since), cause}
+	if ch.call.broadcast(end); end.Cause != cause {
+		ch.call.Row.Cause = end.Cause
+	}
+	at, cause = end.At, end.Cause
 	for service := range ch.extras {
 		ch.settleExtra(service, at, cause)
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -42,6 +43,8 @@ type Snapshot struct {
 	PartyOutside  string           `json:"PartyOutside,omitempty"`
 	// Ringing is set instead of State until the call is answered.
 	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
+	// ServiceAddress is set if the call uses one. It then fails over to the node that takes the address.
+	ServiceAddress netip.Addr `json:"ServiceAddress,omitzero"`
 	// Forked is set if the checkpoint has only the Stay of a call to several phones.
 	Forked bool `json:"Forked,omitempty"`
 
@@ -133,7 +136,7 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 		State: st, Call: c.Row, Steps: c.trace.seq, Number: c.Number,
 		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User,
 		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside,
-		Run: n.Incarnation, Answered: now.Sub(c.answeredAt),
+		Run: n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
 	}
 	if n.Replication.Began != nil {
 		began, _ := n.Replication.Began(n.Place, n.Incarnation)
@@ -166,13 +169,26 @@ func (r Replication) savedAt(s *Snapshot) time.Time {
 	return began.Add(s.Uptime)
 }
 
+// lastAlive returns the last sign of life of a snapshot's node, by this node's clock.
+func (r Replication) lastAlive(s *Snapshot, now time.Time) time.Time {
+	at := r.savedAt(s)
+	if at.IsZero() { // that node failed before this one started
+		if at = r.Heartbeat(s.Call.Node, s.Run); at.IsZero() {
+			at = s.Call.AnsweredAt.Add(s.Answered)
+		}
+	} else if heard := r.Run(s.Call.Node, s.Run).Heard; heard.After(at) {
+		at = heard
+	}
+	return Earliest(at, now)
+}
+
 // Restore recreates a call of another node. Restore its parts and its application, and then call Failover.Resume.
 func (n *Node) Restore(cp *Checkpoint) *Call {
 	c := n.Continue(cp.Call, cp.Steps)
 	c.Number, c.Party = cp.Number, Party{
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
 	}
-	c.answeredAt = cp.Call.AnsweredAt
+	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, n.Replication.lastAlive(&cp.Snapshot, n.Clock.Now())
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}

@@ -22,9 +22,12 @@
 //
 // From the answer on, the site's Raft group has a [Checkpoint] of the call: the SIP dialog, the media, the stay, and the
 // saved state of each part (package custody). When the node is lost or stops, another node restores the call and sends a
-// re-INVITE in the same dialog. Each failover raises the call's term, and the focus and the database obey only the node
-// with the highest. A node that was frozen asks the group whether it still owns its calls; one that cannot reach the group
-// asks the endpoints. It drops a call that it has lost without a BYE.
+// re-INVITE in the same dialog. Until the endpoint accepts, that node sends no BYE and touches neither the stay nor the
+// conference, and the old node can take the call back. An accepted failover raises the call's term, and the focus and the
+// database obey only the node with the highest.
+//
+// A node that was stalled does nothing to a call until the group or the endpoint has told it whose the call is. It drops a
+// call that continues elsewhere without a BYE.
 //
 // A call that still rings has a checkpoint too, with its INVITE transaction. Another node cannot continue that,
 // so it cancels or rejects the INVITE, releases the reservation, and completes the record.
@@ -38,7 +41,10 @@
 //	answer.go, release.go    its beginning and its end; ending.go chooses the final status and the Q.850 cause
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video
 //	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for extra services
-//	checkpoint.go            the saved state; failover.go resumes it, and ringing.go ends a call that was not answered
+//	checkpoint.go            the saved state; failover.go replicates it, and ringing.go ends a call that was not answered
+//	takeover.go              resumes the call of another node; outcomes.go counts the results
+//	handover.go              moves a call to another node in a drain, a stop or an overload, or after its service address
+//	ownership.go, stall.go   a call that another node has tried to take, or has taken
 //	live.go                  what the API and the event stream see of a call
 //	activity.go              what busy lamps, presence and pickup see of a SIP user's call
 package call

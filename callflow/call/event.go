@@ -51,6 +51,11 @@ type (
 		Service store.Service
 		Reason  error // store.ErrInsufficientFunds or billing.ErrOutage
 	}
+	// Ending comes, as a pointer, before the stays of a call end. A part that knows of an outage moves At back to its beginning.
+	Ending struct {
+		At    time.Time
+		Cause store.ReleaseCause
+	}
 	// Settling comes before the stay is settled. Parts may add to Quality, which is nil for an unanswered call.
 	Settling struct {
 		Participant store.ParticipantID
@@ -60,12 +65,14 @@ type (
 
 // Events of a failover.
 type (
-	// StayResumed reports that this node has taken the stay over. It comes even if the caller cannot be reached.
+	// StayResumed reports that this node has taken the stay over.
 	StayResumed struct{}
 	// Resumed reports that the caller has been reached. A part that consumes it continues the call in place of App.Start.
 	Resumed struct{}
 	// Interrupted reports that the call was ringing at a lost node. It cannot continue, and ends here.
 	Interrupted struct{}
+	// CanMove is consumed by a part if the caller would lose nothing by a handover, as in a conference.
+	CanMove struct{}
 	// Vanishing comes before the call ends here without a BYE, because another node has it.
 	Vanishing struct{}
 	// Abandoned reports that the SIP dialog of a vanished call has been dropped.
@@ -82,7 +89,7 @@ type (
 		At    time.Time
 	}
 	// MediaTimeout comes before a call is released whose endpoint has fallen silent.
-	MediaTimeout struct{}
+	MediaTimeout struct{ Silence time.Duration }
 	// Panicked comes after a panic on the call's turn. The state of any part may be inconsistent.
 	Panicked struct{}
 	// Closing tells the parts to free their resources. It comes for every call, even a refused one.

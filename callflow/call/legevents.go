@@ -27,7 +27,7 @@ func (c legEvents) Captured(samples []int16, rate int) { c.Emit(Recorded{samples
 func (c legEvents) Wished(body string)                 { c.Emit(Info{body}) }
 func (c legEvents) Transfer(to signaling.Contact)      { c.Node.InDialog.Refer(c.Call, to) }
 func (c legEvents) Watch(s *signaling.Subscription)    { c.Node.InDialog.Subscribe(c.Call, s) }
-func (c legEvents) Thawed()                            { c.Failover.confirmOwner() }
+func (c legEvents) Thawed(since time.Time)             { c.Failover.stall.thawed(since) }
 func (c legEvents) Over() bool                         { return c.state == ended }
 
 func (c legEvents) Played(tag int) {
@@ -64,14 +64,13 @@ func (c legEvents) Ready() func() {
 	if !c.stopHandled && c.Stopping.IsSet() {
 		return c.nodeStops
 	}
-	return nil
+	return c.Failover.handover.ready()
 }
 
 // nodeStops hands the call over to another node of the site or, failing that, releases it.
 func (c legEvents) nodeStops() {
 	c.stopHandled = true
-	if !c.Failover.forbidden.Load() && c.Failover.give() {
-		c.Failover.vanish("this node stops")
+	if !c.Failover.forbidden.Load() && c.Failover.handover.last() {
 		return
 	}
 	c.Release(store.CauseShutdown, prompt.ServiceError)
@@ -109,11 +108,13 @@ func (c legEvents) Tick() {
 	if !c.Active() {
 		return
 	}
+	c.Failover.stall.tick(now)
 	c.Failover.watchOwner()
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}
 	c.Leg.Watch(c.Node.MediaTimeout)
+	c.Failover.handover.tick(now)
 }
 
 func (c legEvents) tickParts(now time.Time) {
@@ -151,7 +152,7 @@ func (c legEvents) Ended(end signaling.End, at time.Time) {
 // Gone releases a caller who has been silent for a time. That time is not charged.
 func (c legEvents) Gone(silence time.Duration, why string) {
 	c.Step("media", Failed, why)
-	c.Emit(MediaTimeout{})
+	c.Emit(MediaTimeout{max(silence, c.Failover.Outage())})
 	c.Charge.Settle(c.Now().Add(-silence), store.CauseMediaTimeout)
 	c.Release(store.CauseMediaTimeout)
 }

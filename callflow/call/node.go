@@ -73,33 +73,25 @@ type Traces interface {
 	MoveStay(ctx context.Context, m store.Move) error
 }
 
-// Replication connects a node to its site for failover. It is the zero value outside a cluster.
-type Replication struct {
-	Custody Custody
-	// Began returns when a run of a node started, by this node's clock, if that is known.
-	Began func(node store.Place, incarnation int64) (time.Time, bool)
-	// Leaderless reports whether this node knows no leader of its site's Raft group.
-	Leaderless func() bool
-}
-
 // Node is the environment that the calls of one node share. Any goroutine may use it.
 type Node struct {
 	Config
 	Calls Table
 	Tasks Tasks
 	// Activity has the calls of SIP users at all nodes.
-	Activity *activity.Board
-	Grades   mediastats.Histogram // of finished stays
+	Activity  *activity.Board
+	Grades    mediastats.Histogram // of finished stays
+	Handovers Handovers
+	Outcomes  Outcomes
 
 	traces     traceWriter
 	challenges challenges
-	failovers  failoverCounts
 }
 
 // NewNode returns a node without calls. Call Run.
 func NewNode(c Config) *Node {
 	n := &Node{Config: c, Activity: activity.NewBoard(c.Place, c.Clock)}
-	n.Tasks.logger = c.Logger
+	n.Tasks.logger, n.Handovers.node, n.Outcomes.clock = c.Logger, n, c.Clock
 	n.Calls.calls, n.Calls.tasks, n.Calls.limit = map[store.CallID]*Call{}, &n.Tasks, c.MaxCalls
 	n.traces.node, n.traces.outbox = n, outbox.New(maxPendingTraces, c.Logger)
 	return n

@@ -100,7 +100,7 @@ func (r *ringing) terminate(s *Snapshot) {
 		c.Row.SIPStatus = 503
 	}
 	if s.Stay != nil {
-		c.Failover.resumeStays(s, c.Node.Replication.savedAt(s), c.Now())
+		c.Failover.resumeStays(s, c.Now())
 		c.Charge.Settle(c.Now(), c.Row.Cause)
 	}
 	c.Emit(Interrupted{})

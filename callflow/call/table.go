@@ -26,11 +26,25 @@ func (t *Table) Add(c *Call) bool {
 	return (t.limit == 0 || len(t.calls) < t.limit) && t.insert(c)
 }
 
-// adopt lists a call that fails over, regardless of the limit.
+// adopt lists a call that fails over, regardless of the limit. If the call has just left this node, it waits until that copy is closed.
 func (t *Table) adopt(c *Call) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if old := t.calls[c.Row.ID]; old != nil && old.Failover.Superseded.IsSet() {
+		closed := t.closing(old)
+		t.mu.Unlock()
+		<-closed
+		t.mu.Lock()
+	}
 	return t.calls[c.Row.ID] == nil && t.insert(c)
+}
+
+// closing returns a channel that is closed with a listed call. The lock is held.
+func (t *Table) closing(c *Call) chan struct{} {
+	if c.closed == nil {
+		c.closed = make(chan struct{})
+	}
+	return c.closed
 }
 
 func (t *Table) insert(c *Call) bool {
@@ -58,13 +72,9 @@ func (t *Table) hungUp() (closed []chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, c := range t.calls {
-		if !c.Leg.HungUp() {
-			continue
+		if c.Leg.HungUp() {
+			closed = append(closed, t.closing(c))
 		}
-		if c.closed == nil {
-			c.closed = make(chan struct{})
-		}
-		closed = append(closed, c.closed)
 	}
 	return closed
 }

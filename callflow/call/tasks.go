@@ -18,8 +18,8 @@ type Tasks struct {
 	logger  hclog.Logger
 	running sync.WaitGroup
 
-	mu     sync.Mutex
-	closed bool
+	mu     sync.Mutex // orders TryAdd before the wait
+	closed Latch
 }
 
 // Add counts work that must be done even while the node stops. Done must follow.
@@ -29,18 +29,18 @@ func (t *Tasks) Add() { t.running.Add(1) }
 func (t *Tasks) TryAdd() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if !t.closed {
-		t.running.Add(1)
+	if t.closed.IsSet() {
+		return false
 	}
-	return !t.closed
+	t.running.Add(1)
+	return true
 }
 
 // Closed reports whether the node stops.
-func (t *Tasks) Closed() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.closed
-}
+func (t *Tasks) Closed() bool { return t.closed.IsSet() }
+
+// Closing returns a channel that is closed when the node stops.
+func (t *Tasks) Closing() <-chan struct{} { return t.closed.Done() }
 
 // Done ends work that Add or TryAdd has counted.
 func (t *Tasks) Done() { t.running.Done() }
@@ -62,5 +62,5 @@ func (t *Tasks) Notify(f func(context.Context)) {
 func (t *Tasks) close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.closed = true
+	t.closed.Set()
 }

@@ -2,6 +2,7 @@ package custody
 
 import (
 	"context"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -29,8 +30,12 @@ type Calls interface {
 	// TakeOver goes on with a call that is this node's from now on; state is what was
 	// kept of it last. It returns when the caller has answered, or will not.
 	TakeOver(ctx context.Context, call store.CallID, state []byte)
-	// Lost: another node has taken the call over.
-	Lost(call store.CallID)
+	// Lost: another node has taken the call over. over is set if that one has ended it, too.
+	Lost(call store.CallID, over bool)
+	// Keeps reports whether a call can go on here although another node tries to take it over or, if over is set, has given it up.
+	Keeps(call store.CallID, over bool) bool
+	// Reclaimed: such a call is this node's again.
+	Reclaimed(call store.CallID)
 }
 
 // Config is what a Custody needs. All fields must be set.
@@ -42,8 +47,12 @@ type Config struct {
 	// Takers are the nodes of the site that can take calls over, this one among them if
 	// it can.
 	Takers func() []string
-	// Affinity returns the same key for the states of calls that should fail over to the same node, or "".
-	Affinity func(state []byte) string
+	// Placement reads from the state of a call where it should fail over to.
+	Placement func(state []byte) Placement
+	// Serves reports whether this node has a service address.
+	Serves func(netip.Addr) bool
+	// Tentative reports whether all nodes let a call be taken back.
+	Tentative func() bool
 	// Ask has another node take a call that this node has (Custody.Take), and returns
 	// when that has it.
 	Ask    func(ctx context.Context, node string, call store.CallID, from registry.Instance) error
@@ -61,6 +70,10 @@ const (
 	lookPause = 50 * time.Millisecond
 	// takeAtOnce is how many calls are asked for at the same time.
 	takeAtOnce = 16
+	// paceTime is how long a takeover counts toward that limit, so that endpoints that do not answer delay no others.
+	paceTime = 30 * time.Millisecond
+	// confirmLeap is added to the version when a takeover is confirmed. The old owner's own versions never get that far.
+	confirmLeap = 1 << 20
 )
 
 // Custody is a node's part. Make one with New; call Run. Its methods are safe for
@@ -87,7 +100,13 @@ type entry struct {
 	pause   time.Time         // no worker before
 	from    registry.Instance // whose it was, until the group's state here shows that it is ours
 	known   bool              // the group's state here has shown that it is ours
-	changed chan struct{}     // closed when the worker has done with it, and made anew
+	changed chan struct{}     // see notify
+
+	taken     uint64    // the version that it was taken over with
+	tentative []byte    // that state, until the takeover is confirmed
+	refused   bool      // the last put has found another owner
+	contested time.Time // since when the group's state shows another owner, or none
+	busy      bool      // it is being offered or reclaimed
 }
 
 // New makes a custody.
@@ -105,6 +124,9 @@ func (c *Custody) Keep(call store.CallID, state []byte) {
 	if e == nil {
 		e = &entry{changed: make(chan struct{})}
 		c.calls[call] = e
+	}
+	if e.tentative != nil {
+		e.tentative, e.version = nil, e.version+confirmLeap
 	}
 	e.state = state
 	c.work(call, e)
@@ -124,7 +146,21 @@ func (c *Custody) Release(call store.CallID) {
 func (c *Custody) forget(call store.CallID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.calls, call)
+	c.remove(call)
+}
+
+// remove needs the lock.
+func (c *Custody) remove(call store.CallID) {
+	if e := c.calls[call]; e != nil {
+		delete(c.calls, call)
+		e.notify()
+	}
+}
+
+// notify wakes those who wait for the entry. The lock is held.
+func (e *entry) notify() {
+	close(e.changed)
+	e.changed = make(chan struct{})
 }
 
 // Own is how many calls of this node are kept.
@@ -136,7 +172,7 @@ func (c *Custody) Own() int {
 
 // work starts a worker for a call, unless it has one. The lock is held.
 func (c *Custody) work(call store.CallID, e *entry) {
-	if e.working || c.stopped || e.state == nil && !e.ended || c.config.Clock.Now().Before(e.pause) {
+	if e.working || c.stopped || !e.contested.IsZero() || e.state == nil && !e.ended || c.config.Clock.Now().Before(e.pause) {
 		return
 	}
 	e.working = true
@@ -148,6 +184,7 @@ func (c *Custody) tell(call store.CallID, e *entry) {
 	for {
 		c.mu.Lock()
 		state, ended := e.state, e.ended
+		e.refused = false
 		if e.state = nil; state != nil {
 			e.version++
 		} else if !ended || e.version == 0 { // nothing to put, or nothing was
@@ -185,8 +222,7 @@ func (c *Custody) once(call store.CallID, version uint64, state []byte) error {
 // rest ends the worker. The lock is held.
 func (c *Custody) rest(call store.CallID, e *entry, over bool) {
 	e.working = false
-	close(e.changed)
-	e.changed = make(chan struct{})
+	e.notify()
 	if over && c.calls[call] == e {
 		delete(c.calls, call)
 	}

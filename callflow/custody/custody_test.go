@@ -59,7 +59,7 @@ func TestOrphansAreSharedOut(t *testing.T) {
 		c.run()
 		time.Sleep(2 * lookEvery)
 		synctest.Wait()
-		if len(c.lost) != 60 || c.custody.Own() != 0 || c.custody.Mine(t.Context(), "call-7") {
+		if len(c.lost) != 60 || c.custody.Own() != 0 || c.custody.Owner(t.Context(), "call-7") != Moved {
 			t.Errorf("%d calls are known to be lost, %d kept", len(c.lost), c.custody.Own())
 		}
 		c.custody.Release("call-7")
@@ -123,11 +123,11 @@ func TestTakenCallThatHasEnded(t *testing.T) {
 		b.custody.Release("1")
 		synctest.Wait()
 		s.is("1", "none")
-		if a.custody.Mine(t.Context(), "1") {
+		if a.custody.Owner(t.Context(), "1") != Over {
 			t.Error("the node is told that it has the call")
 		}
 		a.run()
-		time.Sleep(lookEvery)
+		time.Sleep(reclaimDelay + lookEvery)
 		synctest.Wait()
 		if len(a.lost) != 1 || a.custody.Own() != 0 {
 			t.Errorf("lost are %v, kept %d", a.lost, a.custody.Own())
@@ -162,7 +162,7 @@ func TestEachHasItsTurn(t *testing.T) {
 		synctest.Wait()
 		now := &node{site: s, self: registry.Instance{Node: "a", Incarnation: 2}, has: map[store.CallID]string{}, hang: func() {}}
 		now.custody = New(Config{Self: now.self, Group: now, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: s.live,
-			Sealer: envelope.New(s.secrets), Affinity: bridgeOf})
+			Sealer: envelope.New(s.secrets), Placement: placementOf})
 		s.do(registry.NodeUp{Instance: now.self})
 		now.run()
 		time.Sleep(lookEvery)
@@ -293,8 +293,8 @@ func TestLostAnswers(t *testing.T) {
 		if err := b.custody.Take(t.Context(), b, "2", a.self); err == nil || len(b.has) != 1 {
 			t.Errorf("%v, has %v", err, b.has)
 		}
-		if !b.custody.Mine(t.Context(), "1") {
-			t.Error("a group that does not answer has taken the call away")
+		if b.custody.Owner(t.Context(), "1") != Unknown {
+			t.Error("a group that does not answer has named an owner")
 		}
 	})
 }

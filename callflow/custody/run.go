@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -18,9 +17,8 @@ func (c *Custody) failed(call store.CallID, e *entry, state []byte, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
-	case errors.Is(err, registry.NotOwner): // Run tells the call
-		c.rest(call, e, e.ended)
-		return
+	case errors.Is(err, registry.NotOwner): // Run tells the call, or reclaims it
+		e.refused, e.pause = true, c.config.Clock.Now().Add(retryTime)
 	case errors.Is(err, registry.Invalid) || errors.Is(err, contain.ErrPanic):
 		c.config.Logger.Error("call state replication failed; this call cannot fail over", "call", call, "bytes", len(state), "error", err)
 	default:
@@ -40,7 +38,11 @@ func (c *Custody) Run(ctx context.Context, calls Calls) error {
 	slots := make(chan struct{}, takeAtOnce)
 	for ctx.Err() == nil {
 		changed := c.config.Group.Changed()
-		for _, d := range c.look(calls) {
+		due, reclaim := c.look(calls)
+		for _, d := range reclaim {
+			taking.Go(func() { c.reclaim(ctx, d) })
+		}
+		for _, d := range due {
 			select {
 			case slots <- struct{}{}:
 			case <-ctx.Done():
@@ -79,41 +81,32 @@ func (c *Custody) pause(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// look looks at what the group knows. It returns the calls that are to be taken now.
-func (c *Custody) look(calls Calls) []registry.Dialog {
+// look looks at what the group knows. It returns the calls that are to be taken over now, and those that are to be taken back.
+func (c *Custody) look(calls Calls) (due, reclaim []registry.Dialog) {
 	current := c.config.Sealer.Current()
-	var orphans, due []registry.Dialog
-	var lost []store.CallID
+	var orphans []registry.Dialog
+	var news findings
 	err := c.config.Group.View(func(s *registry.State) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		orphans, due = s.OrphanDialogs(), c.grantedLate(s)
+		self, _ := s.Node(c.config.Self.Node)
+		news.gone = self.Gone
 		for call, e := range c.calls {
-			d, ok := s.Dialog(string(call))
-			switch {
-			case !ok && !e.takenAway(), ok && (e.version == 0 || d.Owner == e.from):
-			case d.Owner == c.config.Self:
-				e.from, e.known = registry.Instance{}, true
-				if !current(d.State) {
+			if d, ok := s.Dialog(string(call)); c.review(call, e, d, ok, &news) {
+				if ok && d.Owner == c.config.Self && !current(d.State) {
 					c.reseal(e, d)
 				}
-			default:
-				lost = append(lost, call)
-				delete(c.calls, call)
-				continue
+				c.work(call, e)
 			}
-			c.work(call, e)
 		}
 	})
 	if err != nil {
 		c.config.Logger.Debug("reading the site's replicated calls failed", "error", err)
-		return nil
+		return nil, nil
 	}
-	for _, call := range lost {
-		c.config.Logger.Warn("call failed over to another node", "call", call)
-		calls.Lost(call)
-	}
-	return append(due, c.dueOrphans(orphans)...)
+	reclaim = c.settle(news, calls)
+	return append(due, c.dueOrphans(orphans)...), reclaim
 }
 
 // grantedLate returns the calls that the group has given to this node after it had stopped waiting, with their former
@@ -135,7 +128,7 @@ func (c *Custody) grantedLate(s *registry.State) (due []registry.Dialog) {
 
 // reseal queues the state of an idle call again: the key has been rotated, or encryption turned on or off. The lock is held.
 func (c *Custody) reseal(e *entry, d registry.Dialog) {
-	if !e.working && !e.ended && e.state == nil && d.Version == e.version {
+	if !e.working && !e.ended && e.state == nil && e.tentative == nil && d.Version == e.version {
 		e.state, _ = c.config.Sealer.Open(d.Call, d.State) // if that fails, the call's next change replaces it
 	}
 }
@@ -157,7 +150,15 @@ func (e *entry) takenAway() bool { return e.known && !e.ended }
 func (c *Custody) takeOrphan(ctx context.Context, calls Calls, d registry.Dialog) {
 	call := store.CallID(d.Call)
 	defer c.took(call)
-	err := contain.Do("custody", c.config.Logger, func() error { return c.take(ctx, calls, call, d.Owner) })
+	err := contain.Do("custody", c.config.Logger, func() error {
+		state, err := c.acquire(ctx, call, d.Owner)
+		if err == nil {
+			pace, cancel := context.WithTimeout(ctx, paceTime)
+			defer cancel()
+			calls.TakeOver(pace, call, state)
+		}
+		return err
+	})
 	if err != nil && !errors.Is(err, registry.NotOwner) {
 		c.config.Logger.Warn("call failover failed", "call", call, "of", d.Owner.Node, "error", err)
 	}
@@ -172,6 +173,10 @@ func (c *Custody) took(call store.CallID) {
 // Take takes a call over that a node gives away. It returns when the caller has answered,
 // or will not; with an error the call is still the other node's.
 func (c *Custody) Take(ctx context.Context, calls Calls, call store.CallID, from registry.Instance) error {
+	return c.take(ctx, call, from, func(state []byte) { calls.TakeOver(ctx, call, state) })
+}
+
+func (c *Custody) take(ctx context.Context, call store.CallID, from registry.Instance, resume func(state []byte)) error {
 	c.mu.Lock()
 	busy := c.stopped || c.taking[call] || c.calls[call] != nil
 	if !busy {
@@ -182,7 +187,11 @@ func (c *Custody) Take(ctx context.Context, calls Calls, call store.CallID, from
 		return fmt.Errorf("this node cannot take over call %s now: it is stopping, or has the call already", call)
 	}
 	defer c.took(call)
-	return c.take(ctx, calls, call, from)
+	state, err := c.acquire(ctx, call, from)
+	if err == nil {
+		resume(state)
+	}
+	return err
 }
 
 // Claim takes a call over whose caller has come to this node, if its state is rightful. It is false if the site has no such call. The
@@ -195,10 +204,14 @@ func (c *Custody) Claim(ctx context.Context, calls Calls, call store.CallID, rig
 	if err != nil || !found || !rightful(c.open(d)) {
 		return false, err
 	}
-	return true, c.Take(ctx, calls, call, d.Owner)
+	return true, c.take(ctx, call, d.Owner, func(state []byte) {
+		c.Keep(call, state) // the caller's own choice needs no confirmation
+		calls.TakeOver(ctx, call, state)
+	})
 }
 
-func (c *Custody) take(ctx context.Context, calls Calls, call store.CallID, from registry.Instance) error {
+// acquire makes this node the tentative owner of a call, and returns its state.
+func (c *Custody) acquire(ctx context.Context, call store.CallID, from registry.Instance) ([]byte, error) {
 	within, cancel := context.WithTimeout(ctx, groupTime)
 	defer cancel()
 	d, err := c.config.Group.TakeDialog(within, string(call), from)
@@ -208,14 +221,14 @@ func (c *Custody) take(ctx context.Context, calls Calls, call store.CallID, from
 			c.mu.Lock()
 			c.unanswered[call] = from
 			c.mu.Unlock()
-			return fmt.Errorf("take over the call from node %s: %w", from.Node, err)
+			return nil, fmt.Errorf("take over the call from node %s: %w", from.Node, err)
 		}
 	}
+	state := c.open(d)
 	c.mu.Lock()
-	c.calls[call] = &entry{version: d.Version, from: from, changed: make(chan struct{})}
-	c.mu.Unlock()
-	calls.TakeOver(ctx, call, c.open(d))
-	return nil
+	defer c.mu.Unlock()
+	c.calls[call] = &entry{version: d.Version, taken: d.Version, tentative: state, from: from, changed: make(chan struct{})}
+	return state, nil
 }
 
 // owned is a dialog that the group says is this node's; without a call if it is not, or
@@ -230,73 +243,4 @@ func (c *Custody) owned(ctx context.Context, call store.CallID) (d registry.Dial
 		}
 	})
 	return d
-}
-
-// Mine says whether a call is still this node's, which has not looked for a while. It asks
-// the group and waits for it; where that does not answer, the call is.
-func (c *Custody) Mine(ctx context.Context, call store.CallID) bool {
-	if c.config.Group.Sync(ctx) != nil {
-		return true
-	}
-	mine := true
-	_ = c.config.Group.View(func(s *registry.State) {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if d, ok := s.Dialog(string(call)); ok {
-			mine = d.Owner == c.config.Self
-		} else if e := c.calls[call]; e != nil {
-			mine = !e.takenAway()
-		}
-	})
-	return mine
-}
-
-// Give gives a call of this node to another one, which goes on with it: false if there is
-// none, or none takes it. It waits for the last state to be kept, and for the other node
-// to have the caller. If nodes are named, it asks no others.
-func (c *Custody) Give(ctx context.Context, call store.CallID, to ...string) bool {
-	if to == nil {
-		to = c.config.Takers()
-	}
-	others := slices.DeleteFunc(slices.Clone(to), func(n string) bool { return n == c.config.Self.Node })
-	if len(others) == 0 || !c.kept(ctx, call) {
-		return false
-	}
-	d := registry.Dialog{Call: string(call)}
-	_ = c.config.Group.View(func(s *registry.State) { // without the state, the call is placed by its id
-		if kept, ok := s.Dialog(d.Call); ok {
-			d = kept
-		}
-	})
-	for _, node := range order(others, c.keyOf(d)) {
-		err := c.config.Ask(ctx, node, call, c.config.Self)
-		if err == nil || !c.Mine(ctx, call) {
-			c.forget(call)
-			return true
-		}
-		c.config.Logger.Warn("node refused to take over a call", "call", call, "node", node, "error", err)
-	}
-	return false
-}
-
-// kept waits until the group has the latest state of a call; false if ctx ends before.
-func (c *Custody) kept(ctx context.Context, call store.CallID) bool {
-	for {
-		c.mu.Lock()
-		e := c.calls[call]
-		if e == nil || e.ended {
-			c.mu.Unlock()
-			return false
-		}
-		done, changed := !e.working && e.state == nil && e.version > 0, e.changed
-		c.mu.Unlock()
-		if done {
-			return true
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return false
-		}
-	}
 }

@@ -2,6 +2,7 @@ package custody
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -14,30 +15,41 @@ import (
 // in the order tries.
 const turnTime = 2 * time.Second
 
+// addressTime is how long a call at a service address waits for a node to take that address over, before any node tries the call.
+const addressTime = 8 * time.Second
+
+// Placement says where a call should fail over to.
+type Placement struct {
+	// Affinity is the same for calls that should fail over to the same node. It may be empty.
+	Affinity string
+	// Address is the call's service address, or the zero value.
+	Address netip.Addr
+}
+
 // orphan is a call whose node is gone.
 type orphan struct {
+	Placement
 	since time.Time
-	key   string
 }
 
 // dueOrphans returns the orphans that this node is to take now, and marks them as being taken. It decrypts new ones, so it runs
 // outside the group's lock.
 func (c *Custody) dueOrphans(all []registry.Dialog) (due []registry.Dialog) {
 	takers, now := c.config.Takers(), c.config.Clock.Now()
+	all = slices.DeleteFunc(all, func(d registry.Dialog) bool { return registry.IsLease(d.Call) })
 	known := c.orphans
 	c.orphans = make(map[string]orphan, len(all))
 	for _, d := range all {
 		o, ok := known[d.Call]
 		if !ok {
-			o = orphan{since: now, key: c.keyOf(d)}
+			o = orphan{c.placementOf(d), now}
 		}
 		c.orphans[d.Call] = o
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, d := range all {
-		call, o := store.CallID(d.Call), c.orphans[d.Call]
-		if c.calls[call] == nil && !c.taking[call] && isDue(takers, c.config.Self.Node, o.key, now.Sub(o.since)) {
+		if call := store.CallID(d.Call); c.calls[call] == nil && !c.taking[call] && c.isDue(c.orphans[d.Call], takers, now) {
 			c.taking[call] = true
 			due = append(due, d)
 		}
@@ -45,13 +57,24 @@ func (c *Custody) dueOrphans(all []registry.Dialog) (due []registry.Dialog) {
 	return due
 }
 
-// keyOf returns what a call is hashed by: its affinity, or else its id.
-func (c *Custody) keyOf(d registry.Dialog) string {
-	state, err := c.config.Sealer.Open(d.Call, d.State)
-	if err != nil {
-		return d.Call
+func (c *Custody) isDue(o orphan, takers []string, now time.Time) bool {
+	without := now.Sub(o.since)
+	if o.Address.IsValid() {
+		if c.config.Serves(o.Address) {
+			return true
+		}
+		without -= addressTime
 	}
-	return cmp.Or(c.config.Affinity(state), d.Call)
+	return isDue(takers, c.config.Self.Node, o.Affinity, without)
+}
+
+// placementOf gives a call without an affinity its id as one.
+func (c *Custody) placementOf(d registry.Dialog) (p Placement) {
+	if state, err := c.config.Sealer.Open(d.Call, d.State); err == nil {
+		p = c.config.Placement(state)
+	}
+	p.Affinity = cmp.Or(p.Affinity, d.Call)
+	return p
 }
 
 // order is the order in which nodes are to take a call over: the same at every node, and

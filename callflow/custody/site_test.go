@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -26,6 +27,8 @@ type site struct {
 	changed chan struct{}
 	nodes   map[string]*node
 	secret  atomic.Int32
+	mixed   atomic.Bool  // a node of the previous release is in the cluster
+	holder  atomic.Value // the name of the node that serves the service address
 }
 
 func (s *site) secrets() [][]byte { return [][]byte{{byte(s.secret.Load())}} }
@@ -43,8 +46,11 @@ type node struct {
 	hang    func()       // before the group does anything
 	has     map[store.CallID]string
 	lost    []store.CallID
-	cancel  context.CancelFunc
-	done    chan error
+	// shutOut is set if no endpoint answers it. fresh is set if its endpoints still send it audio.
+	shutOut, fresh atomic.Bool
+	reclaimed      []store.CallID
+	cancel         context.CancelFunc
+	done           chan error
 }
 
 func newSite(t *testing.T, names ...string) *site {
@@ -52,7 +58,8 @@ func newSite(t *testing.T, names ...string) *site {
 	for _, name := range names {
 		n := &node{site: s, self: registry.Instance{Node: name, Incarnation: 1}, has: map[store.CallID]string{}, hang: func() {}}
 		n.custody = New(Config{Self: n.self, Group: n, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: func() []string { return s.live() },
-			Sealer: envelope.New(s.secrets), Affinity: bridgeOf,
+			Sealer: envelope.New(s.secrets), Placement: placementOf, Tentative: func() bool { return !s.mixed.Load() },
+			Serves: func(a netip.Addr) bool { return s.holder.Load() == name },
 			Ask: func(ctx context.Context, to string, call store.CallID, from registry.Instance) error {
 				if s.nodes[to].dumb {
 					return errors.New("does not answer")
@@ -65,9 +72,11 @@ func newSite(t *testing.T, names ...string) *site {
 	return s
 }
 
-func bridgeOf(state []byte) string {
-	_, bridge, _ := strings.Cut(string(state), "in bridge ")
-	return bridge
+func placementOf(state []byte) (p Placement) {
+	_, p.Affinity, _ = strings.Cut(string(state), "in bridge ")
+	_, address, _ := strings.Cut(string(state), "at address ")
+	p.Address, _ = netip.ParseAddr(address)
+	return p
 }
 
 // live are the nodes that the site does not hold for gone.
@@ -164,6 +173,9 @@ func (n *node) Changed() <-chan struct{} {
 // The methods of Calls.
 
 func (n *node) TakeOver(_ context.Context, call store.CallID, state []byte) {
+	if !n.shutOut.Load() && !n.custody.Confirm(call) {
+		return
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if was, twice := n.has[call]; twice {
@@ -172,10 +184,20 @@ func (n *node) TakeOver(_ context.Context, call store.CallID, state []byte) {
 	n.has[call] = string(state)
 }
 
-func (n *node) Lost(call store.CallID) {
+func (n *node) Lost(call store.CallID, _ bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.lost = append(n.lost, call)
+	delete(n.has, call)
+}
+
+func (n *node) Keeps(_ store.CallID, over bool) bool { return !over || n.fresh.Load() }
+
+func (n *node) Reclaimed(call store.CallID) {
+	n.mu.Lock()
+	n.reclaimed = append(n.reclaimed, call)
+	n.mu.Unlock()
+	n.custody.Keep(call, []byte("reclaimed"))
 }
 
 // dialog is what the site has of a call, decrypted.

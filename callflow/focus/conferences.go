@@ -2,6 +2,7 @@ package focus
 
 import (
 	"context"
+	"time"
 
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sites"
@@ -13,19 +14,30 @@ type Locator interface {
 	// Current returns this node's knowledge of a room of its site, without an RPC.
 	Current(room store.RoomID) (sites.Assignment, bool)
 	// Healed reports whether the callers of the room's local conference can join the main one again.
-	Healed(room store.Room) bool
+	Healed(room store.Room, alone bool) bool
 }
 
-// MergeLocal moves the callers of local conferences to the main ones after a partition, where their rooms ask for it.
+// shortPartition is 30 s, and the time that a node may need to see the repair.
+const shortPartition = 37 * time.Second
+
+// MergeLocal moves the callers of local conferences to the main ones after a partition, if their rooms ask for it, or if a short
+// partition has taken callers out of the main conference.
 func (s *Service) MergeLocal() {
 	for _, c := range s.config.Host.Conferences() {
+		if c.Row().Kind != store.KindLocal {
+			continue
+		}
 		room := c.Room()
-		if c.Row().Kind == store.KindLocal && room.AfterCut == store.AfterCutBridge && !c.Leaving() && s.config.Locator.Healed(*room) {
+		merges := room.AfterCut == store.AfterCutBridge || s.node.Clock.Since(c.Displaced()) <= shortPartition
+		if merges && !c.Leaving() && s.config.Locator.Healed(*room, c.Alone()) {
 			s.node.Logger.Info("merging a local conference into the main one", "conference", c.ID(), "room", room.ID)
 			c.GoHome()
 		}
 	}
 }
+
+// LoseParty ends a bridge whose party has gone during an outage; see conference.Host.LoseParty.
+func (s *Service) LoseParty(p conference.LostParty) error { return s.config.Host.LoseParty(p) }
 
 // Supersede ends the conferences whose rooms have a newer assignment. The ingress of each caller moves it.
 func (s *Service) Supersede() {

@@ -45,8 +45,9 @@ type participant struct {
 	updates     <-chan roster.Standing    // nil unless the caller is relayed
 	state       roster.Standing
 	stateUnsent bool
-	checkedAt   time.Time // when the ingress was last asked about the call
-	held        bool      // the endpoint may send nothing
+	outage      time.Duration // as in conference.Parting
+	checkedAt   time.Time     // when the ingress was last asked about the call
+	held        bool          // the endpoint may send nothing
 	stopHandled bool
 	over        bool
 }
@@ -138,7 +139,7 @@ func (p *participant) Ready() func() {
 	}
 	select {
 	case r := <-p.released:
-		return func() { p.Row.Q850 = r.Q850; p.hangUp(r.Cause) }
+		return func() { p.Row.Q850, p.outage = r.Q850, r.Outage; p.hangUp(r.Cause) }
 	default:
 	}
 	if !p.stopHandled && p.Stopping.IsSet() {
@@ -158,6 +159,7 @@ func (p *participant) Tick() {
 		now, media, limit := p.Node.Legs.Media.Now(), p.Leg.Media(), p.Node.MediaTimeout
 		if quiet, expected := media.Quiet(now); limit > 0 && quiet > limit && !expected && !p.held {
 			p.Step("media", call.Failed, "no RTP for "+limit.String())
+			p.seat.PassOn(conference.Parting{Outage: quiet})
 			p.seat.Leave(store.CauseMediaTimeout)
 			return
 		}
@@ -210,7 +212,7 @@ func (p *participant) hangUp(cause store.ReleaseCause) {
 	p.over, p.Row.Cause = true, cause
 	p.Step("release", string(cause), "")
 	p.sendFinalReport()
-	p.Leg.Disconnect(signaling.ReasonFor(200, uint8(p.Row.Q850), string(cause)))
+	p.Leg.Disconnect(Reason(cause, conference.Parting{Q850: p.Row.Q850, Outage: p.outage}))
 }
 
 func (p *participant) Ended(end signaling.End, _ time.Time) {
@@ -220,10 +222,12 @@ func (p *participant) Ended(end signaling.End, _ time.Time) {
 	cause := store.CauseLost
 	if end.By == signaling.ByPeer {
 		cause = cmp.Or(CauseOf(end), store.CauseHangup)
+	} else if p.seat.Conference().Policy().TwoParty { // the caller's own call may go on
+		cause = store.CauseNodeFailure
 	}
 	p.Step("bye", end.By.String(), strings.TrimSpace(string(end.Cause)+" "+end.Reason))
 	p.Row.Cause, p.over = cause, true
-	p.seat.PassOn(store.Q850(end.Q850()))
+	p.seat.PassOn(PartingOf(end))
 	p.seat.Leave(cause)
 	<-p.released
 }

@@ -86,6 +86,18 @@ func CauseOf(end signaling.End) store.ReleaseCause {
 	return store.ReleaseCause(cause)
 }
 
+// Reason returns the Reason of a BYE between nodes.
+func Reason(cause store.ReleaseCause, p conference.Parting) signaling.Reason {
+	r := signaling.ReasonFor(200, uint8(p.Q850), string(cause))
+	r.Outage = p.Outage
+	return r
+}
+
+// PartingOf returns the parting in another node's BYE.
+func PartingOf(end signaling.End) conference.Parting {
+	return conference.Parting{Q850: store.Q850(end.Q850()), Outage: end.Outage()}
+}
+
 // Outdated reports whether joining failed because the room's assignment had ended. The conference may also have moved or
 // ended after the seat was reserved.
 func Outdated(err error) bool {

@@ -13,8 +13,8 @@ const (
 	// joinTime bounds how long a new caller tries to get into the room's conference. If its node has just
 	// died, or drains, the site needs a moment to notice, and to elect a leader.
 	joinTime = 8 * time.Second
-	// returnTime bounds how long a caller tries who has lost its conference.
-	returnTime = 30 * time.Second
+	// returnTime bounds how long a caller tries who has lost its conference. It outlasts a partition of 30 s.
+	returnTime = 45 * time.Second
 	// pause is between two attempts.
 	pause = 200 * time.Millisecond
 	// partedTime is how long a node of this site stays silent and live until it is this node that has lost

@@ -59,6 +59,25 @@ func (n *negotiation) toldTo(seen ...netip.Addr) netip.AddrPort {
 	return l.media.Told(seen...)
 }
 
+// ServiceAddress returns the service address that the leg uses, or the zero value. Any goroutine may call it.
+func (l *Leg) ServiceAddress() netip.Addr {
+	if a := l.service.Load(); a != nil {
+		return *a
+	}
+	return netip.Addr{}
+}
+
+// useService makes the media follow the signaling to a local address, if that is a service address, or else away from one.
+func (l *Leg) useService(local netip.Addr) {
+	if !l.config.Ports.Service.Has(local) {
+		local = netip.Addr{}
+	}
+	if local != l.ServiceAddress() {
+		l.service.Store(&local)
+		l.media.Prefer(local)
+	}
+}
+
 // Shunned says, once, that the telephone is sent nothing where its SDP says: it may hear nothing.
 func (l *Leg) Shunned() (why string) {
 	switch {

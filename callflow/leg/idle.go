@@ -19,4 +19,4 @@ func (Idle) Agreed()                        {}
 func (Idle) Ready() func()                  { return nil }
 func (Idle) Due() time.Time                 { return time.Time{} }
 func (Idle) Tick()                          {}
-func (Idle) Thawed()                        {}
+func (Idle) Thawed(time.Time)               {}

@@ -1,9 +1,6 @@
 package leg
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"net/netip"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -22,6 +19,9 @@ type State struct {
 	Codec   string                `json:"Codec,omitempty"` // is offered first, so that a wideband call stays one
 	Keys    []byte                `json:"Keys,omitempty"`  // sealed
 	Login   []byte                `json:"Login,omitempty"` // Dialog.Credentials, sealed
+	// Port and Source are set for a leg at a service address: our RTP port, and where its RTP comes from.
+	Port   uint16         `json:"Port,omitzero"`
+	Source netip.AddrPort `json:"Source,omitzero"`
 }
 
 // State is the leg as data.
@@ -37,6 +37,9 @@ func (l *Leg) State() State {
 	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser comes back with new ones
 		st.Keys = l.sdp.sealed()
 	}
+	if l.ServiceAddress().IsValid() {
+		st.Port, st.Source = l.media.Addr().Port(), l.media.Source()
+	}
 	return st
 }
 
@@ -45,6 +48,7 @@ func (l *Leg) State() State {
 type Mark struct {
 	target  string
 	peer    netip.AddrPort
+	source  netip.AddrPort
 	version uint64
 	ssrc    uint32
 	keys    string
@@ -55,84 +59,10 @@ func (l *Leg) Mark() Mark { return l.State().Mark() }
 
 // Mark is that of the state.
 func (st State) Mark() Mark {
-	m := Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, version: st.Version, keys: string(st.Keys) + string(st.Login)}
+	m := Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, source: st.Source, version: st.Version,
+		keys: string(st.Keys) + string(st.Login)}
 	if st.Peer != nil && st.Peer.Learned {
 		m.ssrc = st.Peer.SSRC
 	}
 	return m
 }
-
-// Resume calls the telephone, in the dialog that it had with another node, from here. host is where its
-// signaling comes from. After an error, there may be a dialog all the same, which is to be ended.
-func (l *Leg) Resume(ctx context.Context, st State, host netip.Addr) error {
-	if err := l.Restore(ctx, st, host); err != nil {
-		return err
-	}
-	l.sdp.limit(l.Dialog().OfferRoom(ctx))
-	offer, err := l.LocalOffer()
-	if err != nil {
-		return err
-	}
-	answer, err := l.Dialog().Reinvite(ctx, offer)
-	if err != nil {
-		return fmt.Errorf("re-INVITE the caller: %w", err)
-	}
-	return l.RemoteAnswer(answer)
-}
-
-// Restore is Resume without the re-INVITE, for a leg whose peer sends that.
-func (l *Leg) Restore(ctx context.Context, st State, host netip.Addr) error {
-	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codec: st.Codec}
-	if st.Peer != nil {
-		peer.Heard, peer.SSRC, peer.Patience = st.Peer.Heard, st.Peer.SSRC, st.Peer.Patience
-	}
-	if st.Login != nil {
-		var err error
-		if st.Dialog.Credentials, err = l.unsealLogin(st.Login); err != nil {
-			l.app.Log().Warn("call continues without the carrier's password, and ends if the carrier asks for it", "reason", err)
-		}
-	}
-	if err := l.Open(peer); err != nil { // the telephone is told at least, and does not listen to nothing
-		dialog, unknown := l.config.Restore(ctx, st.Dialog, deaf{handler{Leg: l}})
-		l.setDialog(dialog)
-		return errors.Join(fmt.Errorf("no RTP port is free: %w", err), unknown)
-	}
-	if st.Peer == nil {
-		l.media.Expect(session.Peer{})
-	}
-	if st.Keys != nil {
-		if err := l.inherit(st.Keys); err != nil {
-			l.app.Log().Warn("call continues with new SRTP keys, which some phones reject", "reason", err)
-		}
-	}
-	l.sdp.resume(st, l.media.Secrets())
-	l.live.Store(l.media)
-	dialog, err := l.config.Restore(ctx, st.Dialog, handler{Leg: l})
-	l.setDialog(dialog)
-	return err
-}
-
-// resume goes on with the descriptions of another node.
-func (n *negotiation) resume(st State, ours offeranswer.Secrets) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.local = offeranswer.Local{SessionID: st.Session, Version: st.Version, Refused: offeranswer.RefusedIn(st.Dialog.LocalSDP),
-		Numbers: offeranswer.NumbersIn(st.Dialog.LocalSDP), Profile: st.Profile, Secrets: ours}
-	n.held = st.Held
-}
-
-// limit sets the room for further offers, in bytes.
-func (n *negotiation) limit(room int) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.size.room = max(room, 1)
-}
-
-// deaf is a leg that has no media, and will end at once: it agrees to nothing.
-type deaf struct{ handler }
-
-var errDeaf = errors.New("the call is ending")
-
-func (deaf) Offer([]byte) ([]byte, error) { return nil, errDeaf }
-func (deaf) LocalOffer() ([]byte, error)  { return nil, errDeaf }
-func (deaf) RemoteAnswer([]byte) error    { return errDeaf }

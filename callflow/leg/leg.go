@@ -2,6 +2,7 @@ package leg
 
 import (
 	"context"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -57,8 +58,8 @@ type Application interface {
 	// Due is when Tick is to be called next. It is called once a second at least; the zero value: that will do.
 	Due() time.Time
 	Tick()
-	// Thawed: the node has stood still for a while.
-	Thawed()
+	// Thawed: the node has been stalled since a moment.
+	Thawed(since time.Time)
 	// Broken: the program has made a mistake in one of these methods. The application ends.
 	Broken()
 	// Over says whether the application has ended.
@@ -78,6 +79,9 @@ type Peer struct {
 	Internal bool
 	// Codec is offered first, if it is offered at all.
 	Codec string
+	// Local is the address that its signaling uses over UDP. If that is a service address, its media uses it too, on this port unless
+	// that is 0.
+	Local netip.AddrPort
 }
 
 // Leg is one telephone at the end of a call.
@@ -85,12 +89,14 @@ type Leg struct {
 	turns
 	// HangupCause is the Q.850 cause with which the endpoint has hung up, or 0. It is set before HungUp is true.
 	HangupCause atomic.Uint32
+	Takeover    Takeover
 
-	config Config
-	app    Application
-	media  *session.Session
-	live   atomic.Pointer[session.Session] // media, once the telephone is heard
-	hungUp atomic.Bool
+	config  Config
+	app     Application
+	media   *session.Session
+	live    atomic.Pointer[session.Session] // media, once the telephone is heard
+	hungUp  atomic.Bool
+	service atomic.Pointer[netip.Addr] // see ServiceAddress
 
 	sdp     negotiation
 	dialogs dialogs
@@ -121,17 +127,21 @@ func (d *dialogs) next() (serial int, previous *signaling.Dialog) {
 func New(c Config, app Application) *Leg {
 	l := &Leg{config: c, app: app}
 	l.turns.init(l)
-	l.sdp.leg, l.audio.leg, l.presence.leg, l.early.leg = l, l, l, l
+	l.sdp.leg, l.audio.leg, l.presence.leg, l.early.leg, l.Takeover.leg = l, l, l, l, l
 	return l
 }
 
 // Open takes ports for the leg's audio.
 func (l *Leg) Open(p Peer) error {
-	media, err := session.Open(l.config.Ports, l.config.Registry)
+	if !l.config.Ports.Service.Has(p.Local.Addr()) {
+		p.Local = netip.AddrPort{}
+	}
+	media, err := session.OpenAt(l.config.Ports, l.config.Registry, p.Local)
 	if err != nil {
 		return err
 	}
 	l.media = media
+	l.useService(p.Local.Addr())
 	if p.Node {
 		media.TrustSignalled()
 	} else {

@@ -19,6 +19,7 @@ func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string
 	if r.Flow != nil && r.Flow.Internal() {
 		l.sdp.internal()
 	}
+	r.Opened = func(f signaling.Flow) { l.useService(f.Local.Addr()) }
 	r.MakeOffer = func(server netip.Addr, room int) ([]byte, error) { return l.sdp.firstOffer(server, codecs, room) }
 	serial, _ := l.dialogs.next()
 	l.hungUp.Store(false)

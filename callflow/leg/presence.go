@@ -2,6 +2,7 @@ package leg
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 )
@@ -78,9 +79,17 @@ const (
 	doubtEvery = 5 * time.Second
 )
 
+// Quiet returns how long the endpoint has sent neither RTP nor RTCP, and whether it need not. Any goroutine may call it.
+func (l *Leg) Quiet() (quiet time.Duration, rightly bool) {
+	if media := l.Live(); media != nil {
+		return media.Quiet(l.config.Media.Now())
+	}
+	return math.MaxInt64, false
+}
+
 // HasStopped says whether RTP that should come has stopped coming.
 func (l *Leg) HasStopped() bool {
-	quiet, rightly := l.media.Quiet(l.config.Media.Now())
+	quiet, rightly := l.Quiet()
 	return quiet > stoppedAfter && !rightly
 }
 

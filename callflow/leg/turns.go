@@ -115,8 +115,8 @@ func (t *turns) attend(handle func()) {
 
 // serve does what there is to do, until the application is over, or the leg rests.
 func (t *turns) serve(handle func()) (resting bool) {
-	if handle == nil && t.wasFrozen() {
-		t.leg.app.Thawed()
+	if since, frozen := t.wasFrozen(); frozen && handle == nil {
+		t.leg.app.Thawed(since)
 	}
 	for !resting && !t.leg.app.Over() { // a leg that rests is no more this goroutine's
 		if handle == nil {
@@ -133,10 +133,10 @@ func (t *turns) serve(handle func()) (resting bool) {
 }
 
 // wasFrozen says whether the alarm was missed by so much that the node stood still.
-func (t *turns) wasFrozen() bool {
+func (t *turns) wasFrozen() (since time.Time, frozen bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.leg.config.Clock.Now().Sub(t.rested) > frozenTime
+	return t.rested, t.leg.config.Clock.Now().Sub(t.rested) > frozenTime
 }
 
 // next is the next that there is to do; nil: nothing.

@@ -31,5 +31,6 @@
 //	focusleg.go                  the call to a focus, for mixedseat.go and relayedseat.go
 //	rpcqueue.go, commands.go     ordered RPCs to a focus; commands that are retried
 //	focuswatch.go, monitor.go    detect the loss of a focus
+//	outage.go                    the time without a conference or without the other party, which is free if the call ends in it
 //	unheard.go                   DTMF that a lost focus has missed
 package member

@@ -52,8 +52,8 @@ type focusLeg struct {
 	rpcs        rpcQueue
 	report      lastReport
 	health      focusHealth
-	q850        atomic.Uint32 // the store.Q850 for the BYE
-	older       *focusLeg     // of the same caller; guarded by Service.mu
+	parting     atomic.Pointer[conference.Parting] // for the BYE; may be nil
+	older       *focusLeg                          // of the same caller; guarded by Service.mu
 
 	updates     chan roster.Standing // holds the latest
 	released    chan conference.Release
@@ -148,7 +148,7 @@ func (l *focusLeg) Info(string, []byte) int { return 415 }
 
 // Ended is called when the focus has released the caller, or is gone.
 func (l *focusLeg) Ended(end signaling.End) {
-	l.releaseWith(cmp.Or(focus.CauseOf(end), store.CauseLost), store.Q850(end.Q850()))
+	l.releaseWith(cmp.Or(focus.CauseOf(end), store.CauseLost), focus.PartingOf(end))
 }
 
 // update takes the participant state from an RPC. It replaces one that the call has not read yet.
@@ -168,12 +168,14 @@ func (l *focusLeg) update(st roster.Standing) {
 }
 
 // release ends the seat, and reports whether it was still open. Any goroutine may call it.
-func (l *focusLeg) release(cause store.ReleaseCause) (first bool) { return l.releaseWith(cause, 0) }
+func (l *focusLeg) release(cause store.ReleaseCause) (first bool) {
+	return l.releaseWith(cause, conference.Parting{})
+}
 
-func (l *focusLeg) releaseWith(cause store.ReleaseCause, q850 store.Q850) (first bool) {
+func (l *focusLeg) releaseWith(cause store.ReleaseCause, p conference.Parting) (first bool) {
 	l.releaseOnce.Do(func() {
 		first = true
-		l.released <- conference.Release{Cause: cause, Q850: q850, At: l.member.call.Now(), Prompts: conference.Farewell(cause)}
+		l.released <- conference.Release{Cause: cause, Parting: p, At: l.member.call.Now(), Prompts: conference.Farewell(cause)}
 		l.member.call.Leg.Wake()
 	})
 	return first
@@ -194,7 +196,7 @@ func (l *focusLeg) execute(ctx context.Context, k conference.Command) error {
 	return l.foci().Command(ctx, l.node, l.participant, k)
 }
 
-func (l *focusLeg) PassOn(q850 store.Q850) { l.q850.Store(uint32(q850)) }
+func (l *focusLeg) PassOn(p conference.Parting) { l.parting.Store(&p) }
 
 // Leave does not wait for the answer to the BYE, which may never come. The stay must be settled while this node lives.
 func (l *focusLeg) Leave(cause store.ReleaseCause) {
@@ -221,7 +223,8 @@ func (l *focusLeg) hangUpLater(cause store.ReleaseCause) {
 func (l *focusLeg) hangUp(cause store.ReleaseCause) {
 	ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 	defer cancel()
-	if err := l.dialog.Hangup(ctx, signaling.ReasonFor(200, uint8(l.q850.Load()), string(cause))); err != nil {
+	parting := cmp.Or(l.parting.Load(), &conference.Parting{})
+	if err := l.dialog.Hangup(ctx, focus.Reason(cause, *parting)); err != nil {
 		l.member.call.Log().Debug("BYE to the focus failed", "error", err)
 	}
 }

@@ -57,6 +57,7 @@ func (m *Member) seatEnded(r conference.Release) {
 	if r.Q850 != 0 {
 		c.PassOn(store.Ending{Cause: r.Cause, Q850: r.Q850})
 	}
+	m.outage.peerEnded(r)
 	switch {
 	case c.Charge.Stay != nil && (r.Cause == store.CauseMoved || m.seat.recoverable(r.Cause)):
 		if r.Cause == store.CauseError { // the focus may fail the same way each time
@@ -67,6 +68,9 @@ func (m *Member) seatEnded(r conference.Release) {
 		m.reset(r.At, r.Cause)
 		m.left(r.Cause)
 	default:
+		end := call.Ending{At: r.At, Cause: r.Cause}
+		m.outage.shorten(&end)
+		r.Cause = end.Cause
 		m.settle(r)
 		m.cancelPeer()
 		// An unanswered caller gets a SIP status instead. A party that has transferred the other needs no goodbye.
@@ -106,6 +110,7 @@ func (m *Member) stepOut(cause store.ReleaseCause) {
 // reset forgets the conference, and settles the time in it if that is a stay of its own.
 func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.cancelPeer()
+	m.outage.left(cause)
 	m.dropSeat()
 	m.audio.restore()
 	m.service.removeStay(m)

@@ -55,6 +55,7 @@ type Member struct {
 	route   router
 	audio   audioPath
 	peer    peerWait
+	outage  outage
 
 	seat       seat // nil unless joined
 	released   <-chan conference.Release
@@ -106,6 +107,7 @@ func (m *Member) Join() {
 	}
 	// If the conference is lost before it sends the real state, a caller who may have been muted must not be heard.
 	m.standing = roster.Standing{Role: m.role, Muted: true}
+	m.outage = outage{member: m}
 	m.route.begin()
 }
 
@@ -228,7 +230,7 @@ func (m *Member) changed(st roster.Standing) {
 	c, had := m.call, m.standing
 	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
 	m.route.homeward = m.route.homeward || st.Homeward
-	if m.standing != had {
+	if m.outage.observe(); m.standing != had {
 		m.unheard.heardAt = c.Now()
 	}
 	if st.Connected && !had.Connected { // the other party has answered

@@ -104,6 +104,9 @@ func (r *router) readmission(where sites.Assignment) conference.Admission {
 	st.Calling = r.member.peer.ringing
 	a := r.admission(where)
 	a.Role, a.Standing, a.Newcomer, a.From = st.Role, &st, r.localOnly && st.Bridged, r.member.audio.mixed
+	if where.Kind == store.KindLocal && !r.displaced.IsZero() {
+		a.Displaced = r.member.call.Now().Sub(r.displaced)
+	}
 	return a
 }
 

@@ -64,6 +64,10 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
 	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
+	if m.HasJoined() && cp.Stay != nil {
+		m.route.participant = cp.Stay.Participant.ID
+		m.outage.begin(c.Failover.LastAlive())
+	}
 	if saved.Calling {
 		m.peer.call = &peerCall{failure: &store.Ending{Cause: store.CauseNodeFailure}}
 	}
@@ -120,6 +124,12 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		} else if m.Joined() {
 			m.seat.Say(prompt.FundsLow)
 		}
+	case *call.Ending:
+		m.outage.shorten(e)
+	case call.CanMove:
+		return m.Joined() && !m.peer.ringing
+	case call.Completed:
+		m.outage.left(m.call.Row.Cause)
 	case call.Settling:
 		if m.service.removeStay(m.Member); e.Quality != nil {
 			*e.Quality = m.stats.addTo(*e.Quality)
@@ -136,6 +146,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 	case call.MediaTimeout:
 		if m.seat != nil {
 			m.seat.collect()
+			m.seat.PassOn(conference.Parting{Outage: e.Silence})
 		}
 	case call.Vanishing:
 		m.vanish()
@@ -149,6 +160,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 }
 
 func (m part) tick(now time.Time) {
+	m.outage.observe()
 	switch m.state {
 	case joining:
 		m.route.attempt()
@@ -217,7 +229,7 @@ func (m part) disconnected(e call.Disconnected) {
 	if m.cancelPeer(); !m.Joined() {
 		return
 	}
-	m.seat.PassOn(m.call.Row.Q850)
+	m.seat.PassOn(conference.Parting{Q850: m.call.Row.Q850, Outage: m.call.Failover.Outage()})
 	m.seat.Leave(e.Cause)
 	r := <-m.released
 	if e.At.Before(r.At) {

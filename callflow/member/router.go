@@ -28,6 +28,7 @@ const (
 
 var (
 	errHungUp      = errors.New("the caller has hung up")
+	errNoQuorum    = errors.New("the site has no quorum to place the call's bridge")
 	errUnreachable = errors.New("the conference's node cannot be reached")
 )
 
@@ -36,10 +37,14 @@ type router struct {
 	member  *Member
 	journey journey.Journey
 	where   sites.Assignment // of the conference that was entered last
+	// participant is the caller's id in that conference.
+	participant store.ParticipantID
 	// homeward is set while the caller goes from a local conference to the room's main one.
 	homeward bool
 	// localOnly is set if the caller has been in local conferences only.
 	localOnly bool
+	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
+	displaced time.Time
 	// previous is the old seat during a planned move.
 	previous        seat
 	leavePreviousAt time.Time
@@ -55,6 +60,7 @@ func newRouter(m *Member) router {
 func (r *router) begin() {
 	r.member.state = joining
 	r.journey.Begin(r.member.call.Now(), r.member.HasJoined())
+	r.member.outage.observe()
 }
 
 // attempt tries to enter the conference, if an attempt is due.
@@ -115,16 +121,49 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	m := r.member
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
+	locator := m.service.config.Locator
 	if !m.HasJoined() || r.homeward {
-		return m.service.config.Locator.Locate(ctx, *m.room, over)
+		return locator.Locate(ctx, *m.room, over)
 	}
-	return m.service.config.Locator.Follow(ctx, *m.room, r.where, over)
+	where, err := sites.Assignment{}, error(nil)
+	if r.hasPeer() {
+		where, err = r.locateBridge(ctx, over)
+	} else {
+		where, err = locator.Follow(ctx, *m.room, r.where, over)
+	}
+	if r.where.Kind == store.KindMain && where.Kind == store.KindLocal && r.displaced.IsZero() {
+		r.displaced = m.call.Now().Add(-r.journey.Took(m.call.Now()))
+	}
+	return where, err
+}
+
+// hasPeer reports whether the caller is one of two parties who have talked in a main conference.
+func (r *router) hasPeer() bool { return r.where.Kind == store.KindMain && r.member.outage.hadPeer() }
+
+// locateBridge waits for the main conference, because a local one would separate the parties. It takes a local one only if the other
+// party is on this side of the partition, and so will take the same.
+func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites.Assignment, error) {
+	m := r.member
+	locator, here := m.service.config.Locator, m.call.Node.Place
+	if m.audio.mixed != nil {
+		if peer, _, _ := m.audio.mixed.Peer(); peer.Site == here.Site {
+			where, err := locator.Follow(ctx, *m.room, r.where, over)
+			if err == nil && where.Alone && peer != here {
+				return sites.Assignment{}, errNoQuorum
+			}
+			return where, err
+		}
+	}
+	return locator.Main(ctx, *m.room, over)
 }
 
 // bypass finds another conference when the focus is alive but unreachable: the room's local conference if the focus is at
 // another site, or else another node of this site for all participants.
 func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 	m := r.member
+	if r.hasPeer() && where.Focus.Site != m.call.Node.Place.Site {
+		return sites.Assignment{}, sites.ErrNoWay
+	}
 	m.call.Log().Error("this node cannot reach another node that is alive: "+
 		"check firewalls for TCP to its SIP and RPC ports, and for UDP from and to its RTP ports", "node", where.Focus.Node, "at", where.Focus.Site)
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
@@ -240,7 +279,7 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	}
 	s, err := dialFocus(ctx, m, where.Focus, a, got.Mixed)
 	if err == nil && c.Leg.HungUp() {
-		s.PassOn(c.HangupCause()) // the focus has connected the other party of a bridge already
+		s.PassOn(conference.Parting{Q850: c.HangupCause()}) // the focus has connected the other party of a bridge already
 		s.hangUp(store.CauseHangup)
 		s.close()
 		err = errHungUp
@@ -364,11 +403,12 @@ func (r *router) endVoided(retries bool) {
 func (r *router) seated(s seat, where sites.Assignment, step string, conf store.ConferenceID) {
 	m, c, was := r.member, r.member.call, r.where.Kind
 	if where.Kind == store.KindMain {
-		r.homeward, r.localOnly = false, false
+		r.homeward, r.localOnly, r.displaced = false, false, time.Time{}
 	} else if !m.HasJoined() {
 		r.localOnly = true
 	}
 	m.state, m.seat, m.released, m.updates, m.conference, r.where = joined, s, s.Released(), s.Standing(), conf, where
+	r.participant = m.Participant()
 	detail := string(conf)
 	if where.Focus != c.Node.Place {
 		detail += " at " + focus.NodeName(where.Focus)
@@ -385,6 +425,7 @@ func (r *router) seated(s seat, where sites.Assignment, step string, conf store.
 	case was == store.KindLocal:
 		s.Say(prompt.MainConference)
 	}
+	m.outage.observe()
 	c.Flush()
 	c.Failover.Save()
 	c.Emit(Joined{})

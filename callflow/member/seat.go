@@ -31,8 +31,8 @@ type seat interface {
 	tick()
 	due() time.Time
 
-	// PassOn gives the other party of a bridge the Q.850 cause of the caller's hangup. Leave must follow.
-	PassOn(store.Q850)
+	// PassOn gives the other party of a bridge the parting of the caller. Leave must follow.
+	PassOn(conference.Parting)
 	// Leave takes the caller out. Released follows.
 	Leave(cause store.ReleaseCause)
 	// recoverable reports whether the conference may continue at another node after the seat has ended with this cause.

@@ -25,6 +25,8 @@ type Locator interface {
 	Locate(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error)
 	// Follow is Locate for a caller who is in the conference from, or has just lost it.
 	Follow(ctx context.Context, room store.Room, from, over sites.Assignment) (sites.Assignment, error)
+	// Main is Follow without a local conference. It fails while the main one is unreachable.
+	Main(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error)
 	// Around returns another place for this node's callers if the focus is alive but unreachable from here.
 	Around(ctx context.Context, room store.Room, where sites.Assignment) (sites.Assignment, error)
 }
@@ -41,6 +43,7 @@ type Foci interface {
 	Say(ctx context.Context, node store.Place, p store.ParticipantID, prompts []prompt.ID) error
 	Transfer(ctx context.Context, node store.Place, p store.ParticipantID, to conference.Transfer) error
 	PeerReport(ctx context.Context, node store.Place, r focus.PeerReport) (open bool, err error)
+	LoseParty(ctx context.Context, node store.Place, p conference.LostParty) error
 	// Media also serves as a liveness probe, and may then name no caller.
 	Media(ctx context.Context, node store.Place, callers []store.ParticipantID) (map[store.ParticipantID]mediastats.Report, error)
 	// Qualities is served by Service.Qualities.
@@ -112,7 +115,7 @@ func New(node *call.Node, c Config) *Service {
 // Attach gives a new call its member.
 func (s *Service) Attach(c *call.Call) *Member {
 	m := &Member{call: c, service: s, room: &noRoom}
-	m.route, m.audio = newRouter(m), audioPath{member: m}
+	m.route, m.audio, m.outage = newRouter(m), audioPath{member: m}, outage{member: m}
 	c.Attach(part{m})
 	return m
 }
@@ -182,11 +185,7 @@ func (s *Service) Shed(limit int) (begun int) {
 		begun++
 		go func() {
 			defer s.node.Tasks.Done()
-			m.call.Do(func() {
-				if m.Joined() && !m.peer.ringing {
-					m.call.Failover.Shed()
-				}
-			})
+			m.call.Do(m.call.Failover.Shed)
 		}()
 	}
 	return begun

@@ -94,6 +94,12 @@ func (c *Client) PeerReport(ctx context.Context, node store.Place, r focus.PeerR
 	return rpc.Call[focus.PeerReport, bool](ctx, c.rpc, c.identity(node), methodPeerReport, r)
 }
 
+// LoseParty tells a focus that the call of a bridge's party has ended during an outage.
+func (c *Client) LoseParty(ctx context.Context, node store.Place, p conference.LostParty) error {
+	_, err := rpc.Call[conference.LostParty, empty](ctx, c.rpc, c.identity(node), methodLoseParty, p)
+	return err
+}
+
 // Replace asks a node to give up the transferor's other call in an attended transfer.
 func (c *Client) Replace(ctx context.Context, node store.Place, r transfer.Replacement) (transfer.Replaced, error) {
 	return rpc.Call[transfer.Replacement, transfer.Replaced](ctx, c.rpc, c.identity(node), methodReplace, r)

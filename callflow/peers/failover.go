@@ -3,9 +3,13 @@ package peers
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
@@ -14,7 +18,13 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const methodTake = "call.take"
+const (
+	methodTake  = "call.take"
+	methodStray = "call.stray"
+)
+
+// strayTimeout is how long a node has to say whether it has a dialog.
+const strayTimeout = time.Second
 
 // syncTimeout bounds the wait for the site's Raft group.
 const syncTimeout = 10 * time.Second
@@ -34,6 +44,16 @@ func ServeFailover(s *rpc.Server, bundle *certs.Bundle, replicas *custody.Custod
 	})
 }
 
+// ServeStrays lets the nodes of the bundle's site pass SIP requests on whose dialogs they do not have.
+func ServeStrays(s *rpc.Server, bundle *certs.Bundle, serve func(signaling.StrayRequest) bool) {
+	rpc.Handle(s, methodStray, func(_ context.Context, peer certs.Identity, r signaling.StrayRequest) (bool, error) {
+		if err := bundle.SameSite()(peer); err != nil {
+			return false, err
+		}
+		return serve(r), nil
+	})
+}
+
 // Failover reaches the other nodes of the site about replicated calls.
 type Failover struct {
 	View   *membership.View
@@ -45,6 +65,25 @@ type Failover struct {
 func (f Failover) Transfer(ctx context.Context, node string, call store.CallID, from registry.Instance) error {
 	_, err := rpc.Call[takeRequest, empty](ctx, f.Client, f.View.Identity(f.View.Self().Site, node), methodTake, takeRequest{call, from})
 	return err
+}
+
+// PassOn sends a SIP request to all other nodes of the site, and reports whether one has its dialog.
+func (f Failover) PassOn(ctx context.Context, r signaling.StrayRequest) bool {
+	ctx, cancel := context.WithTimeout(ctx, strayTimeout)
+	defer cancel()
+	var found atomic.Bool
+	var g errgroup.Group
+	g.SetLimit(membership.FanOut)
+	for _, node := range f.View.SitePeers() {
+		g.Go(func() error {
+			if has, _ := rpc.Call[signaling.StrayRequest, bool](ctx, f.Client, node, methodStray, r); has { // false after an error
+				found.Store(true)
+			}
+			return nil
+		})
+	}
+	_ = g.Wait()
+	return found.Load()
 }
 
 // ActiveCalls returns a test for calls that a node of the site has, or is about to take over (billing.GoingOn).

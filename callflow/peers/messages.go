@@ -29,6 +29,7 @@ const (
 	methodSeatCommand = "seat.command"
 	methodTransfer    = "seat.transfer"
 	methodPeerReport  = "bridge.peer"
+	methodLoseParty   = "bridge.lost-party"
 	methodStanding    = "caller.standing"
 	methodMedia       = "seat.media"
 	methodQualities   = "caller.quality"

@@ -1,8 +1,10 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -71,8 +73,10 @@ type Registrars struct {
 	Topology topology.Map
 	Client   *rpc.Client
 	Role     gossip.Role // of this node
-	Clock    clockwork.Clock
-	Logger   hclog.Logger
+	// Holder returns the node that serves a service address, or "".
+	Holder func(netip.Addr) string
+	Clock  clockwork.Clock
+	Logger hclog.Logger
 }
 
 // Serve lets other nodes look up and ring this node's phones.
@@ -81,7 +85,7 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 	rpc.Handle(s, methodBindings, func(_ context.Context, _ certs.Identity, users []string) (all []registrar.Binding, err error) {
 		for _, user := range users {
 			for _, b := range table.Of(user, r.Clock.Now()) {
-				b.Node = r.StandIn(b.Node)
+				b.Node, _ = r.NodeOf(b)
 				all = append(all, b)
 			}
 		}
@@ -148,16 +152,21 @@ func (r Registrars) lookUp(ctx context.Context, nodes []certs.Identity, users []
 	return nil, false
 }
 
-// StandIn returns the node that calls the phones registered at a node: that node, or a substitute if it is a dead one of this site.
-func (r Registrars) StandIn(node store.Place) store.Place {
-	self := r.Topology.View.Self()
-	if node.Site != self.Site || node.Node == self.Node || slices.Contains(r.Topology.Others(), node) {
-		return node
+// NodeOf returns the node that calls the phone of a binding: the one that has its service address, or else the one at which it has
+// registered. If that is a dead one of this site, another stands in.
+func (r Registrars) NodeOf(b registrar.Binding) (node store.Place, has bool) {
+	self, node := r.Topology.View.Self(), b.Node
+	if node.Site != self.Site {
+		return node, true
+	}
+	node.Node = cmp.Or(r.Holder(b.Flow.Local.Addr()), node.Node)
+	if node.Node == self.Node || slices.Contains(r.Topology.Others(), node) {
+		return node, true
 	}
 	if targets := r.Topology.FailoverTargets(); len(targets) > 0 {
 		node.Node = slices.Min(targets)
 	}
-	return node
+	return node, false
 }
 
 // Edge returns an edge that places this node's outbound calls, if it does not place them itself.

@@ -44,6 +44,7 @@ type Focus interface {
 	Command(ctx context.Context, from store.Place, p store.ParticipantID, k conference.Command) error
 	Transfer(from store.Place, p store.ParticipantID, to conference.Transfer) error
 	PeerReport(r focus.PeerReport) (open bool)
+	LoseParty(p conference.LostParty) error
 	Media(from store.Place, callers []store.ParticipantID) mediaReports
 }
 
@@ -93,6 +94,9 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 	})
 	rpc.Handle(s, methodPeerReport, func(_ context.Context, _ certs.Identity, r focus.PeerReport) (bool, error) {
 		return h.PeerReport(r), nil
+	})
+	rpc.Handle(s, methodLoseParty, func(_ context.Context, _ certs.Identity, p conference.LostParty) (empty, error) {
+		return empty{}, h.LoseParty(p)
 	})
 	rpc.Handle(s, methodStanding, func(_ context.Context, peer certs.Identity, r standingRequest) (empty, error) {
 		return empty{}, h.Standing(topology.PlaceOf(peer), r.Participant, r.Standing)

@@ -1,23 +1,21 @@
 package registrar
 
 import (
-	"context"
-	"errors"
-	"time"
+	"cmp"
+	"slices"
+	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
 )
-
-// flowPollInterval is how often a call that has failed over looks for the phone's new flow.
-const flowPollInterval = 250 * time.Millisecond
-
-var errUnregistered = errors.New("the phone has not registered again")
 
 // Saved is the registrar's share of a call's checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Phone *Phone `json:"Phone,omitempty"`
+	// Phone is set for an encrypted flow with an instance id. Nodes of gossip level 12 try no re-INVITE for such a call, so other
+	// phones are in AnyPhone.
+	Phone    *Phone `json:"Phone,omitempty"`
+	AnyPhone *Phone `json:"AnyPhone,omitempty"`
 }
 
 // Phone identifies the registered phone of a call.
@@ -26,80 +24,117 @@ type Phone struct {
 	Proof    string         `json:"Proof"`
 	Instance string         `json:"Instance"`
 	Flow     signaling.Flow `json:"Flow"` // that the call has used
+	// Without an instance id, a phone is known by its Contact or by the Call-ID of its REGISTER.
+	URI    string `json:"URI,omitempty"`
+	CallID string `json:"CallID,omitempty"`
 }
 
-// flowRecovery continues a call on another flow of its phone after a failover (RFC 5626). No node can open a TLS connection to
-// a phone, because phones have no trusted certificate. But the phone registers again when its connection breaks, or already
-// has a second one. It is a call.Part and a call.Recovery.
+// maxIdentifier keeps what a phone chooses from filling a checkpoint.
+const maxIdentifier = 256
+
+func phoneOf(b Binding, flow signaling.Flow) Phone {
+	p := Phone{User: b.User, Proof: b.Proof, Instance: b.Instance, Flow: flow}
+	if b.Instance == "" && len(b.URI)+len(b.CallID) <= maxIdentifier {
+		p.URI, p.CallID = b.URI, b.CallID
+	}
+	return p
+}
+
+// has reports whether a binding is the phone's, and may carry its call.
+func (p Phone) has(b Binding) bool {
+	same := b.Instance == p.Instance && (p.Instance != "" || b.URI == p.URI || b.CallID == p.CallID)
+	closed := b.Flow == p.Flow && b.Flow.Network != "UDP"
+	return same && b.Proof == p.Proof && !closed && (b.Flow.Encrypted() || !p.Flow.Encrypted())
+}
+
+// flowRecovery finds another flow of a call's phone for a failover (RFC 5626). A phone behind a NAT, or one that accepts no
+// connections, is reached only by a flow that it has opened. It is a call.Part and a call.Phone.
 type flowRecovery struct {
 	call.NopPart
 	service *Service
-	call    *call.Call
-	phone   *Phone
+
+	mu    sync.Mutex
+	phone Phone
 }
 
-// Track enables flow recovery for a call, if it uses the encrypted flow of a registration that names its instance.
+// Track enables flow recovery for a call, if it comes from or goes to the source of a registration.
 func (s *Service) Track(c *call.Call, user string, flow signaling.Flow) {
-	if !flow.Encrypted() {
+	if s.sites == nil {
 		return
 	}
-	for _, b := range s.Bindings.Of(user, s.node.Clock.Now()) {
-		if b.Flow == flow && b.Instance != "" {
-			s.attach(c, &Phone{b.User, b.Proof, b.Instance, flow})
-			return
+	all := s.Bindings.Of(user, s.node.Clock.Now())
+	i := slices.IndexFunc(all, func(b Binding) bool { return b.Flow.Remote == flow.Remote && b.Flow.Network == flow.Network })
+	if i < 0 && flow.Network != "UDP" { // a phone opens a connection to each node
+		i = onlyPhoneAt(all, flow)
+	}
+	if i >= 0 {
+		s.attach(c, phoneOf(all[i], flow))
+	}
+}
+
+// onlyPhoneAt returns the index of a binding from the host of a flow, or -1 if that host has no phone or several.
+func onlyPhoneAt(all []Binding, flow signaling.Flow) (found int) {
+	found = -1
+	for i, b := range all {
+		switch {
+		case b.Flow.Remote.Addr() != flow.Remote.Addr() || b.Flow.Network != flow.Network:
+		case found < 0:
+			found = i
+		case b.Instance == "" || b.Instance != all[found].Instance:
+			return -1
 		}
 	}
+	return found
 }
 
 // Restore enables flow recovery for a call that fails over, if it had that.
 func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
-	if err == nil && saved.Phone != nil {
-		s.attach(c, saved.Phone)
+	if phone := cmp.Or(saved.Phone, saved.AnyPhone); err == nil && phone != nil {
+		s.attach(c, *phone)
 	}
 	return err
 }
 
-func (s *Service) attach(c *call.Call, phone *Phone) {
-	r := &flowRecovery{service: s, call: c, phone: phone}
+func (s *Service) attach(c *call.Call, phone Phone) {
+	r := &flowRecovery{service: s, phone: phone}
 	c.Attach(r)
-	c.Failover.Recovery = r
+	c.Failover.Phone = r
 }
 
-func (r *flowRecovery) Save() any { return Saved{r.phone} }
-
-// Recover resumes the call if the phone registers here, or hands it to the node at which it does.
-func (r *flowRecovery) Recover(st leg.State) error {
-	c := r.call
-	for end := c.Now().Add(call.RecoveryTimeout); c.Now().Before(end) && !c.Failover.Superseded.IsSet(); {
-		b, found := r.otherFlow()
-		ctx, cancel := context.WithTimeout(context.Background(), call.ReinviteTimeout)
-		switch {
-		case found && b.Node == c.Node.Place:
-			defer cancel()
-			r.phone.Flow, c.Row.Source = b.Flow, b.Flow.Remote.String()
-			st.Dialog.Network, st.Dialog.Peer, st.Dialog.Registered = b.Flow.Network, b.Flow.Remote, true
-			return c.Leg.Resume(ctx, st, b.Flow.Remote.Addr())
-		case found && c.Node.Replication.Custody.Give(ctx, c.Row.ID, b.Node.Node):
-			c.Failover.Superseded.Set()
-		}
-		if cancel(); !c.Pause(flowPollInterval) {
-			break
-		}
-	}
-	if c.Failover.Superseded.IsSet() {
-		return call.ErrSuperseded
-	}
-	return errUnregistered
+func (r *flowRecovery) current() Phone {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.phone
 }
 
-func (r *flowRecovery) otherFlow() (Binding, bool) {
-	p := r.phone
-	for _, b := range r.service.Bindings.Of(p.User, r.call.Now()) {
-		if b.Proof == p.Proof && b.Instance == p.Instance && b.Flow != p.Flow && b.Flow.Encrypted() && r.service.NodeOf(b) == b.Node {
-			return b, true
+func (r *flowRecovery) Save() any {
+	p := r.current()
+	if p.Flow.Encrypted() && p.Instance != "" {
+		return Saved{Phone: &p}
+	}
+	return Saved{AnyPhone: &p}
+}
+
+func (r *flowRecovery) Flow(except store.Place) (call.PhoneFlow, bool) {
+	p, s := r.current(), r.service
+	for _, b := range s.Bindings.Of(p.User, s.node.Clock.Now()) {
+		if node, has := s.sites.NodeOf(b); has && node != except && p.has(b) {
+			return call.PhoneFlow{Flow: b.Flow, Node: node}, true
 		}
 	}
-	return Binding{}, false
+	return call.PhoneFlow{}, false
+}
+
+func (r *flowRecovery) Use(flow signaling.Flow) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.phone.Flow = flow
+}
+
+// Reconnects relies on the instance id, by which a phone says that it manages its connections.
+func (r *flowRecovery) Reconnects() bool {
+	p := r.current()
+	return p.Instance != "" && p.Flow.Network != "UDP"
 }

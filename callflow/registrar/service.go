@@ -15,8 +15,9 @@ import (
 type Sites interface {
 	// Elsewhere returns the bindings that users have at other sites.
 	Elsewhere(ctx context.Context, users []string) []Binding
-	// StandIn returns the node that calls the phones registered at a node: itself while it lives, else another of its site.
-	StandIn(node store.Place) store.Place
+	// NodeOf returns the node that calls the phone of a binding. has is false if that only stands in for a dead node, and so does not
+	// have the binding's flow.
+	NodeOf(b Binding) (node store.Place, has bool)
 }
 
 // Service handles REGISTER, and finds the phones of SIP users.
@@ -102,5 +103,6 @@ func (s *Service) NodeOf(b Binding) store.Place {
 	if s.sites == nil {
 		return b.Node
 	}
-	return s.sites.StandIn(b.Node)
+	node, _ := s.sites.NodeOf(b)
+	return node
 }

@@ -243,6 +243,13 @@ func (t *Table) since(place uint64, most int, except []uint64) (changed []Bindin
 	return changed, place
 }
 
+// extent returns the number of entries, and the cursor after the last change.
+func (t *Table) extent() (size int, last uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.size, t.last
+}
+
 // Learn merges bindings from another node.
 func (t *Table) Learn(told []Binding, now time.Time) { t.learn(told, 0, now) }
 

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -22,10 +23,11 @@ type ListenAddr struct {
 // Config is what an Endpoint needs. Zero fields other than Listen get defaults.
 type Config struct {
 	Listen    []ListenAddr
-	TLS       *TLS             // nil: no TLS address, and only the system's CAs
-	Nodes     Nodes            // nil: there is no cluster
-	Public    addresses.Public // what a NAT in front makes of these addresses; nil: there is none
-	UserAgent string           // sent as Server and User-Agent; empty: neither is sent
+	TLS       *TLS               // nil: no TLS address, and only the system's CAs
+	Nodes     Nodes              // nil: there is no cluster
+	Public    addresses.Public   // what a NAT in front makes of these addresses; nil: there is none
+	Service   *addresses.Service // the service addresses, each with a socket from ListenService; may be nil
+	UserAgent string             // sent as Server and User-Agent; empty: neither is sent
 	Logger    hclog.Logger
 	Clock     clockwork.Clock
 	// T1 is the estimate of the round-trip time (RFC 3261 section 17.1.1.1), by
@@ -38,6 +40,9 @@ type Config struct {
 	// MinSE is the shortest session interval we take, by default and at least 90 s.
 	MinSE  time.Duration
 	Limits Limits
+	// Elsewhere passes a request for an unknown dialog to the other nodes of the site, and reports whether one has that dialog (see
+	// Strays.Serve). It may be nil.
+	Elsewhere func(context.Context, StrayRequest) (found bool)
 	// Shun has scanners get no answer.
 	Shun bool
 	// Mirror, if set, is given each message as it came, and as it is about to leave. It must

@@ -58,6 +58,8 @@ type DialRequest struct {
 	Alerting func(Talk)
 	// Trying, if set, is called before each server of the target is tried.
 	Trying func()
+	// Opened, if set, gets the flow to each server that is tried, before MakeOffer.
+	Opened func(Flow)
 	// MakeOffer, if set, makes the Offer for each server that is tried. room is how many bytes of it fit into the INVITE.
 	MakeOffer func(server netip.Addr, room int) ([]byte, error)
 }
@@ -162,6 +164,9 @@ func (l *leg) call(ctx context.Context, h DialogHandler) (*Dialog, []byte, error
 	d := newDialog(e, h, f)
 	l.dialog, d.worker.arrived = d, make(chan struct{}, 1)
 	l.init(f)
+	if opened := l.request.Opened; opened != nil {
+		opened(nameOf(f))
+	}
 	if r := &l.request; r.MakeOffer != nil {
 		if r.Offer, err = r.MakeOffer(l.peer.Addr(), d.uac.offerRoom(ctx, r.Headers)); err != nil {
 			return nil, nil, err

@@ -61,6 +61,7 @@ type DialogState struct {
 	Network        string         `json:"Network"`               // as in Via
 	Local          netip.AddrPort `json:"Local"`
 	Peer           netip.AddrPort `json:"Peer"`
+	BehindNAT      bool           `json:"BehindNAT,omitzero"`   // so the address in the peer's Contact is of no use
 	PeerUpdates    bool           `json:"PeerUpdates,omitzero"` // the peer takes UPDATE
 	SessionExpires time.Duration  `json:"SessionExpires"`       // 0: no session timer
 	WeRefresh      bool           `json:"WeRefresh"`
@@ -68,6 +69,9 @@ type DialogState struct {
 	LocalSDP       []byte         `json:"LocalSDP"`  // our last offer or answer
 	// Credentials answer the peer's challenges. They are left out of the JSON: encrypt them to pass them on.
 	Credentials *Credentials `json:"-"`
+	// Tentative makes a restored dialog end without a BYE and without DialogHandler.Ended, until Dialog.Confirm. The call may still be
+	// at its old node.
+	Tentative bool `json:"-"`
 	// TLSName is set if we have called Peer over TLS, and is the name in its certificate. All our requests then go to Peer, because
 	// the Contact and the route set usually name addresses that the certificate lacks.
 	TLSName string `json:"TLSName,omitzero"`
@@ -194,6 +198,9 @@ func (d *Dialog) State() DialogState {
 	s.Focus = strings.HasSuffix(s.LocalContact, isFocus)
 	s.LocalSDP = append([]byte(nil), d.localSDP...)
 	s.Network, s.Local, s.Peer = d.flow.network(), d.flow.local(), d.flow.remote()
+	if u, is := d.flow.(*udpFlow); is {
+		s.BehindNAT = u.source.nat
+	}
 	s.SessionExpires, s.WeRefresh, s.Refreshed = d.timer.interval, d.timer.weDo, d.timer.started
 	if auth := d.uac.auth; auth != nil {
 		s.Credentials = new(auth.credentials)
@@ -209,7 +216,7 @@ func (d *Dialog) finish(end End, bye bool, reason ...Header) bool {
 		d.mu.Unlock()
 		return false
 	}
-	d.finished, d.end = true, end
+	d.finished, d.end, bye = true, end, bye && !d.state.Tentative
 	d.mu.Unlock()
 	d.endpoint.dialogs.remove(d)
 	if !d.refuseInvite(refusalOf(end), "") && bye && !d.apart {

@@ -162,7 +162,9 @@ func (uac *dialogClient) sendReinvite(ctx context.Context, offer []byte) (*messa
 	if err != nil {
 		return nil, nil, err
 	}
-	res, err := d.endpoint.clients.invite(ctx, req, f, inviteHooks{again: func(m *message) { uac.acknowledgeAgain(m) }, over: d.over})
+	res, err := d.endpoint.clients.invite(ctx, req, f, inviteHooks{again: uac.acknowledgeAgain, over: d.over,
+		// The call may go on at another node, and the peer would end it for a missing ACK.
+		orphaned: func(*message) { _ = uac.acknowledge(o.cseq, nil) }})
 	uac.noteAnswer(f, err)
 	if errors.Is(err, errDialogOver) {
 		err = d.endedError()

@@ -150,8 +150,17 @@ func (e *Endpoint) onCancel(t *serverTx) {
 }
 
 func (e *Endpoint) onInDialog(t *serverTx) {
-	d := e.dialogs.find(t.callID, t.to.param("tag"))
-	if d == nil || !d.admits(t.flow) {
+	if d := e.dialogs.find(t.callID, t.to.param("tag")); d != nil {
+		d.receive(t)
+	} else {
+		e.Strays.receive(t)
+	}
+}
+
+// receive queues a request of the peer.
+func (d *Dialog) receive(t *serverTx) {
+	e := d.endpoint
+	if !d.admits(t.flow) {
 		t.reject(481, "")
 		return
 	}

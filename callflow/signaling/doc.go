@@ -16,6 +16,7 @@
 //     earlydialogs.go), or the state from another node after a failover (restore.go). dialogServer answers the peer's requests,
 //     and dialogClient sends ours.
 //     redirect.go reads 3xx responses, refer.go handles transfers, and subscribe.go conference subscriptions.
+//     strays.go passes requests on to the node that has their dialog, and service.go has the sockets of service addresses.
 //     pending.go ends a call that was ringing at a lost node, and reason.go reads and writes Reason header fields.
 //     register.go reads REGISTER requests, and register_serve.go answers most of them without a transaction.
 //     flow.go finds the flow to a registered phone. outofdialog.go receives MESSAGE

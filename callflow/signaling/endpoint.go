@@ -41,6 +41,8 @@ type Address struct {
 
 // Endpoint is a SIP user agent on some addresses. It is the core of RFC 3261 section 5, on top of the transaction and transport layers.
 type Endpoint struct {
+	Strays Strays
+
 	config  Config
 	handler Handler
 	logger  hclog.Logger
@@ -76,7 +78,7 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 		servers: newServerTable(c.Limits.MaxTransactions),
 		dialogs: &dialogTable{byTag: map[string]*Dialog{}},
 	}
-	e.registers.endpoint = e
+	e.registers.endpoint, e.Strays.endpoint = e, e
 	e.failover = &failover{config: &e.config, failedAt: map[sipdns.Server]time.Time{}}
 	e.tasks = newTasks(e.logger, e.stats)
 	e.transport = &transport{

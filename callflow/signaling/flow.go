@@ -50,7 +50,7 @@ func (tr *transport) find(f Flow) (flow, error) {
 		}
 		return nil, fmt.Errorf("%w: the connection from %s is closed", ErrTransport, f.Remote)
 	}
-	return tr.datagramsTo(f.Remote)
+	return tr.datagramsFrom(f.Local.Addr(), f.Remote)
 }
 
 // heldFlows are those of registrations and subscriptions.

@@ -13,6 +13,7 @@ type inviteHooks struct {
 	again    func(*message)  // further 2xx: copies, or those of other branches
 	over     <-chan struct{} // closed: the dialog has ended, and the response is for nobody
 	late     func(*message)  // a 2xx after invite has returned; nil: it does not return before
+	orphaned func(*message)  // a 2xx after over; may be nil
 
 	// serve answers requests in early dialogs. It is called after each provisional response, and when requests has a value. Its
 	// argument reports whether the final response has arrived. Both may be nil.
@@ -80,7 +81,7 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 			if proceeding {
 				cancel()
 			}
-			cl.tasks.spawn(func() { cl.drain(t, f, nil, nil) })
+			cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.orphaned) })
 			return nil, errDialogOver
 		case <-t.Done():
 			return nil, cl.unanswered(req, t)

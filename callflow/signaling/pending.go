@@ -19,6 +19,7 @@ type PendingInvite struct {
 	Network string         `json:"Network"`
 	Peer    netip.AddrPort `json:"Peer"`           // where that message goes
 	Host    string         `json:"Host,omitempty"` // the name in the peer's certificate
+	Local   netip.AddrPort `json:"Local,omitzero"` // where the peer expects it from
 	// Dialog is the early dialog, or nil if there is none yet.
 	Dialog *DialogState `json:"Dialog,omitempty"`
 }
@@ -47,7 +48,7 @@ func (d *Dialog) Pending() (PendingInvite, bool) {
 	}
 	p := PendingInvite{
 		CallID: way.callID, Headers: headersOf(d.endpoint.response(way.message, 503, "", in.localTag)),
-		Network: way.flow.network(), Peer: way.flow.remote(), Host: way.via.host, Dialog: new(d.State()),
+		Network: way.flow.network(), Peer: way.flow.remote(), Local: way.flow.local(), Host: way.via.host, Dialog: new(d.State()),
 	}
 	p.Dialog.LocalSDP = nil // it may have keys
 	if u, is := way.flow.(*udpFlow); !is {
@@ -68,7 +69,7 @@ func (l *leg) reportPending(invite *sip.Request, f flow) (progress func(*message
 	}
 	p := PendingInvite{
 		CallID: l.dialog.CallID(), RequestURI: invite.Recipient.String(), Headers: headersOf(cancelOf(invite)),
-		Network: f.network(), Peer: f.remote(), Host: l.hop.certificateName(),
+		Network: f.network(), Peer: f.remote(), Local: f.local(), Host: l.hop.certificateName(),
 	}
 	report(p)
 	return func(res *message) {
@@ -85,7 +86,7 @@ func (l *leg) reportPending(invite *sip.Request, f flow) (progress func(*message
 // lets a carrier try another node. An answer may have crossed the loss, unseen by this endpoint. So a BYE follows in the early
 // dialog; a peer that knows of no answer responds to it with 481.
 func (e *Endpoint) Terminate(ctx context.Context, p PendingInvite) error {
-	f, err := e.transport.find(Flow{Network: p.Network, Remote: p.Peer})
+	f, err := e.transport.find(Flow{Network: p.Network, Local: p.Local, Remote: p.Peer})
 	if err != nil || p.Network == "TLS" { // another connection to that address proves no name
 		f, err = e.transport.flowTo(ctx, hop{network: p.Network, host: p.Host, port: int(p.Peer.Port())}, p.Peer, nil)
 	}

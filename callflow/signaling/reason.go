@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/emiago/sipgo/sip"
 )
@@ -21,6 +22,8 @@ type Reason struct {
 	Text     string `json:"Text"`
 	// Status is the final response if Dialog.Hangup refuses the call. It is needed only with ProtocolQ850.
 	Status int `json:"Status"`
+	// Outage is a parameter of our own, for a BYE to another node: how long the call had been without audio.
+	Outage time.Duration `json:"-"`
 }
 
 // ReasonFor returns the Reason for a Q.850 cause or, if that is 0, for a SIP status.
@@ -60,6 +63,9 @@ func (r Reason) header() []Header {
 	if r.Text != "" {
 		v += ";text=" + quote(r.Text)
 	}
+	if r.Outage > 0 {
+		v += outageParam + strconv.FormatInt(r.Outage.Milliseconds(), 10)
+	}
 	return []Header{{"Reason", v}}
 }
 
@@ -97,3 +103,12 @@ func q850In(reasons string) uint8 {
 
 // Q850 returns the Q.850 cause of the peer's BYE or CANCEL, or 0.
 func (e End) Q850() uint8 { return q850In(e.Reason) }
+
+const outageParam = ";outage-ms="
+
+// Outage returns Reason.Outage of another node's BYE.
+func (e End) Outage() time.Duration {
+	_, digits, _ := strings.Cut(e.Reason, outageParam)
+	ms, _ := strconv.ParseUint(digits, 10, 32) // 0 without the parameter
+	return time.Duration(ms) * time.Millisecond
+}

@@ -20,6 +20,9 @@ const CauseElsewhere Cause = "elsewhere"
 // higher number (RFC 3261 section 12.2.2).
 const cseqLeap = 1 << 10
 
+// reassertLeap is ahead of all requests of nodes that have tried to take a dialog over.
+const reassertLeap = 8 * cseqLeap
+
 // Restore goes on with a dialog that another endpoint has had. Nothing is sent: the peer
 // is told of the new Contact by a Reinvite, and what it sends to the old one until then
 // is lost. h is told of what happens from now on.
@@ -57,6 +60,12 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	d.timer = sessionTimer{interval: st.SessionExpires, weDo: st.WeRefresh, started: e.config.Clock.Now()}
 	if d.flow, err = e.flowFor(ctx, d); err != nil {
 		return nil, err
+	}
+	if u, is := d.flow.(*udpFlow); is {
+		if d.flow, err = e.transport.datagramsFrom(st.Local.Addr(), u.to); err != nil {
+			return nil, err
+		}
+		d.flow.(*udpFlow).source.nat = st.BehindNAT
 	}
 	if d.state.LocalContact = e.transport.contact("", d.flow); st.Focus {
 		d.state.LocalContact = e.transport.focusContact("", st.LocalTag, d.flow)
@@ -109,6 +118,26 @@ func (e *Endpoint) flowFor(ctx context.Context, d *Dialog) (flow, error) {
 		return e.transport.flowTo(ctx, hopBy(d.state.Network, from), from, nil)
 	}
 	return e.transport.flowTo(ctx, next, peers[0], nil)
+}
+
+// Confirm ends DialogState.Tentative. It returns an *EndedError if the dialog has ended.
+func (d *Dialog) Confirm() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.finished {
+		return &EndedError{d.end}
+	}
+	d.state.Tentative = false
+	return nil
+}
+
+// Reassert is Negotiate for a dialog that another node has tried to take over. That node's re-INVITE may have arrived, or may still
+// arrive: this one undoes it, or makes the peer refuse it. Without a response the dialog goes on.
+func (d *Dialog) Reassert(ctx context.Context, offer func() ([]byte, error), answered func(answer []byte) error) error {
+	d.mu.Lock()
+	d.state.LocalCSeq += reassertLeap
+	d.mu.Unlock()
+	return d.uac.reinvite(ctx, offer, answered, func(error) {})
 }
 
 // Disconnect closes the dialog's WebSocket, if it has one: a page learns by that that it is to come back.

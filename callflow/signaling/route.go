@@ -95,10 +95,10 @@ func (tr *transport) flowTo(ctx context.Context, h hop, peer netip.AddrPort, nea
 	if u, ok := near.(*udpFlow); ok && u.from.Addr().Is4() == peer.Addr().Is4() {
 		return &udpFlow{socket: u.socket, from: u.from, to: peer}, nil
 	}
-	return tr.datagramsTo(peer)
+	return tr.datagramsFrom(tr.config.Service.Facing(peer.Addr()), peer)
 }
 
-// datagramsTo is a flow by UDP.
+// datagramsTo is a flow by UDP from the node's own address.
 func (tr *transport) datagramsTo(peer netip.AddrPort) (flow, error) {
 	fits := slices.IndexFunc(tr.sockets, func(s *udpSocket) bool { return speaks(s.bound.Addr(), peer.Addr()) })
 	if fits < 0 {
@@ -140,7 +140,7 @@ func (tr *transport) contactAddr(f flow) netip.AddrPort {
 	if node { // there is no NAT between nodes
 		return netip.AddrPortFrom(a.Addr(), port)
 	}
-	return netip.AddrPortFrom(tr.config.Public.Told(a.Addr(), f.remote().Addr()), port)
+	return netip.AddrPortFrom(tr.config.Service.Told(tr.config.Public, a.Addr(), f.remote().Addr()), port)
 }
 
 func (tr *transport) contact(user string, f flow) string {

@@ -25,6 +25,7 @@ type transport struct {
 	hasDialog func(flow) bool
 
 	sockets     []*udpSocket
+	service     serviceSockets
 	listeners   []listener
 	connections *connections
 	internal    *internalFlow
@@ -109,6 +110,7 @@ func (tr *transport) closeSockets() {
 	for _, s := range tr.sockets {
 		s.conn.Close()
 	}
+	tr.service.close()
 	for _, l := range tr.listeners {
 		l.Close()
 	}

@@ -133,7 +133,7 @@ func (t *Trail) End(c store.Call) {
 	if c.CustomerID != "" {
 		t.call.SetAttributes(attribute.String("conclave.customer", string(c.CustomerID)))
 	}
-	if c.Cause == store.CauseError || c.Cause == store.CauseLost || c.Cause == store.CauseNodeFailure {
+	if c.Cause == store.CauseError || c.Cause == store.CauseLost || c.Cause == store.CausePeerLost || c.Cause == store.CauseNodeFailure {
 		t.call.SetStatus(codes.Error, string(c.Cause))
 	}
 	t.call.End(trace.WithTimestamp(c.EndedAt))

@@ -16,6 +16,7 @@ type run struct {
 	began       time.Time     // by this node's clock
 	roundTrip   time.Duration // of the ping that told
 	measured    time.Time
+	heard       time.Time // when it last answered a ping
 }
 
 // Began returns the start time of a node's run, by this node's clock. It knows the current and the previous run, but only of nodes
@@ -27,11 +28,21 @@ func (g *Gossip) Began(site, node string, incarnation uint64) (at time.Time, kno
 	}
 	id := Member{Site: site, Node: node}.ID()
 	for _, p := range []*pool{g.local, g.wide} {
-		if at, known = p.members.whenBegan(id, incarnation); known {
-			return at, true
+		if r, known := p.members.run(id, incarnation); known {
+			return r.began, true
 		}
 	}
 	return time.Time{}, false
+}
+
+// LastHeard returns when a run of another node last answered a ping from this node, or the zero time.
+func (g *Gossip) LastHeard(site, node string, incarnation uint64) (at time.Time) {
+	for _, p := range []*pool{g.local, g.wide} {
+		if r, _ := p.members.run(Member{Site: site, Node: node}.ID(), incarnation); r.heard.After(at) {
+			at = r.heard
+		}
+	}
+	return at
 }
 
 // AckPayload implements memberlist.PingDelegate: it says which run this is, and how long it has
@@ -48,7 +59,7 @@ func (p *pool) NotifyPingComplete(n *memberlist.Node, roundTrip time.Duration, p
 		return
 	}
 	now, lasted := time.Now(), time.Duration(binary.BigEndian.Uint64(payload[8:]))
-	p.members.measure(n.Name, run{binary.BigEndian.Uint64(payload), now.Add(-lasted - roundTrip/2), roundTrip, now})
+	p.members.measure(n.Name, run{binary.BigEndian.Uint64(payload), now.Add(-lasted - roundTrip/2), roundTrip, now, now})
 }
 
 // measureAgain is how long the quickest answer counts. Then the clocks may have drifted further
@@ -70,17 +81,19 @@ func (t *table) measure(id string, r run) {
 		defer t.changed.Signal()
 	case r.incarnation == last.incarnation && (r.roundTrip <= last.roundTrip || r.measured.Sub(last.measured) >= measureAgain):
 		e.runs[0] = r
+	case r.incarnation == last.incarnation:
+		e.runs[0].heard = r.heard
 	}
 	t.members[id] = e
 }
 
-func (t *table) whenBegan(id string, incarnation uint64) (at time.Time, known bool) {
+func (t *table) run(id string, incarnation uint64) (_ run, known bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, r := range t.members[id].runs {
 		if r.incarnation == incarnation && incarnation != 0 {
-			return r.began, true
+			return r, true
 		}
 	}
-	return time.Time{}, false
+	return run{}, false
 }

@@ -33,7 +33,7 @@ func TestPingPayloadFormat(t *testing.T) {
 	p := &pool{self: &self{member: Member{Incarnation: 7, Since: time.Now().Add(-time.Hour)}}, members: newTable(&watch.Set{})}
 	p.members.alive(Member{Site: "munich", Node: "m1"}, netip.AddrPort{}, time.Now())
 	p.NotifyPingComplete(&memberlist.Node{Name: "munich/m1"}, 0, wiretest.Recorded(t, "ping", p.AckPayload()))
-	if began, known := p.members.whenBegan("munich/m1", 7); !known || time.Since(began).Round(time.Hour) != time.Hour {
+	if r, known := p.members.run("munich/m1", 7); !known || time.Since(r.began).Round(time.Hour) != time.Hour {
 		t.Errorf("the node began at %v (known: %t), want an hour ago", began, known)
 	}
 }

@@ -20,9 +20,15 @@ type Feature string
 // Coherence has nodes announce their changes to one another, and deliver their journals on request.
 const Coherence Feature = "announced changes"
 
+// TentativeFailover lets a node take a call back from a node that has not reached its endpoint.
+const TentativeFailover Feature = "tentative failover"
+
+// ServiceAddresses has nodes keep the leases of service addresses in their site's Raft log.
+const ServiceAddresses Feature = "service addresses"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
-var featureLevels = map[Feature]uint64{Coherence: 13}
+var featureLevels = map[Feature]uint64{Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13}
 
 // Supports returns an error that names a live node without the feature, if there is one.
 func (v *View) Supports(feature Feature) error {

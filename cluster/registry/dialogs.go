@@ -1,6 +1,9 @@
 package registry
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Dialogs changes the dialogs of one owner, in order. The changes are independent: a refused one does not block the others.
 //
@@ -148,3 +151,13 @@ func (t TakeDialog) again(s *State, r Result) Result {
 	r.Dialog = current
 	return r
 }
+
+// leasePrefix begins the names of dialogs that are no calls.
+const leasePrefix = "service-address/"
+
+// LeaseName returns the name of the dialog that is the lease of a node's service addresses. A lease needs what a dialog has: one
+// owner, a growing version, and a takeover that only one node wins.
+func LeaseName(home string) string { return leasePrefix + home }
+
+// IsLease reports whether a dialog's name is a LeaseName.
+func IsLease(name string) bool { return strings.HasPrefix(name, leasePrefix) }

@@ -228,9 +228,7 @@ func (r *Roster) Tick(now time.Time) []Event {
 		s.runBreakoutTimer()
 	}
 	s.keepTime()
-	if !r.ended && r.isAbandoned(now) {
-		s.end(store.CauseNoAnswer)
-	}
+	s.endIfAbandoned()
 	return s.events
 }
 

@@ -7,21 +7,25 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A bridge ends when either party hangs up. A party whose call was lost has some time to rejoin, because its node may have
-// failed, and another node continues the call.
+// A bridge ends when either party hangs up. It waits for a party whose node has failed or is cut off, because that one may rejoin.
+
+// peerTime is how long a bridge waits for a lost party. It outlasts a partition of 30 s, and the failover of a call.
+const peerTime = 45 * time.Second
 
 // pair notes since when one of two is alone. While the other is still being called, or another one in its place,
 // it is not.
 func (r *Roster) pair(e Event) {
 	switch {
 	case !r.rules().twoParty || len(r.members) > 1:
-		r.alone = time.Time{}
+		r.alone, r.peerLost = time.Time{}, false
 	case e.Kind == Left && e.Cause == store.CauseLeft && len(r.members) == 1:
-		r.alone = e.At.Add(transferTime - returnTime)
+		r.alone, r.peerLost = e.At.Add(transferTime-returnTime), false
 	case e.Kind == Returned && e.Standing != nil && e.Standing.Calling: // its own node gives up in time
 		r.alone = time.Time{}
-	case e.Kind == Left || e.Kind == Returned:
-		r.alone = e.At
+	case e.Kind == Left:
+		r.alone, r.peerLost = e.At, Lost(e.Cause)
+	case e.Kind == Returned:
+		r.alone, r.peerLost = e.At, e.Standing != nil && (e.Standing.Connected || e.Standing.PeerLost)
 	}
 }
 
@@ -44,7 +48,10 @@ const transferTime = time.Minute
 // partyLeft ends a bridge that a party has left, unless that party may rejoin or another one is to replace it.
 func (s *step) partyLeft(id store.ParticipantID, cause store.ReleaseCause) {
 	switch t := s.r.transfer; {
-	case Lost(cause) || cause == store.CauseLeft || id == t.by && t.pending:
+	case cause == store.CauseLeft || id == t.by && t.pending:
+	case cause == store.CauseLost || cause == store.CauseMediaTimeout: // its call has ended
+		s.end(store.CausePeerLost)
+	case Lost(cause):
 	case t.crosses(s.now, id):
 		s.end(t.cause)
 	default:
@@ -52,9 +59,24 @@ func (s *step) partyLeft(id store.ParticipantID, cause store.ReleaseCause) {
 	}
 }
 
-// isAbandoned reports whether a bridge has waited long enough for a missing party. A pending transfer has a timeout of its own.
-func (r *Roster) isAbandoned(now time.Time) bool {
-	return !r.alone.IsZero() && now.Sub(r.alone) >= returnTime && (!r.transfer.pending || len(r.members) == 0)
+// endIfAbandoned ends a bridge that has waited long enough for a missing party. A pending transfer has a timeout of its own.
+func (s *step) endIfAbandoned() {
+	r, wait, cause := s.r, returnTime, store.CauseNoAnswer
+	if r.peerLost {
+		wait, cause = peerTime, store.CausePeerLost
+	}
+	if !r.ended && !r.alone.IsZero() && s.now.Sub(r.alone) >= wait && (!r.transfer.pending || len(r.members) == 0) {
+		s.end(cause)
+	}
+}
+
+// LoseParty ends a bridge because the call of a party has ended during an outage.
+func (r *Roster) LoseParty(now time.Time) []Event {
+	s := r.step(now, By{})
+	if !r.ended && !r.transfer.pending {
+		s.end(store.CausePeerLost)
+	}
+	return s.events
 }
 
 // GiveUp ends a bridge because the call to the second party has failed.

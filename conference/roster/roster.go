@@ -86,6 +86,7 @@ type Roster struct {
 	rescheduled bool      // the schedule is another one than the conference began with
 	parted      time.Time // when the first came back from a lost conference, before a moderator did
 	alone       time.Time // since when one of two is, who talked to the other before; zero: not so
+	peerLost    bool      // the other one was lost, and may rejoin
 	transfer    transfer  // of a bridge
 	deserted    bool      // the last caller to leave an ad-hoc conference has hung up
 	ended       bool

@@ -41,6 +41,8 @@ type Standing struct {
 	Connected bool `json:"connected,omitempty"`
 	// Calling is set if the first party of a bridge rejoins while the second one rings.
 	Calling bool `json:"calling,omitempty"`
+	// PeerLost is set while a bridge waits for its other party to rejoin.
+	PeerLost bool `json:"peerLost,omitempty"`
 	// PeerHolds is set if the other party of a bridge has put the call on hold.
 	PeerHolds bool `json:"peerHolds,omitempty"`
 	// Next is the destination of a bridge's party that was transferred to a party of another call; nil if it stays.
@@ -64,7 +66,7 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
 		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty && len(r.members) > 1}
-	st.PeerHolds, st.Captions = r.peerHolds(id), r.Captions()
+	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	if r.rescheduled {
 		now := r.settings.Schedule
 		st.Schedule = &now

@@ -146,6 +146,11 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 	id := ID(content[:len(ID{})])
 	if id == nobody {
 		l.kept(content[len(id)], now)
+		l.passOn(b[:headerLength], append(relayedKeepAlive[:], l.node...), now)
+		return
+	}
+	if id == relayedKeepAlive {
+		h.keptByDetour(string(content[len(id):]), now)
 		return
 	}
 	h.mu.RLock()

@@ -20,6 +20,9 @@ const (
 // nobody is the participant of datagrams that keep a line alive.
 var nobody ID
 
+// relayedKeepAlive is the participant of datagrams that pass a keep-alive on through a detour. The name of its sender follows.
+var relayedKeepAlive = ID{15: 1}
+
 // passing are the nodes that voices of a line are passed on to.
 type passing struct {
 	mu    sync.Mutex
@@ -67,6 +70,14 @@ func (l *Line) kept(heard byte, now time.Duration) {
 	}
 }
 
+func (h *Hub) keptByDetour(node string, now time.Duration) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	if l := h.lines[node]; l != nil {
+		l.relayed.Store(int64(now))
+	}
+}
+
 // Want has the line kept alive for a while.
 func (l *Line) Want() {
 	now := int64(l.hub.config.Now())
@@ -79,6 +90,11 @@ func (l *Line) Want() {
 // Lost is for how long voices have got lost, one way or both.
 func (l *Line) Lost() time.Duration {
 	return l.hub.config.Now() - time.Duration(l.good.Load())
+}
+
+// Down is Lost, except that a detour counts as a working line.
+func (l *Line) Down() time.Duration {
+	return min(l.Lost(), l.hub.config.Now()-time.Duration(l.relayed.Load()))
 }
 
 // Detour has voices of the line's node come by another one, which hears it. It is to be asked for again while it is needed.

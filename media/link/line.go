@@ -34,6 +34,7 @@ type Line struct {
 	passes passing
 	// By the mixers' clock: when the line was last wanted, when anything came, and when the other node said so of us.
 	wanted, heard, good atomic.Int64
+	relayed             atomic.Int64 // when a keep-alive last came through the detour
 
 	mu     sync.Mutex
 	asking bool

@@ -20,7 +20,7 @@ func (s *Session) Addr() netip.AddrPort {
 // Told is where peers who are seen at these addresses are told to send their RTP; with none of them, it is Addr.
 func (s *Session) Told(peers ...netip.Addr) netip.AddrPort {
 	at := s.Addr()
-	return netip.AddrPortFrom(s.ports.Public.Told(at.Addr(), peers...), at.Port())
+	return netip.AddrPortFrom(s.ports.Service.Told(s.ports.Public, at.Addr(), peers...), at.Port())
 }
 
 // SSRC is that of what the session sends.
@@ -30,12 +30,29 @@ func (s *Session) SSRC() uint32 {
 	return s.encode.header.SSRC
 }
 
+// Prefer makes Face choose a service address over the node's own one of that family. The zero value means none.
+func (s *Session) Prefer(service netip.Addr) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.service = service
+}
+
+// Service returns the address of Prefer or OpenAt.
+func (s *Session) Service() netip.Addr {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.service
+}
+
 // Face has the session go on at the node's address of a peer's family. What is on its way to the other address is lost. With an
 // error it stays where it is.
 func (s *Session) Face(peer netip.Addr) error {
 	own, ok := s.ports.Facing(peer)
 	if !ok {
 		return fmt.Errorf("this node has no address in the family of %s", peer)
+	}
+	if service := s.Service(); service.IsValid() && service.Is4() == own.Is4() {
+		own = service
 	}
 	if own == s.Addr().Addr() {
 		return nil

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
@@ -55,6 +56,7 @@ type Session struct {
 	events   dtmf.Receiver
 	metering metering
 	ports    *sockets.Ports
+	service  netip.Addr // see Prefer
 	registry *codec.Registry
 
 	forwarder *Forwarder // nil unless its audio is forwarded
@@ -106,12 +108,23 @@ type Counts struct {
 
 // Open takes a place at a port. Nothing is sent, and everything that arrives is a stray, until Apply.
 func Open(ports *sockets.Ports, registry *codec.Registry) (*Session, error) {
+	return OpenAt(ports, registry, netip.AddrPort{})
+}
+
+// OpenAt is Open at a service address, if that is valid. It prefers the port, unless that is 0.
+func OpenAt(ports *sockets.Ports, registry *codec.Registry, service netip.AddrPort) (*Session, error) {
 	first, _ := ports.Facing(netip.Addr{})
-	place, err := ports.Open(first, demux.Peer{})
+	var place *sockets.Endpoint
+	var err error
+	if service.Port() == 0 {
+		place, err = ports.Open(cmp.Or(service.Addr(), first), demux.Peer{})
+	} else {
+		place, err = ports.Reopen(service, demux.Peer{})
+	}
 	if err != nil {
 		return nil, fmt.Errorf("open a media session: %w", err)
 	}
-	s := &Session{ports: ports, registry: registry, place: place}
+	s := &Session{ports: ports, registry: registry, place: place, service: service.Addr()}
 	// A receiver of SRTP that misses the first packets must not miss that their numbers have run over (RFC 3711 section 3.3.1).
 	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: rand.N[uint16](1 << 15)}
 	return s, nil
@@ -289,6 +302,17 @@ func (s *Session) Source() netip.AddrPort {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.source.locked
+}
+
+// Latch continues with the source that another node has had at the same address and port, unless the peer has been heard since.
+// A peer behind a NAT is then heard and reached at once, even if it sends nothing.
+func (s *Session) Latch(source netip.AddrPort, now time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if source.IsValid() && !s.source.locked.IsValid() && !s.closed {
+		s.source.lock(source, now)
+		s.tellPort()
+	}
 }
 
 // Digit takes the next digit that came as a telephone event (RFC 4733).

@@ -26,6 +26,31 @@ func (p *Ports) Open(own netip.Addr, peer demux.Peer) (*Endpoint, error) {
 	return pr.admit(peer), nil
 }
 
+// Reopen gives a call the port that it had at another node, whose service address this node has taken over. If that port cannot be had,
+// it is Open.
+func (p *Ports) Reopen(at netip.AddrPort, peer demux.Peer) (*Endpoint, error) {
+	if e := p.reopen(at, peer); e != nil {
+		return e, nil
+	}
+	return p.Open(at.Addr(), peer)
+}
+
+func (p *Ports) reopen(at netip.AddrPort, peer demux.Peer) *Endpoint {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if i := slices.IndexFunc(p.open, func(pr *pair) bool { return pr.rtp.local == at }); i >= 0 {
+		return p.open[i].admit(peer)
+	}
+	if !p.Contains(at) {
+		return nil
+	}
+	pr, err := p.openPairAt(at)
+	if err != nil {
+		return nil
+	}
+	return pr.admit(peer)
+}
+
 // Place finds the best place for a call whose peer has made an offer. That may be the one that it has; if not, the caller closes
 // that. Where others must be found first, it waits for them as long as it has patience.
 func (p *Ports) Place(e *Endpoint, peer demux.Peer, patience time.Duration) (*Endpoint, error) {

@@ -23,6 +23,8 @@ type Ports struct {
 	// Public are what callers from outside are told in place of the addresses; nil: no NAT is in
 	// front of the node. It is set before the first call.
 	Public addresses.Public
+	// Service has further addresses, at which calls may ask for ports. It may be nil, and is set before the first call.
+	Service *addresses.Service
 
 	addrs []netip.Addr // one of a family at most; calls begin at the first
 	first int          // even
@@ -80,7 +82,7 @@ func (p *Ports) Close() {
 
 // Contains reports whether an address is in the range.
 func (p *Ports) Contains(a netip.AddrPort) bool {
-	return slices.Contains(p.addrs, a.Addr()) && int(a.Port()) >= p.first && int(a.Port()) < p.first+2*p.size
+	return (slices.Contains(p.addrs, a.Addr()) || p.Service.Has(a.Addr())) && int(a.Port()) >= p.first && int(a.Port()) < p.first+2*p.size
 }
 
 // Calls is how many calls have a place.
@@ -124,15 +126,20 @@ func (p *Ports) openPair(own netip.Addr) (*pair, error) {
 		if p.taken[at] || i < p.size && now.Before(p.rests[at]) {
 			continue
 		}
-		pr, err := newPair(p, at)
-		if err == nil {
-			p.taken[at], p.open = true, append(p.open, pr)
-		}
-		if !errors.Is(err, syscall.EADDRINUSE) {
+		if pr, err := p.openPairAt(at); !errors.Is(err, syscall.EADDRINUSE) {
 			return pr, err
 		}
 	}
 	return nil, fmt.Errorf("%w between %d and %d", ErrNoPort, p.first, p.first+2*p.size-1)
+}
+
+// openPairAt needs the lock.
+func (p *Ports) openPairAt(at netip.AddrPort) (*pair, error) {
+	pr, err := newPair(p, at)
+	if err == nil {
+		p.taken[at], p.open = true, append(p.open, pr)
+	}
+	return pr, err
 }
 
 // closeIfUnused gives a pair back to the range. The lock is held.

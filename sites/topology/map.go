@@ -133,6 +133,13 @@ func (t Map) FailoverTargets() []string {
 	return active
 }
 
+// HasActiveTarget reports whether another node of this site takes over calls, and does not drain.
+func (t Map) HasActiveTarget() bool {
+	return slices.ContainsFunc(t.View.LiveAt(t.View.Self().Site), func(m gossip.Member) bool {
+		return m.Node != t.View.Self().Node && m.Role != gossip.RoleProcessing && !m.Draining
+	})
+}
+
 // Edges lists the edges that place the outbound calls of a node with a role. If there are none, it places them itself.
 func (t Map) Edges(site string, role gossip.Role) (edges []string) {
 	if role != gossip.RoleProcessing {

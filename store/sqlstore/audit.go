@@ -39,6 +39,15 @@ var checks = []struct{ what, statement string }{
 		kind = 'usage' AND book = 'revenue' OR kind = 'top-up' AND book = 'payments' OR
 		kind = 'adjustment' AND (xdr_id <> '' AND book = 'revenue' OR xdr_id = '' AND (book = 'adjustments' OR book = 'payments' AND amount <= 0)))
 		ORDER BY id LIMIT $1`},
+	// Only a later run proves that all heartbeats of a run have been delivered. A heartbeat is written every 5 s; twice that is allowed.
+	{"outage", `SELECT xdr.account_id, xdr.id, CASE WHEN corrected_at = 0 THEN xdr.amount ELSE corrected_amount END, 0 FROM xdr
+		JOIN participant AS stay ON stay.id = xdr.id
+		JOIN node_run AS run ON run.node = stay.ingress_node AND run.incarnation = stay.incarnation
+		WHERE stay.cause = 'node-failure' AND CASE WHEN corrected_at = 0 THEN xdr.amount ELSE corrected_amount END > 0
+		AND EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = run.node AND later.incarnation > run.incarnation)
+		AND CASE WHEN corrected_at = 0 THEN xdr.ended_at ELSE corrected_ended_at END - 10000000 >
+			CASE WHEN joined_steady <> 0 AND heartbeat_steady <> 0 THEN joined_at + heartbeat_steady - joined_steady ELSE heartbeat_at END
+		ORDER BY xdr.id LIMIT $1`},
 }
 
 // Audit adds up in the database. Each sum and what it is compared with are read by one

@@ -14,7 +14,7 @@ import (
 // fundsLeft is what the account has neither reserved nor leased.
 const fundsLeft = "(account.balance + account.credit_limit - account.reserved)"
 
-// silentFor is how long a node must be silent until the seats of its callers are free: they may be calling again.
+// silentFor is how long a node must be silent until its seats and calls stop counting toward limits. Its money stays reserved.
 const silentFor = 30 * time.Second
 
 // heard is the further condition that a run of a node has neither stopped nor fallen silent.
@@ -23,12 +23,15 @@ func heard(node, incarnation string) string {
 		AND (run.stopped_at <> 0 OR run.heartbeat_at < %d))`, node, incarnation, micros(fault.Clock().Now().Add(-silentFor)))
 }
 
+// ofLiveStay and ofLiveLease are that condition for a row of participant, and of lease.
+func ofLiveStay() string  { return heard("participant.ingress_node", "participant.incarnation") }
+func ofLiveLease() string { return heard("lease.node", "lease.incarnation") }
+
 // seatsTaken counts those who are in the account's conferences, or are being called into one.
 func seatsTaken(leases string) string {
 	return `((SELECT COUNT(*) FROM participant WHERE account_id = account.id AND left_at = 0
 		AND (service = 'conferencing' OR called_out = 1 AND EXISTS (SELECT 1 FROM room WHERE room.id = participant.room_id))` +
-		heard("participant.ingress_node", "participant.incarnation") + ") + " +
-		leased("seats", leases+heard("lease.node", "lease.incarnation")) + ")"
+		ofLiveStay() + ") + " + leased("seats", leases+ofLiveLease()) + ")"
 }
 
 // isExtra is store.Service.Extra for a row of participant or xdr.
@@ -38,8 +41,7 @@ const openStays = "participant WHERE account_id = account.id AND left_at = 0"
 
 // extrasTaken counts the open stays of an extra service, which is an SQL expression.
 func extrasTaken(service string) string {
-	return "(SELECT COUNT(*) FROM " + openStays + " AND service = " + service +
-		heard("participant.ingress_node", "participant.incarnation") + ")"
+	return "(SELECT COUNT(*) FROM " + openStays + " AND service = " + service + ofLiveStay() + ")"
 }
 
 // headroom is the part of fundsLeft that extra services must leave to the calls.
@@ -51,7 +53,7 @@ const openCalls = openStays + " AND called_out = 1"
 
 // callsTaken counts the account's calls to the outside.
 func callsTaken(leases string) string {
-	return "((SELECT COUNT(*) FROM " + openCalls + ") + " + leased("calls", leases) + ")"
+	return "((SELECT COUNT(*) FROM " + openCalls + ofLiveStay() + ") + " + leased("calls", leases+ofLiveLease()) + ")"
 }
 
 // spendTaken is what these calls have reserved, and what the ended ones have cost today.
@@ -61,7 +63,7 @@ func spendTaken(leases string) string {
 
 // spendHeld is what running calls and leases hold of the daily limit. A call counts for the day on which it ends.
 func spendHeld(leases string) string {
-	return "(" + sumOf("reserved - reserved_conferencing", openCalls) + " + " + leased("spend", leases) + ")"
+	return "(" + sumOf("reserved - reserved_conferencing", openCalls+ofLiveStay()) + " + " + leased("spend", leases+ofLiveLease()) + ")"
 }
 
 func spentOn(day int64) string {

@@ -72,10 +72,20 @@ func (h heartbeats) write(p *pipeline) error {
 }
 
 func (s *Store) LastRun(ctx context.Context, node string) (store.NodeRun, error) {
-	return find(ctx, s, "last run of node "+node, func(r scanner) (run store.NodeRun, err error) {
-		err = r.Scan(&run.Node, &run.Incarnation, &run.Site, instant{&run.StartedAt}, instant{&run.HeartbeatAt}, instant{&run.StoppedAt}, span{&run.Steady, time.Microsecond})
-		return run, err
-	}, "SELECT "+runColumns+" FROM node_run WHERE node = $1 ORDER BY incarnation DESC LIMIT 1", node)
+	return find(ctx, s, "last run of node "+node, scanRun,
+		"SELECT "+runColumns+" FROM node_run WHERE node = $1 ORDER BY incarnation DESC LIMIT 1", node)
+}
+
+// NodeRun returns one run of a node.
+func (s *Store) NodeRun(ctx context.Context, node string, incarnation int64) (store.NodeRun, error) {
+	return find(ctx, s, "run of node "+node, scanRun,
+		"SELECT "+runColumns+" FROM node_run WHERE node = $1 AND incarnation = $2", node, incarnation)
+}
+
+func scanRun(r scanner) (run store.NodeRun, err error) {
+	err = r.Scan(&run.Node, &run.Incarnation, &run.Site, instant{&run.StartedAt}, instant{&run.HeartbeatAt}, instant{&run.StoppedAt},
+		span{&run.Steady, time.Microsecond})
+	return run, err
 }
 
 // RunningNodes returns the nodes with a run that has neither stopped nor fallen silent.

@@ -196,6 +196,8 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 	fits := x.RoomID == row.RoomID && x.CustomerID == row.CustomerID && x.AccountID == row.AccountID && x.Currency == row.Currency
 	// A partitioned node takes the loss of its caller for the end of an extra service, which continues at the next node.
 	continued := x.Service.Extra() && x.IngressTerm > row.IngressTerm && x.EndedAt.After(row.LeftAt)
+	// A node that has lost a call writes a record without a charge. Any node that has settled the call since knows more.
+	supersedes := !x.Provisional || x.Cause == store.CauseNodeFailure && row.Cause == store.CauseMoved
 	switch {
 	case row.open() && !fits:
 		return false, fmt.Errorf("%w xDR: its room, customer, account or currency is not the stay's; copy them from the participant", store.ErrInvalid)
@@ -205,7 +207,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 		for i, r := range x.Records() {
 			b.records.add(r, charges[i])
 		}
-	case !fits || x.Provisional || !b.records.correct(x, charges, continued):
+	case !fits || !supersedes || !b.records.correct(x, charges, continued):
 		return false, nil
 	}
 	b.close(row, x.EndedAt, x.Cause)

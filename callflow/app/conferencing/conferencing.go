@@ -50,7 +50,8 @@ func (a *Application) Greet(c *call.Call, in *outbound.Invitation) call.App {
 // wantsCallBack reports whether a completed call was lost in a room that calls its participants back.
 func wantsCallBack(c *call.Call) bool {
 	m := member.Of(c)
-	return (c.Row.Cause == store.CauseLost || c.Row.Cause == store.CauseMediaTimeout) && m.Room().CallBack && m.HasJoined()
+	lost := c.Row.Cause == store.CauseLost || c.Row.Cause == store.CauseMediaTimeout || c.Row.Cause == store.CauseNodeFailure
+	return lost && m.Room().CallBack && m.HasJoined()
 }
 
 // callBack invites a participant again, with the role and mutes that it had. It does not wait.

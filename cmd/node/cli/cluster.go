@@ -12,8 +12,8 @@ import (
 
 func nodesCommand() *cobra.Command {
 	return group("nodes", "List, drain and remove the nodes of the cluster",
-		"A draining node refuses new calls, moves its conferences to other nodes of its site, and keeps its active\n"+
-			"calls. Once it has none, it can be stopped.",
+		"A draining node refuses new calls, and moves its conferences and calls to other nodes of its site. A call that\n"+
+			"no other node can reach stays. Once it has none, it can be stopped.",
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{listNodes(c), readyNode(c), drainNode(c, "drain", "Take a node out of service",
 				true), drainNode(c, "undrain", "Return a node to service", false), removeNode(c)}
@@ -56,7 +56,7 @@ func drainNode(c *connection, use, short string, on bool) *cobra.Command {
 			}
 			done := "Node %s is back in service."
 			if on {
-				done = "Node %s is draining; conclave nodes list shows its remaining calls."
+				done = "Node %s is draining; conclave sites show lists its remaining calls, and those that a stop would end."
 			}
 			return t.setState("nodes", "draining", v1.Draining{Draining: on}, done)
 		})}

@@ -115,6 +115,7 @@ func printSite(t task, d v1.SiteDetail) error {
 		return []any{n.Node.Node, stateOf(n.Node), n.Ready, n.Role, n.Version, n.Calls, n.Conferences, n.Participants, n.Store,
 			time.Duration(n.CopyAgeSeconds * float64(time.Second)).Round(time.Second), n.JournalRecords, n.DeadLetters, n.Problem}
 	})
+	printMoves(t, d.Members)
 	if err != nil || len(d.Views) == 0 {
 		return err
 	}
@@ -122,6 +123,25 @@ func printSite(t task, d v1.SiteDetail) error {
 	return table(t.printer, each(d.Views), "SITE NODE VERDICT SINCE MODE WHY", func(v v1.SiteView) []any {
 		return []any{v.From.Site, v.From.Node, v.Verdict, v.Since, v.Mode, v.Why}
 	})
+}
+
+// printMoves lists the calls that a drain waits for, and the service addresses.
+func printMoves(t task, nodes []v1.NodeDetail) {
+	var lines []string
+	for _, n := range nodes {
+		if n.Draining && n.Calls > 0 {
+			lines = append(lines, fmt.Sprintf("The drain of %s waits for %d calls. No other node can reach %d of them, so a stop would end those.",
+				n.Node.Node, n.Calls, n.StuckCalls))
+		}
+		for _, a := range n.ServiceAddresses {
+			if a.Served {
+				lines = append(lines, fmt.Sprintf("Service address %s of %s is at %s.", a.Address, a.Home, n.Node.Node))
+			}
+		}
+	}
+	if len(lines) > 0 {
+		fmt.Fprintf(t.w, "\n%s\n", strings.Join(lines, "\n"))
+	}
 }
 
 func firstOf(a, b string) string {

@@ -20,11 +20,11 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/discovery"
 	"github.com/conclave-voice/conclave/sites/probe"
 	"github.com/conclave-voice/conclave/sites/topology"
-	"github.com/conclave-voice/conclave/store"
 )
 
 // Cluster holds the parts that make a node a member of its cluster. Create one with Open.
@@ -53,6 +53,7 @@ type Cluster struct {
 
 	// Set by Serve and the methods beside it.
 	users    Users
+	leases   *serviceaddress.Keeper
 	bindings *peers.BindingReplicator // nil: no phones register
 	lockouts *peers.Lockouts          // nil: lockouts are not shared
 	mixing   atomic.Pointer[Mixing]   // nil: this node mixes no callers of remote conferences
@@ -76,11 +77,6 @@ func (c *Cluster) SigningKeys() [][]byte { return c.bundle.HandoverKeys() }
 // Patience is the timeout after which the callers of a silent focus at a site are moved.
 func (c *Cluster) Patience(site string) time.Duration {
 	return c.config.Timing.focusTimeout(site == c.View.Self().Site)
-}
-
-// Began returns the start of a node's incarnation by this node's clock, if it is known.
-func (c *Cluster) Began(node store.Place, incarnation int64) (time.Time, bool) {
-	return c.gossip.Began(node.Site, node.Node, uint64(incarnation))
 }
 
 // Raft is the state of the site's Raft group as this node sees it.

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
+	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sites/admin"
 	"github.com/conclave-voice/conclave/sites/discovery"
 )
@@ -49,6 +50,8 @@ type Config struct {
 	RunEnded raftgroup.RunEnded
 	// Directory finds other nodes in addition to Join. It may be nil.
 	Directory Directory
+	// Service has the service addresses that the node serves. It may be nil.
+	Service *addresses.Service
 	// Network is nil for the machine's own.
 	Network *Network
 }

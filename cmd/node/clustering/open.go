@@ -12,10 +12,10 @@ import (
 
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
-	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
@@ -50,17 +50,15 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.handovers = handover.New(run.Place, bundle.HandoverKeys, clock)
 	c.custody = custody.New(custody.Config{Self: registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation},
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
-		Affinity: failoverAffinity, Clock: clock, Logger: logger.Named("custody")})
+		Placement: callflow.PlacementOf, Serves: config.Service.Has, Tentative: c.supports(membership.TentativeFailover),
+		Clock: clock, Logger: logger.Named("custody")})
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle}
 	c.Credentials = b.newTrust()
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
 		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Mixers: c.mixers, Learn: c.Admin.Poll,
-		Clock: clock, Logger: logger.Named("sites")})
+		HasQuorum: func() bool { return c.Raft().Leader != "" }, Clock: clock, Logger: logger.Named("sites")})
 	return c, nil
 }
-
-// failoverAffinity keeps the two calls of a bridge at one node, which can then forward their audio.
-func failoverAffinity(checkpoint []byte) string { return string(member.BridgeOf(checkpoint)) }
 
 // codes are the errors that keep their identity across RPC.
 func codes() rpc.Codes {

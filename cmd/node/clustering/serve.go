@@ -1,8 +1,6 @@
 package clustering
 
 import (
-	"context"
-
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/callflow"
@@ -114,21 +112,12 @@ func (c *Cluster) SharePhones(phones Phones) {
 func (c *Cluster) Registrars() callflow.Registrars { return c.registrars() }
 
 func (c *Cluster) registrars() peers.Registrars {
-	return peers.Registrars{Topology: c.Map, Client: c.client, Role: c.config.role, Clock: c.clock, Logger: c.logger}
+	return peers.Registrars{Topology: c.Map, Client: c.client, Role: c.config.role, Holder: c.holder, Clock: c.clock, Logger: c.logger}
 }
 
 // Office connects the office features to the other nodes.
 func (c *Cluster) Office() *peers.Office {
 	return &peers.Office{Topology: c.Map, Client: c.client, Server: c.server, Clock: c.clock}
-}
-
-// GoingOn returns a test for calls that a node of the site has, or is about to take over (billing.GoingOn).
-func (c *Cluster) GoingOn(ctx context.Context) (func(store.CallID) bool, error) {
-	return c.failover().ActiveCalls(ctx)
-}
-
-func (c *Cluster) failover() peers.Failover {
-	return peers.Failover{View: c.View, Client: c.client, Group: c.group}
 }
 
 // Leasing lets nodes recall one another's leases.

@@ -27,6 +27,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
@@ -63,6 +64,8 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareClients(new(tunnel.Hub))
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
+	c.ShareDialogs(nil)
+	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)
 	new(coherence.Coordinator).Join(c.Coherence())
 	c.Office().Replicator(nil, nil)
@@ -143,7 +146,8 @@ func TestRPCErrorCodes(t *testing.T) {
 // The files in the data directory keep their JSON.
 func TestFileFormats(t *testing.T) {
 	wiretest.Check(t, "testdata/files.golden", map[string]reflect.Type{
-		"tls-peers.json": reflect.TypeFor[nodetls.Pins](),
-		"database.json":  reflect.TypeFor[store.Generation](),
+		"tls-peers.json":      reflect.TypeFor[nodetls.Pins](),
+		"registrations.jsonl": reflect.TypeFor[registrar.Binding](),
+		"database.json":       reflect.TypeFor[store.Generation](),
 	})
 }

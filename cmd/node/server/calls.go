@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/bridge"
@@ -42,9 +43,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
-		Replication: call.Replication{
-			Custody: n.cluster.Custody(), Began: n.cluster.Began, Leaderless: func() bool { return n.cluster.Raft().Leader == "" },
-		},
+		Replication: n.cluster.Replication(n.lastHeartbeat),
 	}
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets
 	c.Legs.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
@@ -52,6 +51,17 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	}
 	c.Legs.Terminate = func(ctx context.Context, p signaling.PendingInvite) error { return n.sip.Terminate(ctx, p) }
 	return c
+}
+
+// lastHeartbeat returns the zero time if the database does not answer.
+func (n *Node) lastHeartbeat(node store.Place, incarnation int64) time.Time {
+	if n.breaker.Open() {
+		return time.Time{}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), n.config.StorePatience)
+	defer cancel()
+	run, _ := n.store.NodeRun(ctx, node.Node, incarnation)
+	return run.HeartbeatAt
 }
 
 // registerApplications gives the call core the applications that numbers lead to.

@@ -23,6 +23,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/speech"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -69,6 +71,7 @@ type Config struct {
 	Founders   string
 	Role       string
 	Timing     clustering.Timing
+	Failover   callfailover.Settings
 
 	Seed     bool // put the demo data in, once
 	OpenHTTP bool // the API needs no token from loopback
@@ -162,7 +165,7 @@ func DevConfig() Config {
 		Site: "local", Node: "node1", DataDir: defaultDataDir(),
 		SIP: loopbackSIP(), HTTP: "127.0.0.1:8080", RTP: "20000-29999", Realm: "conclave", Digest: "MD5", MaxVideoRate: 500,
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
-		Recognition:     speech.Defaults(),
+		Recognition: speech.Defaults(), Failover: callfailover.Defaults(),
 		SocketHeartbeat: controlsocket.DefaultHeartbeat, SocketTimeout: controlsocket.DefaultTimeout,
 		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
@@ -212,6 +215,7 @@ type settings struct {
 	imsPeers ims.Peers
 	sip      []netip.AddrPort // one of each family at most; the first is that which other nodes use
 	public   addresses.Public
+	service  []serviceaddress.Address
 	rtpFirst uint16
 	rtpLast  uint16
 	country  telephone.Country
@@ -238,6 +242,9 @@ func (c Config) check() (settings, error) {
 		return s, err
 	}
 	if s.public, err = c.public(s.sip); err != nil {
+		return s, err
+	}
+	if s.service, err = c.Failover.Check(s.sip, c.ClusterDir != "", c.Role); err != nil {
 		return s, err
 	}
 	if s.country, err = telephone.In(c.Country); err != nil {

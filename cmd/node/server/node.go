@@ -67,6 +67,9 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/store/telephone"
 
+	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/cmd/node/callfailover"
+	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
@@ -126,10 +129,13 @@ type Node struct {
 	tests      *trial.Caller
 	trunks     *trunk.Book
 	desk       *trunk.Desk
-	telephone  *signaling.Endpoint // of conclave dev; nil: there is none
-	cluster    *clustering.Cluster // nil: none
-	tracer     *tracing.Tracer     // nil: calls are not traced
-	capture    *capture.Sender     // nil: SIP is not mirrored
+	telephone  *signaling.Endpoint  // of conclave dev; nil: there is none
+	cluster    *clustering.Cluster  // nil: none
+	moving     *callfailover.System // likewise
+	service    addresses.Service
+	bindings   *registrar.File
+	tracer     *tracing.Tracer // nil: calls are not traced
+	capture    *capture.Sender // nil: SIP is not mirrored
 	messages   *ladder.Book
 	history    clusterstatus.History
 	symptoms   clusterstatus.Symptoms
@@ -199,7 +205,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if n.ports, err = sockets.NewPorts(s.sip[0].Addr(), s.rtpFirst, s.rtpLast, other...); err != nil {
 		return fmt.Errorf("--rtp: %w", err)
 	}
-	n.ports.Public = s.public
+	n.ports.Public, n.ports.Service = s.public, &n.service
 	digest := screening.DefaultChallengerConfig(n.config.Realm)
 	digest.Algorithms = s.digest
 	challenger, err := screening.NewChallenger(digest, n.clock)
@@ -264,6 +270,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	n.intake = intake.NewQueue(intake.NewProcessors(runtime.GOMAXPROCS(0)).Busy, n.logger.Named("call"))
 	n.calls = callflow.New(n.callConfig(s, locator, prompts, challenger))
 	n.registerApplications(s)
+	n.loadRegistrations()
 	if err := n.openOffice(); err != nil {
 		return err
 	}
@@ -289,6 +296,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.Leasing().Serve(n.leases.Yield)
 		n.coherence.Join(n.cluster.Coherence())
 		n.cluster.CallUsage().Serve(n.billing.Usage)
+		return n.openCallFailover(s)
 	}
 	return nil
 }
@@ -318,7 +326,7 @@ func (n *Node) makeLocator(s settings) (locator, error) {
 	config := n.config.clustering(s)
 	config.Draining, config.Status, config.History, config.Events = n.drain, n.status, n.history.From, n.events.Applied
 	config.RunEnded = n.events.RunEnded
-	config.Directory = n.store
+	config.Directory, config.Service = n.store, &n.service
 	if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
 		return nil, fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)
 	}
@@ -362,11 +370,14 @@ func (n *Node) bind(ctx context.Context, s settings) error {
 	}
 	encryption := n.tls.config()
 	encryption.Trust = n.trunks.Trust
-	n.sip, err = signaling.Listen(signaling.Config{Mirror: mirror, Observe: n.messages.Observe, Listen: listen, TLS: encryption,
+	config := signaling.Config{Service: &n.service, Mirror: mirror, Observe: n.messages.Observe, Listen: listen, TLS: encryption,
 		Nodes: n.nodeCertificates(), Public: s.public,
 		UserAgent: "Conclave", Shun: n.config.Role == "edge", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)},
-		Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}, n.calls)
-	if err != nil {
+		Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}
+	if n.cluster != nil {
+		config.Elsewhere = n.moving.Elsewhere
+	}
+	if n.sip, err = signaling.Listen(config, n.calls); err != nil {
 		return inUse("--sip", n.config.SIP, err)
 	}
 	n.calls.Registrar.Endpoint = n.sip

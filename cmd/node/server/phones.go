@@ -3,7 +3,10 @@ package server
 import (
 	"fmt"
 	"net/netip"
+	"path/filepath"
 	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/registrar"
 )
 
 // maxCustomerSIPUsers is the most that one query of the store can count.
@@ -32,4 +35,13 @@ func (n *Node) phoneServer() string {
 		}
 	}
 	return own.String()
+}
+
+// loadRegistrations brings back those of the node's last run. Without them it still starts, because phones register again.
+func (n *Node) loadRegistrations() {
+	n.bindings = &registrar.File{Path: filepath.Join(n.config.DataDir, "registrations.jsonl"), Table: &n.calls.Registrar.Bindings,
+		Clock: n.clock, Logger: n.logger}
+	if err := n.bindings.Load(); err != nil {
+		n.logger.Warn("phones get no calls until they register again", "error", err)
+	}
 }

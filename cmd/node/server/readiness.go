@@ -65,9 +65,11 @@ func (n *Node) readinessWith(d clustering.Drain) (r readiness, ready bool) {
 
 // admit lets new calls in, or refuses them, as the node is.
 func (n *Node) admit() {
-	n.sip.Drain(!n.joined.Load() || !n.ready.Load() || n.draining.Load().On)
+	n.sip.Drain(!n.accepts())
 	n.sip.Avoid(n.full.Load() != nil)
 }
+
+func (n *Node) accepts() bool { return n.joined.Load() && n.ready.Load() && !n.draining.Load().On }
 
 // refuses says why this node takes no callers; empty: it does. Those whom others send into its
 // conferences need neither its journal, nor more audio than the conference allows.

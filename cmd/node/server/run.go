@@ -89,8 +89,11 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	if n.capture != nil {
 		parts = append(parts, part{name: "capture", run: n.capture.Run})
 	}
+	parts = append(parts, part{name: "registrations", run: n.bindings.Run}, part{name: "SIP", run: n.sip.Run})
+	if n.cluster != nil {
+		parts = append(parts, part{name: "service addresses", run: n.moving.RunAddresses})
+	}
 	return runParts(ctx, append(parts,
-		part{name: "SIP", run: n.sip.Run},
 		part{name: "office", run: n.office.Run},
 		part{name: "carriers", run: n.desk.Run},
 		part{name: "calls", run: n.calls.Run, before: n.stepAside},

@@ -28,7 +28,9 @@ func (n *Node) status() v1.NodeStatus {
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
 	s.Recordings, s.RecognizerProblem = n.copies.status(), n.stt.Recognizer.Problem()
-	s.Carriers = carrierHealth(n.desk.Problems())
+	if s.Carriers, s.Time = carrierHealth(n.desk.Problems()), n.clock.Now().UTC(); n.cluster != nil {
+		n.moving.Describe(&s)
+	}
 	return s
 }
 

@@ -186,6 +186,17 @@ func keys() []key {
 		duration(sectionCluster, "site-hold-down", "`TIME` that a site which was down must respond without a failure before callers "+
 			"in a conference are moved back to it, from site-timeout to 1h; it doubles each time the site fails again soon (flap "+
 			"damping). New callers go there after a few seconds", func(c *server.Config) *time.Duration { return &c.Timing.Hold }),
+		duration(sectionCluster, "stop-timeout", "`TIME` that a stopping node waits for calls that no other node can reach, such as those "+
+			"of phones behind a NAT, up to 1h; it then ends them. The service manager must allow 30s more",
+			func(c *server.Config) *time.Duration { return &c.Failover.StopTimeout }),
+		text(sectionCluster, "service-address", "free `ADDRESS` of the site's network, or one of each family, separated by a comma. The "+
+			"node serves SIP over UDP and RTP there, and another node takes it over with its calls. Behind a 1:1 NAT write "+
+			"ADDRESS=PUBLIC. It needs CAP_NET_ADMIN and CAP_NET_RAW. Empty: none",
+			func(c *server.Config) *string { return &c.Failover.Address }),
+		text(sectionCluster, "service-interface", "`NAME` of the network interface for service addresses. Empty: that of the host of sip",
+			func(c *server.Config) *string { return &c.Failover.Interface }),
+		text(sectionCluster, "service-hook", "`PROGRAM` that is run when a service address comes or goes, to route it in a cloud or by "+
+			"BGP. Empty: none", func(c *server.Config) *string { return &c.Failover.Hook }),
 
 		text(sectionCalls, "realm", "`REALM` of digest authentication; it must not change while SIP users have passwords", func(c *server.Config) *string { return &c.Realm }),
 		text(sectionCalls, "phone-server", "`HOST[:PORT]` that phones register with, which is shown with a SIP user's new password. "+

@@ -58,7 +58,9 @@ type node struct {
 
 func (n *node) Bindings() *registrar.Table                     { return &n.bindings }
 func (n *node) TakeOver(context.Context, store.CallID, []byte) { n.takenOver.Add(1) }
-func (n *node) Lost(store.CallID)                              {}
+func (n *node) Lost(store.CallID, bool)                        {}
+func (n *node) Keeps(store.CallID, bool) bool                  { return false }
+func (n *node) Reclaimed(store.CallID)                         {}
 
 func (c *cluster) must(err error) {
 	c.Helper()

@@ -1,0 +1,242 @@
+package call
+
+import (
+	"context"
+	"errors"
+	"net/netip"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/custody"
+)
+
+const (
+	// giveTimeout bounds the wait for another node to take a call.
+	giveTimeout = 10 * time.Second
+	// offerTimeout is how long another node has to reach the endpoint: for an INVITE and two retransmissions.
+	offerTimeout = 2500 * time.Millisecond
+	// offerInterval is how often a call that could not be moved is offered again, unless its phone has a new flow.
+	offerInterval = time.Minute
+)
+
+type handoverMode uint32
+
+const (
+	staying  handoverMode = iota
+	draining              // calls move if their callers lose nothing by it
+	stopping              // all answered calls move
+)
+
+// Handovers moves the calls of a node that drains or stops. A call that no other node reaches stays. Any goroutine may use it.
+type Handovers struct {
+	node    *Node
+	current atomic.Uint32
+	// round changes whenever the calls have to look at the mode, or at their service addresses.
+	round atomic.Uint32
+}
+
+func (h *Handovers) mode() handoverMode { return handoverMode(h.current.Load()) }
+
+// Drain starts or ends moving the calls that are in conferences. It has no effect after Stop.
+func (h *Handovers) Drain(on bool) {
+	from, to := draining, staying
+	if on {
+		from, to = to, from
+	}
+	h.current.CompareAndSwap(uint32(from), uint32(to)) // the calls see it with their next ticks, and so not all at once
+}
+
+// Stop starts moving all answered calls.
+func (h *Handovers) Stop() {
+	h.current.Store(uint32(stopping))
+	h.wake()
+}
+
+// AddressMoved makes calls follow their service addresses to other nodes. Those that still ring cannot continue, and are ended there.
+func (h *Handovers) AddressMoved() {
+	n := h.node
+	for _, c := range h.wake() {
+		if holder := c.Failover.handover.newHolder(); holder != "" && !c.Failover.answered.Load() && n.Tasks.TryAdd() {
+			go func() {
+				defer n.Tasks.Done()
+				ctx, cancel := context.WithTimeout(context.Background(), giveTimeout)
+				defer cancel()
+				if n.Replication.Custody.Give(ctx, c.Row.ID, holder) {
+					n.Lost(c.Row.ID, false)
+				}
+			}()
+		}
+	}
+}
+
+func (h *Handovers) wake() []*Call {
+	h.round.Add(1)
+	calls := h.node.Calls.all()
+	for _, c := range calls {
+		c.Wake()
+	}
+	return calls
+}
+
+// Remaining counts the answered calls of a node that drains or stops.
+type Remaining struct {
+	Untried int // no handover has been tried since the node began to stop
+	Stuck   int // no other node reaches their endpoints, so a stop would end them
+}
+
+// Remaining returns the current counts.
+func (h *Handovers) Remaining() (r Remaining) {
+	for _, c := range h.node.Calls.all() {
+		switch f := &c.Failover; {
+		case !f.answered.Load() || h.mode() == staying:
+		case f.handover.tried.Load() != uint32(h.mode()):
+			r.Untried++
+		case f.handover.stuck.Load():
+			r.Stuck++
+		}
+	}
+	return r
+}
+
+// Ringing reports whether a call at a service address has not been answered yet.
+func (h *Handovers) Ringing(at netip.Addr) bool {
+	return h.node.Calls.Find(func(c *Call) bool { return c.Leg.ServiceAddress() == at && !c.Failover.answered.Load() }) != nil
+}
+
+// handover moves one call. Except for the atomic fields, the call's turn owns it.
+type handover struct {
+	call    *Call
+	round   uint32        // of Handovers, as last seen
+	tried   atomic.Uint32 // the mode of the last offer
+	stuck   atomic.Bool   // as in Remaining
+	offered time.Time     // when the last offer ended
+	flow    PhoneFlow     // its phone's other flow at that time
+	counted bool          // as kept, in this drain or stop
+}
+
+// ready returns the work after a wake-up by Handovers, or nil.
+func (h *handover) ready() func() {
+	round := h.call.Node.Handovers.round.Load()
+	if round == h.round {
+		return nil
+	}
+	h.round = round
+	return func() { h.tick(h.call.Now()) }
+}
+
+// newHolder returns the other node that has taken the call's service address, or "". Any goroutine may call it.
+func (h *handover) newHolder() string {
+	n, address := h.call.Node, h.call.Leg.ServiceAddress()
+	if !address.IsValid() || n.Legs.Ports.Service.Has(address) {
+		return ""
+	}
+	if holder := n.Replication.Holder(address); holder != n.Place.Node {
+		return holder
+	}
+	return ""
+}
+
+func (h *handover) tick(now time.Time) {
+	c, mode := h.call, h.call.Node.Handovers.mode()
+	if holder := h.newHolder(); holder != "" {
+		h.give("its service address has moved", holder)
+		return
+	}
+	address := c.Leg.ServiceAddress()
+	switch {
+	case mode == staying:
+		h.tried.Store(uint32(staying))
+		h.stuck.Store(false)
+		return
+	case !c.Answered():
+		return
+	case address.IsValid() && (mode == draining || !c.Node.Legs.Ports.Service.Has(address)): // it follows the address
+		if mode == stopping && c.Active() {
+			return
+		}
+	case mode == draining && !c.Emit(CanMove{}):
+	case h.tried.Load() != uint32(mode) || now.Sub(h.offered) >= offerInterval || h.otherFlow() != h.flow:
+		h.offer("this node drains or stops")
+	}
+	h.tried.Store(uint32(mode))
+}
+
+func (h *handover) otherFlow() (flow PhoneFlow) {
+	if phone := h.call.Failover.Phone; phone != nil {
+		flow, _ = phone.Flow(h.call.Node.Place)
+	}
+	return flow
+}
+
+// Shed hands the call over to another node to reduce the load, if the caller loses nothing by it.
+func (f *Failover) Shed() {
+	if f.call.Emit(CanMove{}) {
+		f.handover.offer("this node is overloaded")
+	}
+}
+
+func (h *handover) possible() bool {
+	c := h.call
+	return c.Failover.custody() != nil && c.Active() && c.Answered() && !c.Failover.forbidden.Load()
+}
+
+// offer hands the call over if another node reaches its endpoint by a re-INVITE. It reports whether the call has moved.
+func (h *handover) offer(why string) bool {
+	c, f := h.call, &h.call.Failover
+	if !h.possible() || f.Recovery != nil {
+		return false
+	}
+	h.flow = h.otherFlow()
+	f.Save()
+	ctx, cancel := context.WithTimeout(context.Background(), offerTimeout)
+	defer cancel()
+	err := f.custody().Offer(ctx, c.Row.ID)
+	if h.offered = c.Now(); err == nil {
+		h.depart(why)
+	} else if errors.Is(err, custody.ErrNotReached) {
+		h.stuck.Store(!h.reconnects())
+	}
+	return err == nil
+}
+
+// reconnects reports whether the call's phone will come to another node by itself when this one has stopped.
+func (h *handover) reconnects() bool {
+	return h.call.Failover.Phone != nil && h.call.Failover.Phone.Reconnects()
+}
+
+// give hands the call over, whether or not the other node will reach its endpoint.
+func (h *handover) give(why string, to ...string) bool {
+	if !h.possible() {
+		return false
+	}
+	f := &h.call.Failover
+	f.Save()
+	ctx, cancel := context.WithTimeout(context.Background(), giveTimeout)
+	defer cancel()
+	if !f.custody().Give(ctx, h.call.Row.ID, to...) {
+		return false
+	}
+	h.depart(why)
+	return true
+}
+
+func (h *handover) depart(why string) {
+	h.call.Node.Outcomes.departed(true)
+	h.call.Failover.vanish(why)
+}
+
+// last is the handover when the node's time is up. It returns false if the call must be released instead, because only this node
+// reaches its endpoint.
+func (h *handover) last() bool {
+	const why = "this node stops"
+	c := h.call
+	if h.tried.Load() != uint32(stopping) && h.offer(why) {
+		return true
+	}
+	if h.stuck.Load() && c.Active() {
+		c.Node.Outcomes.count(c.Node.Place.Node, lost)
+		c.Log().Warn("call ends with this node: no other node reaches its endpoint")
+		return false
+	}
+	return h.give(why)
+}

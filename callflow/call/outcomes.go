@@ -1,0 +1,135 @@
+package call
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+)
+
+const (
+	// incidentPause is how long after the last failover from a node the next one begins a new incident.
+	incidentPause = 2 * time.Minute
+	// incidentTime is how long an incident is reported.
+	incidentTime = 24 * time.Hour
+)
+
+type outcome uint8
+
+const (
+	withdrawn outcome = iota // another node decides, and counts it
+	moved
+	kept
+	lost
+)
+
+// Counts say what has become of calls in failovers and handovers. Each call is counted at one node.
+type Counts struct {
+	Moved uint64 // calls of other nodes that continue here
+	Kept  uint64 // calls that stay here, because another node has not reached their endpoints
+	Lost  uint64 // calls that have ended here, because no node that could continue them has reached their endpoints
+}
+
+func (c *Counts) add(o outcome) {
+	switch o {
+	case moved:
+		c.Moved++
+	case kept:
+		c.Kept++
+	case lost:
+		c.Lost++
+	}
+}
+
+// Totals are counts since the node started.
+type Totals struct {
+	Counts
+	Unreached uint64 // the lost calls that were another node's
+	Given     uint64 // calls that this node has handed over
+	Taken     uint64 // calls that another node has taken from this one
+}
+
+// Incident has the counts for the latest failure, stall or stop of a node.
+type Incident struct {
+	Counts
+	Node          string
+	Pending       int // calls whose endpoints this node is still trying to reach
+	Since, Latest time.Time
+}
+
+// Outcomes counts what has become of calls. Any goroutine may use it.
+type Outcomes struct {
+	clock clockwork.Clock
+
+	mu        sync.Mutex
+	totals    Totals
+	incidents map[string]*Incident // by node
+}
+
+// Totals returns the counts since the node started.
+func (o *Outcomes) Totals() Totals {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.totals
+}
+
+// Incidents returns the recent ones, by node name.
+func (o *Outcomes) Incidents() (list []Incident) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, node := range slices.Sorted(maps.Keys(o.incidents)) {
+		if i := o.incidents[node]; o.clock.Since(i.Latest) < incidentTime {
+			list = append(list, *i)
+		} else {
+			delete(o.incidents, node)
+		}
+	}
+	return list
+}
+
+// begin notes an attempt to take a call over from a node. Call done once.
+func (o *Outcomes) begin(node string) (done func(outcome)) {
+	o.update(node, func(i *Incident) { i.Pending++ })
+	return func(result outcome) {
+		o.update(node, func(i *Incident) {
+			i.Pending--
+			i.add(result)
+			if o.totals.add(result); result == lost {
+				o.totals.Unreached++
+			}
+		})
+	}
+}
+
+// count notes the outcome for a call of this node, which has that name.
+func (o *Outcomes) count(node string, result outcome) {
+	o.update(node, func(i *Incident) { i.add(result); o.totals.add(result) })
+}
+
+// departed notes a call that continues at another node.
+func (o *Outcomes) departed(given bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if given {
+		o.totals.Given++
+	} else {
+		o.totals.Taken++
+	}
+}
+
+func (o *Outcomes) update(node string, change func(*Incident)) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	now, i := o.clock.Now(), o.incidents[node]
+	if i == nil || i.Pending == 0 && now.Sub(i.Latest) > incidentPause {
+		if o.incidents == nil {
+			o.incidents = map[string]*Incident{}
+		}
+		i = &Incident{Node: node, Since: now}
+		o.incidents[node] = i
+	}
+	i.Latest = now
+	change(i)
+}

@@ -1,0 +1,79 @@
+package call
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/custody"
+)
+
+const (
+	// freshTime is how recent RTP must be to show that an endpoint talks to this node.
+	freshTime = 500 * time.Millisecond
+	// backlogTime is how long after a stall the packets that have waited in the sockets may still be read.
+	backlogTime = time.Second
+	// silentTime is how long after a stall a BYE may still arrive that a silent endpoint has sent during it.
+	silentTime = 5 * time.Second
+	// ownerTimeout bounds one query for a call's owner, and ownerPause is between two.
+	ownerTimeout, ownerPause = time.Second, 200 * time.Millisecond
+	// ownerTime is how long a call whose endpoint talks to this node waits for the site to agree.
+	ownerTime = 3 * time.Second
+)
+
+// stall is a time in which the node did not run. The call may have failed over meanwhile, or its endpoint may have hung up.
+type stall struct {
+	call  *Call
+	since time.Time // zero once the call is known to have survived
+	until time.Time
+}
+
+// Outage returns how long ago a stall of this node began, or 0 if the call is known to have survived all.
+func (f *Failover) Outage() time.Duration {
+	if f.stall.since.IsZero() {
+		return 0
+	}
+	return f.call.Now().Sub(f.stall.since)
+}
+
+func (s *stall) thawed(since time.Time) {
+	c := s.call
+	s.since, s.until = Earliest(s.since, since), c.Now()
+	if c.Failover.custody() != nil {
+		s.awaitOwner()
+	}
+	for stay := range c.Charge.stays {
+		stay.Thawed(c.Now())
+	}
+}
+
+// awaitOwner holds the call's turn until the call is known to be this node's, or drops it. Its audio goes on meanwhile.
+func (s *stall) awaitOwner() {
+	c, f := s.call, &s.call.Failover
+	for {
+		ctx, cancel := context.WithTimeout(context.Background(), ownerTimeout)
+		owner := f.custody().Owner(ctx, c.Row.ID)
+		cancel()
+		quiet, _ := c.Leg.Quiet()
+		switch {
+		case owner == custody.Moved || f.Superseded.IsSet():
+			f.Lose("another node took it over while this one was stalled")
+			return
+		case owner == custody.Mine, c.Leg.HungUp(), quiet < freshTime && c.Now().Sub(s.until) > ownerTime:
+			return
+		case !c.Pause(ownerPause):
+			f.Lose("this node stops before it knows the owner")
+			return
+		}
+	}
+}
+
+// tick looks for evidence that the call has survived.
+func (s *stall) tick(now time.Time) {
+	if s.since.IsZero() {
+		return
+	}
+	quiet, rightly := s.call.Leg.Quiet()
+	if after := now.Sub(s.until); after-backlogTime > quiet || rightly && after > silentTime {
+		s.since = time.Time{}
+	}
+}

@@ -1,0 +1,183 @@
+package custody
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// reclaimDelay lets a re-INVITE that is under way finish, and the RTP that waited during a stall be read, before a call is taken back.
+	reclaimDelay = time.Second
+	// confirmTime bounds the wait for a confirmation. Without a quorum, the old owner cannot take the call back either.
+	confirmTime = 2 * time.Second
+)
+
+// Ownership is the group's answer to whose a call of this node is.
+type Ownership uint8
+
+const (
+	Unknown   Ownership = iota // the group does not answer
+	Mine                       // it is this node's
+	Contested                  // another node is trying to reach its endpoint
+	Moved                      // it continues at another node
+	Over                       // another node has ended it
+)
+
+// ownership needs the lock. e may be nil.
+func (c *Custody) ownership(e *entry, d registry.Dialog, exists bool) Ownership {
+	switch {
+	case exists && d.Owner == c.config.Self, !exists && (e == nil || !e.takenAway()):
+		return Mine
+	case !exists:
+		return Over
+	case e != nil && e.tentative == nil && d.Version <= e.version && c.config.Tentative():
+		return Contested
+	}
+	return Moved
+}
+
+// Owner asks the group whose a call of this node is, and waits for the answer.
+func (c *Custody) Owner(ctx context.Context, call store.CallID) Ownership {
+	o, _ := c.owner(ctx, call)
+	return o
+}
+
+func (c *Custody) owner(ctx context.Context, call store.CallID) (Ownership, registry.Dialog) {
+	if c.config.Group.Sync(ctx) != nil {
+		return Unknown, registry.Dialog{}
+	}
+	return c.peek(call)
+}
+
+// peek is owner by this node's copy of the group's state, which may be stale.
+func (c *Custody) peek(call store.CallID) (o Ownership, d registry.Dialog) {
+	_ = c.config.Group.View(func(s *registry.State) { // after an error it is unknown
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		var exists bool
+		d, exists = s.Dialog(string(call))
+		o = c.ownership(c.calls[call], d, exists)
+	})
+	return o, d
+}
+
+// Confirm makes the takeover of a call final, so that its old owner drops it. It returns false if that one has taken it back.
+func (c *Custody) Confirm(call store.CallID) bool {
+	c.mu.Lock()
+	e := c.calls[call]
+	var state []byte
+	if e != nil {
+		state = e.tentative
+	}
+	c.mu.Unlock()
+	if state == nil {
+		return e != nil
+	}
+	c.Keep(call, state)
+	ctx, cancel := context.WithTimeout(context.Background(), confirmTime)
+	defer cancel()
+	if c.kept(ctx, call) || ctx.Err() != nil {
+		return true
+	}
+	c.forget(call)
+	return false
+}
+
+// findings are what a look at the group's state has shown about the calls of this node.
+type findings struct {
+	gone      bool // the site still counts this node as failed, and gives it no calls
+	lost      []store.CallID
+	reclaimed []store.CallID
+	contested []contest
+}
+
+// contest is a call that another node has taken tentatively, or has ended.
+type contest struct {
+	dialog      registry.Dialog
+	over, ended bool // there; here
+	since       time.Time
+}
+
+// review compares a call with the group's state, and reports whether it is this node's. The lock is held.
+func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists bool, news *findings) bool {
+	if exists && (e.version == 0 || d.Owner == e.from && d.Version <= e.taken) { // the state here is behind
+		return true
+	}
+	if e.busy {
+		return false
+	}
+	switch o := c.ownership(e, d, exists); {
+	case o == Mine && exists && !e.contested.IsZero() && d.Version > e.version:
+		// The other node had confirmed a moment before it was taken back. Unless that one takes it back in turn, it is taken
+		// over anew, from that node's state.
+		c.unanswered[call] = registry.Instance{}
+	case o == Mine:
+		if exists {
+			e.from, e.known = registry.Instance{}, true
+		}
+		if !e.contested.IsZero() {
+			e.contested, e.pause, e.refused, news.reclaimed = time.Time{}, time.Time{}, false, append(news.reclaimed, call)
+			e.notify()
+		}
+		return true
+	case o == Contested || o == Over && e.tentative == nil:
+		if d.Call = string(call); e.contested.IsZero() {
+			e.contested = c.config.Clock.Now()
+		}
+		news.contested = append(news.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})
+		return false
+	}
+	c.remove(call)
+	news.lost = append(news.lost, call)
+	return false
+}
+
+// settle tells the calls of the findings, and returns those that are to be taken back now.
+func (c *Custody) settle(news findings, calls Calls) (reclaim []registry.Dialog) {
+	for _, call := range news.lost {
+		c.config.Logger.Warn("call failed over to another node", "call", call)
+		calls.Lost(call, false)
+	}
+	for _, call := range news.reclaimed {
+		calls.Reclaimed(call)
+	}
+	for _, k := range news.contested {
+		call, due := store.CallID(k.dialog.Call), c.config.Clock.Since(k.since) >= reclaimDelay
+		switch {
+		case !k.ended && !calls.Keeps(call, k.over && due):
+			c.forget(call)
+			c.config.Logger.Warn("call failed over to another node", "call", call)
+			calls.Lost(call, k.over)
+		case !due || news.gone:
+		case k.over:
+			c.update(call, func(e *entry) { e.known = false }) // so it is put anew
+		default:
+			c.update(call, func(e *entry) { e.busy = true })
+			reclaim = append(reclaim, k.dialog)
+		}
+	}
+	return reclaim
+}
+
+// reclaim takes a call back from its tentative owner. The next look sees the outcome.
+func (c *Custody) reclaim(ctx context.Context, d registry.Dialog) {
+	call := store.CallID(d.Call)
+	defer c.update(call, func(e *entry) { e.busy = false })
+	ctx, cancel := context.WithTimeout(ctx, groupTime)
+	defer cancel()
+	if _, err := c.config.Group.TakeDialog(ctx, d.Call, d.Owner); err != nil {
+		c.config.Logger.Debug("taking a call back failed", "call", call, "from", d.Owner.Node, "error", err)
+	}
+}
+
+// update changes the entry of a call, if there still is one.
+func (c *Custody) update(call store.CallID, change func(*entry)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.calls[call]; e != nil {
+		change(e)
+	}
+}

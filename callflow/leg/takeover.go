@@ -1,0 +1,163 @@
+package leg
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/media/session"
+)
+
+// attemptLeap separates the CSeq numbers of two attempts. One sends at most that many requests.
+const attemptLeap = 32
+
+// Takeover continues a leg that another node has had, or has tried to take.
+type Takeover struct {
+	leg      *Leg
+	attempts uint32
+}
+
+// Resume sends a re-INVITE in the dialog that the endpoint had with another node. host is where its signaling comes from. It may be
+// called again after an error. The dialog is tentative: it sends no BYE until Confirm. When ctx ends, the attempt is abandoned.
+func (t *Takeover) Resume(ctx context.Context, st State, host netip.Addr) error {
+	l := t.leg
+	st.Dialog.Tentative = true
+	if err := t.Restore(ctx, st, host); err != nil {
+		return err
+	}
+	d := l.Dialog()
+	defer context.AfterFunc(ctx, func() { d.Abandon() })()
+	l.sdp.limit(d.OfferRoom(ctx))
+	if err := d.Negotiate(ctx, l.LocalOffer, l.RemoteAnswer); err != nil {
+		return fmt.Errorf("re-INVITE the caller: %w", err)
+	}
+	if l.media.Addr() == netip.AddrPortFrom(st.Dialog.Local.Addr(), st.Port) {
+		l.media.Latch(st.Source, l.config.Media.Now())
+	}
+	return nil
+}
+
+// Confirm makes the dialog of Resume an ordinary one. It fails if that has ended meanwhile.
+func (t *Takeover) Confirm() error { return t.leg.Dialog().Confirm() }
+
+// Restore continues the dialog without a re-INVITE, for a leg whose peer sends that.
+func (t *Takeover) Restore(ctx context.Context, st State, host netip.Addr) error {
+	if err := t.openMedia(st, host); err != nil {
+		return err
+	}
+	return t.restoreDialog(ctx, st, func(h handler) signaling.DialogHandler { return h })
+}
+
+// Hangup sends a BYE to an endpoint that Resume has not reached, in case that one arrives.
+func (t *Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) error {
+	if err := t.restoreDialog(ctx, st, func(h handler) signaling.DialogHandler { return deaf{h} }); err != nil {
+		return err
+	}
+	return t.leg.Dialog().Hangup(ctx, why)
+}
+
+// Reassert re-INVITEs the endpoint after another node has tried to take the leg over. It does not wait.
+func (t *Takeover) Reassert() {
+	l := t.leg
+	l.sdp.skipVersion()
+	l.presence.probes.Go(func() {
+		ctx, cancel := context.WithTimeout(l.open, answerTime)
+		defer cancel()
+		_ = l.contain(func() {
+			d := l.Dialog()
+			l.sdp.limit(d.OfferRoom(ctx))
+			if err := d.Reassert(ctx, l.LocalOffer, l.RemoteAnswer); err != nil {
+				l.app.Log().Info("re-INVITE after a failed handover failed", "error", err)
+			}
+		})
+	})
+}
+
+func (t *Takeover) restoreDialog(ctx context.Context, st State, as func(handler) signaling.DialogHandler) error {
+	l := t.leg
+	serial, previous := l.dialogs.next()
+	if previous != nil {
+		previous.Abandon()
+	}
+	st.Dialog.Credentials = t.login(st)
+	st.Dialog.LocalCSeq += t.attempts * attemptLeap
+	t.attempts++
+	dialog, err := l.config.Restore(ctx, st.Dialog, as(handler{l, serial}))
+	l.setDialog(dialog)
+	return err
+}
+
+// openMedia opens the session for the first attempt, and resets it for later ones.
+func (t *Takeover) openMedia(st State, host netip.Addr) error {
+	l := t.leg
+	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codec: st.Codec}
+	if st.Peer != nil {
+		peer.Heard, peer.SSRC, peer.Patience = st.Peer.Heard, st.Peer.SSRC, st.Peer.Patience
+	}
+	peer.Local = netip.AddrPortFrom(st.Dialog.Local.Addr(), st.Port)
+	if l.media != nil {
+		l.useService(peer.Local.Addr())
+		l.media.Expect(peer.Peer)
+		l.sdp.begin(peer)
+	} else if err := l.Open(peer); err != nil {
+		return fmt.Errorf("no RTP port is free: %w", err)
+	} else if st.Keys != nil {
+		if err := t.inherit(st.Keys); err != nil {
+			l.app.Log().Warn("call continues with new SRTP keys, which some phones reject", "reason", err)
+		}
+	}
+	if st.Peer == nil {
+		l.media.Expect(session.Peer{})
+	}
+	l.sdp.resume(st, l.media.Secrets())
+	l.live.Store(l.media)
+	return nil
+}
+
+// login returns the credentials of a checkpoint, or nil.
+func (t *Takeover) login(st State) *signaling.Credentials {
+	if st.Login == nil {
+		return nil
+	}
+	credentials, err := t.unsealLogin(st.Login)
+	if err != nil {
+		t.leg.app.Log().Warn("call continues without the carrier's password, and ends if the carrier asks for it", "reason", err)
+	}
+	return credentials
+}
+
+// resume goes on with the descriptions of another node.
+func (n *negotiation) resume(st State, ours offeranswer.Secrets) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	version := max(st.Version, n.local.Version) // the endpoint may have seen an earlier attempt's
+	n.local = offeranswer.Local{SessionID: st.Session, Version: version, Refused: offeranswer.RefusedIn(st.Dialog.LocalSDP),
+		Numbers: offeranswer.NumbersIn(st.Dialog.LocalSDP), Profile: st.Profile, Secrets: ours}
+	n.held = st.Held
+}
+
+// skipVersion leaves out the versions that another node may have offered.
+func (n *negotiation) skipVersion() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.local.Version += attemptLeap
+}
+
+// limit sets the room for further offers, in bytes.
+func (n *negotiation) limit(room int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.size.room = max(room, 1)
+}
+
+// deaf is a leg that has no media, and will end at once: it agrees to nothing.
+type deaf struct{ handler }
+
+var errDeaf = errors.New("the call is ending")
+
+func (deaf) Offer([]byte) ([]byte, error) { return nil, errDeaf }
+func (deaf) LocalOffer() ([]byte, error)  { return nil, errDeaf }
+func (deaf) RemoteAnswer([]byte) error    { return errDeaf }

@@ -1,0 +1,129 @@
+package member
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sites"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// linkTimeout is how long the media link to the other party may be down before that counts.
+	linkTimeout = time.Second
+	// minOutage is the shortest outage that shortens a stay. A move takes less.
+	minOutage = 2 * time.Second
+	// steadyTime is how long a caller must be back before the next interruption is a new outage: a new link looks good at first.
+	steadyTime = 2 * linkTimeout
+	// afterTime is how soon a call that an application controls must end after its bridge, for the outage to count.
+	afterTime = 3 * time.Second
+
+	// lostPartyTime bounds the attempts to tell the other party's focus; lostPartyPause is between them.
+	lostPartyTime, lostPartyPause = 45 * time.Second, time.Second
+)
+
+// outage is a time in which the caller is without its conference, or without the other party of its bridge. A call that gets over it
+// is charged in full. One that ends in it is charged until its beginning.
+type outage struct {
+	member *Member
+	since  time.Time // zero if there is none
+	back   time.Time // when it seemed to be over; zero while it lasts
+	leftAt time.Time // when the caller left the conference, or zero
+	told   bool      // the other party knows that the bridge has ended
+}
+
+func (o *outage) hadPeer() bool { return o.member.standing.Connected || o.member.standing.PeerLost }
+
+func (o *outage) lasts() bool { return !o.since.IsZero() && o.back.IsZero() }
+
+func (o *outage) begin(at time.Time) { o.since, o.back = call.Earliest(o.since, at), time.Time{} }
+
+// observe follows the member's state. Call it about once a second, and when that changes.
+func (o *outage) observe() {
+	m := o.member
+	if m.state == outside || !m.HasJoined() {
+		return
+	}
+	var down time.Duration
+	if m.standing.Connected && m.audio.mixed != nil {
+		_, down, _ = m.audio.mixed.Peer()
+	}
+	switch now := m.call.Now(); {
+	case down > linkTimeout:
+		o.begin(now.Add(-down))
+	case m.state == joining || m.standing.PeerLost:
+		o.begin(now)
+	case o.lasts():
+		o.back = now
+	case now.Sub(o.back) >= steadyTime:
+		o.since, o.back = time.Time{}, time.Time{}
+	}
+}
+
+// peerEnded takes the end of the seat, which may be that of the other party's call.
+func (o *outage) peerEnded(r conference.Release) {
+	if r.Outage > 0 {
+		o.begin(r.At.Add(-r.Outage))
+	}
+	o.told = r.Outage > 0 || r.Cause == store.CausePeerLost
+}
+
+// shorten moves the end of the call's stay back to the beginning of the outage.
+func (o *outage) shorten(e *call.Ending) {
+	now := o.member.call.Now()
+	if !o.lasts() || now.Sub(o.since) < minOutage || !o.leftAt.IsZero() && now.Sub(o.leftAt) > afterTime {
+		return
+	}
+	if e.At = call.Earliest(e.At, o.since); e.Cause == store.CauseHangup && o.hadPeer() {
+		e.Cause = store.CausePeerLost
+	}
+}
+
+// left notes that the caller has left its conference for good. In an outage, the other party of a bridge cannot see that.
+func (o *outage) left(cause store.ReleaseCause) {
+	m := o.member
+	if !o.leftAt.IsZero() {
+		return
+	}
+	o.leftAt = m.call.Now()
+	transferred := cause == store.CauseMoved || cause == store.CauseLeft
+	if o.lasts() && o.hadPeer() && !o.told && !transferred && m.route.where.Kind == store.KindMain {
+		room, id := *m.room, m.route.participant
+		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(room, id) })
+	}
+}
+
+// reportLostParty tells the focus at which the other party is, or will rejoin.
+func (s *Service) reportLostParty(room store.Room, id store.ParticipantID) {
+	var over sites.Assignment
+	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
+		where, err := s.loseParty(room, id, over)
+		if err == nil {
+			return
+		}
+		if focus.Outdated(err) {
+			over = where
+		}
+		select {
+		case <-s.node.Clock.After(lostPartyPause):
+		case <-s.node.Tasks.Closing():
+		}
+	}
+}
+
+func (s *Service) loseParty(room store.Room, id store.ParticipantID, over sites.Assignment) (sites.Assignment, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
+	defer cancel()
+	where, err := s.config.Locator.Main(ctx, room, over)
+	report := conference.LostParty{Room: room.ID, Epoch: where.Epoch, Participant: id}
+	switch {
+	case err != nil:
+		return where, err
+	case where.Focus == s.node.Place:
+		return where, s.config.Host.LoseParty(report)
+	}
+	return where, s.config.Foci.LoseParty(ctx, where.Focus, report)
+}

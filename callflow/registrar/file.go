@@ -1,0 +1,133 @@
+package registrar
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+)
+
+const (
+	// saveInterval is also the span of registrations that a single node loses in a crash.
+	saveInterval = time.Second
+	// spareLines is how many obsolete lines the file may have beyond one for each binding.
+	spareLines = 1000
+	// maxLine is far above a binding, whose parts come from one SIP message.
+	maxLine = 1 << 20
+)
+
+// File keeps a table's bindings across restarts. It is a log with one JSON line for each change, which is rewritten when most of
+// its lines are obsolete. It is not synced, because phones register again: a power cut loses the last seconds.
+type File struct {
+	Path   string
+	Table  *Table
+	Clock  clockwork.Clock
+	Logger hclog.Logger
+
+	log      *os.File // nil if it has to be rewritten
+	position uint64   // in the table's changes
+	lines    int
+	failing  bool
+}
+
+// Load adds the file's bindings to the table. It skips lines that it cannot read, as after a power cut.
+func (f *File) Load() error {
+	file, err := os.Open(f.Path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return fmt.Errorf("load the registrations: %w", err)
+	}
+	defer file.Close()
+	lines := bufio.NewScanner(file)
+	lines.Buffer(nil, maxLine)
+	for now := f.Clock.Now(); lines.Scan(); {
+		var b Binding
+		if json.Unmarshal(lines.Bytes(), &b) == nil {
+			f.Table.Learn([]Binding{b}, now)
+		}
+	}
+	if err := lines.Err(); err != nil {
+		return fmt.Errorf("load the registrations from %s: %w", f.Path, err)
+	}
+	return nil
+}
+
+// Run saves the table's changes until ctx is done, and once more then.
+func (f *File) Run(ctx context.Context) error {
+	tick := f.Clock.NewTicker(saveInterval)
+	defer tick.Stop()
+	defer f.close()
+	for stopping := false; !stopping; {
+		select {
+		case <-tick.Chan():
+		case <-ctx.Done():
+			stopping = true
+		}
+		err := f.save()
+		if err != nil && !f.failing {
+			f.Logger.Warn("saving the registrations failed; a restart would forget them", "file", f.Path, "error", err)
+		}
+		if f.failing = err != nil; f.failing {
+			f.close()
+		}
+	}
+	return nil
+}
+
+func (f *File) save() error {
+	size, last := f.Table.extent()
+	switch {
+	case last == f.position && !f.failing:
+		return nil
+	case f.log != nil && f.lines <= 4*size+spareLines:
+		return f.write(f.log)
+	}
+	f.close()
+	file, err := os.OpenFile(f.Path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	f.log, f.position, f.lines = file, 0, 0
+	if err := f.write(file); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), f.Path)
+}
+
+// write appends the changes up to now.
+func (f *File) write(to io.Writer) error {
+	var page bytes.Buffer
+	encoder := json.NewEncoder(&page)
+	for _, last := f.Table.extent(); f.position < last; page.Reset() {
+		changed, next := f.Table.Since(f.position, bindingsPerPage)
+		for i := range changed {
+			if err := encoder.Encode(&changed[i]); err != nil {
+				return err
+			}
+		}
+		if _, err := to.Write(page.Bytes()); err != nil {
+			return err
+		}
+		if f.position, f.lines = next, f.lines+len(changed); len(changed) < bindingsPerPage {
+			f.position = max(next, last)
+		}
+	}
+	return nil
+}
+
+func (f *File) close() {
+	if f.log != nil {
+		_ = f.log.Close() // the next start rewrites it
+		f.log = nil
+	}
+}

@@ -1,0 +1,102 @@
+package signaling
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// maxStrays bounds the requests that wait for their dialog. Further ones get 481 at once.
+	maxStrays = 256
+	// strayTimeout bounds the search for a dialog.
+	strayTimeout = 3 * time.Second
+	// arrivalTime is how long the calls of a service address may take to follow it to this node.
+	arrivalTime = 10 * time.Second
+	// strayPollInterval is how often a waiting request looks for its dialog.
+	strayPollInterval = 50 * time.Millisecond
+)
+
+// StrayRequest is a request that has arrived at another node than its dialog's. Its JSON is the format between nodes.
+type StrayRequest struct {
+	Method    string `json:"Method"`
+	CallID    string `json:"CallID"`
+	LocalTag  string `json:"LocalTag"`
+	RemoteTag string `json:"RemoteTag"`
+	Reason    string `json:"Reason,omitempty"`
+	Encrypted bool   `json:"Encrypted,omitempty"`
+}
+
+// Strays handles requests for dialogs that are not here. A proxy may send them to any node of the site, and a service address moves
+// just before its calls do. A 481 would make the peer drop a call that goes on, and a lost BYE would leave it charged.
+type Strays struct {
+	endpoint *Endpoint
+	waiting  atomic.Int32
+}
+
+// receive does not wait.
+func (s *Strays) receive(t *serverTx) {
+	e := s.endpoint
+	if e.config.Elsewhere == nil || isInternal(t.flow) || nodeOf(t.flow) != "" {
+		t.reject(481, "")
+		return
+	}
+	if s.waiting.Add(1) > maxStrays || !e.tasks.spawn(func() { defer s.waiting.Add(-1); s.search(t) }) {
+		s.waiting.Add(-1)
+		t.reject(481, "")
+	}
+}
+
+func (s *Strays) search(t *serverTx) {
+	e := s.endpoint
+	ctx, cancel := context.WithTimeout(e.tasks.calls, strayTimeout)
+	defer cancel()
+	found := e.config.Elsewhere(ctx, StrayRequest{
+		Method: t.method, CallID: t.callID, LocalTag: t.to.param("tag"), RemoteTag: t.from.param("tag"),
+		Reason: reasonOf(t.message), Encrypted: nameOf(t.flow).Encrypted(),
+	})
+	if found && t.method == "BYE" {
+		t.reject(200, "")
+		return
+	}
+	switch d := s.await(ctx, t); {
+	case d != nil:
+		d.receive(t)
+	case found:
+		t.reject(500, "", retryAfter(time.Second)) // the dialog survives that
+	default:
+		t.reject(481, "")
+	}
+}
+
+// await returns the request's dialog, or nil. It waits for it if the request has come to a service address that is new here.
+func (s *Strays) await(ctx context.Context, t *serverTx) *Dialog {
+	e := s.endpoint
+	arriving := e.config.Clock.Since(e.transport.service.arrival(t.flow.local().Addr())) < arrivalTime
+	for {
+		if d := e.dialogs.find(t.callID, t.to.param("tag")); d != nil || !arriving {
+			return d
+		}
+		select {
+		case <-e.config.Clock.After(strayPollInterval):
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// Serve takes a request from another node, and reports whether its dialog is here. A BYE ends the dialog.
+func (s *Strays) Serve(r StrayRequest) (found bool) {
+	d := s.endpoint.dialogs.find(r.CallID, r.LocalTag)
+	if d == nil {
+		return false
+	}
+	d.mu.Lock()
+	found = d.established && d.state.RemoteTag == r.RemoteTag && nodeOf(d.flow) == "" && !isInternal(d.flow) &&
+		(d.state.TLSName == "" || r.Encrypted)
+	d.mu.Unlock()
+	if found && r.Method == "BYE" {
+		d.finish(End{By: ByPeer, Cause: CauseBye, Reason: r.Reason}, false)
+	}
+	return found
+}

@@ -1,0 +1,39 @@
+package serviceaddress
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+)
+
+const methodCanServe = "address.can-serve"
+
+// Peers connects a Keeper to the other nodes of its site.
+type Peers struct {
+	View   *membership.View
+	Client *rpc.Client
+	Server *rpc.Server
+}
+
+// Serve answers their queries.
+func (p Peers) Serve(k *Keeper) {
+	rpc.Handle(p.Server, methodCanServe, func(_ context.Context, _ certs.Identity, addresses []Address) (bool, error) {
+		return k.CanServe(addresses), nil
+	})
+}
+
+// Ask is for Config.Ask. A node that does not answer cannot serve.
+func (p Peers) Ask(ctx context.Context, node string, addresses []Address) bool {
+	can, _ := rpc.Call[[]Address, bool](ctx, p.Client, p.View.Identity(p.View.Self().Site, node), methodCanServe, addresses)
+	return can
+}
+
+// Live is for Config.Live.
+func (p Peers) Live() (nodes []string) {
+	for _, m := range p.View.LiveAt(p.View.Self().Site) {
+		nodes = append(nodes, m.Node)
+	}
+	return nodes
+}

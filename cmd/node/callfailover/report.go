@@ -1,0 +1,62 @@
+package callfailover
+
+import (
+	"cmp"
+
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+// Describe adds the node's failovers and service addresses to its status.
+func (s *System) Describe(status *v1.NodeStatus) {
+	calls := s.config.Calls
+	status.StuckCalls = calls.Handovers.Remaining().Stuck
+	for _, i := range calls.Outcomes.Incidents() {
+		status.Failovers = append(status.Failovers, v1.Failover{Node: i.Node, Moved: int(i.Moved), Kept: int(i.Kept), Lost: int(i.Lost),
+			Pending: i.Pending, Since: i.Since.UTC(), Latest: i.Latest.UTC()})
+	}
+	for _, state := range s.keeper.States() {
+		if state.Served {
+			state.Problem = cmp.Or(state.Problem, s.hook.Problem())
+		} else if state.Home != calls.Place.Node && state.Problem == "" {
+			continue
+		}
+		for _, a := range state.Addresses {
+			status.ServiceAddresses = append(status.ServiceAddresses,
+				v1.ServiceAddress{Address: a.Addr.String(), Home: state.Home, Served: state.Served, Problem: state.Problem})
+		}
+	}
+}
+
+// Metrics registers the figures.
+func (s *System) Metrics(gauge, counter func(name, help string, value func() float64)) {
+	outcomes := &s.config.Calls.Outcomes
+	counter("failover_calls_moved_total", "Calls of other nodes that continue here after a failover or a handover.",
+		func() float64 { return float64(outcomes.Totals().Moved) })
+	counter("failover_calls_kept_total", "Calls that stay here after a stall, a partition or a handover, because no other node reached them.",
+		func() float64 { return float64(outcomes.Totals().Kept) })
+	counter("failover_calls_lost_total", "Calls that ended because their node failed or stopped, and no other node reached them.",
+		func() float64 { return float64(outcomes.Totals().Lost) })
+	gauge("stuck_calls", "Calls of a draining or stopping node that no other node can reach, so that a stop would end them.",
+		func() float64 { return float64(s.config.Calls.Handovers.Remaining().Stuck) })
+	gauge("service_addresses", "Service addresses that this node serves, its own and those of other nodes.", s.servedAddresses)
+
+	counter("calls_taken_over_total", "The same as conclave_failover_calls_moved_total.",
+		func() float64 { return float64(outcomes.Totals().Moved) })
+	counter("calls_not_taken_over_total", "Failed failovers: calls of dead nodes whose callers could no longer be reached.",
+		func() float64 { return float64(outcomes.Totals().Unreached) })
+	counter("calls_given_total", "Calls that this node has handed over to another.",
+		func() float64 { return float64(outcomes.Totals().Given) })
+	counter("calls_lost_total", "Calls that failed over to another node because it considered this one dead.",
+		func() float64 { return float64(outcomes.Totals().Taken) })
+	gauge("calls_kept", "Calls of this node whose state is replicated for failover.",
+		func() float64 { return float64(s.config.Cluster.Custody().Own()) })
+}
+
+func (s *System) servedAddresses() (n float64) {
+	for _, state := range s.keeper.States() {
+		if state.Served {
+			n += float64(len(state.Addresses))
+		}
+	}
+	return n
+}

@@ -1,0 +1,66 @@
+package clustering
+
+import (
+	"context"
+	"net/netip"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Replication connects the calls of this node to its site. heartbeat is as in call.Replication.
+func (c *Cluster) Replication(heartbeat func(store.Place, int64) time.Time) call.Replication {
+	return call.Replication{
+		Custody: c.custody, Heartbeat: heartbeat, Holder: c.holder, Leaderless: func() bool { return c.Raft().Leader == "" },
+		Began: func(node store.Place, run int64) (time.Time, bool) {
+			return c.gossip.Began(node.Site, node.Node, uint64(run))
+		},
+		Run: func(node store.Place, run int64) call.NodeRun {
+			m, _ := c.View.Find(node.Site, node.Node)
+			return call.NodeRun{Heard: c.gossip.LastHeard(node.Site, node.Node, uint64(run)),
+				Alive: m.Alive && m.Incarnation == uint64(run), Restarted: m.Alive && m.Incarnation > uint64(run)}
+		},
+	}
+}
+
+// GoingOn returns a test for calls that a node of the site has, or is about to take over (billing.GoingOn).
+func (c *Cluster) GoingOn(ctx context.Context) (func(store.CallID) bool, error) {
+	return c.failover().ActiveCalls(ctx)
+}
+
+// ShareDialogs lets other nodes pass SIP requests on to this one, and returns the function by which this one does.
+func (c *Cluster) ShareDialogs(serve func(signaling.StrayRequest) bool) func(context.Context, signaling.StrayRequest) bool {
+	peers.ServeStrays(c.server, c.bundle, serve)
+	return c.failover().PassOn
+}
+
+// KeepAddresses completes config with the site, and returns the keeper of its service addresses.
+func (c *Cluster) KeepAddresses(config serviceaddress.Config) *serviceaddress.Keeper {
+	site := serviceaddress.Peers{View: c.View, Client: c.client, Server: c.server}
+	config.Self, config.Group = registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation}, c.group
+	config.Supported, config.Live, config.Ask = c.supports(membership.ServiceAddresses), site.Live, site.Ask
+	c.leases = serviceaddress.NewKeeper(config)
+	site.Serve(c.leases)
+	return c.leases
+}
+
+func (c *Cluster) holder(a netip.Addr) string {
+	if c.leases == nil {
+		return ""
+	}
+	return c.leases.Holder(a)
+}
+
+func (c *Cluster) supports(feature membership.Feature) func() bool {
+	return func() bool { return c.View.Supports(feature) == nil }
+}
+
+func (c *Cluster) failover() peers.Failover {
+	return peers.Failover{View: c.View, Client: c.client, Group: c.group}
+}

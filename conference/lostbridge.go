@@ -1,0 +1,79 @@
+package conference
+
+import (
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A party whose call ends during an outage cannot tell the other one through the bridge. That one would rejoin, and wait in vain.
+
+// lostBridgeTime outlasts the other party's attempts to rejoin.
+const lostBridgeTime = time.Minute
+
+// LostParty reports that the call of a bridge's party has ended. It is the format between nodes.
+type LostParty struct {
+	Room        store.RoomID        `json:"Room"`
+	Epoch       uint64              `json:"Epoch"` // of the room's assignment to the node that gets the report
+	Participant store.ParticipantID `json:"Participant"`
+}
+
+// lostBridges has the rooms of such bridges. The host's lock guards it.
+type lostBridges map[store.RoomID]lostBridge
+
+type lostBridge struct {
+	epoch   uint64
+	expires time.Time
+}
+
+func (l lostBridges) has(room store.RoomID) bool {
+	_, found := l[room]
+	return found
+}
+
+// LoseParty releases the other party of a bridge, or refuses it when it rejoins. It returns ErrEpochOver if that party will look for
+// a later assignment, whose node must get the report too.
+func (h *Host) LoseParty(p LostParty) error {
+	of := use{p.Room, store.KindMain, false}
+	h.mu.Lock()
+	c, over := h.rooms[of], h.isOver(of, p.Epoch)
+	if c == nil && !over {
+		if h.lost == nil {
+			h.lost = lostBridges{}
+		}
+		h.lost[p.Room] = lostBridge{p.Epoch, h.config.Clock.Now().Add(lostBridgeTime)}
+	}
+	h.mu.Unlock()
+	told := c == nil && !over
+	if c != nil && c.policy.TwoParty {
+		_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) { // fails if it has ended
+			told = !r.Ended() && slices.ContainsFunc(r.Members(), func(m *roster.Member) bool { return m.ID != p.Participant })
+			return r.LoseParty(now), nil
+		})
+	}
+	if !told {
+		return ErrEpochOver
+	}
+	return nil
+}
+
+// expireLostBridges also releases their assignments, which no conference has used.
+func (h *Host) expireLostBridges() {
+	var expired []store.Conference
+	now := h.config.Clock.Now()
+	h.mu.Lock()
+	for room, b := range h.lost {
+		if now.After(b.expires) {
+			delete(h.lost, room)
+			expired = append(expired, store.Conference{RoomID: room, Epoch: b.epoch})
+		}
+	}
+	h.mu.Unlock()
+	for _, c := range expired {
+		if h.config.Closed != nil {
+			h.config.Closed(c)
+		}
+	}
+}

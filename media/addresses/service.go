@@ -1,0 +1,54 @@
+package addresses
+
+import (
+	"net/netip"
+	"slices"
+	"sync/atomic"
+)
+
+// Served is a service address on this machine's interface.
+type Served struct {
+	Addr   netip.Addr
+	Public netip.Addr // that a 1:1 NAT maps it to; the zero value without one
+}
+
+// Service has the service addresses that a node serves at the moment. They move between the nodes of a site. It is safe for
+// concurrent use. A nil Service has none.
+type Service struct{ served atomic.Pointer[[]Served] }
+
+// Set replaces the addresses. New outbound calls use the first of their family.
+func (s *Service) Set(served []Served) { s.served.Store(&served) }
+
+func (s *Service) find(match func(Served) bool) (Served, bool) {
+	if s == nil || s.served.Load() == nil {
+		return Served{}, false
+	}
+	list := *s.served.Load()
+	if i := slices.IndexFunc(list, match); i >= 0 {
+		return list[i], true
+	}
+	return Served{}, false
+}
+
+// Has reports whether the node serves an address.
+func (s *Service) Has(a netip.Addr) bool {
+	_, found := s.find(func(x Served) bool { return x.Addr == a })
+	return found
+}
+
+// Facing returns the first address of a peer's family, or the zero value.
+func (s *Service) Facing(peer netip.Addr) netip.Addr {
+	x, _ := s.find(func(x Served) bool { return x.Addr.Is4() == peer.Is4() })
+	return x.Addr
+}
+
+// Told is Public.Told for an address that may be a service address. Such an address has a public one of its own, or none.
+func (s *Service) Told(node Public, own netip.Addr, peers ...netip.Addr) netip.Addr {
+	switch x, found := s.find(func(x Served) bool { return x.Addr == own }); {
+	case !found:
+		return node.Told(own, peers...)
+	case x.Public.IsValid():
+		return Public{x.Public}.Told(own, peers...)
+	}
+	return own
+}
