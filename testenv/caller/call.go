@@ -9,11 +9,13 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/emiago/sipgo/sip"
 )
 
 // Dial is a call to be made.
 type Dial struct {
-	To     netip.AddrPort // of the node's SIP, UDP
+	To     netip.AddrPort // of the node's SIP, on the phone's transport
 	Number string         // that is dialled
 	From   string         // the calling number; empty: "caller"
 	Keys   string         // pressed once answered, such as an access code and #
@@ -25,6 +27,8 @@ type Dial struct {
 	VideoPort int
 
 	User, Password string // for a node that asks for them (RFC 8760, RFC 7616)
+
+	outbound bool // the line has registered by RFC 5626
 }
 
 // Call is one call of a phone.
@@ -39,7 +43,7 @@ type Call struct {
 	dialog
 	ear       *ear
 	voice     *Voice
-	answered  bool
+	answered  time.Time // zero before the first 2xx
 	remote    remote
 	incoming  *incoming // nil if the phone has dialled
 	transfer  chan int  // gets the final status of a transfer; nil before the first
@@ -85,8 +89,12 @@ func (p *Phone) newCall(d Dial) (*Call, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a socket for RTP at %v: %w", p.options.Address, err)
 	}
-	return &Call{phone: p, dial: d, dialog: newDialog(p.local, d.From, d.Number, d.To), slot: rand.IntN(slots),
-		media: media, ended: make(chan struct{}), ear: newEar(nil), voice: voice}, nil
+	c := &Call{phone: p, dial: d, dialog: p.newDialog(d.From, d.Number, d.To), slot: rand.IntN(slots),
+		media: media, ended: make(chan struct{}), ear: newEar(nil), voice: voice}
+	if d.outbound { // RFC 5626 section 4.3
+		c.contact.UriParams = append(c.contact.UriParams.Clone(), sip.HeaderKV{K: "ob"})
+	}
+	return c, nil
 }
 
 // ID is the Call-ID.
@@ -98,6 +106,20 @@ func (c *Call) Done() <-chan struct{} { return c.ended }
 // Released begins the reason of a call that the node has ended. Behind a comma there is the
 // header Reason, if its BYE had one.
 const Released = "BYE"
+
+// Answered is when the phone received or sent the 2xx to the first INVITE; zero before that.
+func (c *Call) Answered() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.answered
+}
+
+// NextHop is where the call's next request goes: the node's latest Contact, or the first proxy of the route set.
+func (c *Call) NextHop() netip.AddrPort {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.next
+}
 
 // Over is when the call ended; zero while it goes on.
 func (c *Call) Over() time.Time {
@@ -184,7 +206,7 @@ func (c *Call) end(reason string) {
 
 // wanted says whether we may send audio. mu is held.
 func (c *Call) wanted() bool {
-	return c.answered && !c.held && c.over.IsZero() && c.remote.wantsAudio()
+	return !c.answered.IsZero() && !c.held && c.over.IsZero() && c.remote.wantsAudio()
 }
 
 // Media is for who speaks and listens in place of the phone: the socket, which the phone

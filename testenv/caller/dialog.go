@@ -32,12 +32,12 @@ const maxKept = 8
 // open sends the first INVITE, again with credentials where they are asked for.
 func (c *Call) open(ctx context.Context) error {
 	c.mu.Lock()
-	invite := c.invite(sendRecv)
+	invite, to := c.invite(sendRecv), c.next
 	c.mu.Unlock()
 	for try := 0; ; try++ {
-		res, err := c.phone.request(ctx, c.dial.To, invite)
+		res, err := c.phone.request(ctx, to, invite)
 		if err != nil {
-			c.cancel(invite)
+			c.cancel(invite, to)
 			return err
 		}
 		if res.StatusCode < 300 {
@@ -58,14 +58,14 @@ func (c *Call) open(ctx context.Context) error {
 
 // cancel gives an INVITE up (RFC 3261 section 9.1). It is sent once: a node that misses
 // it, and answers, hears no ACK and ends the call.
-func (c *Call) cancel(invite *sip.Request) {
+func (c *Call) cancel(invite *sip.Request, to netip.AddrPort) {
 	r := sip.NewRequest(sip.CANCEL, invite.Recipient)
-	for _, name := range []string{"Via", "From", "To", "Call-ID", "Max-Forwards"} {
+	for _, name := range []string{"Via", "From", "To", "Call-ID", "Max-Forwards", "Route"} {
 		sip.CopyHeaders(name, invite, r)
 	}
 	r.AppendHeader(&sip.CSeqHeader{SeqNo: invite.CSeq().SeqNo, MethodName: sip.CANCEL})
 	r.SetBody(nil)
-	c.phone.send(c.dial.To, r.String())
+	c.phone.send(to, r.String())
 }
 
 // invite is an INVITE with an offer. mu is held.
@@ -96,6 +96,9 @@ func (c *Call) accept(invite *sip.Request, res *sip.Response) error {
 	r, err := understand(res.Body())
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.remoteTag == "" {
+		c.recordRoute(res)
+	}
 	c.remoteTag, _ = res.To().Params.Get("tag")
 	c.follow(res.Contact())
 	ack := c.newRequest(sip.ACK) // of the dialog, to its target (RFC 3261 section 13.2.2.4)
@@ -104,7 +107,10 @@ func (c *Call) accept(invite *sip.Request, res *sip.Response) error {
 	if err != nil {
 		return err
 	}
-	c.remote, c.answered = r, true
+	c.remote = r
+	if c.answered.IsZero() {
+		c.answered = time.Now()
+	}
 	c.ear.event(time.Now(), fmt.Sprintf("answered by %v, audio goes to %v, %s", c.next, r.media, r.direction))
 	return nil
 }
@@ -113,7 +119,7 @@ func (c *Call) accept(invite *sip.Request, res *sip.Response) error {
 // 17.1.1.3). mu is held.
 func (c *Call) refuseACK(invite *sip.Request, res *sip.Response) {
 	ack := sip.NewRequest(sip.ACK, invite.Recipient)
-	for _, name := range []string{"Via", "From", "Call-ID", "Max-Forwards"} {
+	for _, name := range []string{"Via", "From", "Call-ID", "Max-Forwards", "Route"} {
 		sip.CopyHeaders(name, invite, ack)
 	}
 	sip.CopyHeaders("To", res, ack)

@@ -7,8 +7,11 @@
 // sipgo parses and prints the messages. The transactions do what a UAC over UDP must do by RFC 3261: they retransmit
 // requests until there is a response, and keep responses for retransmitted requests. Like a strict phone, it checks its
 // address, its tags and the CSeq. It accepts in-dialog requests from any address, because the dialog may fail over to
-// another node. It ignores Record-Route, because there are no proxies. Audio is G.711 µ-law, and DTMF is sent as
+// another node. It follows Record-Route, and can use an outbound proxy. Audio is G.711 µ-law, and DTMF is sent as
 // telephone events.
+//
+// With TCP or TLS a phone opens connections and never listens, as if it were behind a NAT. A call outlives its
+// connection: its requests may arrive on any other one, and the phone connects again when it has something to send.
 //
 // # Desk phones
 //
@@ -21,11 +24,12 @@
 //	err = call.Transfer(ctx, "*701")
 //	err = lamp.Await(ctx, caller.Lit)
 //
-// A line never refreshes its registration or a subscription by itself, so whatever works after a failover is the cluster's doing.
+// Unless its account has Reconnect, a line never refreshes its registration or a subscription by itself, so whatever works after a
+// failover is the cluster's doing. [Phone.Gateway] takes calls without a registration.
 //
 // # Queues
 //
 // At most four responses to a request are queued; more are dropped. A [Timeline] keeps its last 20,000 entries of each
 // kind, and a [Subscription] as many NOTIFYs, and a [Line] as many messages.
-// At most 16 incoming calls wait for [Line.Ringing]; further ones get 486.
+// At most 16 incoming calls wait for [Line.Ringing]; further ones get 486. A connection with 1,024 unsent messages is closed.
 package caller

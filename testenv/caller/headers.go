@@ -2,6 +2,8 @@ package caller
 
 import (
 	"net/netip"
+	"slices"
+	"strings"
 
 	"github.com/emiago/sipgo/sip"
 )
@@ -15,14 +17,27 @@ type dialog struct {
 	contact   sip.Uri        // ours
 	target    sip.Uri        // the node's Contact
 	next      netip.AddrPort // where requests are sent
-	cseq      uint32         // of our last request
-	theirs    uint32         // of the node's last request
+	routes    []sip.Uri      // the route set; all are loose routers
+	transport Transport
+	cseq      uint32 // of our last request
+	theirs    uint32 // of the node's last request
 }
 
-func newDialog(local netip.AddrPort, from, to string, node netip.AddrPort) dialog {
-	ours := uri(from, local)
-	return dialog{id: sip.GenerateTagN(20), tag: sip.GenerateTagN(10), from: ours, contact: ours,
+func (p *Phone) newDialog(from, to string, node netip.AddrPort) dialog {
+	ours := uri(from, p.local)
+	d := dialog{transport: UDP, id: sip.GenerateTagN(20), tag: sip.GenerateTagN(10), from: ours, contact: ours,
 		to: sip.Uri{Scheme: "sip", User: to, Host: node.Addr().String()}, target: uri(to, node), next: node}
+	if p.streams != nil {
+		d.transport = p.options.Transport
+		d.contact.UriParams = sip.HeaderParams{{K: "transport", V: string(d.transport)}}
+		d.target.UriParams = d.contact.UriParams.Clone()
+	}
+	if proxy := p.options.Proxy; proxy.IsValid() {
+		route := uri("", proxy)
+		route.UriParams = append(d.contact.UriParams.Clone(), sip.HeaderKV{K: "lr"})
+		d.routes, d.next = []sip.Uri{route}, proxy
+	}
+	return d
 }
 
 func uri(user string, at netip.AddrPort) sip.Uri {
@@ -35,11 +50,14 @@ func (d *dialog) newRequest(method sip.RequestMethod) *sip.Request {
 		d.cseq++
 	}
 	r := sip.NewRequest(method, d.target)
-	via := &sip.ViaHeader{ProtocolName: "SIP", ProtocolVersion: "2.0", Transport: "UDP", Host: d.contact.Host, Port: d.contact.Port,
-		Params: sip.NewParams()}
+	via := &sip.ViaHeader{ProtocolName: "SIP", ProtocolVersion: "2.0", Transport: strings.ToUpper(string(d.transport)),
+		Host: d.contact.Host, Port: d.contact.Port, Params: sip.NewParams()}
 	via.Params.Add("branch", sip.GenerateBranchN(16))
 	via.Params.Add("rport", "")
 	r.AppendHeader(via)
+	for _, route := range d.routes {
+		r.AppendHeader(&sip.RouteHeader{Address: route})
+	}
 	from := &sip.FromHeader{Address: d.from, Params: sip.NewParams()}
 	from.Params.Add("tag", d.tag)
 	r.AppendHeader(from)
@@ -62,15 +80,35 @@ func (d *dialog) follow(contact *sip.ContactHeader) {
 	if contact == nil {
 		return
 	}
-	address, err := netip.ParseAddr(contact.Address.Host)
+	hop := contact.Address
+	if len(d.routes) > 0 {
+		hop = d.routes[0]
+	}
+	address, err := netip.ParseAddr(hop.Host)
 	if err != nil {
 		return // there is no DNS here
 	}
-	port := uint16(contact.Address.Port)
-	if port == 0 {
+	port := uint16(hop.Port)
+	switch {
+	case port == 0 && d.transport == TLS:
+		port = 5061
+	case port == 0:
 		port = 5060
 	}
 	d.target, d.next = contact.Address, netip.AddrPortFrom(address, port)
+}
+
+// recordRoute takes the route set from the message that establishes the dialog (RFC 3261 section 12.1).
+func (d *dialog) recordRoute(m sip.Message) {
+	d.routes = nil
+	for _, h := range m.GetHeaders("Record-Route") {
+		if route, ok := h.(*sip.RecordRouteHeader); ok {
+			d.routes = append(d.routes, route.Address)
+		}
+	}
+	if _, response := m.(*sip.Response); response {
+		slices.Reverse(d.routes)
+	}
 }
 
 // header returns a header's value, or "" if the request lacks it.

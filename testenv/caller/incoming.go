@@ -28,6 +28,7 @@ type incoming struct {
 func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote, talks bool) {
 	c.id, c.theirs, c.from, c.to, c.remote = r.CallID().Value(), r.CSeq().SeqNo, r.To().Address, r.From().Address, offer
 	c.remoteTag, _ = r.From().Params.Get("tag")
+	c.recordRoute(r)
 	c.follow(r.Contact())
 	ringing := response(r, 180, "Ringing", c.tag)
 	ringing.AppendHeader(&sip.ContactHeader{Address: c.contact})
@@ -42,6 +43,14 @@ func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote, talks 
 
 // Peer is the user part of the other party's address: the dialled number, or the caller's.
 func (c *Call) Peer() string { return c.dial.Number }
+
+// Called is the user part of the first INVITE's Request-URI.
+func (c *Call) Called() string {
+	if c.incoming == nil {
+		return c.dial.Number
+	}
+	return c.incoming.invite.Recipient.User
+}
 
 // takeRinging handles a retransmission or a CANCEL of the first INVITE, and reports whether r was one. mu is held.
 func (c *Call) takeRinging(r *sip.Request, from netip.AddrPort) bool {
@@ -86,7 +95,7 @@ func (c *Call) pickUp(invite *sip.Request) *sip.Response {
 	res.AppendHeader(&sip.ContactHeader{Address: c.contact})
 	res.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
 	res.SetBody([]byte(c.describe(c.remote.answering(false))))
-	c.answered = true
+	c.answered = time.Now()
 	c.ear.event(time.Now(), fmt.Sprintf("answered, audio goes to %v, %s", c.remote.media, c.remote.direction))
 	return res
 }

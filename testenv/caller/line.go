@@ -21,35 +21,36 @@ type Account struct {
 	Tone           int // that the user sends in every call, in Hz
 	// Talks lets the node answer a call that rings, by a NOTIFY of the event talk.
 	Talks bool
+
+	// Flows is 1 or 2 to register with +sip.instance and reg-id (RFC 5626): reg-id 1 at Server, and 2 at the first of Backups.
+	// 0: a plain registration at Server.
+	Flows int
+	// Backups follow Server in the phone's list of servers.
+	Backups []netip.AddrPort
+	// Reconnect registers a flow at the next server of the list that works, when its TCP or TLS connection closes.
+	Reconnect bool
 }
 
 // Line is a phone's registration for one user.
 type Line struct {
-	phone   *Phone
-	ringing chan *Call
-	inbox   inbox
+	phone    *Phone
+	ringing  chan *Call
+	inbox    inbox
+	instance string  // the URN of +sip.instance; empty for a plain registration
+	flows    []*flow // by reg-id, from 1
 
 	mu      sync.Mutex
 	account Account
 }
 
-// Register registers the phone for a user, once, for an hour.
-func (p *Phone) Register(ctx context.Context, a Account) (*Line, error) {
+// Gateway takes the calls for any number that no registered line has, as a carrier's gateway does. It does not register. The account
+// is for the tone and for outgoing calls.
+func (p *Phone) Gateway(a Account) *Line {
 	l := &Line{phone: p, account: a, ringing: make(chan *Call, maxRinging)}
 	p.mu.Lock()
-	p.lines[a.User] = l
-	p.mu.Unlock()
-	d := newDialog(p.local, a.User, a.User, a.Server)
-	d.from, d.target.User = d.to, ""
-	_, err := p.authorized(ctx, a.User, a.Password, func() (*sip.Request, netip.AddrPort) {
-		r := d.newRequest(sip.REGISTER)
-		r.AppendHeader(sip.NewHeader("Expires", expiry))
-		return r, a.Server
-	})
-	if err != nil {
-		return nil, fmt.Errorf("register %s: %w", a.User, err)
-	}
-	return l, nil
+	defer p.mu.Unlock()
+	p.gateway = l
+	return l
 }
 
 // Account returns the line's current configuration.
@@ -69,7 +70,11 @@ func (l *Line) Use(server netip.AddrPort) {
 // Call dials as the user: see [Phone.Call].
 func (l *Line) Call(ctx context.Context, number string) (*Call, error) {
 	a := l.Account()
-	return l.phone.Call(ctx, Dial{To: a.Server, Number: number, From: a.User, Tone: a.Tone, User: a.User, Password: a.Password})
+	return l.phone.Call(ctx, a.dial(a.Server, number))
+}
+
+func (a Account) dial(to netip.AddrPort, number string) Dial {
+	return Dial{To: to, Number: number, From: a.User, Tone: a.Tone, User: a.User, Password: a.Password, outbound: a.Flows > 0}
 }
 
 // Ringing waits for the next incoming call that has not been cancelled.
@@ -86,7 +91,7 @@ func (l *Line) Ringing(ctx context.Context) (*Call, error) {
 	}
 }
 
-// ring takes a new INVITE. Only the phone's reader calls it.
+// ring takes a new INVITE. Only [Phone.take] calls it.
 func (l *Line) ring(r *sip.Request, from netip.AddrPort) {
 	offer, err := understand(r.Body())
 	if err != nil {
@@ -98,7 +103,7 @@ func (l *Line) ring(r *sip.Request, from netip.AddrPort) {
 		return
 	}
 	a := l.Account()
-	c, err := l.phone.newCall(Dial{To: from, Number: r.From().Address.User, From: a.User, Tone: a.Tone, User: a.User, Password: a.Password})
+	c, err := l.phone.newCall(a.dial(from, r.From().Address.User))
 	if err != nil {
 		l.phone.send(from, response(r, 500, "Server Internal Error", "").String())
 		return

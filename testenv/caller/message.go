@@ -30,7 +30,7 @@ type inbox struct {
 // phone's own of that name.
 func (l *Line) Send(ctx context.Context, method sip.RequestMethod, target, body string, headers ...string) (*sip.Response, error) {
 	a := l.Account()
-	d := newDialog(l.phone.local, a.User, target, a.Server)
+	d := l.phone.newDialog(a.User, target, a.Server)
 	build := func() *sip.Request {
 		r := d.newRequest(method)
 		for _, h := range headers {
@@ -42,7 +42,7 @@ func (l *Line) Send(ctx context.Context, method sip.RequestMethod, target, body 
 		return r
 	}
 	r := build()
-	res, err := l.phone.request(ctx, a.Server, r)
+	res, err := l.phone.request(ctx, d.next, r)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (l *Line) Send(ctx context.Context, method sip.RequestMethod, target, body 
 	}
 	r = build()
 	r.AppendHeader(credentials)
-	return l.phone.request(ctx, a.Server, r)
+	return l.phone.request(ctx, d.next, r)
 }
 
 // Text sends an instant message, and fails unless it gets a status.

@@ -2,6 +2,7 @@ package caller
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -25,13 +26,27 @@ type Options struct {
 	Port    uint16     // of SIP; 0: any
 	Tones   []int      // that are listened for, in Hz; nil: the nine of [tone.Caller]
 	Log     hclog.Logger
+
+	Transport Transport // of SIP; empty: UDP
+	// Dial opens a TCP connection. nil: in this program's namespace.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	TLS  *tls.Config // nil: the system's CAs
+	// Proxy is the outbound proxy, which gets all requests outside a dialog. Zero: there is none.
+	Proxy netip.AddrPort
+	// KeepAlive is the interval of CRLF keep-alives (RFC 5626 section 3.5.1); 0: none. They go over each connection, or by UDP to
+	// the servers of lines and calls.
+	KeepAlive time.Duration
+	// PongTimeout closes a connection that does not answer a keep-alive; 0: 10 s.
+	PongTimeout time.Duration
 }
 
 // Phone is a socket for SIP and its calls.
 type Phone struct {
 	options Options
-	conn    *net.UDPConn
+	conn    *net.UDPConn // nil with TCP and TLS
+	streams *streams     // nil with UDP
 	local   netip.AddrPort
+	running context.Context // ends with Close
 	stop    context.CancelFunc
 	parts   *errgroup.Group
 	added   chan struct{} // wakes speak for a new call
@@ -42,6 +57,7 @@ type Phone struct {
 	speakers map[string]*Call              // those of them whose audio is the phone's
 	waiting  map[string]chan *sip.Response // by the branch of a request
 	lines    map[string]*Line              // by user
+	gateway  *Line                         // takes the calls for all other users; may be nil
 	watching map[string]*Subscription      // by Call-ID
 }
 
@@ -61,21 +77,21 @@ func Open(o Options) (*Phone, error) {
 			o.Tones = append(o.Tones, int(tone.Caller(n)))
 		}
 	}
-	conn, err := o.Listen(netip.AddrPortFrom(o.Address, o.Port))
-	if err != nil {
-		return nil, fmt.Errorf("open a socket for SIP at %v: %w", o.Address, err)
-	}
-	_ = conn.SetReadBuffer(4 << 20) // as much as the system allows
-	p := &Phone{options: o, conn: conn, local: conn.LocalAddr().(*net.UDPAddr).AddrPort(),
+	p := &Phone{options: o,
 		calls: map[string]*Call{}, speakers: map[string]*Call{}, waiting: map[string]chan *sip.Response{},
 		lines: map[string]*Line{}, watching: map[string]*Subscription{}}
-	ctx, stop := context.WithCancel(context.Background())
-	p.stop = stop
+	p.running, p.stop = context.WithCancel(context.Background())
 	p.parts, p.added = new(errgroup.Group), make(chan struct{}, 1)
-	p.parts.Go(func() error { return p.read(ctx) })
-	p.parts.Go(func() error { return p.speak(ctx) })
+	if err := p.openTransport(); err != nil {
+		p.stop()
+		return nil, err
+	}
+	p.parts.Go(func() error { return p.speak(p.running) })
 	return p, nil
 }
+
+// Local is the address in the phone's Via and Contact. With TCP and TLS nothing listens there.
+func (p *Phone) Local() netip.AddrPort { return p.local }
 
 // Close ends the phone as if its plug were pulled: without a BYE. See [Call.HangUp].
 func (p *Phone) Close() error {
@@ -83,7 +99,7 @@ func (p *Phone) Close() error {
 	p.closed = true
 	p.mu.Unlock()
 	p.stop()
-	p.conn.Close() // wakes the reader
+	p.closeTransport()
 	for _, c := range p.all() {
 		c.finish("the phone was closed")
 	}
@@ -173,12 +189,17 @@ func (p *Phone) read(ctx context.Context) error {
 			p.options.Log.Debug("not understood", "from", from, "error", err)
 			continue
 		}
-		switch m := m.(type) {
-		case *sip.Response:
-			p.takeResponse(m)
-		case *sip.Request:
-			p.takeRequest(m, from)
-		}
+		p.take(m, from)
+	}
+}
+
+// take handles one message at a time.
+func (p *Phone) take(m sip.Message, from netip.AddrPort) {
+	switch m := m.(type) {
+	case *sip.Response:
+		p.takeResponse(m)
+	case *sip.Request:
+		p.takeRequest(m, from)
 	}
 }
 
@@ -238,11 +259,6 @@ func (p *Phone) speakInCalls(ctx context.Context) {
 	}
 }
 
-// send sends a message; an answer goes where its request came from (RFC 3581 section 4).
-func (p *Phone) send(to netip.AddrPort, message string) {
-	_, _ = p.conn.WriteToUDPAddrPort([]byte(message), to) // lost, it is asked for again
-}
-
 // takeRequest finds the call that a request is for.
 func (p *Phone) takeRequest(r *sip.Request, from netip.AddrPort) {
 	if r.CallID() == nil || r.From() == nil || r.To() == nil || r.CSeq() == nil || r.Via() == nil {
@@ -254,6 +270,9 @@ func (p *Phone) takeRequest(r *sip.Request, from netip.AddrPort) {
 	}
 	p.mu.Lock()
 	line, subscription := p.lines[r.Recipient.User], p.watching[r.CallID().Value()]
+	if line == nil {
+		line = p.gateway
+	}
 	p.mu.Unlock()
 	switch {
 	case r.Method == sip.ACK:

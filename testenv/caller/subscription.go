@@ -31,7 +31,7 @@ type Subscription struct {
 // Subscribe subscribes to an event package of a user, an extension or a park slot, once, for an hour. It returns after the first NOTIFY.
 func (l *Line) Subscribe(ctx context.Context, event, target string) (*Subscription, error) {
 	a := l.Account()
-	s := &Subscription{line: l, event: event, resource: target, dialog: newDialog(l.phone.local, a.User, target, a.Server),
+	s := &Subscription{line: l, event: event, resource: target, dialog: l.phone.newDialog(a.User, target, a.Server),
 		changed: make(chan struct{})}
 	l.phone.mu.Lock()
 	l.phone.watching[s.id] = s
@@ -73,6 +73,7 @@ func (s *Subscription) subscribe(ctx context.Context, expires string) error {
 	defer s.mu.Unlock()
 	if s.remoteTag == "" { // a NOTIFY may have overtaken the response
 		s.remoteTag, _ = res.To().Params.Get("tag")
+		s.recordRoute(res)
 		s.follow(res.Contact())
 	}
 	return nil
@@ -162,6 +163,9 @@ func (s *Subscription) accept(r *sip.Request, n *Notification) (status int, reas
 		return 500, "CSeq Out of Order"
 	case unreadable != nil:
 		return 400, "Bad Document"
+	}
+	if s.remoteTag == "" {
+		s.recordRoute(r)
 	}
 	s.remoteTag, s.theirs, s.over = theirs, n.CSeq, strings.HasPrefix(n.State, "terminated")
 	s.follow(r.Contact())

@@ -19,7 +19,7 @@ const (
 
 // request sends a request and returns its final response. It is sent again until there
 // is one: an INVITE until any response, at growing intervals, another at T2 at most.
-// The wait ends with ctx, or after 64 T1.
+// The wait ends with ctx, or after 64 T1. Over TCP and TLS it is sent once, and fails when the connection closes.
 func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) (*sip.Response, error) {
 	branch, _ := r.Via().Params.Get("branch")
 	responses := make(chan *sip.Response, 4)
@@ -32,7 +32,11 @@ func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) 
 		p.mu.Unlock()
 	}()
 
-	invite, text := r.Method == sip.INVITE, []byte(r.String())
+	invite, text := r.Method == sip.INVITE, r.String()
+	var (
+		conn *stream
+		lost <-chan struct{}
+	)
 	interval := t1
 	again, limit := time.NewTimer(0), time.NewTimer(64*t1)
 	defer again.Stop()
@@ -40,7 +44,12 @@ func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) 
 	for {
 		select {
 		case <-again.C:
-			_, _ = p.conn.WriteToUDPAddrPort(text, to) // the next one may get through
+			if p.streams != nil {
+				conn = p.streams.send(to, text)
+				lost = conn.open.Done()
+				continue
+			}
+			p.send(to, text)
 			again.Reset(interval)
 			if interval *= 2; !invite {
 				interval = min(interval, t2)
@@ -50,8 +59,13 @@ func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) 
 				return res, nil
 			}
 			if invite { // it has arrived: no more repetitions, and the phone may ring for long
+				lost = nil // the final response may come over another connection
 				again.Stop()
 				limit.Stop()
+			}
+		case <-lost:
+			if len(responses) == 0 {
+				return nil, fmt.Errorf("%s to %v: %w", r.Method, to, context.Cause(conn.open))
 			}
 		case <-limit.C:
 			return nil, fmt.Errorf("%s to %v: no response within %v", r.Method, to, 64*t1)
