@@ -27,6 +27,8 @@
 //	names      a DNS server for one process, with fault injection
 //	wan        the network between sites, with fault injection
 //	caller     lightweight user agents, for large numbers of calls
+//	endpoint   the kinds of phones: transports and access networks
+//	sipproxy   a stateless Record-Route proxy
 //	load       load on one node: capacity, audio quality, soak tests
 //	lab        several sites on one machine, made of all these
 //	wiretest   golden files of the JSON between nodes

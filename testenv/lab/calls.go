@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 // CallRequest has a caller at a site call a node.
@@ -62,7 +63,7 @@ func (s *server) call(ctx context.Context, r CallRequest) (CallReport, error) {
 		if err != nil {
 			return CallReport{}, err
 		}
-		r.To = p.At(SIPPort)
+		r.To = p.SIP(endpoint.UDP)
 	}
 	phone, err := s.lab.Phone(r.Site)
 	if err != nil {

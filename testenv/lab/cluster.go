@@ -49,6 +49,12 @@ func (o *Operator) arguments(p Plan, n Node) []string {
 	if n.Name != nodes[0].Name {
 		args = append(args, "--join", first)
 	}
+	if p.Certificate != "" {
+		args = append(args, "--sip-tls", fmt.Sprint(TLSPort), "--sip-tls-cert", p.Certificate, "--sip-tls-key", p.Key)
+	}
+	if n.ServiceAddress.IsValid() {
+		args = append(args, "--service-address", n.ServiceAddress.String())
+	}
 	return args
 }
 

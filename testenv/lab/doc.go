@@ -15,6 +15,12 @@
 //	│ 10.1.0.201 │ │ 10.1.0.200 │              │ 10.2.0.201 │
 //	└────────────┘ └────────────┘              └────────────┘
 //
+// Callers can also live in an [AccessNetwork] of any site or of the [Public] location, which is made on first use and needs nftables:
+//
+//	NAT     phones 192.168.S.2 ── 192.168.S.1 router 10.S.0.202
+//	trunk   phones 10.S.0.203, with a firewall that allows two addresses
+//	proxy   phones 10.S.0.205, whose SIP passes the proxy 10.S.0.204
+//
 // The [Database] may have a streaming replica at another site. Its primary can be killed, the replica promoted, and a
 // backup restored.
 //
@@ -28,5 +34,5 @@
 //
 // # Goroutines
 //
-// The router's goroutines end with Close. Each process has one that waits for its exit.
+// The goroutines of the router, the phones and the proxies end with Close. Each process has one that waits for its exit.
 package lab

@@ -43,10 +43,16 @@ type Spec struct {
 	Again time.Duration
 	// Names: nodes find one another and the database by name, which may fail: see
 	// [Process.Names].
-	Names   bool
-	WAN     wan.Impairment // of all directions between sites, at first
-	Seed    uint64         // of the WAN's decisions
-	Classes []wan.Class    // nil: [Classes]
+	Names bool
+	// Public adds the location [Public], which has no nodes. Its link to each site is cut separately.
+	Public bool
+	// TLS makes a certificate, with which the nodes of a [Cluster] listen for SIP on [TLSPort].
+	TLS bool
+	// ServiceAddresses gives node N of site S the service address 10.S.1.N.
+	ServiceAddresses bool
+	WAN              wan.Impairment // of all directions between sites, at first
+	Seed             uint64         // of the WAN's decisions
+	Classes          []wan.Class    // nil: [Classes]
 	// Command says how to run the node at a place. It is called for each node before
 	// any of them runs.
 	Command func(p Plan, n Node) Command
@@ -72,8 +78,10 @@ type Lab struct {
 	nodes    map[string]*Process
 
 	mu     sync.Mutex
-	phones map[string]*caller.Phone // by site, opened when first asked for
-	tones  []int                    // that phones listen for besides their own
+	closed bool
+	access map[string]*AccessNetwork  // by the name of the phones' namespace, made on first use
+	phones map[phoneKey]*caller.Phone // opened on first use
+	tones  []int                      // that phones listen for besides their own
 }
 
 // Start makes a lab and starts its nodes. They may not be ready yet: see WaitReady. The
@@ -86,8 +94,14 @@ func Start(ctx context.Context, spec Spec) (*Lab, error) {
 		return nil, errors.New("plan the lab: a replica needs a database that the lab starts itself")
 	}
 	plan, err := newPlan(spec.Sites, spec.Dir, spec.Database, spec.Replica)
+	if err == nil && spec.Public {
+		err = plan.addPublic()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("plan the lab: %w", err)
+	}
+	if spec.ServiceAddresses {
+		plan.addServiceAddresses()
 	}
 	if spec.Classes == nil {
 		spec.Classes = Classes()
@@ -98,7 +112,8 @@ func Start(ctx context.Context, spec Spec) (*Lab, error) {
 	if err := os.MkdirAll(spec.Dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the lab's directory: %w", err)
 	}
-	l := &Lab{Plan: plan, spec: spec, nodes: map[string]*Process{}, phones: map[string]*caller.Phone{}}
+	l := &Lab{Plan: plan, spec: spec, nodes: map[string]*Process{}, access: map[string]*AccessNetwork{},
+		phones: map[phoneKey]*caller.Phone{}}
 	if err := l.start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the lab: %w", err), l.Close())
 	}
@@ -108,6 +123,11 @@ func Start(ctx context.Context, spec Spec) (*Lab, error) {
 func (l *Lab) start(ctx context.Context) (err error) {
 	if l.network, err = newNetwork(ctx, l.Plan, l.spec.Dir); err != nil {
 		return err
+	}
+	if l.spec.TLS {
+		if err := l.Plan.addCertificate(l.spec.Dir); err != nil {
+			return fmt.Errorf("make the certificate for SIP: %w", err)
+		}
 	}
 	if err := l.startRouter(); err != nil {
 		return err
@@ -189,6 +209,13 @@ func (l *Lab) Close() error {
 		errs = append(errs, p.Close())
 	}
 	clear(l.phones)
+	for _, a := range l.access {
+		if a.proxy != nil {
+			errs = append(errs, a.proxy.Close())
+		}
+	}
+	clear(l.access)
+	l.closed = true
 	for _, p := range l.nodes {
 		p.Feed()
 		p.Kill()
@@ -306,39 +333,6 @@ func (l *Lab) Callers(site string) (*netns.Namespace, error) {
 		return nil, err
 	}
 	return l.network.callers[site], nil
-}
-
-// Phone is the telephone of a site, for any number of calls. It is the lab's: Close
-// closes it.
-func (l *Lab) Phone(site string) (*caller.Phone, error) {
-	s, err := l.Site(site)
-	if err != nil {
-		return nil, err
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if p := l.phones[site]; p != nil {
-		return p, nil
-	}
-	p, err := caller.Open(caller.Options{Listen: l.network.callers[site].ListenUDP, Address: s.Callers, Log: l.spec.Log})
-	if err != nil {
-		return nil, err
-	}
-	l.phones[site] = p
-	for _, t := range l.tones {
-		p.ListenFor(t)
-	}
-	return p, nil
-}
-
-// ListenFor adds a tone, in Hz, to those that the phones of all sites listen for.
-func (l *Lab) ListenFor(tone int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.tones = append(l.tones, tone)
-	for _, p := range l.phones {
-		p.ListenFor(tone)
-	}
 }
 
 // Run runs a program to its end where the callers of a site live, and returns what it

@@ -19,6 +19,7 @@ const mtu = 1500
 // network is the namespaces of a lab.
 type network struct {
 	set       *netns.Set
+	gateways  map[string]*netns.Namespace // by the name of the site
 	hosts     map[string]*netns.Namespace // by the name of the node
 	callers   map[string]*netns.Namespace // by the name of the site
 	databases map[string]*netns.Namespace // by the name of the site
@@ -41,7 +42,7 @@ func newNetwork(ctx context.Context, p Plan, dir string) (*network, error) {
 		return nil, err
 	}
 	n := &network{set: set, hosts: map[string]*netns.Namespace{}, callers: map[string]*netns.Namespace{},
-		databases: map[string]*netns.Namespace{}}
+		databases: map[string]*netns.Namespace{}, gateways: map[string]*netns.Namespace{}}
 	if err := os.WriteFile(filepath.Join(dir, ownerFile), []byte(set.ID()), 0o644); err != nil {
 		return n, fmt.Errorf("record the network's owner: %w", err)
 	}
@@ -58,6 +59,7 @@ func (n *network) addSite(ctx context.Context, s Site, servers []DatabaseHost) e
 	if err != nil {
 		return err
 	}
+	n.gateways[s.Name] = gateway
 	if err := gateway.Sysctl("net/ipv4/ip_forward", "1"); err != nil {
 		return err
 	}
@@ -72,27 +74,29 @@ func (n *network) addSite(ctx context.Context, s Site, servers []DatabaseHost) e
 	if err := gateway.IP(ctx, "route add default dev wan"); err != nil {
 		return err
 	}
-	host := func(name string, a netip.Addr) (*netns.Namespace, error) {
-		h, err := n.set.Add(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		return h, gateway.Attach(ctx, "lan", h, netip.PrefixFrom(a, s.Network.Bits()), s.Gateway)
-	}
 	for _, node := range s.Nodes {
-		if n.hosts[node.Name], err = host(node.Name, node.Address); err != nil {
+		if n.hosts[node.Name], err = n.addHost(ctx, s, node.Name, node.Address); err != nil {
 			return err
 		}
 	}
-	if n.callers[s.Name], err = host(s.Name+callersHost, s.Callers); err != nil {
+	if n.callers[s.Name], err = n.addHost(ctx, s, s.Name+callersHost, s.Callers); err != nil {
 		return err
 	}
 	for _, server := range servers {
 		if server.Site == s.Name {
-			n.databases[s.Name], err = host(s.Name+"-database", server.Address)
+			n.databases[s.Name], err = n.addHost(ctx, s, s.Name+"-database", server.Address)
 		}
 	}
 	return err
+}
+
+// addHost makes a namespace on a site's LAN.
+func (n *network) addHost(ctx context.Context, s Site, name string, a netip.Addr) (*netns.Namespace, error) {
+	h, err := n.set.Add(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return h, n.gateways[s.Name].Attach(ctx, "lan", h, netip.PrefixFrom(a, s.Network.Bits()), s.Gateway)
 }
 
 // ownerFile has, in the directory of a lab, the id of its namespaces' owner.

@@ -7,12 +7,14 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
 // The ports of a node. They are the same at every node: each has its own addresses.
 const (
 	SIPPort      = 5060
+	TLSPort      = 5061 // of SIP, if the lab has TLS
 	HTTPPort     = 8080
 	ClusterPort  = 7940 // of four: RPC, Raft, gossip in the site, gossip across sites
 	FirstRTPPort = 20000
@@ -23,7 +25,7 @@ const (
 // Classes are the kinds of traffic that can be cut or impaired alone.
 func Classes() []wan.Class {
 	return []wan.Class{
-		{Name: "sip", Ports: []wan.PortRange{wan.Port(SIPPort)}},
+		{Name: "sip", Ports: []wan.PortRange{wan.Port(SIPPort), wan.Port(TLSPort)}},
 		{Name: "rtp", Protocol: wan.UDP, Ports: []wan.PortRange{{First: FirstRTPPort, Last: LastRTPPort}}},
 		{Name: "rpc", Protocol: wan.TCP, Ports: []wan.PortRange{wan.Port(ClusterPort)}},
 		{Name: "raft", Protocol: wan.TCP, Ports: []wan.PortRange{wan.Port(ClusterPort + 1)}},
@@ -40,6 +42,11 @@ const (
 	maxNodes    = 199
 	databaseAt  = 200
 	callersAt   = 201
+	natAt       = 202
+	trunkAt     = 203
+	proxyAt     = 204
+	proxiedAt   = 205
+	serviceHigh = 1
 	gatewayHigh = 255
 	gatewayLow  = 254
 )
@@ -56,6 +63,9 @@ type Plan struct {
 	Database string `json:"database,omitempty"` // its URL; empty: there is none
 	// Servers are the machines of the database: the first primary, then its replica if it has one. The URL names both.
 	Servers []DatabaseHost `json:"servers,omitempty"`
+	// Certificate is the PEM file with the nodes' certificate for SIP over TLS, which signs itself, and Key its key. Empty: no TLS.
+	Certificate string `json:"certificate,omitempty"`
+	Key         string `json:"key,omitempty"`
 }
 
 // DatabaseHost is the place of a database server.
@@ -79,7 +89,23 @@ type Node struct {
 	Site    string     `json:"site"`
 	Address netip.Addr `json:"address"`
 	Dir     string     `json:"dir"` // for its data, made before it starts, kept when it does again
+	// ServiceAddress serves SIP over UDP and RTP, and moves to another node of the site when this one fails. Zero: there is none.
+	ServiceAddress netip.Addr `json:"serviceAddress,omitzero"`
 }
+
+// SIP is the address that an endpoint of a kind dials to reach the node.
+func (n Node) SIP(kind endpoint.Kind) netip.AddrPort {
+	switch {
+	case kind == endpoint.TLS:
+		return n.At(TLSPort)
+	case kind == endpoint.TCP || !n.ServiceAddress.IsValid():
+		return n.At(SIPPort)
+	}
+	return netip.AddrPortFrom(n.ServiceAddress, SIPPort)
+}
+
+// Has reports whether an address is the node's own, or its service address, which another node may hold at the moment.
+func (n Node) Has(a netip.Addr) bool { return a.IsValid() && (a == n.Address || a == n.ServiceAddress) }
 
 // At is an address and port of the node.
 func (n Node) At(port uint16) netip.AddrPort { return netip.AddrPortFrom(n.Address, port) }
@@ -118,6 +144,28 @@ func newPlan(specs []SiteSpec, dir string, databases ...string) (Plan, error) {
 	return p, nil
 }
 
+// Public is the name of the location that [Spec.Public] adds.
+const Public = "public"
+
+// addPublic puts the public location last, so that it changes no other address.
+func (p *Plan) addPublic() error {
+	if _, err := p.Site(Public); err == nil || len(p.Sites) == maxSites {
+		return fmt.Errorf("add the public location: name no site %q, and give fewer than %d sites", Public, maxSites)
+	}
+	p.Sites = append(p.Sites, newSite(byte(len(p.Sites)+1), SiteSpec{Name: Public}, ""))
+	return nil
+}
+
+func (p *Plan) addServiceAddresses() {
+	for _, s := range p.Sites {
+		for i := range s.Nodes {
+			s.Nodes[i].ServiceAddress = address(s.number(), serviceHigh, byte(i+1))
+		}
+	}
+}
+
+func (s Site) number() byte { return s.Network.Addr().As4()[1] }
+
 func find(specs []SiteSpec, name string) int {
 	return slices.IndexFunc(specs, func(s SiteSpec) bool { return s.Name == name })
 }
@@ -140,6 +188,16 @@ func (p Plan) Nodes() (all []Node) {
 		all = append(all, s.Nodes...)
 	}
 	return all
+}
+
+// NodeAt finds the node of a SIP or media address: see [Node.Has].
+func (p Plan) NodeAt(a netip.Addr) (Node, bool) {
+	for _, n := range p.Nodes() {
+		if n.Has(a) {
+			return n, true
+		}
+	}
+	return Node{}, false
 }
 
 // Site finds a site by its name.

@@ -31,7 +31,7 @@ func (l *listener) take(s lab.CallStatus) (news []string) {
 	if s.Media != l.media {
 		at := fmt.Sprintf("%v, which is at no node", s.Media)
 		for _, n := range l.plan.Nodes() {
-			if n.Address == s.Media.Addr() {
+			if n.Has(s.Media.Addr()) {
 				at = n.Name
 			}
 		}
