@@ -15,6 +15,7 @@ import (
 type CallRequest struct {
 	ID       string         `json:"id,omitempty"` // unlike that of any other call that goes on, for HangUp
 	Site     string         `json:"site"`
+	Endpoint endpoint.Kind  `json:"endpoint,omitempty"`
 	Node     string         `json:"node"` // by name
 	Number   string         `json:"number"`
 	From     string         `json:"from,omitempty"`
@@ -63,9 +64,9 @@ func (s *server) call(ctx context.Context, r CallRequest) (CallReport, error) {
 		if err != nil {
 			return CallReport{}, err
 		}
-		r.To = p.SIP(endpoint.UDP)
+		r.To = p.SIP(r.Endpoint)
 	}
-	phone, err := s.lab.Phone(r.Site)
+	phone, err := s.lab.Endpoint(ctx, r.Site, r.Endpoint)
 	if err != nil {
 		return CallReport{}, err
 	}

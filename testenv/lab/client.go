@@ -12,6 +12,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 // Client steers a lab that another program serves.
@@ -71,6 +73,12 @@ func (c *Client) Node(ctx context.Context, node string, a Action) error {
 func (c *Client) Database(ctx context.Context, a DatabaseAction) (s DatabaseStatus, err error) {
 	err = c.post(ctx, "/database", a, &s)
 	return s, err
+}
+
+// Namespace returns the name that `ip netns` has for an [AccessNetwork], which is made on first use.
+func (c *Client) Namespace(ctx context.Context, place string, kind endpoint.Kind) (name string, err error) {
+	err = c.post(ctx, "/access", accessRequest{place, kind}, &name)
+	return name, err
 }
 
 // Call has a caller of the lab call, and returns what it heard once it has hung up.

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
@@ -133,6 +134,19 @@ func (s *server) database(ctx context.Context, a DatabaseAction) (DatabaseStatus
 	}
 	err := db.Do(context.WithoutCancel(ctx), a) // half a failover would leave the lab in no known state
 	return db.Status(), err
+}
+
+type accessRequest struct {
+	Place string        `json:"place"`
+	Kind  endpoint.Kind `json:"kind"`
+}
+
+func (s *server) access(ctx context.Context, r accessRequest) (namespace string, err error) {
+	a, err := s.lab.Access(ctx, r.Place, r.Kind)
+	if err != nil {
+		return "", err
+	}
+	return a.Namespace.Name(), nil
 }
 
 func (s *server) end(context.Context, none) (none, error) {

@@ -158,6 +158,7 @@ func (s *server) handler() http.Handler {
 	mux.HandleFunc("POST /clear", handle(s.link(func(r *wan.Router, l wan.Link, c LinkChange) error { return r.Clear(l, c.Class) })))
 	mux.HandleFunc("POST /nodes", handle(s.node))
 	mux.HandleFunc("POST /database", handle(s.database))
+	mux.HandleFunc("POST /access", handle(s.access))
 	mux.HandleFunc("GET /calls", handle(s.list))
 	mux.HandleFunc("POST /calls", handle(s.call))
 	mux.HandleFunc("POST /calls/end", handle(s.hangUp))

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
+	"github.com/conclave-voice/conclave/testenv/linphone"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
@@ -94,7 +96,7 @@ func TestEndpointsOfEveryKind(t *testing.T) {
 		for i, kind := range endpoint.Kinds() {
 			ctx, tone := briefly(t), 1200+100*i
 			l.ListenFor(tone)
-			c, err := phone(t, kind).Call(ctx, caller.Dial{To: nodes[i%2].SIP(kind), Number: number, From: string(kind), Keys: code, Tone: tone})
+			c, err := phone(t, kind).Call(ctx, caller.Dial{To: nodes[i%2].SIP(kind), Number: number, Keys: code, Tone: tone})
 			must(t, err)
 			must(t, c.AwaitTone(ctx, toneA, steady), speaker.AwaitTone(ctx, tone, steady), c.HangUp(ctx))
 		}
@@ -118,6 +120,17 @@ func TestEndpointsOfEveryKind(t *testing.T) {
 			}
 		})
 	}
+	t.Run("softphones behind the NAT", func(t *testing.T) {
+		nat, err := l.Access(t.Context(), lab.Public, endpoint.NAT)
+		must(t, err)
+		ctx, target := briefly(t), nodes[0].SIP(endpoint.NAT).String()
+		do(t, "numbers", "add", "2000", "--room", "Room 123456")
+		listener := call(t, l, "a", "a-3", 0)
+		first := baresip.Start(t, baresip.Options{In: nat.Namespace, Local: nat.Address.String(), Tone: toneA})
+		second := linphone.Start(t, linphone.Options{In: nat.Namespace, Tone: toneB})
+		must(t, first.Call(ctx, "2000", target), second.Call(ctx, "2000", target))
+		must(t, listener.AwaitTone(ctx, toneA, steady), listener.AwaitTone(ctx, toneB, steady), listener.HangUp(ctx))
+	})
 	t.Run("flow recovery", func(t *testing.T) {
 		o, err := l.PhoneOptions(t.Context(), lab.Public, endpoint.TLS)
 		must(t, err)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 func TestPlan(t *testing.T) {
@@ -28,6 +30,28 @@ func TestPlan(t *testing.T) {
 	}
 	if _, err := p.Site("gamma"); err == nil || !strings.Contains(err.Error(), "alpha beta") {
 		t.Errorf("error %v", err)
+	}
+}
+
+func TestServiceAddressesAndThePublicLocation(t *testing.T) {
+	p, err := newPlan([]SiteSpec{{"a", 1}, {"b", 2}}, "/lab", "db")
+	if err != nil || p.addPublic() != nil || p.addPublic() == nil {
+		t.Fatalf("the public location must be added once: %v", err)
+	}
+	p.addServiceAddresses()
+	if got := fmt.Sprint(p.Servers, p.Sites[3].Name, p.Sites[3].Callers); got != "[{db 10.3.0.200}]public10.4.0.201" {
+		t.Errorf("the database and the public location: %s", got)
+	}
+	n := p.Nodes()[2]
+	targets := map[endpoint.Kind]string{endpoint.NAT: "10.2.1.2:5060", endpoint.TCP: "10.2.0.2:5060", endpoint.TLS: "10.2.0.2:5061"}
+	for kind, want := range targets {
+		if found, _ := p.NodeAt(n.SIP(kind).Addr()); n.SIP(kind).String() != want || found != n {
+			t.Errorf("%s dials %v, which is at %q; want %s", kind, n.SIP(kind), found.Name, want)
+		}
+	}
+	spec, _ := Cluster(Spec{}, "conclave")
+	if line := strings.Join(spec.Command(p, n).Args, " "); !strings.Contains(line, "--service-address 10.2.1.2") {
+		t.Errorf("the node runs with %s", line)
 	}
 }
 

@@ -45,7 +45,7 @@ func (p *Plan) addCertificate(dir string) error {
 // clientTLS trusts the nodes' certificate.
 func (p Plan) clientTLS() (*tls.Config, error) {
 	if p.Certificate == "" {
-		return nil, errors.New("the lab's nodes do not listen for TLS: set Spec.TLS")
+		return nil, errors.New("the lab has made no certificate for SIP over TLS: start it with Spec.TLS")
 	}
 	text, err := os.ReadFile(p.Certificate)
 	if err != nil {

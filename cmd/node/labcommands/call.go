@@ -3,6 +3,7 @@ package labcommands
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -18,6 +20,7 @@ import (
 // callFlags are those of `conclave lab call`.
 type callFlags struct {
 	site, node, code, number, from string
+	endpoint                       kindFlag
 	tone                           int
 	hold                           time.Duration
 }
@@ -33,13 +36,15 @@ other participants of its conference. It reports each tone as it starts and stop
 how long each tone was heard and how long it was missing.`,
 		Example: `  conclave lab call --site a --code 123456
   conclave lab call --site b --code 123456 --tone 700 --for 1m
+  conclave lab call --site public --endpoint tls --code 123456
   conclave lab call --site b --node b-2 --code 123456 --tone 0      # says nothing`,
 		Args: cobra.NoArgs,
 		RunE: running(d, func(cmd *cobra.Command, _ []string, c *lab.Client) error { return f.run(cmd, d, c) }),
 	}
 	flags := cmd.Flags()
 	flags.SortFlags = false
-	flags.StringVar(&f.site, "site", "", "`SITE` of the caller")
+	flags.StringVar(&f.site, "site", "", "`SITE` of the caller, or public")
+	f.endpoint.add(cmd)
 	flags.StringVar(&f.code, "code", "", "`DIGITS` of a room's access code; # is sent after them")
 	flags.IntVar(&f.tone, "tone", 0, "`HZ` of the caller's tone, 300 to 3400; 0: silence (default: an unused tone)")
 	flags.DurationVar(&f.hold, "for", 0, "`TIME` until the caller hangs up; 0: at Ctrl-C")
@@ -89,11 +94,14 @@ func (f *callFlags) request(cmd *cobra.Command, d *directory, c *lab.Client) (la
 	if err != nil {
 		return r, err
 	}
-	node, err := pick(cmd.Context(), c, site, f.node)
+	node, err := pick(cmd.Context(), c, site, f.endpoint.Kind, f.node)
 	if err != nil {
 		return r, err
 	}
-	r.Site, r.Node = site.Name, node.Name
+	r.Site, r.Node, r.Endpoint = site.Name, node.Name, f.endpoint.Kind
+	if r.Endpoint == endpoint.TLS && c.State().Plan.Certificate == "" {
+		return r, errors.New("--endpoint tls needs the lab's certificate: start it without CONCLAVE_SIP_TLS and CONCLAVE_SIP_TLS_CERT")
+	}
 	if r.Number == "" {
 		r.Number = has.Number
 	}
@@ -118,26 +126,36 @@ func codes(has furnished) string {
 	return strings.Join(words, ", ")
 }
 
-// pick is the node that is called: the one that is named, or the first of the site that
-// is ready.
-func pick(ctx context.Context, c *lab.Client, site lab.Site, name string) (lab.Node, error) {
+// pick is the node that an endpoint at a site calls: the one that is named, or the first of its candidates that is ready.
+func pick(ctx context.Context, c *lab.Client, site lab.Site, kind endpoint.Kind, name string) (lab.Node, error) {
+	plan := c.State().Plan
+	candidates := site.Nodes
+	if kind == endpoint.Trunk {
+		candidates = plan.TrunkNodes(site.Name)
+	} else if site.Name == lab.Public {
+		candidates = plan.Nodes()
+	}
 	if name != "" {
-		return findNode(c.State().Plan, name)
+		n, err := findNode(plan, name)
+		if err == nil && kind == endpoint.Trunk && !slices.Contains(candidates, n) {
+			err = fmt.Errorf("the firewall of the trunk at %s does not allow %s: call %s", site.Name, n.Name, candidates[0].Name)
+		}
+		return n, err
+	}
+	if len(candidates) == 0 {
+		return lab.Node{}, fmt.Errorf("site %s has no nodes: name one of another site with --node", site.Name)
 	}
 	status, err := c.Status(ctx)
 	if err != nil {
 		return lab.Node{}, err
 	}
 	for _, n := range status.Nodes {
-		if n.Site == site.Name && n.Ready {
+		if n.Ready && slices.Contains(candidates, n.Node) {
 			return n.Node, nil
 		}
 	}
-	if len(site.Nodes) == 0 {
-		return lab.Node{}, fmt.Errorf("site %s has no nodes: name one of another site with --node", site.Name)
-	}
 	return lab.Node{}, fmt.Errorf("no node of %[1]s is ready (conclave lab status shows why): start one (conclave lab start %[1]s) "+
-		"or name one with --node", site.Name)
+		"or name one with --node", candidates[0].Site)
 }
 
 // apart is how far tones are from each other at least, so that callers tell them apart.

@@ -45,11 +45,12 @@ func cutCommand(d *directory) *cobra.Command {
 		Use:   "cut SITE [SITE]",
 		Short: "Partition two sites from each other, or one from all others",
 		Long: `Drops every packet between two sites, in both directions, until conclave lab heal; packets in
-flight are dropped too. The database's location, db, counts as a site.`,
+flight are dropped too. The locations db (the database) and public (outside callers) count as sites.`,
 		Example: `  conclave lab cut a b
   conclave lab cut a b --one-way       # b does not hear a, a hears b
   conclave lab cut c                   # isolated, from the database too
   conclave lab cut a db
+  conclave lab cut a public            # outside callers still reach b
   conclave lab cut a b --only sip`,
 		Args: words(1, 2, "name two sites, or one that is cut off from all others; conclave lab status lists them"),
 		RunE: running(d, func(cmd *cobra.Command, args []string, c *lab.Client) error {

@@ -30,10 +30,10 @@ func newListener(p lab.Plan) *listener { return &listener{plan: p} }
 func (l *listener) take(s lab.CallStatus) (news []string) {
 	if s.Media != l.media {
 		at := fmt.Sprintf("%v, which is at no node", s.Media)
-		for _, n := range l.plan.Nodes() {
-			if n.Has(s.Media.Addr()) {
-				at = n.Name
-			}
+		if n, found := l.plan.NodeAt(s.Media.Addr()); found && n.Address == s.Media.Addr() {
+			at = n.Name
+		} else if found {
+			at = "the service address of " + n.Name
 		}
 		word := "its audio goes to"
 		if !l.media.IsValid() {

@@ -16,7 +16,7 @@ func findSite(p lab.Plan, name string) (lab.Site, error) { return p.Site(strings
 func homeSite(p lab.Plan, name string) (lab.Site, error) {
 	s, err := findSite(p, name)
 	if err == nil && len(s.Nodes) == 0 {
-		err = fmt.Errorf("site %s has no nodes, only the database: there are %s", s.Name, strings.Join(homes(p), ", "))
+		err = fmt.Errorf("site %s has no nodes: the sites with nodes are %s", s.Name, strings.Join(homes(p), ", "))
 	}
 	return s, err
 }

@@ -25,7 +25,7 @@ import (
 type upFlags struct {
 	sites, nodes, store, replica, logLevel string
 	delay                                  time.Duration
-	background, detached                   bool
+	background, detached, serviceAddresses bool
 }
 
 func upCommand(d *directory) *cobra.Command {
@@ -56,6 +56,7 @@ of three survives the loss of any one node.`,
 	flags.StringVar(&f.store, "store", "", "`URL` of an existing PostgreSQL server; the lab creates its own database there, and "+
 		"drops it at the end")
 	flags.StringVar(&f.replica, "replica", "", "`SITE` that gets a streaming replica of the database; see conclave lab database")
+	flags.BoolVar(&f.serviceAddresses, "service-addresses", false, "give node N of site S the service address 10.S.1.N, for UDP callers")
 	flags.StringVar(&f.logLevel, "log-level", "info", "`LEVEL` of the nodes' logs: trace, debug, info, warn or error")
 	flags.BoolVar(&f.background, "background", false, "return once the lab is ready, and leave it running")
 	flags.BoolVar(&f.detached, "detached", false, "this is the background process")
@@ -169,6 +170,7 @@ func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, 
 	}
 	log := hclog.New(&hclog.LoggerOptions{Name: "lab", Level: hclog.Info, Output: cmd.ErrOrStderr(), TimeFn: func() time.Time { return time.Now().UTC() }})
 	spec, operator := lab.Cluster(lab.Spec{Sites: specs, Database: databaseSite, Replica: f.replica, Store: has.Store, Dir: d.path,
+		Public: true, TLS: !ownTLS(), ServiceAddresses: f.serviceAddresses,
 		WAN: wan.Impairment{Delay: f.delay}, Log: log}, program, "--log-level", f.logLevel)
 	p.say("starting the network, the database and the nodes (their logs are in %s)", d.path)
 	l, err := lab.Start(ctx, spec)
@@ -188,6 +190,11 @@ func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, 
 		return nil, has, errors.Join(told(ctx, err), l.Close())
 	}
 	return l, has, nil
+}
+
+// ownTLS reports whether the environment configures SIP over TLS for the nodes, which the lab's flags would override.
+func ownTLS() bool {
+	return os.Getenv("CONCLAVE_SIP_TLS") != "" || os.Getenv("CONCLAVE_SIP_TLS_CERT") != ""
 }
 
 // told adds why ctx has ended, if it has.
@@ -238,6 +245,9 @@ func sites(sites, nodes string) ([]lab.SiteSpec, error) {
 		}
 		if name == databaseSite {
 			return nil, fmt.Errorf("--sites %s: %s is the database's site: use another name", sites, databaseSite)
+		}
+		if name == lab.Public {
+			return nil, fmt.Errorf("--sites %s: %s is the location of outside callers: use another name", sites, lab.Public)
 		}
 		specs = append(specs, lab.SiteSpec{Name: name, Nodes: n})
 	}

@@ -25,6 +25,7 @@ func TestSites(t *testing.T) {
 	for _, test := range []struct{ sites, nodes, why string }{
 		{"0", "1", "1 to 9 sites"}, {"10", "1", "1 to 9 sites"}, {"-1", "1", "1 to 9 sites"}, {"3", "0", "1 to 20 nodes"}, {"3", "x", "1 to 20 nodes"},
 		{"3", "21", "1 to 20 nodes"}, {"3", "1,2", "one for each of the 3"}, {"a,db", "1", "db is the database's site"},
+		{"a,public", "1", "public is the location of outside callers"},
 	} {
 		if _, err := sites(test.sites, test.nodes); err == nil || !strings.Contains(err.Error(), test.why) {
 			t.Errorf("--sites %s --nodes %s: %v, want %q", test.sites, test.nodes, err, test.why)
@@ -45,16 +46,17 @@ func TestEachSitesRoomHasACodeOfItsOwn(t *testing.T) {
 // Wrong use is told what would be right, before anything is looked for.
 func TestWrongUse(t *testing.T) {
 	for line, why := range map[string]string{
-		"cut":               "name two sites",
-		"cut a b c":         "name two sites",
-		"heal a b c":        "one, or none",
-		"link a":            "name two sites",
-		"kill":              "name nodes or sites",
-		"exec":              "name a site",
-		"tickle":            `unknown command "tickle"`,
-		"link a b --loss 5": "write a percentage",
-		"up --delay -1s":    "cannot be negative",
-		"up --sites 0":      "1 to 9 sites",
+		"cut":                 "name two sites",
+		"cut a b c":           "name two sites",
+		"heal a b c":          "one, or none",
+		"link a":              "name two sites",
+		"kill":                "name nodes or sites",
+		"exec":                "name a site",
+		"tickle":              `unknown command "tickle"`,
+		"link a b --loss 5":   "write a percentage",
+		"up --delay -1s":      "cannot be negative",
+		"call --endpoint dsl": "write udp, nat, tcp, tls, trunk or proxy",
+		"up --sites 0":        "1 to 9 sites",
 	} {
 		cmd := Command()
 		cmd.SilenceUsage, cmd.SilenceErrors = true, true
