@@ -112,7 +112,8 @@ func (w *world) timeOf(c *call, record span) string {
 		early += w.budgets.Heartbeat
 		late += w.budgets.Heartbeat
 	}
-	if c.End != "hung up" || w.broken(c.Ended.Add(-time.Second), c.Ended.Add(time.Second), scene{nodes: at.nodes}) {
+	bye := span{c.Ended.Add(-time.Second), c.Ended.Add(time.Second)}
+	if c.End != "hung up" || w.broken(bye.from, bye.to, scene{nodes: at.nodes}) || w.cutOff(c.Site, c.Node, bye) {
 		late += w.budgets.Unnoticed // its BYE may have reached nobody
 	}
 	switch {

@@ -145,7 +145,14 @@ func took(d time.Duration) string {
 
 // name is how a call is named in words.
 func (c *call) name() string {
-	return fmt.Sprintf("call %d (%s at %s)", c.ID, cmp.Or(c.From, "no number"), cmp.Or(c.Node, c.Site))
+	return fmt.Sprintf("call %d (%s at %s%s)", c.ID, cmp.Or(c.From, "no number"), cmp.Or(c.Node, c.Site), via(c.Endpoint))
+}
+
+func via(endpoint string) string {
+	if endpoint == "" {
+		return ""
+	}
+	return " via " + endpoint
 }
 
 // several is "1 call", "2 calls".

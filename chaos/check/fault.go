@@ -1,6 +1,7 @@
 package check
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,7 +56,7 @@ func (w *world) newFault(f history.Fault) fault {
 	}
 	switch len(ends) {
 	case 1: // all its links
-		for place := range w.nodes {
+		for _, place := range append(slices.Collect(maps.Keys(w.nodes)), public) {
 			known.links = append(known.links, link{ends[0], place}, link{place, ends[0]})
 		}
 	case 2:
@@ -136,6 +137,13 @@ func (f fault) between(a, b string) bool {
 	return f.everywhere || a != b && (slices.Contains(f.links, link{a, b}) || slices.Contains(f.links, link{b, a}))
 }
 
+// cutOff reports whether a fault hit the link between a caller's location and the site of its node.
+func (w *world) cutOff(location, node string, s span) bool {
+	return slices.ContainsFunc(w.faults, func(f fault) bool {
+		return !f.everywhere && w.noticed(f) && f.between(location, w.siteOf[node]) && cross(f.span, s).length() > 0
+	})
+}
+
 // parts says whether it parts a node from another.
 func (f fault) parts(node string) bool {
 	return slices.ContainsFunc(f.links, func(l link) bool { return l.from == node || l.to == node })
@@ -191,6 +199,9 @@ func (w *world) excuse(began time.Time, s scene) (until time.Time, kind string) 
 
 // database is what links call it, as scenario.Database.
 const database = "db"
+
+// public is the location of outside callers, as scenario.Public.
+const public = "public"
 
 // withoutDatabase says whether the database, or the way to it, was slow or away, or nodes might
 // still have thought so.

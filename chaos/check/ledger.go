@@ -86,7 +86,7 @@ func (w *world) paymentMayFail(p history.Payment) bool {
 // auditLoadCall compares a call with its charged records. If its node was lost, its BYE may have reached nobody, and its end
 // is known to a heartbeat at best. A stay that began within a heartbeat of that loss may be free.
 func (w *world) auditLoadCall(found *findings, c history.LoadCall, records []history.Record) {
-	lost := w.away[c.Node].within(span{c.Dialed, c.Ended.Add(w.budgets.Record)}) > 0
+	lost := w.lostNode(c)
 	stayed := c.Ended.Sub(c.Answered)
 	shortest, longest := stayed-w.budgets.Record-time.Second, stayed+w.budgets.Record // records have whole seconds
 	if lost || w.broken(c.Dialed, c.Ended, scene{nodes: []string{c.Node}}) {

@@ -76,11 +76,11 @@ func (w *world) failedLoadCalls() []Violation {
 	for _, c := range w.Load.Calls {
 		s := span{c.Dialed, c.Ended}
 		excused := w.loadExcused(s)
-		if !c.Answered.IsZero() { // only trouble at its own node may end a call
-			excused = w.broken(s.from, s.to, scene{nodes: []string{c.Node}})
+		if !c.Answered.IsZero() { // only trouble at its own node, or on the way there, may end a call
+			excused = w.broken(s.from, s.to, scene{nodes: []string{c.Node}}) || w.cutOff(c.Location, c.Node, s)
 		}
 		if c.Failure != "" && !excused {
-			failed.add(c.Node, s, 1, fmt.Sprintf("%s (%s)", c.From, c.Failure))
+			failed.add(c.Node, s, 1, fmt.Sprintf("%s%s (%s)", c.From, via(c.Endpoint), c.Failure))
 		}
 	}
 	return failed.violations(func(node string, e *nodeEvents) string {
@@ -103,10 +103,16 @@ func (w *world) lateRecords() []Violation {
 
 // isLate is false for a call whose node was lost meanwhile: its BYE may have reached nobody.
 func (w *world) isLate(c history.LoadCall, deadline time.Time) bool {
-	if c.Answered.IsZero() || w.away[c.Node].within(span{c.Dialed, c.Ended.Add(w.budgets.Record)}) > 0 {
+	if c.Answered.IsZero() || w.lostNode(c) {
 		return false
 	}
 	return c.Stored.IsZero() && !w.mayNotHaveEntered(c) || c.Stored.After(deadline)
+}
+
+// lostNode reports whether a call's node was down or out of its reach at some time.
+func (w *world) lostNode(c history.LoadCall) bool {
+	s := span{c.Dialed, c.Ended.Add(w.budgets.Record)}
+	return w.away[c.Node].within(s) > 0 || w.cutOff(c.Location, c.Node, s)
 }
 
 func (w *world) lastLoadCall() (last time.Time) {

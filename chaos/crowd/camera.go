@@ -33,7 +33,11 @@ func (c *Crowd) dial(ctx context.Context, phone *caller.Phone, who *Caller) (*ca
 	if !s.Video {
 		return phone.Call(ctx, d)
 	}
-	conn, err := c.options.Listen(s.Site, netip.AddrPortFrom(c.options.Address(s.Site), 0))
+	options, err := c.options.Phone(ctx, s.Site, s.Endpoint)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := options.Listen(netip.AddrPortFrom(options.Address, 0))
 	if err != nil {
 		return nil, fmt.Errorf("open a socket for video: %w", err)
 	}

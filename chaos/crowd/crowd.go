@@ -16,12 +16,14 @@ import (
 	"github.com/conclave-voice/conclave/chaos/crowd/signature"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 // Seat is where a caller is, whom it calls, and as what.
 type Seat struct {
 	Site, Node string
-	Target     netip.AddrPort // of the node's SIP, UDP
+	Endpoint   endpoint.Kind
+	Target     netip.AddrPort // of the node's SIP, for that kind
 	Number     string         // that is dialled
 	Code       string         // the access code; a # is keyed after it. Empty: nothing is keyed
 	// Room is what all codes of a room have in common, and its name in the history; empty:
@@ -34,9 +36,8 @@ type Seat struct {
 
 // Options say where callers live.
 type Options struct {
-	// Listen opens a socket where callers of a site live; the port may be 0.
-	Listen  func(site string, local netip.AddrPort) (*net.UDPConn, error)
-	Address func(site string) netip.Addr // of all callers of a site
+	// Phone returns the options for the phone of all callers of a kind at a location. They must have Listen.
+	Phone func(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
 	// Patience is how long a caller waits for a node that sends nothing before it hangs up;
 	// 0: 30 s.
 	Patience time.Duration
@@ -53,12 +54,17 @@ type Crowd struct {
 	stop      context.CancelFunc
 
 	mu      sync.Mutex
-	closed  time.Time                // zero: it is not
-	phones  map[string]*caller.Phone // by site
+	closed  time.Time // zero: it is not
+	phones  map[phoneKey]*caller.Phone
 	rooms   map[string]*room
 	callers []*Caller
 	left    []leaver // those whose signature is still theirs, in the order in which they left
 	book    *signature.Book
+}
+
+type phoneKey struct {
+	location string
+	kind     endpoint.Kind
 }
 
 type leaver struct {
@@ -69,7 +75,7 @@ type leaver struct {
 // New makes an empty crowd.
 func New(o Options) (*Crowd, error) {
 	o.Patience = cmp.Or(o.Patience, 30*time.Second)
-	c := &Crowd{options: o, phones: map[string]*caller.Phone{}, rooms: map[string]*room{}, book: signature.NewBook(1)}
+	c := &Crowd{options: o, phones: map[phoneKey]*caller.Phone{}, rooms: map[string]*room{}, book: signature.NewBook(1)}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	speaker := newSpeaker()
 	c.speaking = newWheel(frame, 10, speaker.speak, speaker.flush)
@@ -111,7 +117,7 @@ func (c *Crowd) Call(ctx context.Context, s Seat) (*Caller, error) {
 	defer cancel(nil)
 	defer context.AfterFunc(c.ctx, func() { cancel(net.ErrClosed) })()
 
-	phone, err := c.phone(s.Site)
+	phone, err := c.phone(ctx, s.Site, s.Endpoint)
 	if err != nil {
 		return nil, err
 	}
@@ -173,29 +179,34 @@ func (c *Crowd) seat(s Seat) (*Caller, error) {
 	}
 	who := &Caller{crowd: c, seat: s, pair: pair, room: c.rooms[name], id: id, joined: make(chan struct{}), ended: make(chan struct{}),
 		record: history.Call{ID: id, From: fmt.Sprintf("4969%07d", id), Site: s.Site, Node: s.Node, Room: name, Role: s.Role, Dialed: time.Now()}}
-	who.record.Video = s.Video
+	who.record.Video, who.record.Endpoint = s.Video, string(s.Endpoint)
 	who.over = sync.OnceFunc(func() { close(who.ended) })
 	c.callers = append(c.callers, who)
 	who.room.enter(who)
 	return who, nil
 }
 
-// phone is the one of a site.
-func (c *Crowd) phone(site string) (*caller.Phone, error) {
+// phone is the one of a kind at a location.
+func (c *Crowd) phone(ctx context.Context, site string, kind endpoint.Kind) (*caller.Phone, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.closed.IsZero() {
 		return nil, fmt.Errorf("call from %s: %w", site, net.ErrClosed)
 	}
-	if p := c.phones[site]; p != nil {
+	key := phoneKey{site, kind}
+	if p := c.phones[key]; p != nil {
 		return p, nil
 	}
-	p, err := caller.Open(caller.Options{Address: c.options.Address(site), Log: c.options.Log,
-		Listen: func(local netip.AddrPort) (*net.UDPConn, error) { return c.options.Listen(site, local) }})
+	options, err := c.options.Phone(ctx, site, kind)
+	if err != nil {
+		return nil, err
+	}
+	options.Log = c.options.Log
+	p, err := caller.Open(options)
 	if err != nil {
 		return nil, fmt.Errorf("open the phone of %s: %w", site, err)
 	}
-	c.phones[site] = p
+	c.phones[key] = p
 	return p, nil
 }
 

@@ -16,6 +16,8 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
@@ -36,10 +38,7 @@ func newFixture(t *testing.T) *fixture {
 	t.Cleanup(cancel)
 	f := &fixture{T: t, ctx: ctx, node: node.Start(t, node.Options{})}
 	var err error
-	f.crowd, err = New(Options{Log: hclog.NewNullLogger(), Patience: 5 * time.Second, Address: func(string) netip.Addr { return localhost },
-		Listen: func(_ string, local netip.AddrPort) (*net.UDPConn, error) {
-			return net.ListenUDP("udp4", net.UDPAddrFromAddrPort(local))
-		}})
+	f.crowd, err = New(Options{Log: hclog.NewNullLogger(), Patience: 5 * time.Second, Phone: onLoopback})
 	f.must(err)
 	t.Cleanup(func() { f.must(f.crowd.Close()) })
 	f.must(f.node.WaitReady(ctx))
@@ -207,4 +206,10 @@ func TestEverybodyHearsWhomTheyShould(t *testing.T) {
 			t.Errorf("seat %d: the call ended %v: %s; silent: %v", i, got.Ended, got.End, got.Silent)
 		}
 	}
+}
+
+func onLoopback(context.Context, string, endpoint.Kind) (caller.Options, error) {
+	return caller.Options{Address: localhost, Listen: func(local netip.AddrPort) (*net.UDPConn, error) {
+		return net.ListenUDP("udp4", net.UDPAddrFromAddrPort(local))
+	}}, nil
 }

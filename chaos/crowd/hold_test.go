@@ -163,10 +163,7 @@ func (n *conference) without() time.Duration {
 // seconds. It tells what each costs, without the far end, and how much of the time it heard
 // all others. With "GOMAXPROCS=2 taskset -c 0" the crowd has one processor for itself.
 func BenchmarkHold(b *testing.B) {
-	crowd, err := New(Options{Log: hclog.NewNullLogger(), Address: func(string) netip.Addr { return localhost },
-		Listen: func(_ string, local netip.AddrPort) (*net.UDPConn, error) {
-			return net.ListenUDP("udp4", net.UDPAddrFromAddrPort(local))
-		}})
+	crowd, err := New(Options{Log: hclog.NewNullLogger(), Phone: onLoopback})
 	if err != nil {
 		b.Fatal(err)
 	}

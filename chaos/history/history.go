@@ -68,7 +68,7 @@ type Call struct {
 	ID        int       `json:"id"`   // from 1 on; others name it so in Hears
 	From      string    `json:"from"` // the number that it called from, which is in the records
 	SIPCallID string    `json:"sipCallID"`
-	Site      string    `json:"site"` // where the caller is
+	Site      string    `json:"site"` // where the caller is: a site, or "public"
 	Node      string    `json:"node"` // that it called
 	Room      string    `json:"room"` // the access code that it keyed
 	Role      Role      `json:"role"`
@@ -87,6 +87,8 @@ type Call struct {
 	Status int    `json:"status,omitempty"` // of the last final response to the INVITE
 	Reason string `json:"reason,omitempty"` // that came with the end: the header Reason, or the text of the status
 	Hears  []Span `json:"hears"`
+	// Endpoint is the kind of its phone, if the scenario names one.
+	Endpoint string `json:"endpoint,omitempty"`
 	// Video is set if it has offered video. Sees are the times from the first to the last picture of each caller in a row.
 	Video bool   `json:"video,omitempty"`
 	Sees  []Span `json:"sees,omitempty"`

@@ -18,6 +18,9 @@ type LoadCall struct {
 	Dialed   time.Time `json:"dialed"`
 	Answered time.Time `json:"answered,omitzero"`
 	Ended    time.Time `json:"ended"`
+	// Endpoint and Location are the kind and the place of its phone, if the scenario names them.
+	Endpoint string `json:"endpoint,omitempty"`
+	Location string `json:"location,omitempty"`
 	// Failure says why it was not answered, or was ended by the node.
 	Failure string `json:"failure,omitempty"`
 	// Stored is when its usage record was first seen in the database, which is polled from the end of the last call on.

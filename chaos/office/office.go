@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"slices"
 	"sync"
@@ -16,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -118,9 +118,12 @@ func (d *day) open(ctx context.Context, party history.Party, hz int) (err error)
 			k.site, k.node = site, i
 		}
 	}
-	k.Phone, err = caller.Open(caller.Options{Address: sys.Callers(k.site.Name), Log: d.office.Log,
-		Listen: func(local netip.AddrPort) (*net.UDPConn, error) { return sys.Listen(k.site.Name, local) }})
+	options, err := sys.Phone(ctx, k.site.Name, endpoint.UDP)
 	if err != nil {
+		return err
+	}
+	options.Log = d.office.Log
+	if k.Phone, err = caller.Open(options); err != nil {
 		return err
 	}
 	d.desks[party], d.seen.Sites[party] = k, k.site.Name
@@ -218,7 +221,7 @@ func (o *Office) shown(l lamp) (all []history.Show) {
 func (o *Office) nodeAt(address netip.AddrPort) string {
 	for _, site := range o.System.Sites() {
 		for _, n := range site.Nodes {
-			if n.SIP == address {
+			if n.SIP == address || n.TCP.IsValid() && n.TCP == address {
 				return n.Name
 			}
 		}

@@ -142,5 +142,10 @@ func (r room) at(site string) (calls []*caller) {
 }
 
 func (c *caller) title() string {
-	return fmt.Sprintf("Call %d: %s, a %s, to %s; in the room from %s to %s: %s", c.ID, c.From, c.Role, c.Node, clock(c.In), clock(c.Ended), cmp.Or(c.End, "it went on"))
+	to := c.Node
+	if c.Endpoint != "" {
+		to += " via " + c.Endpoint
+	}
+	return fmt.Sprintf("Call %d: %s, a %s, to %s; in the room from %s to %s: %s",
+		c.ID, c.From, c.Role, to, clock(c.In), clock(c.Ended), cmp.Or(c.End, "it went on"))
 }

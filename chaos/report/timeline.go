@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -167,10 +168,8 @@ func (a *artist) others(rooms []room) {
 			sites[c.Site] = append(sites[c.Site], c)
 		}
 	}
-	for _, s := range a.Sites {
-		if calls := sites[s.Name]; len(calls) > 0 {
-			a.together(fmt.Sprintf("%d callers at %s", len(calls), s.Name), calls)
-		}
+	for _, name := range slices.Sorted(maps.Keys(sites)) {
+		a.together(fmt.Sprintf("%d callers at %s", len(sites[name]), name), sites[name])
 	}
 }
 

@@ -218,6 +218,11 @@ func (b *books) entries() (all []history.Entry) {
 func locates(seen history.Run) (all []history.Locate) {
 	calls, tenures := map[string]history.Call{}, map[string]history.Tenure{}
 	for _, c := range seen.Calls {
+		for _, site := range seen.Sites {
+			if slices.Contains(site.Nodes, c.Node) {
+				c.Site = site.Name // the caller may be elsewhere
+			}
+		}
 		calls[c.SIPCallID] = c
 	}
 	for _, t := range seen.Tenures {

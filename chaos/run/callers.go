@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 // callers are all places in all rooms, and who has them.
@@ -107,10 +108,10 @@ func (c *callers) at(when time.Duration) {
 func (c *callers) occupy(room room, party scenario.Party, nth int, random *rand.Rand, had func()) {
 	defer had()
 	for isFirst := true; c.pace.wait(c.over); {
-		node := c.choose(party.Site, random)
+		node := c.chooseFor(party.Access.Via, party.Site, random)
 		call, err := c.crowd.Call(c.over, crowd.Seat{
-			Site: party.Site, Node: node.Name, Target: node.SIP, Number: room.number, Code: room.code(party.Role),
-			Room: room.Name, Role: party.Role, Video: room.Video,
+			Site: party.Access.Location(party.Site), Endpoint: party.Access.Via, Node: node.Name, Target: node.Target(party.Access.Via),
+			Number: room.number, Code: room.code(party.Role), Room: room.Name, Role: party.Role, Video: room.Video,
 		})
 		if err != nil {
 			c.Log.Info("a caller failed to join", "room", room.Name, "node", node.Name, "error", err)
@@ -214,12 +215,17 @@ func (p *pace) wait(ctx context.Context) bool {
 // choose is a node of a site that takes calls, as a carrier chooses who asks them all the
 // time; any, if none does.
 func (c *callers) choose(site string, random *rand.Rand) system.Node {
+	return c.chooseFor(endpoint.UDP, site, random)
+}
+
+// chooseFor chooses among the nodes that an endpoint of a kind can reach.
+func (c *callers) chooseFor(kind endpoint.Kind, site string, random *rand.Rand) system.Node {
 	var in, all []system.Node
 	for _, s := range c.system.Sites() {
 		if s.Name != site {
 			continue
 		}
-		for _, n := range s.Nodes {
+		for _, n := range s.Reachable(kind) {
 			all = append(all, n)
 			if !c.breaker.Out(n.Name) {
 				in = append(in, n)

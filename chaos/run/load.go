@@ -5,14 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net"
-	"net/netip"
 	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 const (
@@ -24,31 +24,47 @@ const (
 // system must not lower its own load.
 type load struct {
 	*runner
-	choose func(site string, random *rand.Rand) system.Node
-	phones []*caller.Phone // one for each of Sites
+	choose func(kind endpoint.Kind, site string, random *rand.Rand) system.Node
+	mix    []scenario.Access
+	phones []*caller.Phone // for each of mix, one for each of Sites
 	stop   context.CancelFunc
 	calls  []history.LoadCall // each written by its own goroutine
 	active sync.WaitGroup
 }
 
 // startLoad begins to dial. The caller must close the load.
-func (r *runner) startLoad(ctx context.Context, choose func(string, *rand.Rand) system.Node) (*load, error) {
-	l := &load{runner: r, choose: choose}
+func (r *runner) startLoad(ctx context.Context, choose func(endpoint.Kind, string, *rand.Rand) system.Node) (*load, error) {
+	l := &load{runner: r, choose: choose, mix: r.Load.Via}
+	if len(l.mix) == 0 {
+		l.mix = []scenario.Access{{}}
+	}
 	ctx, l.stop = context.WithCancel(ctx)
-	for _, site := range r.Sites {
-		phone, err := caller.Open(caller.Options{Address: r.system.Callers(site.Name), Log: r.Log,
-			Listen: func(local netip.AddrPort) (*net.UDPConn, error) { return r.system.Listen(site.Name, local) }})
-		if err != nil {
-			return nil, errors.Join(fmt.Errorf("open the phone for the load at %s: %w", site.Name, err), l.close())
+	for _, a := range l.mix {
+		for _, site := range r.Sites {
+			if err := l.openPhone(ctx, a.Location(site.Name), a.Via); err != nil {
+				return nil, errors.Join(fmt.Errorf("open the phone for the load at %s: %w", site.Name, err), l.close())
+			}
 		}
-		l.phones = append(l.phones, phone)
 	}
 	l.calls = make([]history.LoadCall, max(int(r.Load.Rate*r.Lasts.Seconds()), 1)*len(r.Sites))
 	l.active.Go(func() { l.dialAll(ctx) })
 	return l, nil
 }
 
-// dialAll spreads the calls evenly over the run. The sites take turns.
+func (l *load) openPhone(ctx context.Context, location string, kind endpoint.Kind) error {
+	options, err := l.system.Phone(ctx, location, kind)
+	if err != nil {
+		return err
+	}
+	options.Log = l.Log
+	phone, err := caller.Open(options)
+	if err == nil {
+		l.phones = append(l.phones, phone)
+	}
+	return err
+}
+
+// dialAll spreads the calls evenly over the run. The sites take turns, and so do the entries of the mix.
 func (l *load) dialAll(ctx context.Context) {
 	random := rand.New(rand.NewPCG(l.Seed, 0))
 	began, interval := time.Now(), l.Lasts/time.Duration(len(l.calls))
@@ -56,11 +72,16 @@ func (l *load) dialAll(ctx context.Context) {
 		if pass(ctx, time.Until(began.Add(time.Duration(i)*interval))); ctx.Err() != nil {
 			return
 		}
-		site := i % len(l.Sites)
-		node := l.choose(l.Sites[site].Name, random)
+		phone := i % len(l.phones)
+		a := l.mix[phone/len(l.Sites)]
+		node := l.choose(a.Via, l.Sites[i%len(l.Sites)].Name, random)
 		// Apart leaves the audio to somebody else, and nobody takes it.
-		dial := caller.Dial{To: node.SIP, Number: l.loadNumber(random.IntN(l.Load.Rooms)), From: fmt.Sprintf("4930%07d", i+1), Apart: true}
-		l.active.Go(func() { l.calls[i] = l.call(ctx, l.phones[site], node.Name, dial) })
+		dial := caller.Dial{To: node.Target(a.Via), Number: l.loadNumber(random.IntN(l.Load.Rooms)),
+			From: fmt.Sprintf("4930%07d", i+1), Apart: true}
+		l.active.Go(func() {
+			l.calls[i] = l.call(ctx, l.phones[phone], node.Name, dial)
+			l.calls[i].Endpoint, l.calls[i].Location = string(a.Via), a.From
+		})
 	}
 }
 

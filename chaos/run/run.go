@@ -50,7 +50,11 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 		return r.seen, fmt.Errorf("start the system: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.system.Close()) }()
-	r.breaker = system.NewBreaker(r.system, s.WAN, o.Log)
+	var locations []string
+	if s.HasPublic() {
+		locations = []string{scenario.Public}
+	}
+	r.breaker = system.NewBreaker(r.system, s.WAN, o.Log, locations...)
 	for _, site := range r.system.Sites() {
 		known := history.Site{Name: site.Name}
 		for _, n := range site.Nodes {
@@ -62,7 +66,7 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 	if err := r.furnish(ctx); err != nil {
 		return r.seen, err
 	}
-	if r.crowd, err = crowd.New(crowd.Options{Listen: r.system.Listen, Address: r.system.Callers, Log: o.Log}); err != nil {
+	if r.crowd, err = crowd.New(crowd.Options{Phone: r.system.Phone, Log: o.Log}); err != nil {
 		return r.seen, fmt.Errorf("create callers: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.crowd.Close()) }()
@@ -138,7 +142,7 @@ func (r *runner) talk(ctx context.Context, callers *callers) error {
 func (r *runner) talkUnderLoad(ctx context.Context, callers *callers) (err error) {
 	offline := watchOffline(ctx, r.system, r.nodes())
 	defer offline.halt()
-	load, err := r.startLoad(ctx, callers.choose)
+	load, err := r.startLoad(ctx, callers.chooseFor)
 	if err != nil {
 		return err
 	}

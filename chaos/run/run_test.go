@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,6 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
@@ -39,8 +42,55 @@ faults:
 // the last call, leaves a history in which everything is, and by which the promises that are
 // not of speed were kept.
 func TestShortRun(t *testing.T) {
+	seen := runPatiently(t, short)
+	if len(seen.Sites) != 2 || len(seen.Faults) != 1 || !seen.Faults[0].To.After(seen.Faults[0].From) ||
+		len(seen.Calls) < 5 || len(seen.Stays) < 5 || len(seen.Tenures) < 2 {
+		t.Errorf("%d sites, %d faults, %d calls, %d stays, %d tenures",
+			len(seen.Sites), len(seen.Faults), len(seen.Calls), len(seen.Stays), len(seen.Tenures))
+	}
+}
+
+const mixed = `shows: Callers of every kind talk, and the public location loses one site.
+sites: {a: 3, b: 1}
+wan: delay 5ms
+rooms:
+  red:
+    home: a
+    callers: 1 speaker at a, 1 speaker at a via nat, 1 speaker at a via tcp, 1 speaker at b via proxy
+  blue:
+    home: b
+    callers: 1 speaker at a via tls from public, 1 speaker at b via trunk from public, 1 speaker at b via nat from public
+load: {rate: 3, rooms: 4, stay: 2s, via: [udp, nat, tcp, tls from public, trunk, proxy from public]}
+lasts: 16s
+faults:
+  - at 4s for 6s: cut a public
+`
+
+func TestEveryKindOfEndpoint(t *testing.T) {
+	testenv.Long(t)
+	tools.Need(t, tools.Nftables)
+	seen := runPatiently(t, mixed)
+	answered := map[string]int{}
+	for _, c := range seen.Load.Calls {
+		if c.Failure == "" {
+			answered[c.Endpoint]++
+		}
+	}
+	if len(answered) != len(endpoint.Kinds()) {
+		t.Errorf("load calls that succeeded, by kind: %v", answered)
+	}
+	for _, c := range seen.Calls {
+		silent := slices.ContainsFunc(c.Silent, func(s history.Span) bool { return s.To.Sub(s.From) > 5*time.Second })
+		if cut := c.Site == scenario.Public && c.Node != "b-1"; silent != cut {
+			t.Errorf("the call from %s to %s via %q was silent at %v", c.Site, c.Node, c.Endpoint, c.Silent)
+		}
+	}
+}
+
+// runPatiently runs a scenario, and fails the test unless the checks pass with patient budgets.
+func runPatiently(t *testing.T, text string) history.Run {
 	tools.NeedNamespaces(t)
-	s, err := scenario.Parse("short.yaml", []byte(short))
+	s, err := scenario.Parse("test.yaml", []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,15 +103,13 @@ func TestShortRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(seen.Sites) != 2 || len(seen.Faults) != 1 || !seen.Faults[0].To.After(seen.Faults[0].From) || len(seen.Calls) < 5 || len(seen.Stays) < 5 || len(seen.Tenures) < 2 {
-		t.Errorf("%d sites, %d faults, %d calls, %d stays, %d tenures", len(seen.Sites), len(seen.Faults), len(seen.Calls), len(seen.Stays), len(seen.Tenures))
-	}
 	for _, v := range check.All(seen, patient()) {
 		t.Logf("%s: %d %s", v.Name, v.Checked, v.Of)
 		for _, b := range v.Broken {
 			t.Errorf("%s: %s", v.Says, b.What)
 		}
 	}
+	return seen
 }
 
 // patient are budgets that the slowest machine keeps.

@@ -44,6 +44,9 @@ func (s Scenario) problems() (all []problem) {
 	if len(s.Sites) == 0 || len(s.Nodes()) > mostNodes {
 		wrong("sites", "there are %d sites with %d nodes: write at least one and at most %d nodes, as in: sites: {a: 3, b: 2}", len(s.Sites), len(s.Nodes()), mostNodes)
 	}
+	if s.hasSite(Public) {
+		wrong("sites", "%s is the location of outside callers: give the site another name", Public)
+	}
 	for _, site := range s.Sites {
 		if !siteName.MatchString(site.Name) || site.Name == Database || site.Nodes < 1 {
 			wrong("sites", "site %q with %d nodes: a name is 1 to 12 lower-case letters and digits and not %q, which is the database's place, and there is at least one node", site.Name, site.Nodes, Database)
@@ -131,6 +134,12 @@ func (s Scenario) checkRoom(r Room) error {
 		if p.Role != history.Listener {
 			speak += p.Count
 		}
+		if p.Site == Public {
+			return errors.New("callers are at the site that they call: write it as in: 2 speakers at a from public")
+		}
+		if err := s.checkAccess(p.Access); err != nil {
+			return err
+		}
 		if !s.hasSite(p.Site) {
 			return fmt.Errorf("callers at %q, which is no site: there are %s", p.Site, s.siteNames())
 		}
@@ -189,6 +198,12 @@ func (s Scenario) checkTarget(takes Target, target string) error {
 	}
 	if target == Database && s.Servers.Primary != "" {
 		return fmt.Errorf("the database is at site %s, and nothing is at %s: name that site", s.Servers.Primary, Database)
+	}
+	if target == Public && takes == Links {
+		if !s.HasPublic() {
+			return errors.New("nobody calls from public: add callers there, as in: 2 speakers at a from public")
+		}
+		return nil
 	}
 	if s.hasSite(target) || takes == Links && target == Database || takes != Links && slices.Contains(s.Nodes(), target) {
 		return nil

@@ -20,6 +20,9 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 	if len(there) < len(s.Sites) {
 		return s, fmt.Errorf("scenario %s needs %d sites, and there are %d", s.Name, len(s.Sites), len(there))
 	}
+	if err := s.checkWithoutLab(); err != nil {
+		return s, err
+	}
 	names := map[string]string{Database: Database}
 	fitted := make([]Site, len(s.Sites))
 	for i, site := range s.Sites {
@@ -48,7 +51,12 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 		r.Home, r.Callers = names[r.Home], slices.Clone(r.Callers)
 		for k := range r.Callers {
 			r.Callers[k].Site = names[r.Callers[k].Site]
+			r.Callers[k].Access.From = names[r.Callers[k].Access.From]
 		}
+	}
+	s.Load.Via = slices.Clone(s.Load.Via)
+	for i, a := range s.Load.Via {
+		s.Load.Via[i].From = names[a.From]
 	}
 	s.Office = slices.Clone(s.Office)
 	for i, d := range s.Office {

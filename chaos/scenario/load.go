@@ -1,14 +1,17 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v4"
 
 	"github.com/conclave-voice/conclave/chaos/document"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 // Traffic is the load of a scenario: short, silent calls at a fixed rate, however slowly the system takes them.
@@ -17,6 +20,7 @@ type Traffic struct {
 	Rate  float64       // calls a second at each site
 	Rooms int           // that the calls are spread over; their homes are spread over the sites
 	Stay  time.Duration // from the answer to the BYE
+	Via   []Access      // that each site's calls use in turn; empty: the zero Access
 }
 
 const (
@@ -28,15 +32,24 @@ const (
 )
 
 // HasLoad reports whether the scenario has a load.
-func (s Scenario) HasLoad() bool { return s.Load != Traffic{} }
+func (s Scenario) HasLoad() bool { return !s.Load.isZero() }
+
+func (t Traffic) isZero() bool { return t.Rate == 0 && t.Rooms == 0 && t.Stay == 0 && len(t.Via) == 0 }
 
 func readLoad(r *document.Reader, n *yaml.Node, t *Traffic) {
 	r.Keys(n, "rate: 20", map[string]func(*yaml.Node){
 		"rate":  document.Scalar(r, &t.Rate, number),
 		"rooms": document.Scalar(r, &t.Rooms, strconv.Atoi),
 		"stay":  document.Scalar(r, &t.Stay, duration),
+		"via": func(n *yaml.Node) {
+			r.List(n, func(item *yaml.Node) {
+				a, err := parseAccess(strings.Fields("via " + item.Value))
+				r.Fail(item, err)
+				t.Via = append(t.Via, a)
+			})
+		},
 	})
-	if !r.Failed() && *t == (Traffic{}) {
+	if !r.Failed() && t.isZero() {
 		r.Fail(n, errLoadIncomplete)
 	}
 }
@@ -57,9 +70,22 @@ func (s Scenario) checkLoad() error {
 	case t.Rate > mostLoadRate || calls > mostLoadCalls:
 		return fmt.Errorf("the load is too high: write a rate of at most %d, and make at most %d calls in all", mostLoadRate, mostLoadCalls)
 	}
+	for _, a := range t.Via {
+		if err := s.checkAccess(a); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
 func (t Traffic) String() string {
-	return fmt.Sprintf("{rate: %s, rooms: %d, stay: %s}", strconv.FormatFloat(t.Rate, 'g', -1, 64), t.Rooms, Duration(t.Stay))
+	text := fmt.Sprintf("{rate: %s, rooms: %d, stay: %s", strconv.FormatFloat(t.Rate, 'g', -1, 64), t.Rooms, Duration(t.Stay))
+	var mix []string
+	for _, a := range t.Via {
+		mix = append(mix, string(cmp.Or(a.Via, endpoint.UDP))+Access{From: a.From}.String())
+	}
+	if mix != nil {
+		text += ", via: [" + strings.Join(mix, ", ") + "]"
+	}
+	return text + "}"
 }

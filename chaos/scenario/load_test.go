@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -37,7 +38,8 @@ expect:
   stored: 15s
 `
 	s, err := Parse("load.yaml", []byte(text))
-	if err != nil || s.String() != text || s.Load != (Traffic{Rate: 0.5, Rooms: 10, Stay: 3 * time.Second}) || s.Expect.Stored != 15*time.Second {
+	if err != nil || s.String() != text || !reflect.DeepEqual(s.Load, Traffic{Rate: 0.5, Rooms: 10, Stay: 3 * time.Second}) ||
+		s.Expect.Stored != 15*time.Second {
 		t.Errorf("%v:\n%s", err, s)
 	}
 }

@@ -52,6 +52,8 @@ func readScenario(r *document.Reader, n *yaml.Node, s *Scenario) {
 		"lasts":    mark("lasts", document.Scalar(r, &s.Lasts, duration)),
 		"faults":   func(n *yaml.Node) { readFaults(r, n, &s.Faults, lines) },
 		"expect":   mark("expect", func(n *yaml.Node) { readExpect(r, n, &s.Expect) }),
+
+		"service-addresses": document.Scalar(r, &s.ServiceAddresses, strconv.ParseBool),
 	})
 	if r.Failed() {
 		return // what follows from them would only confuse
@@ -174,17 +176,20 @@ func number(s string) (float64, error) {
 	return n, nil
 }
 
-// parties reads "2 speakers at a, 1 listener at b".
+// parties reads "2 speakers at a, 1 listener at b via nat from public".
 func parties(s string) (list []Party, err error) {
 	for phrase := range strings.SplitSeq(s, ",") {
 		words := strings.Fields(phrase)
 		wrong := fmt.Errorf("%q: write how many, who and where, as in: 2 speakers at a, 1 listener at b, 1 moderator at b", strings.TrimSpace(phrase))
-		if len(words) != 4 || words[2] != "at" {
+		if len(words) < 4 || words[2] != "at" {
 			return nil, wrong
 		}
 		p := Party{Role: history.Role(strings.TrimSuffix(words[1], "s")), Site: words[3]}
 		if p.Count, err = strconv.Atoi(words[0]); err != nil || p.Count < 1 || !slices.Contains(roles, p.Role) {
 			return nil, wrong
+		}
+		if p.Access, err = parseAccess(words[4:]); err != nil {
+			return nil, err
 		}
 		list = append(list, p)
 	}

@@ -14,21 +14,23 @@ const Database = "db"
 
 // Scenario is a run that is to be.
 type Scenario struct {
-	Name     string   // that of its file, without .yaml
-	Shows    string   // in one sentence
-	Proves   []string // names of requirements, as its author has them
-	Sites    []Site
-	WAN      wan.Impairment // between all places, when nothing is broken
-	Servers  Servers        // of the database
-	Rooms    []Room
-	Load     Traffic // beside the callers of Rooms, for as long as the scenario lasts
-	Office   []Day
-	Payments time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
-	Playback time.Duration // when finished recordings are played besides at the end; 0: only then
-	Pace     float64       // calls that are begun in a second at most
-	Lasts    time.Duration // from when all callers are in, until they hang up
-	Faults   []Step        // in the order of their times
-	Expect   Expect
+	Name    string   // that of its file, without .yaml
+	Shows   string   // in one sentence
+	Proves  []string // names of requirements, as its author has them
+	Sites   []Site
+	WAN     wan.Impairment // between all places, when nothing is broken
+	Servers Servers        // of the database
+	// ServiceAddresses gives each node one, which UDP callers dial.
+	ServiceAddresses bool
+	Rooms            []Room
+	Load             Traffic // beside the callers of Rooms, for as long as the scenario lasts
+	Office           []Day
+	Payments         time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
+	Playback         time.Duration // when finished recordings are played besides at the end; 0: only then
+	Pace             float64       // calls that are begun in a second at most
+	Lasts            time.Duration // from when all callers are in, until they hang up
+	Faults           []Step        // in the order of their times
+	Expect           Expect
 }
 
 // Site is a site of the system.
@@ -71,9 +73,10 @@ type Room struct {
 
 // Party is callers who are alike.
 type Party struct {
-	Count int
-	Role  history.Role
-	Site  string
+	Count  int
+	Role   history.Role
+	Site   string // that they call
+	Access Access
 }
 
 // Step is a fault in its time.

@@ -61,7 +61,7 @@ func TestTextIsReadAndWritten(t *testing.T) {
 	if got := s.Faults[3]; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v", got)
 	}
-	if got := s.Rooms[0].Callers[1]; got != (Party{1, history.Listener, "b"}) {
+	if got := s.Rooms[0].Callers[1]; got != (Party{Count: 1, Role: history.Listener, Site: "b"}) {
 		t.Errorf("%+v", got)
 	}
 	if s.Expect.After[Cut] != 9*time.Second || len(s.Expect.After) != 1 {

@@ -29,6 +29,9 @@ func (s Scenario) String() string {
 	if s.Servers != (Servers{}) {
 		line("database: %s", s.Servers)
 	}
+	if s.ServiceAddresses {
+		line("service-addresses: true")
+	}
 	line("rooms:")
 	for _, r := range s.Rooms {
 		line("  %s:\n    home: %s\n    callers: %s", r.Name, r.Home, partiesText(r.Callers))
@@ -124,7 +127,7 @@ func partiesText(list []Party) string {
 		if p.Count > 1 {
 			role += "s"
 		}
-		phrases = append(phrases, fmt.Sprintf("%d %s at %s", p.Count, role, p.Site))
+		phrases = append(phrases, fmt.Sprintf("%d %s at %s%s", p.Count, role, p.Site, p.Access))
 	}
 	return strings.Join(phrases, ", ")
 }

@@ -48,8 +48,8 @@ type host struct {
 	newDisk      bool // when it starts again
 }
 
-// NewBreaker breaks a system whose links are calm otherwise.
-func NewBreaker(s System, calm wan.Impairment, log hclog.Logger) *Breaker {
+// NewBreaker breaks a system whose links are calm otherwise. locations have links too, besides the sites and the database.
+func NewBreaker(s System, calm wan.Impairment, log hclog.Logger, locations ...string) *Breaker {
 	b := &Breaker{system: s, calm: calm, log: log, hosts: map[string]*host{}}
 	for _, site := range s.Sites() {
 		b.places = append(b.places, site.Name)
@@ -57,7 +57,7 @@ func NewBreaker(s System, calm wan.Impairment, log hclog.Logger) *Breaker {
 			b.hosts[n.Name] = &host{name: n.Name}
 		}
 	}
-	b.places = append(b.places, scenario.Database)
+	b.places = append(append(b.places, scenario.Database), locations...)
 	return b
 }
 

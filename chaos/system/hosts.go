@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/netip"
 	"os"
@@ -21,6 +20,8 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
@@ -96,7 +97,7 @@ func (h *Hosts) Sites() (sites []Site) {
 	for _, s := range h.inventory.Sites {
 		site := Site{Name: s.Name}
 		for _, n := range s.Nodes {
-			site.Nodes = append(site.Nodes, Node{n.Name, n.SIP})
+			site.Nodes = append(site.Nodes, Node{Name: n.Name, SIP: n.SIP})
 		}
 		sites = append(sites, site)
 	}
@@ -262,9 +263,12 @@ func (h *Hosts) Do(ctx context.Context, node string, args ...string) (string, er
 	return output(cmd, func() error { return h.observer.Start(cmd) }, strings.Join(args, " ")+" by "+node)
 }
 
-// Listen opens a socket at the address of a site's callers.
-func (h *Hosts) Listen(site string, local netip.AddrPort) (*net.UDPConn, error) {
-	return h.callers[site].ListenUDP(local)
+// Phone is at the address of a site's callers.
+func (h *Hosts) Phone(_ context.Context, site string, kind endpoint.Kind) (caller.Options, error) {
+	if !kind.Open() || !h.Callers(site).IsValid() {
+		return caller.Options{}, fmt.Errorf("%s endpoints at %s need a lab: run without --inventory", kind, site)
+	}
+	return caller.Options{Listen: h.callers[site].ListenUDP, Address: h.Callers(site)}, nil
 }
 
 // Callers is the address of a site's callers.

@@ -4,14 +4,16 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"net"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
@@ -43,7 +45,9 @@ const again = time.Second
 // StartLab fails, nothing is left but its directory.
 func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 	spec := lab.Spec{Database: o.Scenario.Servers.PrimaryAt(), Replica: o.Scenario.Servers.Replica,
-		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, Again: again, Log: o.Log}
+		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, Again: again, Log: o.Log,
+		Public: o.Scenario.HasPublic(), ServiceAddresses: o.Scenario.ServiceAddresses,
+		TLS: slices.ContainsFunc(o.Scenario.Accesses(), func(a scenario.Access) bool { return a.Via == endpoint.TLS })}
 	for _, s := range o.Scenario.Sites {
 		spec.Sites = append(spec.Sites, lab.SiteSpec{Name: s.Name, Nodes: s.Nodes})
 	}
@@ -66,24 +70,47 @@ func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 		return nil, err
 	}
 	s := &Lab{lab: l, operator: operator, store: l.DB().Open()}
+	if err := s.makeNetworks(ctx, o.Scenario.Accesses()); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
 	if err := l.WaitReady(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
+// makeNetworks makes the access networks before any audio is measured. A trunk may call any site, so it allows two addresses of each.
+func (s *Lab) makeNetworks(ctx context.Context, accesses []scenario.Access) error {
+	var allowed []netip.Addr
+	for _, site := range s.Sites() {
+		for _, n := range site.Reachable(endpoint.Trunk) {
+			allowed = append(allowed, n.SIP.Addr())
+		}
+	}
+	for _, a := range accesses {
+		_, err := s.lab.Access(ctx, a.From, a.Via)
+		if err == nil && a.Via == endpoint.Trunk {
+			err = s.lab.AllowTrunk(ctx, a.From, allowed...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Close ends the lab.
 func (s *Lab) Close() error { return errors.Join(s.store.Close(), s.lab.Close()) }
 
-// Sites are the lab's, without the place of the database.
+// Sites are the lab's, without the locations that have no nodes.
 func (s *Lab) Sites() (sites []Site) {
 	for _, at := range s.lab.Sites {
-		if at.Name == scenario.Database {
+		if len(at.Nodes) == 0 {
 			continue
 		}
 		site := Site{Name: at.Name}
 		for _, n := range at.Nodes {
-			site.Nodes = append(site.Nodes, Node{n.Name, n.At(lab.SIPPort)})
+			site.Nodes = append(site.Nodes, Node{n.Name, n.SIP(endpoint.UDP), n.SIP(endpoint.TCP), n.SIP(endpoint.TLS)})
 		}
 		sites = append(sites, site)
 	}
@@ -157,13 +184,9 @@ func (s *Lab) Do(ctx context.Context, node string, args ...string) (string, erro
 	return s.operator.Do(ctx, s.lab, node, args...)
 }
 
-// Listen opens a socket in the namespace of a site's callers.
-func (s *Lab) Listen(site string, local netip.AddrPort) (*net.UDPConn, error) {
-	there, err := s.lab.Callers(site)
-	if err != nil {
-		return nil, err
-	}
-	return there.ListenUDP(local)
+// Phone is in one of the lab's access networks.
+func (s *Lab) Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error) {
+	return s.lab.PhoneOptions(ctx, location, kind)
 }
 
 // Callers is the address of a site's callers.

@@ -3,7 +3,6 @@ package system
 import (
 	"context"
 	"errors"
-	"net/netip"
 	"strings"
 	"sync"
 	"testing"
@@ -93,7 +92,7 @@ func (f *fake) told() string {
 }
 
 func (f *fake) Sites() []Site {
-	return []Site{{"a", []Node{{"a-1", netip.AddrPort{}}, {"a-2", netip.AddrPort{}}}}, {"b", []Node{{"b-1", netip.AddrPort{}}}}}
+	return []Site{{"a", []Node{{Name: "a-1"}, {Name: "a-2"}}}, {"b", []Node{{Name: "b-1"}}}}
 }
 
 func (f *fake) Kill(_ context.Context, node string) error { return f.note("kill", node) }

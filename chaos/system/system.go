@@ -3,12 +3,13 @@ package system
 import (
 	"context"
 	"database/sql"
-	"net"
 	"net/netip"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
@@ -39,8 +40,9 @@ type System interface {
 	// operator, and returns what it printed.
 	Do(ctx context.Context, node string, args ...string) (string, error)
 
-	// Listen opens a socket where callers of a site live, at an address that Callers gives.
-	Listen(site string, local netip.AddrPort) (*net.UDPConn, error)
+	// Phone returns the options for a phone of a kind, at a site or at the public location.
+	Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
+	// Callers is the address of a site's phones on the open network.
 	Callers(site string) netip.Addr
 	// Store is the database, seen from where no cut is in the way; nil: this is another
 	// conference server, and there is neither that nor what Get, Do and Logs are for.
@@ -71,6 +73,26 @@ type Room struct {
 
 // Node is a node, and where it takes calls.
 type Node struct {
-	Name string
-	SIP  netip.AddrPort
+	Name     string
+	SIP      netip.AddrPort // for UDP: its service address, if it has one
+	TCP, TLS netip.AddrPort // at its own address; only in a lab
+}
+
+// Target is the address that an endpoint of a kind dials.
+func (n Node) Target(kind endpoint.Kind) netip.AddrPort {
+	switch kind {
+	case endpoint.TCP:
+		return n.TCP
+	case endpoint.TLS:
+		return n.TLS
+	}
+	return n.SIP
+}
+
+// Reachable are the nodes that an endpoint of a kind can call. A trunk's firewall allows the first two.
+func (s Site) Reachable(kind endpoint.Kind) []Node {
+	if kind == endpoint.Trunk {
+		return s.Nodes[:min(2, len(s.Nodes))]
+	}
+	return s.Nodes
 }
