@@ -135,3 +135,24 @@ func TestMissingNftablesNamesThePackage(t *testing.T) {
 		t.Errorf("without nft, the open network gives %v, and the NAT %v", open, nat)
 	}
 }
+
+func TestNewPortKeepsTheGatewaysMACAddress(t *testing.T) {
+	l := idleLab(t, false)
+	gateway, err := netns.Find(netns.Prefix + l.ID() + "-a")
+	must(t, err)
+	mac := func() (address string) {
+		must(t, gateway.Do(func() error {
+			bridge, err := net.InterfaceByName("lan")
+			if err == nil {
+				address = bridge.HardwareAddr.String()
+			}
+			return err
+		}))
+		return address
+	}
+	before := mac()
+	must(t, gateway.IP(t.Context(), "link add low address 00:00:00:00:00:02 type veth peer name other", "link set low master lan"))
+	if after := mac(); after != before {
+		t.Errorf("it has changed from %s to %s, which the nodes' ARP caches do not know", before, after)
+	}
+}

@@ -35,10 +35,14 @@ func (n *Namespace) IP(ctx context.Context, commands ...string) error {
 	return nil
 }
 
+// bridgeMAC is fixed, because a bridge otherwise takes the lowest address of its ports. A new port could then change it, and cut
+// off all hosts until their ARP entries expire.
+const bridgeMAC = "02:00:00:00:00:01"
+
 // AddBridge makes a bridge with an address: the network of a site.
 func (n *Namespace) AddBridge(ctx context.Context, name string, address netip.Prefix) error {
 	return n.IP(ctx,
-		fmt.Sprintf("link add %s type bridge", name),
+		fmt.Sprintf("link add %s address %s type bridge", name, bridgeMAC),
 		fmt.Sprintf("address add %s dev %s", address, name),
 		fmt.Sprintf("link set %s up", name))
 }
