@@ -198,7 +198,14 @@ func (b *Branch) name(id store.ParticipantID, name mixer.Sound) {
 func (b *Branch) rise(c *Caller) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.callers[c.id] != c {
+		return
+	}
 	b.remove(c)
+	// The roster may already place the participant at another node. Its audio is expected from there only once it has left here.
+	if m := c.view.roster.Member(c.id); m != nil && cmp.Or(m.Node, c.view.focus) != b.host.config.Place {
+		b.settle()
+	}
 }
 
 // remove is rise with the lock held.

@@ -28,6 +28,7 @@ var (
 type clientTx struct {
 	*sip.ClientTx
 	layer *clientLayer
+	way   *way
 	heard atomic.Bool // there was a response
 	final atomic.Bool // a final one has arrived, and may still be queued
 
@@ -119,7 +120,7 @@ func (cl *clientLayer) start(req *sip.Request, f flow, again func(*sip.Response)
 		return nil, fmt.Errorf("start transaction: %w", err)
 	}
 	w := &way{flow: f}
-	t := &clientTx{ClientTx: sip.NewClientTx(key, req, w, silent), layer: cl}
+	t := &clientTx{ClientTx: sip.NewClientTx(key, req, w, silent), layer: cl, way: w}
 	t.OnTerminate(func(string, error) {
 		cl.mu.Lock()
 		defer cl.mu.Unlock()

@@ -20,9 +20,14 @@ import (
 type way struct {
 	flow // the first
 	last atomic.Pointer[tcpConn]
+	// stale stops the retransmission of an INVITE whose dialog has ended here. A late copy would undo another node's offer.
+	stale atomic.Bool
 }
 
 func (w *way) WriteMsg(m sip.Message) error {
+	if req, is := m.(*sip.Request); is && req.IsInvite() && w.stale.Load() {
+		return nil
+	}
 	if c := w.last.Load(); c != nil {
 		return c.WriteMsg(m)
 	}

@@ -78,7 +78,7 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 				return nil, context.Cause(ctx)
 			}
 		case <-hooks.over:
-			if proceeding {
+			if t.way.stale.Store(true); proceeding {
 				cancel()
 			}
 			cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.orphaned) })

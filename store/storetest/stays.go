@@ -463,8 +463,12 @@ func testPlaces(f *fixture) {
 	f.must(f.s.StartRun(ctx, run))
 	f.must(f.s.BeginStay(ctx, newcomer(1), 0))
 	f.is(f.s.BeginStay(ctx, newcomer(1), 0), store.ErrAccountFull)
+	one := store.CallLimits{AtOnce: 1, ADay: money.Unit}
+	f.must(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, one))
+	f.is(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, one), store.ErrCallsAtOnce)
 	f.must(f.s.StopRun(ctx, run.Node, run.Incarnation, time.Now()))
 	f.must(f.s.BeginStay(ctx, newcomer(1), 0))
+	f.must(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, one))
 	f.consistent(f.account.ID)
 }
 

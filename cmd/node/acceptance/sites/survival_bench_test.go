@@ -1,0 +1,252 @@
+package sites
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
+	"github.com/conclave-voice/conclave/testenv/lab"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tools"
+)
+
+// The endpoint under test sends nearTone, and its other party farTone.
+const nearTone, farTone = 700, 1100
+
+// bench is a lab with a room and a colleague for each kind of endpoint.
+type bench struct {
+	*world
+	program          string
+	serviceAddresses bool
+	far              *caller.Phone
+	colleagues       map[string]*caller.Line
+	users            int
+}
+
+func newBench(t *testing.T, serviceAddresses bool) *bench {
+	tools.Need(t, tools.Nftables)
+	b := &bench{program: node.Several(t), serviceAddresses: serviceAddresses, colleagues: map[string]*caller.Line{}}
+	b.world = newWorldOf(t, b.program, lab.Spec{Public: true, TLS: true, ServiceAddresses: serviceAddresses}, 3, 1)
+	b.ListenFor(nearTone)
+	b.ListenFor(farTone)
+	var err error
+	b.far, err = b.Endpoint(b.ctx, "beta", endpoint.UDP)
+	b.must(err)
+	b.do("alpha-1", "tariffs", "set-rate", "Lab", "0.60", "--service", "incoming", "--first", "1", "--next", "1")
+	for _, e := range endpointKinds {
+		room, user := e.number(inRoom), b.addUser()
+		b.must(b.operator.AddRoom(b.ctx, b.Lab, "alpha-1", "alpha", room[4:]))
+		b.do("alpha-1", "numbers", "add", room, "--room", "Room "+room[4:])
+		b.do("alpha-1", "numbers", "add", e.number(twoParty), "--forward", "sip:"+user+"@conclave", "--account", "lab")
+		b.colleagues[e.name], err = b.far.Register(b.ctx, caller.Account{Server: b.process("beta-1").SIP(endpoint.UDP), User: user,
+			Password: password, Tone: farTone})
+		b.must(err)
+	}
+	return b
+}
+
+const password = "wonderland"
+
+func (b *bench) addUser() string {
+	b.Helper()
+	b.users++
+	name := fmt.Sprint("user", b.users)
+	_, err := b.Lab.Run(b.ctx, "beta", lab.Command{Path: "sh",
+		Args: []string{"-c", `echo "$2" | "$0" users set "$1" --account lab`, b.program, name, password},
+		Env:  []string{"CONCLAVE_API=" + b.process("beta-1").URL(), "CONCLAVE_TOKEN=" + b.operator.Token()}})
+	b.must(err)
+	return name
+}
+
+func (b *bench) finish() {
+	b.Helper()
+	b.over()
+	b.do("beta-1", "billing", "verify")
+}
+
+// trial is one outage, with its calls.
+type trial struct {
+	*bench
+	began time.Time
+	calls []*subject
+}
+
+func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
+	w, own := *b.world, *b
+	w.T, own.world = t, &w
+	defer func() { b.stays, b.users = w.stays, own.users }()
+	tr := &trial{bench: &own, began: time.Now()}
+	tr.awaitRest()
+	for _, e := range kinds {
+		tr.place(e)
+	}
+	tr.awaitAudio(tr.calls)
+
+	lastServed := o.cause(tr)
+	var survivors []*subject
+	for _, s := range tr.calls {
+		if o.survives == nil || o.survives(s.kind, b.serviceAddresses) {
+			survivors = append(survivors, s)
+		}
+	}
+	tr.awaitAudio(survivors)
+	for _, s := range tr.calls {
+		if o.survives != nil && !o.survives(s.kind, b.serviceAddresses) {
+			tr.awaitEnd(s, o.bye, lastServed)
+		}
+	}
+	tr.until("no failover is under way", func() bool { return tr.legs() == 2*len(survivors) })
+	tr.awaitAudio(survivors)
+	tr.hangUpAll(survivors)
+	if o.repair != nil {
+		o.repair(tr)
+	}
+	tr.checkBills()
+}
+
+// awaitRest waits until the cluster is as before any fault.
+func (t *trial) awaitRest() {
+	t.Helper()
+	t.awaitVoters()
+	t.untilAtMost(2*patience, "all sites are healthy", func() bool {
+		for _, n := range t.Nodes() {
+			if m := t.metrics(n.Name); t.serviceAddresses && m["conclave_service_addresses"] != 1 {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// legs counts the calls of the nodes that run. One that is being taken over counts twice.
+func (t *trial) legs() (n int) {
+	for _, node := range t.Nodes() {
+		if t.process(node.Name).Running() {
+			n += int(t.metrics(node.Name)["conclave_calls"])
+		}
+	}
+	return n
+}
+
+// waitingAt counts the calls that stay at a draining node although they will outlive it: those of phones that reconnect.
+func (t *trial) waitingAt(string) (n float64) {
+	for _, s := range t.calls {
+		if s.kind.reconnects {
+			n++
+		}
+	}
+	return n
+}
+
+// each runs a step for all calls at once, and reports every failure.
+func (t *trial) each(calls []*subject, limit time.Duration, step func(context.Context, *subject) error) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.ctx, limit)
+	defer cancel()
+	var steps errgroup.Group
+	for _, s := range calls {
+		steps.Go(func() error {
+			err := step(ctx, s)
+			if err != nil {
+				t.Errorf("%v: %.1500v", s, err)
+			}
+			return err
+		})
+	}
+	if steps.Wait() != nil {
+		t.FailNow()
+	}
+}
+
+func (t *trial) awaitAudio(calls []*subject) {
+	t.Helper()
+	t.each(calls, patience, func(ctx context.Context, s *subject) error {
+		if err := s.far.AwaitTone(ctx, nearTone, steady); err != nil {
+			return fmt.Errorf("its other party does not hear it: %w", err)
+		}
+		return s.near.hears(ctx)
+	})
+}
+
+// awaitEnd waits for the end of a call that does not survive. The other party of a two-party call is released.
+func (t *trial) awaitEnd(s *subject, bye bool, lastServed time.Time) {
+	t.Helper()
+	t.each([]*subject{s}, 2*patience, func(ctx context.Context, s *subject) error {
+		if s.ended = lastServed; bye {
+			var err error
+			if s.ended, err = s.near.released(ctx); err != nil {
+				return fmt.Errorf("it got no BYE: %w", err)
+			}
+		}
+		return s.endFar(ctx)
+	})
+}
+
+func (t *trial) hangUpAll(calls []*subject) {
+	t.Helper()
+	t.each(calls, patience, func(ctx context.Context, s *subject) error {
+		s.ended = time.Now()
+		if err := s.near.hangUp(ctx); err != nil {
+			return err
+		}
+		return s.endFar(ctx)
+	})
+}
+
+// reportAudioGaps logs how long the calls that fail over are silent.
+func (t *trial) reportAudioGaps(fault time.Time) {
+	t.Cleanup(func() {
+		for _, s := range t.calls {
+			for _, span := range s.far.Timeline().Heard {
+				if span.Tone == nearTone && span.From.After(fault.Add(200*time.Millisecond)) {
+					t.took(fmt.Sprintf("killed: %v is heard again", s), span.From.Sub(fault))
+					break
+				}
+			}
+		}
+	})
+}
+
+// billTolerance covers rounding to seconds, the interval of a node's heartbeats, and a busy machine.
+const billTolerance = 3 * time.Second
+
+// checkBills compares the usage records with the callers' own clocks.
+func (t *trial) checkBills() {
+	t.Helper()
+	type key struct {
+		number string
+		far    bool
+	}
+	want, billed := map[key]time.Duration{}, map[key]time.Duration{}
+	for _, s := range t.calls {
+		want[key{s.number, false}] = s.ended.Sub(s.answered)
+		if s.shape == inRoom {
+			want[key{s.number, true}] = s.far.Over().Sub(s.far.Answered())
+		}
+	}
+	t.stays += len(want)
+	t.records(t.stays)
+	var records []v1.XDR
+	list := t.do("beta-1", "xdrs", "list", "--from", t.began.UTC().Format(time.RFC3339), "-o", "json")
+	t.must(json.Unmarshal([]byte(list), &records))
+	for _, r := range records {
+		if !r.Correction.At.IsZero() {
+			r.DurationSeconds = r.Correction.DurationSeconds
+		}
+		if r.StartedAt.After(t.began) {
+			billed[key{r.Called, r.Ingress.Site == "beta"}] += time.Duration(r.DurationSeconds) * time.Second
+		}
+	}
+	for k, d := range want {
+		if (billed[k] - d).Abs() > billTolerance {
+			t.Errorf("the call %+v lasted %v, and is billed as %v", k, d, billed[k])
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package sites
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/lab"
+)
+
+// victim is the node that takes the calls of the endpoints, and suffers the faults. Their other parties are at beta-1.
+const victim = "alpha-2"
+
+// outage is a column of the table in docs/operator/outages.md.
+type outage struct {
+	name string
+	// survives tells whether a call must continue; nil: all must.
+	survives func(e endpointKind, serviceAddresses bool) bool
+	// bye is whether an endpoint that loses its call must get a BYE.
+	bye bool
+	// cause makes the fault, and returns when its node last served the calls that do not survive.
+	cause func(*trial) (lastServed time.Time)
+	// repair follows when the calls have ended.
+	repair func(*trial)
+}
+
+func reachedByOthers(e endpointKind, serviceAddresses bool) bool {
+	return e.reachable || e.reconnects || serviceAddresses && e.udp()
+}
+
+var outages = []outage{
+	{name: "stall-2s", cause: stall(2 * time.Second)},
+	{name: "stall-20s", cause: stall(20 * time.Second)},
+	{name: "cut-5s", cause: cutFor(5*time.Second, "alpha", "beta", true)},
+	{name: "cut-25s", cause: cutFor(25*time.Second, "alpha", "beta", true)},
+	{name: "one-way-cut-5s", cause: cutFor(5*time.Second, "beta", "alpha", false)},
+	{name: "one-way-cut-25s", cause: cutFor(25*time.Second, "alpha", "beta", false)},
+	{name: "access-cut-25s", cause: cutFor(25*time.Second, "alpha", lab.Public, true)},
+	{name: "drain", cause: func(t *trial) time.Time {
+		t.drain(victim)
+		return time.Time{}
+	}, repair: func(t *trial) { t.do("alpha-1", "nodes", "undrain", victim) }},
+	{name: "stop", survives: reachedByOthers, bye: true, cause: func(t *trial) time.Time {
+		t.drain(victim)
+		t.must(t.process(victim).Stop(t.ctx))
+		return time.Time{} // until the BYE
+	}, repair: func(t *trial) { t.putBack(victim) }},
+	{name: "kill", survives: reachedByOthers, cause: func(t *trial) time.Time {
+		t.process(victim).Kill()
+		killed := time.Now()
+		t.reportAudioGaps(killed)
+		return killed
+	}, repair: func(t *trial) { t.must(t.process(victim).Restart(t.ctx)) }},
+	{name: "kill-and-restart", survives: func(e endpointKind, _ bool) bool { return e.udp() || e.reconnects }, cause: func(t *trial) time.Time {
+		t.process(victim).Kill()
+		killed := time.Now()
+		t.pass(5 * time.Second)
+		t.must(t.process(victim).Restart(t.ctx))
+		return killed
+	}},
+}
+
+func stall(d time.Duration) func(*trial) time.Time {
+	return func(t *trial) time.Time {
+		t.must(t.process(victim).Pause())
+		t.pass(d)
+		t.must(t.process(victim).Resume(), t.process(victim).WaitReady(t.ctx))
+		return time.Time{}
+	}
+}
+
+func cutFor(d time.Duration, from, to string, bothWays bool) func(*trial) time.Time {
+	return func(t *trial) time.Time {
+		if t.cutOneWay(from, to, ""); bothWays {
+			t.cutOneWay(to, from, "")
+		}
+		t.pass(d)
+		t.heal(from, to)
+		return time.Time{}
+	}
+}
+
+// drain returns when the node has tried to move its calls: it has none, or says that it cannot move some.
+func (t *trial) drain(node string) {
+	t.Helper()
+	t.do("beta-1", "nodes", "drain", node)
+	t.until(node+" has tried to move its calls", func() bool {
+		m := t.metrics(node)
+		return m["conclave_calls"] == m["conclave_stuck_calls"]+t.waitingAt(node)
+	})
+	if t.metrics(node)["conclave_stuck_calls"] > 0 {
+		t.until("an alarm reports the calls that the drain waits for", func() bool {
+			return strings.Contains(t.do("beta-1", "sites", "show", "alpha"), "no other node can reach")
+		})
+	}
+}
+
+func (t *trial) putBack(node string) {
+	t.Helper()
+	t.must(t.process(node).Restart(t.ctx))
+}
+
+// Each kind of endpoint has a call in a room and a two-party call through each outage. The result is the manual's table.
+func TestSurvival(t *testing.T) {
+	testenv.Long(t)
+	for name, serviceAddresses := range map[string]bool{"own-addresses": false, "service-addresses": true} {
+		t.Run(name, func(t *testing.T) {
+			b := newBench(t, serviceAddresses)
+			for _, o := range outages {
+				if !t.Run(o.name, func(t *testing.T) { b.try(t, endpointKinds, o) }) {
+					return // the lab is in an unknown state
+				}
+			}
+			b.finish()
+		})
+	}
+}
+
+func TestSurvivalOfARollingRestart(t *testing.T) {
+	testenv.Long(t)
+	b := newBench(t, true)
+	kinds := slices.DeleteFunc(slices.Clone(endpointKinds), func(e endpointKind) bool { return !e.udp() && !e.reconnects })
+	b.try(t, kinds, outage{cause: func(t *trial) time.Time {
+		for _, n := range t.nodesOf("alpha") {
+			t.do("beta-1", "nodes", "drain", n)
+			t.must(t.process(n).Stop(t.ctx))
+			t.putBack(n)
+			t.awaitRest()
+			t.awaitAudio(t.calls)
+		}
+		return time.Time{}
+	}})
+	b.finish()
+}
