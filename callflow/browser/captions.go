@@ -28,6 +28,7 @@ type captioning struct {
 type captionFeed struct {
 	call.NopPart
 	call        *call.Call
+	page        *page
 	unsubscribe func()
 	busy        bool // an INFO is on its way
 	failed      bool // one has failed since the last tick
@@ -42,7 +43,7 @@ func (p *page) followCaptions() {
 	if _, found := call.Find[*captionFeed](c); found || m.State().Captions == nil || m.Participant() == "" {
 		return
 	}
-	f := &captionFeed{call: c}
+	f := &captionFeed{call: c, page: p}
 	f.unsubscribe = p.service.config.Captions.Subscribe(m.Participant(), f.add)
 	c.Attach(f)
 }
@@ -84,11 +85,11 @@ func (f *captionFeed) send() {
 	batch := f.waiting
 	f.waiting = nil
 	f.mu.Unlock()
-	c, dialog := f.call, f.call.Leg.Dialog()
+	c, inform := f.call, f.page.informer()
 	f.busy = true
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		body, _ := json.Marshal(batch) // cannot fail for this type
-		err := dialog.Inform(ctx, captionsType, body)
+		err := inform(ctx, captionsType, body)
 		c.Do(func() {
 			if f.busy, f.failed = false, err != nil; f.failed {
 				f.putBack(batch)

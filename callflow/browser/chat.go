@@ -2,6 +2,9 @@ package browser
 
 import (
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,28 +26,42 @@ const (
 	maxChatPerUpdate = 8 << 10
 )
 
-var errTooLong = fmt.Errorf("a chat message may have at most %d characters", maxChatLength)
+var (
+	errTooLong = fmt.Errorf("a chat message may have at most %d characters", maxChatLength)
+	errMoved   = errors.New("the message was written for another room")
+)
 
 func (p *page) postChat(r request) error {
 	c := p.call
+	st := member.Of(c).Latest() // it is for the room in which it was written, wherever the author is when it arrives
 	switch {
 	case strings.TrimSpace(r.Text) == "":
 		return errInvalid
 	case utf8.RuneCountInString(r.Text) > maxChatLength:
 		return errTooLong
+	case r.Key != "" && (r.Room != int(st.Group) || r.On != st.Broadcasts): // the page may have held it for a while
+		return errMoved
 	case !p.service.chatRate.Allow(c.Row.ID, c.Now()):
 		return errRateLimited
 	}
-	st := member.Of(c).Latest() // it is for the room in which it was written, wherever the author is when it arrives
-	message := textlog.Message{ID: rand.Text(), Text: r.Text, At: c.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
+	message := textlog.Message{ID: p.messageID(r.Key), Text: r.Text, At: c.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
 	return p.enqueue(conference.Command{Verb: conference.Chat, Messages: []textlog.Message{message}}, func(err error) {
-		if err != nil {
-			p.results.add(resultOf(r, err))
-		} else if id := member.Of(c).Participant(); id != "" {
+		p.finish(r, err)
+		if id := member.Of(c).Participant(); err == nil && id != "" {
 			message.From, message.Name = id, c.PublicName()
 			p.meeting.chat.Merge(message) // the focus may fail before any node has fetched it
 		}
 	})
+}
+
+// messageID is the same at every node, so that the focus drops a message that is repeated after a failover. It includes the
+// seat, so that no page can choose the id of another's message.
+func (p *page) messageID(key string) string {
+	if key == "" {
+		return rand.Text()
+	}
+	sum := sha256.Sum256([]byte(p.identity.Seat + key))
+	return hex.EncodeToString(sum[:16])
 }
 
 // restoreChat carries this node's copy of the chat into the conference that the page has moved to.

@@ -32,6 +32,10 @@ type request struct {
 	Number string              `json:"number"`
 	Text   string              `json:"text"`
 
+	Key    string `json:"key"`    // asks for an acknowledgement; see receipts
+	Own    bool   `json:"own"`    // Do is one of wordCommands
+	Dialog string `json:"dialog"` // the Call-ID of a page that unloads
+
 	Room       int     `json:"room"`  // the number of a breakout room; 0: the main room
 	Rooms      int     `json:"rooms"` // how many there are to be
 	Distribute bool    `json:"distribute"`
@@ -49,56 +53,66 @@ var wordCommands = map[string]conference.Command{
 
 // moderatorVerbs are the requests that go to the roster, which authorizes them.
 var moderatorVerbs = map[string]conference.Verb{
-	"mute":     conference.Mute,
-	"mute-all": conference.MuteAll,
-	"listener": conference.SetRole,
-	"remove":   conference.Eject,
-	"lock":     conference.Lock,
-	"lobby":    conference.SetLobby,
-	"admit":    conference.Admit,
-	"deny":     conference.Deny,
-	"record":   conference.Record,
-	"captions": conference.SetCaptions,
-	"end":      conference.End,
+	"mute":      conference.Mute,
+	"mute-all":  conference.MuteAll,
+	"listener":  conference.SetRole,
+	"moderator": conference.SetRole,
+	"remove":    conference.Eject,
+	"lock":      conference.Lock,
+	"lobby":     conference.SetLobby,
+	"admit":     conference.Admit,
+	"deny":      conference.Deny,
+	"record":    conference.Record,
+	"captions":  conference.SetCaptions,
+	"end":       conference.End,
 }
 
 // receive handles the body of an INFO.
 func (p *page) receive(body string) {
 	r, m := parseRequest(body), member.Of(p.call)
-	own, isWord := wordCommands[body]
-	var err error
+	own, isWord := wordCommands[r.Do]
+	isWord = isWord && r.Own
+	mutes := isWord && r.Do == "mute" // a microphone can always be closed
 	switch {
-	case body != "mute" && !p.service.commandRate.Allow(p.call.Row.ID, p.call.Now()): // a microphone can always be closed
-		err = errRateLimited
-	case !isWord:
-		err = p.execute(r)
-	case m.Participant() != "": // while the caller is joining, the page sees that nothing has changed
+	case r.Do == "unload":
+		p.unload(r.Dialog)
+	case isWord && m.Participant() == "": // the page sends it again when the caller has joined
+	case p.repeats(r):
+	case !mutes && !p.service.commandRate.Allow(p.call.Row.ID, p.call.Now()):
+		p.finish(r, errRateLimited)
+	case isWord:
 		m.Do(own)
-	}
-	if err != nil {
-		p.results.add(resultOf(r, err))
+		p.finish(r, nil)
+	case r.Do == "call":
+		p.finish(r, p.dialOut(r))
+	default:
+		if err := p.execute(r); err != nil {
+			p.finish(r, err)
+		}
 	}
 }
 
-// parseRequest returns the zero request for a malformed body.
+// parseRequest returns a request without a verb for a malformed body.
 func parseRequest(body string) (r request) {
 	if _, isWord := wordCommands[body]; isWord {
-		return request{Do: body}
+		return request{Do: body, Own: true}
 	}
-	if json.Unmarshal([]byte(body), &r) != nil || max(len(r.Do), len(r.ID), len(r.Number), len(r.Language)) > maxField {
+	if json.Unmarshal([]byte(body), &r) != nil || len(r.Key) > maxField {
 		return request{}
+	}
+	if max(len(r.Do), len(r.ID), len(r.Number), len(r.Language)) > maxField {
+		return request{Key: r.Key}
 	}
 	return r
 }
 
+// execute queues a request for the focus. Unless it returns an error, page.finish follows.
 func (p *page) execute(r request) error {
 	verb, known := moderatorVerbs[r.Do]
 	var role store.Role
 	switch {
 	case r.Do == "chat":
 		return p.postChat(r)
-	case r.Do == "call":
-		return p.dialOut(r)
 	case placementVerbs[r.Do] != "":
 		return p.place(r)
 	case !known:
@@ -107,6 +121,8 @@ func (p *page) execute(r request) error {
 		return roster.ErrForbidden
 	case verb == conference.Record && !r.On:
 		verb = conference.StopRecording
+	case r.Do == "moderator":
+		role = store.RoleModerator
 	case verb == conference.SetRole && r.On:
 		role = store.RoleListenOnly
 	case verb == conference.SetRole:
@@ -115,13 +131,9 @@ func (p *page) execute(r request) error {
 	return p.submit(r, conference.Command{Verb: verb, Participant: r.ID, On: r.On, Role: role})
 }
 
-// submit enqueues the command of a request, and reports a refusal to the page.
+// submit enqueues the command of a request, and reports its outcome to the page.
 func (p *page) submit(r request, k conference.Command) error {
-	return p.enqueue(k, func(err error) {
-		if err != nil {
-			p.results.add(resultOf(r, err))
-		}
-	})
+	return p.enqueue(k, func(err error) { p.finish(r, err) })
 }
 
 // commandQueue has a page's commands for the focus. They are sent one at a time, to keep their order.

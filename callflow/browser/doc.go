@@ -2,7 +2,7 @@
 //
 // The page calls a room by its id. A link or an access code in the INVITE replaces the password and the IVR (admission.go).
 // After that it is an ordinary call, except that the page gets updates and sends commands by SIP INFO, and reconnects by itself
-// after a failover or a network change.
+// after a failover, a network change or a reload.
 //
 //	page.go, roster.go        the updates
 //	meeting.go                polls the focus once for all pages of a conference
@@ -11,7 +11,9 @@
 //	chat.go                   chat messages, and who may read them
 //	captions.go               pushes captions
 //	results.go, refusal.go    the stable codes of refused commands and INVITEs
+//	receipts.go               acknowledges commands, and executes a repeated one once
 //	reconnect.go              a new INVITE that continues the call
+//	unload.go                 holds the seat during a reload, and frees that of a closed tab
 //
 // The visitor of a call link (package calllink) is only admitted here, and is then an ordinary outside caller (visitor.go).
 package browser

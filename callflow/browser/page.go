@@ -2,9 +2,11 @@ package browser
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -28,6 +30,8 @@ const (
 type Saved struct {
 	Browser   *Identity `json:"Browser,omitempty"`
 	ChatSince time.Time `json:"ChatSince,omitzero"`
+	// UnloadedAfter is the time from the answer until the page unloaded, or 0. The clocks of two nodes may differ.
+	UnloadedAfter time.Duration `json:"UnloadedAfter,omitempty"`
 }
 
 // Identity is what admission has established about a page.
@@ -44,10 +48,17 @@ type page struct {
 	identity   Identity // constant
 	reconnects chan reconnect
 
+	latestReconnect atomic.Pointer[attempt]
+	dialogReplaced  context.Context // is done when the page reconnects
+	cancelDialog    context.CancelFunc
+	unloadedAt      time.Time // zero while the page is loaded
+
 	meeting   *meeting  // nil until the caller has joined
 	chatSince time.Time // when it was let in; zero while it waits
 	commands  commandQueue
 	results   results
+	receipts  receipts
+	receiver  string // constant; see self.Receiver
 
 	updating bool
 	updateAt time.Time
@@ -79,16 +90,26 @@ type self struct {
 	AllMuted  bool                `json:"allMuted,omitempty"`
 	Lobby     bool                `json:"lobby,omitempty"` // the lobby is on
 	InLobby   bool                `json:"inLobby,omitempty"`
-	CanRecord bool                `json:"canRecord,omitempty"`
-	CanCall   bool                `json:"canCall,omitempty"`
 	CanChat   bool                `json:"canChat,omitempty"`
 	placement
 	captioning
+	moderation
 
-	CanSplit  bool         `json:"canSplit,omitempty"` // into breakout rooms
-	Rooms     roster.Group `json:"rooms,omitempty"`    // the number of open ones
+	// Receiver identifies the page's receipts, and changes with a failover. Nodes that acknowledge no requests leave it out.
+	Receiver string `json:"receiver,omitempty"`
+
+	Rooms     roster.Group `json:"rooms,omitempty"` // the number of open ones
 	ClosesAt  time.Time    `json:"closesAt,omitzero"`
 	Languages string       `json:"languages,omitempty"` // the channels, separated by commas
+}
+
+// moderation is the part of self that only moderators have.
+type moderation struct {
+	CanRecord bool `json:"canRecord,omitempty"`
+	CanCall   bool `json:"canCall,omitempty"`
+	CanSplit  bool `json:"canSplit,omitempty"` // into breakout rooms
+	// LastModerator is set if the conference would end for others when this participant leaves.
+	LastModerator bool `json:"lastModerator,omitempty"`
 }
 
 // update is the body of an INFO to the page.
@@ -104,7 +125,8 @@ type update struct {
 }
 
 func (s *Service) attach(c *call.Call, id Identity) *page {
-	p := &page{service: s, call: c, identity: id, reconnects: make(chan reconnect, 1), updateAt: c.Now()}
+	p := &page{service: s, call: c, identity: id, reconnects: make(chan reconnect, 1), receiver: rand.Text(), updateAt: c.Now()}
+	p.dialogReplaced, p.cancelDialog = context.WithCancel(context.Background())
 	c.Attach(p)
 	if s.config.Video != nil {
 		pagevideo.Attach(c, s.config.Video)
@@ -118,12 +140,21 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
 	if err == nil && saved.Browser != nil {
-		s.attach(c, *saved.Browser).chatSince = saved.ChatSince
+		p := s.attach(c, *saved.Browser)
+		if p.chatSince = saved.ChatSince; saved.UnloadedAfter > 0 {
+			p.unloadedAt = c.AnsweredAt().Add(saved.UnloadedAfter)
+		}
 	}
 	return err
 }
 
-func (p *page) Save() any { return Saved{&p.identity, p.chatSince} }
+func (p *page) Save() any {
+	saved := Saved{Browser: &p.identity, ChatSince: p.chatSince}
+	if p.unloaded() {
+		saved.UnloadedAfter = p.unloadedAt.Sub(p.call.AnsweredAt())
+	}
+	return saved
+}
 
 func (p *page) Due() time.Time {
 	if p.updating {
@@ -139,6 +170,11 @@ func (p *page) Handle(e call.Event) bool {
 			p.update(e.Now)
 		}
 		p.sendCommands()
+		p.hangUpIfUnloaded(reloadTimeout)
+	case call.MediaTimeout:
+		p.hangUpIfUnloaded(0)
+	case *call.Ending: // the wait for a reload is free, whatever ends the call
+		e.At = call.Earliest(e.At, p.unloadedAt)
 	case call.Info:
 		p.receive(e.Body)
 	case member.Joined:
@@ -174,11 +210,13 @@ func (p *page) follow(m *member.Member) {
 func (p *page) update(now time.Time) {
 	c, dialog, meeting, chatSince := p.call, p.call.Leg.Dialog(), p.meeting, p.chatSince
 	p.updating, p.updateAt = true, now.Add(updateInterval)
-	sent, next := p.sent, p.sent
+	sent, next, inform := p.sent, p.sent, p.informer()
 	next.self = selfOf(c, member.Of(c))
 	next.self.CanCaption = next.self.CanCaption && p.service.config.Captions.Offered()
 	next.self.CanChat = sent.self.CanChat // messages are queued while the focus is being replaced
-	next.self.Languages = sent.self.Languages
+	next.self.Languages, next.self.LastModerator = sent.self.Languages, sent.self.LastModerator
+	next.self.Receiver = p.receiver
+	needsModerator := member.Of(c).Room().Moderated && member.Of(c).Policy().Keys == conference.KeysMenu
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		var chat textlog.Batch
 		if q := p.service.poll(ctx, meeting, next.self.ID); q != nil {
@@ -188,6 +226,7 @@ func (p *page) update(now time.Time) {
 			next.roster, next.chat = q.views.of(q.roster, viewpoint{sees, room}), chat.Next
 			next.self.Languages = strings.Join(q.roster.Languages(), ",")
 			next.self.CanChat = q.hasChat && sees != roster.SeesNobody && !chatSince.IsZero()
+			next.self.LastModerator = needsModerator && next.self.Moderator && q.roster.Moderators() == 1 && len(q.roster.Members()) > 1
 		}
 		u, changed := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))
 		if !u.Self.ClosesAt.IsZero() {
@@ -195,7 +234,7 @@ func (p *page) update(now time.Time) {
 		}
 		if u.Chat, u.Results = chat.Messages, p.results.peek(); changed || len(u.Chat)+len(u.Results) > 0 {
 			body, _ := json.Marshal(u) // cannot fail for these types
-			if dialog.Inform(ctx, updateType, body) == nil {
+			if inform(ctx, updateType, body) == nil {
 				p.results.drop(len(u.Results))
 			} else {
 				next = sent

@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// No node can call a browser. When its network changes or its node is lost, the page sends a new INVITE that names the old
-// call. Whichever node of the site receives it continues that call, with the same participant, stay and mutes.
+// No node can call a browser. When its network changes, its node is lost or it reloads, the page sends a new INVITE that names the
+// old call. Whichever node of the site receives it continues that call, with the same participant, stay and mutes.
 
 const (
 	// reconnectTimeout bounds the time from the page's INVITE to its ACK.
@@ -31,6 +31,12 @@ type reconnect struct {
 	done chan struct{}
 }
 
+// attempt identifies a reconnect without retaining its INVITE.
+type attempt struct {
+	arrived time.Time
+	cancel  context.CancelFunc
+}
+
 // ServeReconnect gives an INVITE to the call that it names. It returns false if it names none.
 func (s *Service) ServeReconnect(ctx context.Context, in *signaling.Invite) bool {
 	id, hash := store.CallID(header(in, callHeader)), secretHash(in)
@@ -39,8 +45,9 @@ func (s *Service) ServeReconnect(ctx context.Context, in *signaling.Invite) bool
 	}
 	ctx, cancel := context.WithTimeout(ctx, reconnectTimeout)
 	defer cancel()
+	this := &attempt{s.node.Clock.Now(), cancel}
 	p, exists := s.claim(ctx, id, hash)
-	if p != nil {
+	if p != nil && p.supersede(this) {
 		r := reconnect{ctx, in, make(chan struct{})}
 		select {
 		case p.reconnects <- r:
@@ -58,6 +65,23 @@ func (s *Service) ServeReconnect(ctx context.Context, in *signaling.Invite) bool
 	}
 	_ = in.Reject(signaling.Rejection{Status: status}) // fails if the call has answered
 	return true
+}
+
+// supersede cancels the page's previous INVITE, whose ACK never comes if the page has reloaded again. It returns false if next is
+// the older of the two. Any goroutine may call it.
+func (p *page) supersede(next *attempt) bool {
+	for {
+		previous := p.latestReconnect.Load()
+		if previous != nil && previous.arrived.After(next.arrived) {
+			return false
+		}
+		if p.latestReconnect.CompareAndSwap(previous, next) {
+			if previous != nil {
+				previous.cancel()
+			}
+			return true
+		}
+	}
 }
 
 // claim finds the page's call, and brings it to this node. Without a page, exists reports whether trying again may help.
@@ -114,15 +138,33 @@ func (p *page) accept(r reconnect) error {
 	if !c.Active() {
 		return r.in.Reject(signaling.Rejection{Status: 481})
 	}
+	if err := r.ctx.Err(); err != nil {
+		return err
+	}
 	c.FollowDialog(r.in.CallID(), ladder.Peer{Kind: ladder.Caller})
 	if err := c.Leg.Replace(r.ctx, r.in); err != nil {
 		c.Step("comeback", call.Failed, err.Error())
 		return err
 	}
 	c.Row.Source, p.sent = r.in.Source().String(), pageState{}
+	p.cancelDialog()
+	p.dialogReplaced, p.cancelDialog = context.WithCancel(context.Background())
+	p.unloadedAt = time.Time{}
 	c.Step("comeback", call.OK, "from "+c.Row.Source)
 	c.Failover.Save()
 	return nil
+}
+
+// informer returns a function that sends an INFO in the current dialog. It gives up when the page reconnects, so that an INFO
+// that the old page never answers does not delay those for the new one.
+func (p *page) informer() func(ctx context.Context, contentType string, body []byte) error {
+	dialog, replaced := p.call.Leg.Dialog(), p.dialogReplaced
+	return func(ctx context.Context, contentType string, body []byte) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(replaced, cancel)()
+		return dialog.Inform(ctx, contentType, body)
+	}
 }
 
 // Recover waits for the page's INVITE after a failover.
@@ -144,6 +186,9 @@ func (p *page) Recover(leg.State) error {
 		case <-c.Stopping.Done():
 			return errNoReconnect
 		case <-timeout.Chan():
+			if p.unloaded() { // a phone that has hung up meanwhile would answer the re-INVITE so
+				return &signaling.StatusError{Status: 481, Reason: "the page was closed"}
+			}
 			return errNoReconnect
 		}
 	}

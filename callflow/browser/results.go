@@ -13,8 +13,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// result tells the page that a command was refused, or the outcome of a dial-out.
+// result tells the page that a command was refused, or the outcome of a dial-out. With a key it acknowledges a request.
 type result struct {
+	Key    string `json:"key,omitempty"`
 	Do     string `json:"do"`
 	Number string `json:"number,omitempty"`
 	Error  string `json:"error,omitempty"` // a stable code
@@ -34,6 +35,7 @@ var errorCodes = []struct {
 }{
 	{errInvalid, "invalid"},
 	{errTooLong, "too-long"},
+	{errMoved, "moved"},
 	{errRateLimited, "rate-limited"},
 	{textlog.ErrBusy, "rate-limited"},
 	{roster.ErrForbidden, "forbidden"},
@@ -65,10 +67,10 @@ var errorCodes = []struct {
 func resultOf(r request, err error) result {
 	for _, known := range errorCodes {
 		if errors.Is(err, known.err) {
-			return result{r.Do, r.Number, known.code, known.err.Error()}
+			return result{Do: r.Do, Number: r.Number, Error: known.code, Text: known.err.Error()}
 		}
 	}
-	return result{r.Do, r.Number, "unavailable", errUnavailable.Error()}
+	return result{Do: r.Do, Number: r.Number, Error: "unavailable", Text: errUnavailable.Error()}
 }
 
 // maxResults may wait for one page. Further ones are dropped.
