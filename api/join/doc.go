@@ -5,6 +5,8 @@
 //	room.js                 the link, and the room's details from package prejoin
 //	devices.js, sound.js    microphone, camera, screen and speaker
 //	meeting.js              the meeting's state, and commands to the node
+//	outbox.js               repeats commands until the node acknowledges them
+//	reload.js               carries the call across a reload
 //	line.js, loopback.js    the SIP call, and reconnecting; the client of package localrelay
 //	video*.js               sending and receiving video
 //	views/                  one file for each part of the screen

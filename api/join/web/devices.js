@@ -1,4 +1,5 @@
-// The microphone, camera, screen and speaker. Only the user's own click or key press may open a capture or unmute.
+// The microphone, camera, screen and speaker. Only the user's own click or key press may open a capture or unmute;
+// a reload reopens what was open.
 
 import { preference, remember } from './preferences.js';
 
@@ -57,6 +58,8 @@ export class Devices extends EventTarget {
   list = [];
   /** @type {import('./i18n.js').Key | undefined} */
   problem;
+  /** The browser plays nothing before a click, which happens after a reload without a microphone. */
+  soundBlocked = false;
   #muted = false;
   #speaker = new Audio();
 
@@ -75,6 +78,7 @@ export class Devices extends EventTarget {
   constructor() {
     super();
     navigator.mediaDevices?.addEventListener('devicechange', () => this.#enumerate());
+    for (const type of ['click', 'keydown']) addEventListener(type, () => this.soundBlocked && this.#startSpeaker());
     this.#enumerate();
   }
 
@@ -101,11 +105,19 @@ export class Devices extends EventTarget {
   play(stream) {
     this.#speaker.srcObject = stream;
     routeToSpeaker(this.#speaker);
-    this.#speaker.play().catch(() => {}); // another stream has taken its place
+    this.#startSpeaker();
+  }
+
+  async #startSpeaker() {
+    const blocked = await this.#speaker.play().then(() => false, error => error.name === 'NotAllowedError'); // else it was replaced
+    if (blocked === this.soundBlocked) return;
+    this.soundBlocked = blocked;
+    this.#changed();
   }
 
   close() {
     this.#speaker.srcObject = null;
+    this.soundBlocked = false;
     for (const capture of [this.microphone, this.camera, this.screen]) capture.close();
   }
 
@@ -113,6 +125,7 @@ export class Devices extends EventTarget {
   #captureChanged(problem) {
     this.problem = problem && !isSecureContext ? 'device.insecure' : problem;
     this.#changed();
+    if (this.soundBlocked) this.#startSpeaker(); // a page that captures may play
     if (problem) this.dispatchEvent(new Event('problem'));
     this.#enumerate(); // browsers name the devices only after a permission
   }

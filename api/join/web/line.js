@@ -20,16 +20,27 @@ export class Line extends EventTarget {
   #heard = false; // audio has had a way
   #over = false;
 
-  /** wanted has room, name, microphone, and link or code. */
+  /** wanted has room, name, microphone, and link or code; or after a reload, the fields of saved. */
   constructor(wanted) {
     super();
+    if (wanted.call) [this.#seat, this.#call, this.#turn, this.#heard] = [wanted.seat, wanted.call, wanted.turn, wanted.heard];
     this.#wanted = wanted;
     this.#dial();
   }
 
   /** wish asks the node for something: mute, unmute, raise-hand, lower-hand. */
   wish(what) {
-    if (this.#attempt?.session?.isEstablished()) this.#attempt.session.sendInfo('application/conclave-wish', what);
+    const established = Boolean(this.#attempt?.session?.isEstablished());
+    if (established) this.#attempt.session.sendInfo('application/conclave-wish', what);
+    return established;
+  }
+
+  get saved() { return this.#call && { seat: this.#seat, call: this.#call, turn: this.#turn, heard: this.#heard }; }
+
+  unload() {
+    this.wish(JSON.stringify({ do: 'unload', dialog: this.#attempt?.dialog }));
+    this.#over = true;
+    this.#drop();
   }
 
   /** setMicrophone sends another stream, also after a reconnect. */
@@ -82,7 +93,10 @@ export class Line extends EventTarget {
     });
     session.on('sdp', e => { if (e.originator === 'local') e.sdp = e.sdp.replace('useinbandfec=1', `$&;${thrift}`); });
     session.on('icecandidate', ({ ready }) => ready()); // the node learns where we are from our checks, not from a list
-    session.on('accepted', () => { attempt.seeksWay = performance.now(); });
+    session.on('accepted', ({ response }) => {
+      attempt.seeksWay = performance.now();
+      attempt.dialog = response.getHeader('Call-ID');
+    });
     session.on('newInfo', current(({ originator, info }) => originator === 'remote' && this.#info(info)));
     session.on('confirmed', current(() => this.#tell('confirmed')));
     session.on('failed', current(({ message }) => this.#refused(message)));

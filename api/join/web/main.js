@@ -4,6 +4,7 @@ import { Devices } from './devices.js';
 import { translatePage } from './i18n.js';
 import { Meeting } from './meeting.js';
 import { Panels } from './panels.js';
+import { surviveReloads } from './reload.js';
 import { Room } from './room.js';
 import { Toolbar } from './toolbar.js';
 import { breakoutView } from './views/breakout.js';
@@ -13,6 +14,7 @@ import { controlsView } from './views/controls.js';
 import { interpretationView } from './views/interpretation.js';
 import { inviteView } from './views/invite.js';
 import { keypadView } from './views/keypad.js';
+import { leaveView } from './views/leave.js';
 import { moderationView } from './views/moderation.js';
 import { peopleView } from './views/people.js';
 import { prejoinView } from './views/prejoin.js';
@@ -32,7 +34,7 @@ const panels = new Panels(toolbar, redraw);
 // In the order of their buttons.
 const views = [
   prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
-  inviteView, keypadView, settingsView, shortcutsView,
+  inviteView, keypadView, settingsView, shortcutsView, leaveView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
 
 function redraw() {
@@ -49,7 +51,7 @@ meeting.on('end', () => {
   for (const dialog of document.querySelectorAll('dialog')) dialog.close();
 });
 addEventListener('languagechange', redraw);
-addEventListener('pagehide', () => meeting.leave());
 addEventListener('hashchange', () => meeting.calling || location.reload());
+surviveReloads({ room, devices, meeting, toolbar, panels, redraw });
 translatePage();
 redraw();

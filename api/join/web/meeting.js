@@ -1,26 +1,32 @@
 // The state of the meeting, from the node's updates (package callflow/browser), and the commands to the node.
 
 import { Line } from './line.js';
+import { Outbox } from './outbox.js';
 import { silence } from './sound.js';
 import { Video } from './video.js';
 
 /**
  * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'
- *   | 'listener' | 'whispers' | 'canSplit' | 'canCaption' | 'uncaptioned'} OwnFlag
+ *   | 'listener' | 'whispers' | 'canSplit' | 'canCaption' | 'uncaptioned' | 'lastModerator'} OwnFlag
  * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
- * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string} & Placement
- *   & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
+ * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string, receiver?: string}
+ *   & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string}} Message
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
- * @typedef {{do: string, number?: string, error?: string, text?: string}} Result
+ * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
  *   now?: string}} Update
  * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
- * @typedef {{change: undefined, message: Message, captions: Caption[], result: Result, end: Ending}} Events
+ * @typedef {import('./outbox.js').Command} Command
+ * @typedef {{seat: string, call: string, name: string, outbox: import('./outbox.js').Entry[]}} SavedCall
+ * @typedef {{change: undefined, message: Message & {restored?: boolean}, captions: Caption[], result: Result, done: Command,
+ *   failed: Command, end: Ending}} Events
  */
+
+export const maxMessages = 500;
 
 /** Meeting lasts as long as the page, through any number of calls. */
 export class Meeting {
@@ -40,10 +46,19 @@ export class Meeting {
   connected = false;
   /** False while the call joins the conference, or moves to another focus. */
   seated = false;
+  /** True from a reload until the node has accepted or refused the saved call. */
+  resuming = false;
   /** @type {Video | undefined} */
   video;
   /** @type {Line | undefined} */
   #line;
+  /** @type {Outbox | undefined} */
+  #outbox;
+  #name = '';
+  /** @type {Map<string, Message>} by id */
+  #chat = new Map();
+  /** @type {Message[]} from before a reload; they are shown once the page knows its participant */
+  #restored = [];
   /** @type {{microphone?: MediaStream, camera?: MediaStreamTrack | null, screen?: MediaStreamTrack | null}} */
   #sent = {};
   #devices;
@@ -62,7 +77,22 @@ export class Meeting {
 
   get canSendVideo() { return Boolean(this.video?.available && !this.self.listener); }
 
-  get muted() { return Boolean(this.#devices.muted || this.self.muted || this.self.silenced); }
+  /** An unmute that waits for the connection shows at once, so that the user expects it and can take it back. */
+  get muted() { return Boolean(this.#devices.muted || this.self.silenced || this.self.muted && !this.delays('unmute')); }
+
+  get chat() { return [...this.#restored, ...this.#chat.values()]; }
+
+  /** @returns {SavedCall | undefined} */
+  get savedCall() {
+    const saved = this.#line?.saved;
+    return saved && { ...saved, name: this.#name, outbox: this.#outbox?.entries ?? [] };
+  }
+
+  /**
+   * delays reports whether a command waits for the connection.
+   * @param {string} verb
+   */
+  delays(verb) { return !this.connected && Boolean(this.#outbox?.has(verb)); }
 
   /**
    * @template {keyof Events} Type
@@ -75,9 +105,29 @@ export class Meeting {
    * @param {import('./room.js').Room} room
    * @param {string} name
    */
-  join({ id, link, code }, name) {
+  join({ id, link, code }, name) { this.#call({ room: id, link, code, name }); }
+
+  /**
+   * resume continues the call that the page had before a reload.
+   * @param {import('./room.js').Room} room
+   * @param {SavedCall} saved
+   * @param {Message[]} chat
+   */
+  resume({ id }, { outbox, ...saved }, chat) {
+    this.#restored = chat;
+    this.#call({ room: id, ...saved }, outbox);
+  }
+
+  /**
+   * @param {{room?: string, link?: string, code?: string, name: string}} wanted
+   * @param {import('./outbox.js').Entry[]} [unsent]
+   */
+  #call(wanted, unsent) {
     const microphone = this.#devices.microphone.stream ?? silence();
-    const line = this.#line = new Line({ room: id, link, code, name, microphone });
+    const line = this.#line = new Line({ ...wanted, microphone });
+    const outbox = this.#outbox = new Outbox(body => line.wish(body), (command, error) => this.#fail(command, { error }), unsent);
+    this.#name = wanted.name;
+    listen(line, 'confirmed', () => outbox.setReceiver(undefined)); // the new dialog may be with another node
     this.video = new Video(line);
     this.video.addEventListener('change', () => this.#emit('change'));
     listen(line, 'audio', stream => this.#devices.play(stream));
@@ -94,6 +144,13 @@ export class Meeting {
 
   leave() { this.#line?.leave(); }
 
+  /** unload closes the connections, and leaves the call to the next page. */
+  unload() {
+    this.video?.close();
+    this.#line?.unload();
+    this.#devices.close();
+  }
+
   /**
    * setMuted is for the user's own choice, which also answers an unmute request.
    * @param {boolean} muted
@@ -102,10 +159,10 @@ export class Meeting {
     const { microphone } = this.#devices;
     if (!muted && !microphone.stream) await microphone.open();
     this.#devices.muted = muted || !microphone.stream;
-    this.#line?.wish(this.#devices.muted ? 'mute' : 'unmute');
+    this.#send({ do: this.#devices.muted ? 'mute' : 'unmute', own: true });
   }
 
-  toggleHand() { this.#line?.wish(this.self.hand ? 'lower-hand' : 'raise-hand'); }
+  toggleHand() { this.#send({ do: this.self.hand ? 'lower-hand' : 'raise-hand', own: true }); }
 
   /** @param {string} digit */
   press(digit) { this.#line?.press(digit); }
@@ -115,9 +172,36 @@ export class Meeting {
    * @param {{id?: string, on?: boolean, number?: string, text?: string, language?: string, room?: number, rooms?: number,
    *   minutes?: number, distribute?: boolean}} [parameters]
    */
-  command(verb, parameters) {
-    if (this.connected) this.#line?.wish(JSON.stringify({ do: verb, ...parameters }));
-    else this.#emit('result', { do: verb, error: 'offline' });
+  command(verb, parameters) { this.#send({ do: verb, ...parameters }); }
+
+  /** @param {Command} command */
+  #send(command) {
+    this.#outbox?.add(command);
+    this.#emit('change');
+  }
+
+  /**
+   * @param {Command} command
+   * @param {{error?: string, text?: string}} why
+   */
+  #fail(command, { error, text }) {
+    this.#emit('failed', command);
+    this.#emit('result', { do: command.do, number: command.number, error, text });
+  }
+
+  /** @param {Result} result */
+  #result(result) {
+    if (!result.key) return this.#emit('result', result);
+    const command = this.#outbox?.take(result.key);
+    if (command && result.error) this.#fail(command, result);
+    else if (command) this.#emit('done', command);
+  }
+
+  /** @param {Message & {restored?: boolean}} message */
+  #message(message) {
+    this.#chat.set(message.id, message);
+    if (this.#chat.size > maxMessages) this.#chat.delete([...this.#chat.keys()][0]);
+    this.#emit('message', message);
   }
 
   #sendTracks() {
@@ -134,6 +218,7 @@ export class Meeting {
 
   /** @param {Update} update */
   #update({ self, people, count, speaking = [], chat = [], results = [], now }) {
+    this.resuming = false;
     this.seated = Boolean(self.id);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move
     Object.assign(this, { count, speaking });
@@ -148,16 +233,23 @@ export class Meeting {
     for (const capture of [this.#devices.camera, this.#devices.screen]) {
       if (self.listener && (capture.stream || capture.opening)) capture.close(); // else a promotion would show the user unasked
     }
-    for (const message of chat) this.#emit('message', message);
-    for (const result of results) this.#emit('result', result);
+    if (this.seated) for (const message of this.#restored.splice(0)) this.#message({ ...message, restored: true });
+    for (const message of chat) this.#message(message);
+    for (const result of results) this.#result(result);
+    this.#outbox?.setReceiver(this.seated ? self.receiver ?? '' : undefined);
     this.#emit('change');
   }
 
   /** @param {Ending} ending */
   #end(ending) {
     if (ending.cause === 'ejected' && this.self.inLobby) ending.cause = 'not-admitted';
+    if (this.resuming && ending.cause === 'lost') ending.cause = 'seat-expired';
+    this.resuming = false;
     this.video?.close();
-    this.#line = this.video = undefined;
+    this.#outbox?.close();
+    this.#line = this.video = this.#outbox = undefined;
+    this.#chat.clear();
+    this.#restored = [];
     Object.assign(this, { self: {}, people: [], everybody: [], lobby: [], count: 0, closesAt: 0, speaking: [], connected: false });
     this.#devices.close();
     this.#emit('end', ending);

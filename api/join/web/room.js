@@ -48,6 +48,12 @@ export class Room extends EventTarget {
     });
   }
 
+  /** @param {Details | undefined} details from before a reload */
+  restore(details) {
+    this.details = details;
+    this.dispatchEvent(new Event('change'));
+  }
+
   async #fetch() {
     try {
       const response = await fetch(`${location.pathname}/details`, {

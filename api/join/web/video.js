@@ -18,7 +18,7 @@ import { PlayoutDelay } from './video-sync.js';
  * @property {string} [speaker]
  * @property {string} [notice]
  */
-/** @typedef {EventTarget & {wish(body: string): void, audioReceiver?: RTCRtpReceiver, iceServers: RTCIceServer[]}} Line */
+/** @typedef {EventTarget & {wish(body: string): unknown, audioReceiver?: RTCRtpReceiver, iceServers: RTCIceServer[]}} Line */
 /**
  * @typedef {object} Connection
  * @property {RTCPeerConnection} peer
@@ -50,7 +50,8 @@ export class Video extends EventTarget {
   #line;
   /** @type {Connection | undefined} */
   #connection;
-  #serial = 0;
+  /** It starts at random, because after a reload the node ignores an offer with the serial of the previous page's. */
+  #serial = Math.floor(Math.random() * 2 ** 30);
   #failures = 0;
   /** @type {(MediaStreamTrack | null)[]} by kind */
   #tracks = [null, null];

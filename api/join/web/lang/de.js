@@ -67,6 +67,15 @@ export default {
   'toolbar.more': 'Mehr',
   'toolbar.leave': 'Verlassen',
 
+  'leave.title': 'Außer Ihnen moderiert niemand',
+  'leave.warning': 'Ohne Moderator endet die Konferenz für alle.',
+  'leave.successor': 'Neuer Moderator',
+  'leave.hand-over': 'Übergeben und verlassen',
+  'leave.anyway': 'Trotzdem verlassen',
+
+  'sound.blocked': 'Ihr Browser hat den Ton angehalten.',
+  'sound.start': 'Ton einschalten',
+
   'unmute.asked': 'Der Moderator bittet Sie, Ihr Mikrofon einzuschalten.',
   'unmute.accept': 'Mikrofon einschalten',
   'unmute.decline': 'Stumm bleiben',
@@ -124,6 +133,7 @@ export default {
   'chat.hint': 'Nachrichten gehen an alle, die im Browser teilnehmen.',
   'chat.hint-room': 'Nachrichten gehen an die Browser in Ihrem Raum.',
   'chat.hint-broadcast': 'Nachrichten gehen an die Browser in allen Räumen.',
+  'chat.delayed': 'Ihre Nachricht wird gesendet, sobald die Verbindung wieder steht.',
   'chat.unavailable': 'Sie können zurzeit keine Nachrichten senden.',
 
   'moderation.title': 'Moderation',
@@ -202,6 +212,7 @@ export default {
   'ending.unreachable': 'Der Konferenzdienst ist nicht erreichbar. Prüfen Sie Ihre Verbindung.',
   'ending.no-way': 'Ihr Netz blockiert den Ton. Wechseln Sie das Netz, oder nehmen Sie per Telefon teil.',
   'ending.lost': 'Die Verbindung war zu lange unterbrochen.',
+  'ending.seat-expired': 'Ihr vorheriger Anruf ist beendet. Sie können erneut teilnehmen.',
   'ending.media-timeout': 'Die Tonverbindung war zu lange unterbrochen.',
   'ending.busy': 'Der Konferenzdienst ist ausgelastet. Versuchen Sie es gleich noch einmal.',
   'ending.denied': 'Sie können von hier aus nicht teilnehmen.',
@@ -217,6 +228,8 @@ export default {
 
   'error.failed': 'Das hat nicht geklappt. Versuchen Sie es erneut.',
   'error.offline': 'Sie sind nicht verbunden. Versuchen Sie es gleich noch einmal.',
+  'error.unconfirmed': 'Die Verbindung wurde unterbrochen. Prüfen Sie vor einem neuen Versuch, ob es geklappt hat.',
+  'error.moved': 'Ihre Nachricht wurde nicht gesendet, weil Sie jetzt in einem anderen Raum sind.',
   'error.invalid': 'Der Dienst hat die Anfrage nicht verstanden.',
   'error.rate-limited': 'Das war zu schnell. Warten Sie einen Moment.',
   'error.forbidden': 'Dazu sind Sie nicht berechtigt.',

@@ -67,6 +67,15 @@ export default {
   'toolbar.more': 'More',
   'toolbar.leave': 'Leave',
 
+  'leave.title': 'You are the last moderator',
+  'leave.warning': 'Without a moderator, the conference ends for everybody.',
+  'leave.successor': 'New moderator',
+  'leave.hand-over': 'Hand over and leave',
+  'leave.anyway': 'Leave anyway',
+
+  'sound.blocked': 'Your browser has paused the sound.',
+  'sound.start': 'Turn on sound',
+
   'unmute.asked': 'The moderator asks you to unmute.',
   'unmute.accept': 'Unmute me',
   'unmute.decline': 'Stay muted',
@@ -124,6 +133,7 @@ export default {
   'chat.hint': 'Messages go to everybody here in a browser.',
   'chat.hint-room': 'Messages go to the browsers in your room.',
   'chat.hint-broadcast': 'Messages go to the browsers in all rooms.',
+  'chat.delayed': 'Your message will be sent when the connection is back.',
   'chat.unavailable': 'You cannot send messages now.',
 
   'moderation.title': 'Moderation',
@@ -202,6 +212,7 @@ export default {
   'ending.unreachable': 'The conference service cannot be reached. Check your connection, and try again.',
   'ending.no-way': 'Your network blocks the audio. Try another network, or join by telephone.',
   'ending.lost': 'The connection was lost for too long.',
+  'ending.seat-expired': 'Your previous call has ended. You can join again.',
   'ending.media-timeout': 'The audio connection was lost for too long.',
   'ending.busy': 'The conference service is busy. Try again in a moment.',
   'ending.denied': 'You cannot join from here.',
@@ -217,6 +228,8 @@ export default {
 
   'error.failed': 'That did not work. Try again.',
   'error.offline': 'You are not connected. Try again in a moment.',
+  'error.unconfirmed': 'The connection was lost. Check whether that worked before you try again.',
+  'error.moved': 'Your message was not sent, because you are now in another room.',
   'error.invalid': 'The service did not understand that request.',
   'error.rate-limited': 'That was too fast. Wait a moment.',
   'error.forbidden': 'You are not allowed to do that.',

@@ -67,6 +67,15 @@ export default {
   'toolbar.more': 'Más',
   'toolbar.leave': 'Salir',
 
+  'leave.title': 'Eres el último moderador',
+  'leave.warning': 'Sin moderador, la conferencia termina para todos.',
+  'leave.successor': 'Nuevo moderador',
+  'leave.hand-over': 'Ceder y salir',
+  'leave.anyway': 'Salir de todos modos',
+
+  'sound.blocked': 'Tu navegador ha pausado el sonido.',
+  'sound.start': 'Activar el sonido',
+
   'unmute.asked': 'El moderador te pide que actives el micrófono.',
   'unmute.accept': 'Activar mi micrófono',
   'unmute.decline': 'Seguir en silencio',
@@ -124,6 +133,7 @@ export default {
   'chat.hint': 'Los mensajes llegan a quienes participan desde un navegador.',
   'chat.hint-room': 'Los mensajes llegan a los navegadores de tu sala.',
   'chat.hint-broadcast': 'Los mensajes llegan a los navegadores de todas las salas.',
+  'chat.delayed': 'Tu mensaje se enviará cuando vuelva la conexión.',
   'chat.unavailable': 'Ahora no puedes enviar mensajes.',
 
   'moderation.title': 'Moderación',
@@ -202,6 +212,7 @@ export default {
   'ending.unreachable': 'No se puede contactar con el servicio. Revisa tu conexión e inténtalo de nuevo.',
   'ending.no-way': 'Tu red bloquea el audio. Prueba con otra red o únete por teléfono.',
   'ending.lost': 'La conexión se perdió durante demasiado tiempo.',
+  'ending.seat-expired': 'Tu llamada anterior ha terminado. Puedes volver a unirte.',
   'ending.media-timeout': 'La conexión de audio se perdió durante demasiado tiempo.',
   'ending.busy': 'El servicio está saturado. Inténtalo de nuevo en un momento.',
   'ending.denied': 'No puedes unirte desde aquí.',
@@ -217,6 +228,8 @@ export default {
 
   'error.failed': 'No ha funcionado. Inténtalo de nuevo.',
   'error.offline': 'No tienes conexión. Inténtalo de nuevo en un momento.',
+  'error.unconfirmed': 'Se perdió la conexión. Comprueba si funcionó antes de intentarlo de nuevo.',
+  'error.moved': 'Tu mensaje no se envió porque ahora estás en otra sala.',
   'error.invalid': 'El servicio no ha entendido la solicitud.',
   'error.rate-limited': 'Demasiado rápido. Espera un momento.',
   'error.forbidden': 'No tienes permiso para hacerlo.',

@@ -2,10 +2,10 @@
 
 import { create, element, field, onSubmit, setText } from '../dom.js';
 import { formatTime, t } from '../i18n.js';
+import { maxMessages } from '../meeting.js';
 import { displayName } from './people.js';
 import { toast } from './status.js';
 
-const maxMessages = 500;
 const previewLength = 100;
 
 /** @param {import('../main.js').Page} page */
@@ -29,12 +29,15 @@ export function chatView({ meeting, panels }) {
       shown.delete(id);
     }
     if (own || atEnd) log.scrollTop = log.scrollHeight;
-    if (own || panels.current === 'chat') return;
+    if (own || message.restored || panels.current === 'chat') return;
     unread++;
     const characters = [...message.text];
     toast(`${message.name}: ${characters.slice(0, previewLength).join('')}${characters.length > previewLength ? '…' : ''}`);
   });
-  meeting.on('result', result => {
+  meeting.on('failed', command => {
+    if (command.do === 'chat') input.value = [input.value.trim(), command.text].filter(Boolean).join('\n');
+  });
+  meeting.on('result', result => { // a node that acknowledges nothing does not say which message it refuses
     if (result.do === 'chat' && result.error) input.value ||= lastSent;
   });
   meeting.on('end', () => {
@@ -46,7 +49,7 @@ export function chatView({ meeting, panels }) {
     if (!input.value.trim()) return;
     lastSent = input.value.trim();
     input.value = '';
-    meeting.command('chat', { text: lastSent });
+    meeting.command('chat', { text: lastSent, room: meeting.self.breakoutRoom, on: meeting.self.broadcasts });
   });
   input.addEventListener('keydown', event => {
     if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
@@ -66,7 +69,7 @@ export function chatView({ meeting, panels }) {
     input.placeholder = t('chat.message');
     const { canChat, rooms, broadcasts } = meeting.self;
     const hint = broadcasts ? 'chat.hint-broadcast' : rooms ? 'chat.hint-room' : 'chat.hint';
-    setText(element('chat-hint'), t(canChat ? hint : 'chat.unavailable'));
+    setText(element('chat-hint'), t(meeting.delays('chat') ? 'chat.delayed' : canChat ? hint : 'chat.unavailable'));
   };
 }
 

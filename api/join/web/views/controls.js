@@ -33,7 +33,6 @@ export function controlsView({ meeting, devices, toolbar }) {
     state: () => ({ icon: 'hand', label: t(meeting.self.hand ? 'toolbar.lower-hand' : 'toolbar.raise-hand'), active: meeting.self.hand }),
     run: () => meeting.toggleHand(),
   });
-  toolbar.add({ id: 'leave', place: 'end', state: () => ({ icon: 'leave', label: t('toolbar.leave') }), run: () => meeting.leave() });
 
   for (const id of ['accept', 'decline']) {
     element(id).addEventListener('click', () => {
@@ -41,5 +40,8 @@ export function controlsView({ meeting, devices, toolbar }) {
       toolbar.focus('mute'); // the request is about to disappear
     });
   }
-  return () => { element('unmute-request').hidden = !meeting.self.asked; };
+  return () => {
+    element('unmute-request').hidden = !meeting.self.asked;
+    element('sound-notice').hidden = !devices.soundBlocked;
+  };
 }

@@ -39,7 +39,7 @@ export function prejoinView({ room, devices, meeting, redraw }) {
   }
 
   function status() {
-    if (preparing || meeting.calling) return t(devices.microphone.opening ? 'prejoin.permission' : 'status.joining');
+    if (preparing || meeting.calling || meeting.resuming) return t(devices.microphone.opening ? 'prejoin.permission' : 'status.joining');
     return ending && !problem() ? t(ending.left ? 'prejoin.left' : 'prejoin.ended') : '';
   }
 
@@ -53,6 +53,7 @@ export function prejoinView({ room, devices, meeting, redraw }) {
   });
   meeting.on('end', how => {
     ending = how;
+    redraw(); // the form is hidden while a call resumes
     element('join').focus();
   });
   room.addEventListener('change', () => room.details?.video === false && devices.camera.close());
@@ -69,6 +70,7 @@ export function prejoinView({ room, devices, meeting, redraw }) {
     element('prejoin').hidden = meeting.entered;
     setStream(/** @type {HTMLVideoElement} */ (element('preview')), meeting.entered ? null : devices.camera.stream);
     if (meeting.entered) return;
+    element('join-form').hidden = element('setup').hidden = meeting.resuming;
     document.title = room.details?.name ?? t('prejoin.title');
     setText(element('prejoin-title'), document.title);
     setText(element('prejoin-status'), status());
