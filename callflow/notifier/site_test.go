@@ -209,17 +209,17 @@ func (s *site) login(ctx context.Context, from signaling.Origin, _, _ string) (s
 
 func (n *node) Elsewhere(context.Context, []string) []registrar.Binding { return nil }
 
-// StandIn makes the first live node stand in for a dead one.
-func (n *node) StandIn(of store.Place) store.Place {
-	s := n.site
+// NodeOf makes the first live node stand in for a dead one.
+func (n *node) NodeOf(b registrar.Binding) (store.Place, bool) {
+	s, of := n.site, b.Node
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range []string{of.Node, "a", "b", "c"} {
 		if name == n.name || !s.cut.Load() && s.nodes[name] != nil && !s.dead[name] {
-			return store.Place{Site: of.Site, Node: name}
+			return store.Place{Site: of.Site, Node: name}, name == of.Node
 		}
 	}
-	return of
+	return of, false
 }
 
 func (n *node) address(network string) netip.AddrPort {

@@ -34,6 +34,6 @@ func TestPingPayloadFormat(t *testing.T) {
 	p.members.alive(Member{Site: "munich", Node: "m1"}, netip.AddrPort{}, time.Now())
 	p.NotifyPingComplete(&memberlist.Node{Name: "munich/m1"}, 0, wiretest.Recorded(t, "ping", p.AckPayload()))
 	if r, known := p.members.run("munich/m1", 7); !known || time.Since(r.began).Round(time.Hour) != time.Hour {
-		t.Errorf("the node began at %v (known: %t), want an hour ago", began, known)
+		t.Errorf("the node began at %v (known: %t), want an hour ago", r.began, known)
 	}
 }
