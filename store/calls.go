@@ -13,6 +13,9 @@ type Place struct {
 	Node string `json:"Node"`
 }
 
+// MaxHeartbeat is the longest time between two heartbeats of a run. Limits and the audit rely on it.
+const MaxHeartbeat = 5 * time.Second
+
 // NodeRun is one life of a node's process. A stay whose node died is closed at
 // the last heartbeat of the run that hosted it.
 type NodeRun struct {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -44,6 +45,8 @@ type Replication struct {
 	Leaderless func() bool
 	// Holder returns the node that serves a service address, or "".
 	Holder func(netip.Addr) (node string)
+	// Scout returns another node that reaches a server which this one does not, or "". It may be nil.
+	Scout func(context.Context, signaling.NextHop) (node string)
 	// Timeout is how long a takeover tries to reach its endpoint. 0 means RecoveryTimeout.
 	Timeout time.Duration
 }

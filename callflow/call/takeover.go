@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
@@ -51,6 +52,8 @@ const (
 	reinviteTimeout, attemptPause = 10 * time.Second, time.Second
 	// routePollInterval is how often an attempt looks for a better route.
 	routePollInterval = 100 * time.Millisecond
+	// scoutDelay is how long a re-INVITE is unanswered until other nodes are asked whether they reach its next hop.
+	scoutDelay = 400 * time.Millisecond
 	// reportTime is how long the node that has handed a call over may wait for the first attempt.
 	reportTime = time.Second
 	// reclaimTime is how long an old node that is alive has to take back a call that its endpoint does not know here.
@@ -91,6 +94,7 @@ type takeover struct {
 	saved     *Snapshot
 	began     time.Time
 	attempted Latch
+	scouted   atomic.Pointer[string] // another node that reaches the next hop
 }
 
 func (t *takeover) run() {
@@ -217,8 +221,8 @@ func (t *takeover) reach() error {
 	return err
 }
 
-// route returns the likeliest way to the endpoint: another flow of its phone, or else its old node if that has restarted, whose address
-// its NAT lets through. Without a flow, the way is that of the dialog.
+// route returns the likeliest way to the endpoint: another flow of its phone, or else a node whose address its NAT or firewall lets
+// through. Without a flow, the way is that of the dialog.
 func (t *takeover) route() PhoneFlow {
 	c, s := t.call, t.saved
 	old, except := c.Node.Replication.Run(s.Call.Node, s.Run), s.Call.Node
@@ -235,6 +239,9 @@ func (t *takeover) route() PhoneFlow {
 	}
 	if old.Restarted && s.Dialog.Network == "UDP" && t.attempted.IsSet() {
 		return PhoneFlow{Node: s.Call.Node}
+	}
+	if node := t.scouted.Load(); node != nil {
+		return PhoneFlow{Node: store.Place{Site: c.Node.Place.Site, Node: *node}}
 	}
 	return PhoneFlow{Node: c.Node.Place}
 }
@@ -279,6 +286,7 @@ func (t *takeover) attempt(r, best PhoneFlow, deadline time.Time) error {
 		defer cancel()
 		t.waitIn(ctx, deadline, func() bool { return t.route() != best })
 	})
+	watcher.Go(func() { t.scout(ctx) })
 	if err := c.Leg.Takeover.Resume(ctx, t.stateBy(r), host); err != nil {
 		return err
 	}
@@ -287,6 +295,22 @@ func (t *takeover) attempt(r, best PhoneFlow, deadline time.Time) error {
 		c.Row.Source, c.Row.Transport = r.Remote.String(), strings.ToLower(r.Network)
 	}
 	return c.Leg.Takeover.Confirm()
+}
+
+// scout looks for a node that the firewall of a trunk allows, while an attempt gets no response.
+func (t *takeover) scout(ctx context.Context) {
+	find := t.call.Node.Replication.Scout
+	hop, found := t.saved.Dialog.NextHop()
+	if find == nil || !found {
+		return
+	}
+	select {
+	case <-t.call.Node.Clock.After(scoutDelay):
+		if node := find(ctx, hop); node != "" {
+			t.scouted.Store(&node)
+		}
+	case <-ctx.Done():
+	}
 }
 
 // awaitReclaim is for an endpoint that answers 481. Some do that to any server but their own, which must then keep the call.

@@ -229,7 +229,11 @@ func (m *Member) name() string {
 func (m *Member) changed(st roster.Standing) {
 	c, had := m.call, m.standing
 	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
-	m.route.homeward = m.route.homeward || st.Homeward
+	if r := &m.route; st.Homeward {
+		if r.homeward = true; !r.displaced.IsZero() { // that partition is over; if the merge fails, another has begun
+			r.displaced = m.call.Now()
+		}
+	}
 	if m.outage.observe(); m.standing != had {
 		m.unheard.heardAt = c.Now()
 	}

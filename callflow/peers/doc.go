@@ -5,7 +5,7 @@
 //	conferences.go          API commands to conferences; running.go lists them while the database is unavailable
 //	qualities.go            media quality of live calls
 //	control.go              call control and queues
-//	failover.go             hands calls, and SIP requests for them, to another node of the site
+//	failover.go             hands calls, and SIP requests for them, to another node of the site; scout.go finds one that reaches a trunk
 //	registrations.go        replicates SIP registrations, and rings phones that are registered elsewhere
 //	lockouts.go             shares counts of wrong access codes and passwords
 //	events.go               the event stream

@@ -1,11 +1,13 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/emiago/sipgo/sip"
 
@@ -118,6 +120,36 @@ func (e *Endpoint) flowFor(ctx context.Context, d *Dialog) (flow, error) {
 		return e.transport.flowTo(ctx, hopBy(d.state.Network, from), from, nil)
 	}
 	return e.transport.flowTo(ctx, next, peers[0], nil)
+}
+
+// NextHop is the server that the requests of a dialog go to. Its JSON is the format between nodes.
+type NextHop struct {
+	Target  string `json:"Target"` // a URI with an IP address
+	TLSName string `json:"TLSName,omitempty"`
+}
+
+// NextHop returns the dialog's, unless only the node that has the peer's NAT binding or connection can reach that.
+func (s DialogState) NextHop() (_ NextHop, found bool) {
+	if s.BehindNAT || s.Registered || s.Network == Internal || isWebSocket(s.Network) || !s.Peer.IsValid() {
+		return NextHop{}, false
+	}
+	to, name := s.Peer, s.TLSName
+	if s.Network != "UDP" && !s.Initiator { // the peer listens at another port than its connection came from
+		first := "<" + s.RemoteTarget + ">"
+		if len(s.RouteSet) > 0 {
+			first = s.RouteSet[0]
+		}
+		a, err := parseAddress(first)
+		if err != nil {
+			return NextHop{}, false
+		}
+		port := 5060
+		if s.Network == "TLS" {
+			port, name = 5061, a.uri.Host
+		}
+		to = netip.AddrPortFrom(to.Addr(), uint16(cmp.Or(a.uri.Port, port)))
+	}
+	return NextHop{Target: "sip:" + to.String() + ";transport=" + strings.ToLower(s.Network), TLSName: name}, true
 }
 
 // Confirm ends DialogState.Tentative. It returns an *EndedError if the dialog has ended.

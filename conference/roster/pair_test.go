@@ -17,7 +17,9 @@ func TestTwoAreConnected(t *testing.T) {
 		cause store.ReleaseCause
 	}{
 		{"hangs up", func(r *Roster) { r.Leave(began, "b", store.CauseHangup, By{}) }, 0, store.CauseHangup},
-		{"is lost", func(r *Roster) { r.Leave(began, "b", store.CauseLost, By{}) }, returnTime, store.CauseNoAnswer},
+		{"loses its node", func(r *Roster) { r.Leave(began, "b", store.CauseNodeFailure, By{}) }, peerTime, store.CausePeerLost},
+		{"falls silent", func(r *Roster) { r.Leave(began, "b", store.CauseMediaTimeout, By{}) }, 0, ""},
+		{"is reported lost", func(r *Roster) { r.LoseParty(began) }, 0, ""},
 		{"comes back", func(r *Roster) {
 			r.Leave(began, "b", store.CauseMoved, By{})
 			_, _ = r.Return(began.Add(returnTime/2), "b", "b", Standing{Role: store.RoleSpeaker})

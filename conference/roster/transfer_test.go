@@ -25,7 +25,7 @@ func TestTransfer(t *testing.T) {
 	hangUp := func(r *Roster, id store.ParticipantID, after time.Duration) {
 		r.Leave(began.Add(after), id, store.CauseHangup, By{})
 	}
-	lose := func(r *Roster, id store.ParticipantID) { r.Leave(began, id, store.CauseLost, By{}) }
+	lose := func(r *Roster, id store.ParticipantID) { r.Leave(began, id, store.CauseNodeFailure, By{}) }
 	vacate := func(r *Roster) {
 		r.Vacate(began, "a")
 		r.Vacate(began, "b")

@@ -180,6 +180,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has refused new calls for overload in the last 5 minutes"
           runbook: "Carriers should try another node after a 503. Spread the calls over more nodes, or give this one more processors."
+      - alert: CallsLostInFailover
+        expr: increase(conclave_failover_calls_lost_total[5m]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} reports calls that did not survive the failure or stop of their node"
+          runbook: "conclave cluster alarms has the counts. docs/operator/outages.md says what endpoints behind a NAT need."
       - alert: JournalFills
         expr: conclave_journal_bytes / conclave_journal_max_bytes > 0.5
         for: 1m

@@ -173,6 +173,21 @@ tests:
               runbook: "Carriers should try another node after a 503. Spread the calls over more nodes, or give this one more processors."
       - {eval_time: 10m, alertname: CallSetupOverload}
 
+  - name: a failover lost calls (m2)
+    interval: 15s
+    input_series:
+      - {series: 'conclave_failover_calls_lost_total{site="munich",node="m1"}', values: "3x49"}
+      - {series: 'conclave_failover_calls_lost_total{site="munich",node="m2"}', values: "0x3 2x45"}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CallsLostInFailover
+        exp_alerts:
+          - exp_labels: {severity: ticket, site: munich, node: m2}
+            exp_annotations:
+              summary: "m2 reports calls that did not survive the failure or stop of their node"
+              runbook: "conclave cluster alarms has the counts. docs/operator/outages.md says what endpoints behind a NAT need."
+      - {eval_time: 10m, alertname: CallsLostInFailover}
+
   - name: offline credit was used between two scrapes (m1), is held (m2), or was used long ago (m3)
     interval: 15s
     input_series:

@@ -125,7 +125,7 @@ func conferencesOf(batch []*admission) (rows [][]any) {
 	return rows
 }
 
-const demandColumns = "account_id, amount, stays, places, extra, called_out, at_once, a_day"
+const demandColumns = "account_id, amount, stays, places, extra, called_out, at_once, a_day, node, incarnation"
 
 // demandOf sums a batch up by account, in the order of the ids.
 func demandOf(batch []*admission) (accounts []store.AccountID, rows [][]any) {
@@ -135,11 +135,12 @@ func demandOf(batch []*admission) (accounts []store.AccountID, rows [][]any) {
 	}
 	accounts = slices.Sorted(maps.Keys(of))
 	for _, id := range accounts {
-		t, sum := of[id][0].terms, money.Amount(0)
+		t, first, sum := of[id][0].terms, &of[id][0].stay, money.Amount(0)
 		for _, a := range of[id] {
 			sum += a.amount
 		}
-		rows = append(rows, []any{id, sum, len(of[id]), t.places, t.extra, flag(t.calledOut), t.atOnce, t.aDay})
+		rows = append(rows, []any{id, sum, len(of[id]), t.places, t.extra, flag(t.calledOut), t.atOnce, t.aDay,
+			first.Ingress.Node, first.Incarnation})
 	}
 	return accounts, rows
 }
@@ -148,13 +149,13 @@ func demandOf(batch []*admission) (accounts []store.AccountID, rows [][]any) {
 type remainders struct{ funds, seats, calls, spend string }
 
 func newRemainders() remainders {
-	unlimited := fmt.Sprint(math.MaxInt64)
+	unlimited, used := fmt.Sprint(math.MaxInt64), usageFor("v.node", "v.incarnation")
 	return remainders{
 		funds: "CASE WHEN v.extra = '' THEN " + fundsLeft + " ELSE " + fundsLeft + " - " + headroom() + " END",
-		seats: "CASE WHEN v.places = 0 THEN " + unlimited + " WHEN v.extra = '' THEN v.places - " + seatsTaken("TRUE") +
-			" ELSE v.places - " + extrasTaken("v.extra") + " END",
-		calls: "CASE WHEN v.called_out = 0 THEN " + unlimited + " ELSE v.at_once - " + callsTaken("TRUE") + " END",
-		spend: "CASE WHEN v.called_out = 0 THEN " + unlimited + " ELSE v.a_day - " + spendTaken("TRUE") + " END",
+		seats: "CASE WHEN v.places = 0 THEN " + unlimited + " WHEN v.extra = '' THEN v.places - " + used.seats("TRUE") +
+			" ELSE v.places - " + used.extras("v.extra") + " END",
+		calls: "CASE WHEN v.called_out = 0 THEN " + unlimited + " ELSE v.at_once - " + used.calls("TRUE") + " END",
+		spend: "CASE WHEN v.called_out = 0 THEN " + unlimited + " ELSE v.a_day - " + used.spend("TRUE") + " END",
 	}
 }
 

@@ -39,7 +39,7 @@ var checks = []struct{ what, statement string }{
 		kind = 'usage' AND book = 'revenue' OR kind = 'top-up' AND book = 'payments' OR
 		kind = 'adjustment' AND (xdr_id <> '' AND book = 'revenue' OR xdr_id = '' AND (book = 'adjustments' OR book = 'payments' AND amount <= 0)))
 		ORDER BY id LIMIT $1`},
-	// Only a later run proves that all heartbeats of a run have been delivered. A heartbeat is written every 5 s; twice that is allowed.
+	// Only a later run proves that all heartbeats of a run have been delivered. The tolerance is twice store.MaxHeartbeat.
 	{"outage", `SELECT xdr.account_id, xdr.id, CASE WHEN corrected_at = 0 THEN xdr.amount ELSE corrected_amount END, 0 FROM xdr
 		JOIN participant AS stay ON stay.id = xdr.id
 		JOIN node_run AS run ON run.node = stay.ingress_node AND run.incarnation = stay.incarnation

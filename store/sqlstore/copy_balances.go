@@ -69,7 +69,7 @@ func copySpending(ctx context.Context, from, to querier) error {
 	list, err := rows(ctx, from, func(r scanner) (s spending, err error) {
 		err = r.Scan(&s.account, &s.held, &s.spent)
 		return s, err
-	}, "SELECT id, "+spendHeld("TRUE")+", "+spentOn(day)+` FROM account WHERE id IN (SELECT account_id FROM call_spending WHERE day = $1
+	}, "SELECT id, "+totalUsage.spendHeld("TRUE")+", "+spentOn(day)+` FROM account WHERE id IN (SELECT account_id FROM call_spending WHERE day = $1
 		UNION SELECT account_id FROM participant WHERE left_at = 0 AND called_out = 1)`, day)
 	if err != nil {
 		return err

@@ -17,14 +17,15 @@ const requestColumns = `account_id, node, incarnation, site, revision,
 func leaseLimits() string {
 	const own = "lease.node = v.node AND lease.incarnation = v.incarnation"
 	const others = "NOT (" + own + ")"
+	used := usageFor("v.node", "v.incarnation")
 	quarter := func(part, left string) string {
 		return fmt.Sprintf(", CASE WHEN v.want_%s = 0 THEN 0 ELSE (%s) >> 2 END AS limit_%[1]s", part, left)
 	}
 	return "(SELECT v.*" +
 		quarter("amount", fundsLeft+" + "+leased("amount", own)) +
-		quarter("seats", "account.max_participants - "+seatsTaken(others)) +
-		quarter("calls", "account.calls_at_once - "+callsTaken(others)) +
-		quarter("spend", "account.calls_a_day - "+spendTaken(others)) +
+		quarter("seats", "account.max_participants - "+used.seats(others)) +
+		quarter("calls", "account.calls_at_once - "+used.calls(others)) +
+		quarter("spend", "account.calls_a_day - "+used.spend(others)) +
 		" FROM v JOIN account ON account.id = v.account_id) AS asked"
 }
 

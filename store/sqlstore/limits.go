@@ -17,21 +17,37 @@ const fundsLeft = "(account.balance + account.credit_limit - account.reserved)"
 // silentFor is how long a node must be silent until its seats and calls stop counting toward limits. Its money stays reserved.
 const silentFor = 30 * time.Second
 
-// heard is the further condition that a run of a node has neither stopped nor fallen silent.
-func heard(node, incarnation string) string {
-	return fmt.Sprintf(` AND NOT EXISTS (SELECT 1 FROM node_run AS run WHERE run.node = %s AND run.incarnation = %s
-		AND (run.stopped_at <> 0 OR run.heartbeat_at < %d))`, node, incarnation, micros(fault.Clock().Now().Add(-silentFor)))
+// usage counts for the run of a node that asks for more. It leaves out the runs that have stopped or fallen silent, but never
+// that one, whose heartbeats may only be late.
+type usage struct {
+	asker string // a condition for the row "run"
 }
 
-// ofLiveStay and ofLiveLease are that condition for a row of participant, and of lease.
-func ofLiveStay() string  { return heard("participant.ingress_node", "participant.incarnation") }
-func ofLiveLease() string { return heard("lease.node", "lease.incarnation") }
+// usageFor takes SQL expressions.
+func usageFor(node, incarnation string) usage {
+	return usage{"run.node = " + node + " AND run.incarnation = " + incarnation}
+}
 
-// seatsTaken counts those who are in the account's conferences, or are being called into one.
-func seatsTaken(leases string) string {
+var (
+	currentUsage = usage{"FALSE"}
+	totalUsage   = usage{"TRUE"} // also of silent nodes
+)
+
+func (u usage) heard(node, incarnation string) string {
+	return fmt.Sprintf(` AND NOT EXISTS (SELECT 1 FROM node_run AS run WHERE run.node = %s AND run.incarnation = %s
+		AND (run.stopped_at <> 0 OR run.heartbeat_at < %d AND NOT (%s)))`,
+		node, incarnation, micros(fault.Clock().Now().Add(-silentFor)), u.asker)
+}
+
+// stays and leases are further conditions for a row of participant, and of lease.
+func (u usage) stays() string  { return u.heard("participant.ingress_node", "participant.incarnation") }
+func (u usage) leases() string { return u.heard("lease.node", "lease.incarnation") }
+
+// seats counts those who are in the account's conferences, or are being called into one.
+func (u usage) seats(leases string) string {
 	return `((SELECT COUNT(*) FROM participant WHERE account_id = account.id AND left_at = 0
 		AND (service = 'conferencing' OR called_out = 1 AND EXISTS (SELECT 1 FROM room WHERE room.id = participant.room_id))` +
-		ofLiveStay() + ") + " + leased("seats", leases+ofLiveLease()) + ")"
+		u.stays() + ") + " + leased("seats", leases+u.leases()) + ")"
 }
 
 // isExtra is store.Service.Extra for a row of participant or xdr.
@@ -39,9 +55,9 @@ const isExtra = "(service IN ('video', 'transcription'))"
 
 const openStays = "participant WHERE account_id = account.id AND left_at = 0"
 
-// extrasTaken counts the open stays of an extra service, which is an SQL expression.
-func extrasTaken(service string) string {
-	return "(SELECT COUNT(*) FROM " + openStays + " AND service = " + service + ofLiveStay() + ")"
+// extras counts the open stays of an extra service, which is an SQL expression.
+func (u usage) extras(service string) string {
+	return "(SELECT COUNT(*) FROM " + openStays + " AND service = " + service + u.stays() + ")"
 }
 
 // headroom is the part of fundsLeft that extra services must leave to the calls.
@@ -51,19 +67,19 @@ func headroom() string {
 
 const openCalls = openStays + " AND called_out = 1"
 
-// callsTaken counts the account's calls to the outside.
-func callsTaken(leases string) string {
-	return "((SELECT COUNT(*) FROM " + openCalls + ofLiveStay() + ") + " + leased("calls", leases+ofLiveLease()) + ")"
+// calls counts the account's calls to the outside.
+func (u usage) calls(leases string) string {
+	return "((SELECT COUNT(*) FROM " + openCalls + u.stays() + ") + " + leased("calls", leases+u.leases()) + ")"
 }
 
-// spendTaken is what these calls have reserved, and what the ended ones have cost today.
-func spendTaken(leases string) string {
-	return "(" + spendHeld(leases) + " + " + spentOn(today()) + ")"
+// spend is what these calls have reserved, and what the ended ones have cost today.
+func (u usage) spend(leases string) string {
+	return "(" + u.spendHeld(leases) + " + " + spentOn(today()) + ")"
 }
 
 // spendHeld is what running calls and leases hold of the daily limit. A call counts for the day on which it ends.
-func spendHeld(leases string) string {
-	return "(" + sumOf("reserved - reserved_conferencing", openCalls+ofLiveStay()) + " + " + leased("spend", leases+ofLiveLease()) + ")"
+func (u usage) spendHeld(leases string) string {
+	return "(" + sumOf("reserved - reserved_conferencing", openCalls+u.stays()) + " + " + leased("spend", leases+u.leases()) + ")"
 }
 
 func spentOn(day int64) string {

@@ -104,7 +104,9 @@ func (s *Store) extend(ctx context.Context, id store.ParticipantID, total money.
 		v.lack(funds+" < $2", store.ErrInsufficientFunds, funds)
 		if !fault.Planted(fault.DailyLimitUnchecked) {
 			const called = "EXISTS (SELECT 1 FROM participant WHERE id = $1 AND called_out = 1)"
-			most := "account.calls_a_day - " + spendTaken("TRUE") + " + " + held + " - " + heldConferencing + " + " + conferencing
+			used := usageFor("(SELECT stay.ingress_node FROM participant AS stay WHERE stay.id = $1)",
+				"(SELECT stay.incarnation FROM participant AS stay WHERE stay.id = $1)")
+			most := "account.calls_a_day - " + used.spend("TRUE") + " + " + held + " - " + heldConferencing + " + " + conferencing
 			v.lack(called+" AND "+most+" < $2", store.ErrCallsADay, most)
 		}
 		lockRows(w, "participant", "id", []store.ParticipantID{id})
@@ -121,5 +123,5 @@ func (s *Store) CallSpending(ctx context.Context, id store.AccountID) (money.Amo
 	return find(ctx, s, "call spending of account "+string(id), func(r scanner) (spent money.Amount, err error) {
 		err = r.Scan(&spent)
 		return spent, err
-	}, "SELECT "+spendTaken("TRUE")+" FROM account WHERE id = $1", id)
+	}, "SELECT "+currentUsage.spend("TRUE")+" FROM account WHERE id = $1", id)
 }

@@ -80,6 +80,9 @@ func New(c Config) (*System, error) {
 	keeping.Hook = s.hook
 	s.keeper = c.Cluster.KeepAddresses(keeping)
 	s.Elsewhere = c.Cluster.ShareDialogs(func(r signaling.StrayRequest) bool { return c.Endpoint().Strays.Serve(r) })
+	c.Calls.Replication.Scout = c.Cluster.Scout(func(ctx context.Context, hop signaling.NextHop) error {
+		return c.Endpoint().ProbeVia(ctx, signaling.DialRequest{Target: hop.Target, TLSName: hop.TLSName})
+	}).Find
 	return s, nil
 }
 

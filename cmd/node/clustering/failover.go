@@ -3,6 +3,7 @@ package clustering
 import (
 	"context"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -38,6 +39,15 @@ func (c *Cluster) GoingOn(ctx context.Context) (func(store.CallID) bool, error) 
 func (c *Cluster) ShareDialogs(serve func(signaling.StrayRequest) bool) func(context.Context, signaling.StrayRequest) bool {
 	peers.ServeStrays(c.server, c.bundle, serve)
 	return c.failover().PassOn
+}
+
+// Scout lets other nodes have this one probe a SIP server, and returns the search for a node that reaches one.
+func (c *Cluster) Scout(probe func(context.Context, signaling.NextHop) error) *peers.Scout {
+	s := &peers.Scout{Probe: probe, Ask: c.failover().Reaches, Clock: c.clock, Others: func() []string {
+		return slices.DeleteFunc(c.FailoverTargets(), func(node string) bool { return node == c.View.Self().Node })
+	}}
+	s.Serve(c.server, c.bundle)
+	return s
 }
 
 // KeepAddresses completes config with the site, and returns the keeper of its service addresses.

@@ -223,7 +223,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 	if err := n.makeBilling(s); err != nil {
 		return err
 	}
-	n.heart = billing.NewHeart(n.journal, n.run, n.config.Heartbeat, n.clock, n.logger.Named("billing"))
+	n.heart = billing.NewHeart(n.journal, n.run, min(n.config.Heartbeat, store.MaxHeartbeat), n.clock, n.logger.Named("billing"))
 	locator, err := n.makeLocator(s)
 	if err != nil {
 		return err

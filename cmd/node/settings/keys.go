@@ -244,7 +244,7 @@ func keys() []key {
 		text(sectionCalls, "forward-media", "obsolete, and has no effect: the `MODE` of audio between nodes in earlier releases",
 			func(c *server.Config) *string { return &c.ForwardMedia }),
 		duration(sectionCalls, "heartbeat", "`TIME` between heartbeats in the journal: the maximum error in the end time of a stay "+
-			"after a crash", func(c *server.Config) *time.Duration { return &c.Heartbeat }),
+			"after a crash. More than 5s counts as 5s", func(c *server.Config) *time.Duration { return &c.Heartbeat }),
 
 		number(sectionAudio, "max-speakers", "`NUMBER` of callers who are mixed at once when more than twice as many may speak, 1 to "+
 			"32: the loudest active speakers. Another caller is heard when one of them pauses, or when clearly louder",

@@ -220,18 +220,17 @@ const billTolerance = 3 * time.Second
 // checkBills compares the usage records with the callers' own clocks.
 func (t *trial) checkBills() {
 	t.Helper()
-	type key struct {
-		number string
-		far    bool
-	}
+	type key struct{ number, service, site string }
 	want, billed := map[key]time.Duration{}, map[key]time.Duration{}
 	for _, s := range t.calls {
-		want[key{s.number, false}] = s.ended.Sub(s.answered)
-		if s.shape == inRoom {
-			want[key{s.number, true}] = s.far.Over().Sub(s.far.Answered())
+		near, far := s.ended.Sub(s.answered), s.far.Over().Sub(s.far.Answered())
+		want[key{s.number, "incoming", "alpha"}] = near
+		if t.stays++; s.shape == inRoom {
+			want[key{s.number, "conferencing", "alpha"}] = near
+			want[key{s.number, "incoming", "beta"}], want[key{s.number, "conferencing", "beta"}] = far, far
+			t.stays++
 		}
 	}
-	t.stays += len(want)
 	t.records(t.stays)
 	var records []v1.XDR
 	list := t.do("beta-1", "xdrs", "list", "--from", t.began.UTC().Format(time.RFC3339), "-o", "json")
@@ -241,12 +240,17 @@ func (t *trial) checkBills() {
 			r.DurationSeconds = r.Correction.DurationSeconds
 		}
 		if r.StartedAt.After(t.began) {
-			billed[key{r.Called, r.Ingress.Site == "beta"}] += time.Duration(r.DurationSeconds) * time.Second
+			billed[key{r.Called, r.Service, r.Ingress.Site}] += time.Duration(r.DurationSeconds) * time.Second
 		}
 	}
 	for k, d := range want {
 		if (billed[k] - d).Abs() > billTolerance {
-			t.Errorf("the call %+v lasted %v, and is billed as %v", k, d, billed[k])
+			t.Errorf("the call %v lasted %v, and is billed as %v", k, d, billed[k])
+		}
+	}
+	for k, d := range billed {
+		if _, made := want[k]; !made {
+			t.Errorf("%v are billed for %v, which nobody called", d, k)
 		}
 	}
 }
