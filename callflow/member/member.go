@@ -229,10 +229,8 @@ func (m *Member) name() string {
 func (m *Member) changed(st roster.Standing) {
 	c, had := m.call, m.standing
 	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
-	if r := &m.route; st.Homeward {
-		if r.homeward = true; !r.displaced.IsZero() { // that partition is over; if the merge fails, another has begun
-			r.displaced = m.call.Now()
-		}
+	if st.Homeward {
+		m.route.goHome()
 	}
 	if m.outage.observe(); m.standing != had {
 		m.unheard.heardAt = c.Now()

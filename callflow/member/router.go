@@ -137,6 +137,14 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	return where, err
 }
 
+// goHome begins a merge. If the first one fails, a new partition has begun, and may be short too.
+func (r *router) goHome() {
+	if !r.homeward && !r.displaced.IsZero() {
+		r.displaced = r.member.call.Now()
+	}
+	r.homeward = true
+}
+
 // hasPeer reports whether the caller is one of two parties who have talked in a main conference.
 func (r *router) hasPeer() bool { return r.where.Kind == store.KindMain && r.member.outage.hadPeer() }
 

@@ -201,7 +201,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 			r.Calls[ann-1].Private, r.Calls[bob-1].Private = history.Private{With: bob, From: at(70.5)}, history.Private{With: ann, From: at(70.5)}
 		}, []string{"Room red: call 3 (103 at a-2) heard call ", ", who talked to another one in private, for 29.5 s"}},
 		{"callers who are to be together are not", Home, func(r *history.Run) { r.Rooms[0].Bridge = true },
-			[]string{"was still in a local conference", "and the room wants its callers together"}},
+			[]string{"was still in a local conference", "and was to return to the main one"}},
 		{"another room is heard", Privacy, func(r *history.Run) {
 			r.Calls[ann-1].Hears = append(r.Calls[ann-1].Hears, history.Span{Who: eve, From: at(40), To: at(41)})
 		}, []string{"heard call 6 (106 at b-1), who was in room blue, for 1.0 s"}},

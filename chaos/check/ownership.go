@@ -108,12 +108,38 @@ func (w *world) merged() (all []mishap) {
 		}
 		for i := range c.seats[:max(len(c.seats)-1, 0)] {
 			from, to, at := known[c.seats[i].conference], known[c.seats[i+1].conference], c.seats[i+1].span
-			if from.Kind == "local" && (from.End == "moved" || from.End == "drain") && to.Kind == "main" && w.hasOther(from, at.from) {
+			if from.Kind == "local" && (from.End == "moved" || from.End == "drain") && to.Kind == "main" && w.hasOther(from, at.from) &&
+				!w.displacedLately(c, at.from, known) {
 				all = append(all, mishap{at, "was merged", c, fmt.Sprintf("was in the local conference at %s, and was taken into the main one at %s at %s", from.Node, to.Node, clock(at.from))})
 			}
 		}
 	}
 	return all
+}
+
+const (
+	// shortCut is the longest cut after which callers return to the main conference, whatever their room's policy.
+	shortCut = 30 * time.Second
+	// returnWindow is how long after such a cut's beginning they may return, with a second attempt.
+	returnWindow = 80 * time.Second
+)
+
+// displacedLately reports whether the local conference of a call has a caller who has lately been in the main one.
+func (w *world) displacedLately(c *call, at time.Time, known map[string]tenure) bool {
+	return slices.ContainsFunc(w.calls, func(other *call) bool {
+		return other.room == c.room && other.site == c.site && slices.ContainsFunc(other.seats, func(s seat) bool {
+			return known[s.conference].Kind == "main" && s.from.Before(at) && s.to.Before(at) && at.Sub(s.to) < returnWindow
+		})
+	})
+}
+
+// displacedBriefly reports whether a fault is a short cut that took a call out of its main conference. After other faults a node
+// waits longer until it trusts a site.
+func (w *world) displacedBriefly(c *call, f fault, known map[string]tenure) bool {
+	first := !slices.ContainsFunc(w.faults, func(g fault) bool { return g.ID != f.ID && g.from.Before(f.to) })
+	return first && f.Kind == "cut" && f.length() < shortCut && slices.ContainsFunc(c.seats, func(s seat) bool {
+		return known[s.conference].Kind == "main" && s.from.Before(f.from) && s.to.After(f.from)
+	})
 }
 
 // hasOther says whether another node of a conference's site had no fault at a time.
@@ -146,7 +172,7 @@ func (w *world) goHome() Verdict {
 			continue
 		}
 		if s, f, late := w.keptApart(c, home, kinds); late {
-			all = append(all, mishap{s, "was kept apart", c, fmt.Sprintf("was still in a local conference %s after %q was over, and the room wants its callers together", took(s.to.Sub(f.to)), f.Text)})
+			all = append(all, mishap{s, "was kept apart", c, fmt.Sprintf("was still in a local conference %s after %q was over, and was to return to the main one", took(s.to.Sub(f.to)), f.Text)})
 		}
 		first := c.seats[0]
 		t, known := kinds[first.conference]
@@ -165,12 +191,9 @@ func (w *world) goHome() Verdict {
 	return v
 }
 
-// keptApart finds a cut that was over, with nothing else broken, while a caller of a room that wants its callers together stayed in a
-// local conference for too long.
+// keptApart finds a cut that was over, with nothing else broken, while a caller who was to return stayed in a local conference for too
+// long.
 func (w *world) keptApart(c *call, home string, kinds map[string]tenure) (s span, f fault, found bool) {
-	if !w.bridges[c.room] {
-		return s, f, false
-	}
 	for _, seat := range c.seats {
 		if kinds[seat.conference].Kind != "local" {
 			continue
@@ -182,7 +205,7 @@ func (w *world) keptApart(c *call, home string, kinds map[string]tenure) (s span
 					apart.to = earlier(apart.to, g.from)
 				}
 			}
-			if f.between(c.site, home) && apart.length() > w.budgets.Together {
+			if f.between(c.site, home) && apart.length() > w.budgets.Together && (w.bridges[c.room] || w.displacedBriefly(c, f, kinds)) {
 				return apart, f, true
 			}
 		}

@@ -81,15 +81,7 @@ func (s Scenario) HasPublic() bool {
 	return slices.ContainsFunc(s.Accesses(), func(a Access) bool { return a.From == Public })
 }
 
-// checkWithoutLab refuses the networks that only a lab has.
-func (s Scenario) checkWithoutLab() error {
-	if s.ServiceAddresses {
-		return fmt.Errorf("scenario %s sets service-addresses, which needs a lab: run it without --inventory, or remove that", s.Name)
-	}
-	for _, a := range s.Accesses() {
-		if !a.Via.Open() || a.From == Public {
-			return fmt.Errorf("scenario %s has callers%s, which need a lab: run it without --inventory, or remove via and from", s.Name, a)
-		}
-	}
-	return nil
+// NeedsLab reports whether the scenario has networks that only a lab has. Fit replaces them with plain UDP.
+func (s Scenario) NeedsLab() bool {
+	return s.ServiceAddresses || slices.ContainsFunc(s.Accesses(), func(a Access) bool { return !a.Via.Open() || a.From == Public })
 }

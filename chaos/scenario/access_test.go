@@ -53,7 +53,7 @@ func TestBadAccessIsRefused(t *testing.T) {
 	}
 }
 
-func TestInventoryRefusesLabNetworks(t *testing.T) {
+func TestInventoryHasPlainEndpoints(t *testing.T) {
 	there := []There{{"munich", []string{"m1"}}, {"berlin", []string{"b1"}}}
 	fit := func(callers, more string) (Scenario, error) {
 		s, err := withCallers(callers, more)
@@ -68,12 +68,13 @@ func TestInventoryRefusesLabNetworks(t *testing.T) {
 		{"2 speakers at a", "service-addresses: true"},
 		{"2 speakers at a", "load: {rate: 1, rooms: 1, stay: 1s, via: [udp, proxy]}"},
 	} {
-		if _, err := fit(test[0], test[1]); err == nil || !strings.Contains(err.Error(), " a lab: ") {
-			t.Errorf("%v: got %v", test, err)
+		before, _ := withCallers(test[0], test[1])
+		if after, err := fit(test[0], test[1]); err != nil || !before.NeedsLab() || after.NeedsLab() {
+			t.Errorf("%v: got %v, %v", test, after.Accesses(), err)
 		}
 	}
 	s, err := fit("2 speakers at a via udp from b", "load: {rate: 1, rooms: 1, stay: 1s, via: [udp from b]}")
-	if got := fmt.Sprint(s.Accesses()); err != nil || got != "[ via udp from berlin]" {
+	if got := fmt.Sprint(s.Accesses()); err != nil || got != "[ from berlin]" {
 		t.Errorf("callers at another site: %s, %v", got, err)
 	}
 }

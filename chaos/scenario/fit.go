@@ -20,8 +20,8 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 	if len(there) < len(s.Sites) {
 		return s, fmt.Errorf("scenario %s needs %d sites, and there are %d", s.Name, len(s.Sites), len(there))
 	}
-	if err := s.checkWithoutLab(); err != nil {
-		return s, err
+	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(f.On, Public) }) {
+		return s, fmt.Errorf("scenario %s has a fault at %s, which needs a lab: run it without --inventory", s.Name, Public)
 	}
 	names := map[string]string{Database: Database}
 	fitted := make([]Site, len(s.Sites))
@@ -44,19 +44,19 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 		}
 		return list
 	}
-	s.Sites, s.WAN = fitted, wan.Impairment{}
+	s.Sites, s.WAN, s.ServiceAddresses = fitted, wan.Impairment{}, false
 	s.Rooms, s.Faults = slices.Clone(s.Rooms), slices.Clone(s.Faults)
 	for i := range s.Rooms {
 		r := &s.Rooms[i]
 		r.Home, r.Callers = names[r.Home], slices.Clone(r.Callers)
 		for k := range r.Callers {
 			r.Callers[k].Site = names[r.Callers[k].Site]
-			r.Callers[k].Access.From = names[r.Callers[k].Access.From]
+			r.Callers[k].Access = Access{From: names[r.Callers[k].Access.From]}
 		}
 	}
 	s.Load.Via = slices.Clone(s.Load.Via)
 	for i, a := range s.Load.Via {
-		s.Load.Via[i].From = names[a.From]
+		s.Load.Via[i] = Access{From: names[a.From]}
 	}
 	s.Office = slices.Clone(s.Office)
 	for i, d := range s.Office {

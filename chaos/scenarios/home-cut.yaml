@@ -4,13 +4,13 @@ wan: delay 20ms
 rooms:
   red:
     home: a
-    callers: 2 speakers at a, 2 speakers at b
+    callers: 1 speaker at a, 1 speaker at a via proxy, 1 speaker at b via nat, 1 speaker at b via tcp
   blue:
     home: a
     callers: 1 speaker at a, 2 speakers at b
     stay: 5s to 9s
-lasts: 1m30s
+lasts: 1m45s
 faults:
-  - at 10s for 30s: cut a b
+  - at 10s for 45s: cut a b
 expect:
   calm: 200ms

@@ -4,7 +4,7 @@ wan: delay 20ms
 rooms:
   red:
     home: a
-    callers: 4 speakers at a, 1 speaker at b
+    callers: 1 speaker at a, 2 speakers at a via trunk, 2 speakers at a via proxy, 1 speaker at b via nat
 lasts: 50s
 faults:
   - at 10s for 20s: freeze neighbour of red

@@ -4,7 +4,7 @@ wan: delay 20ms
 rooms:
   red:
     home: a
-    callers: 4 speakers at a
+    callers: 1 speaker at a via nat, 1 speaker at a via tls, 1 speaker at a via trunk, 1 speaker at a via proxy
   blue:
     home: a
     callers: 2 speakers at a

@@ -1,10 +1,11 @@
 shows: A node is stopped in good order while it mixes. It gives its calls and conferences away first.
 sites: {a: 3}
+service-addresses: true
 wan: delay 20ms
 rooms:
   red:
     home: a
-    callers: 4 speakers at a
+    callers: 1 speaker at a, 3 speakers at a via nat, 1 speaker at a via trunk, 1 speaker at a via proxy
 lasts: 40s
 faults:
   - at 10s for 15s: stop focus of red

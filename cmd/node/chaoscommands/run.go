@@ -48,6 +48,9 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (broken []str
 		return nil, err
 	}
 	log := hclog.New(&hclog.LoggerOptions{Name: "chaos", Level: hclog.Warn, Output: cmd.ErrOrStderr(), TimeFn: func() time.Time { return time.Now().UTC() }})
+	if f.inventory != "" && s.NeedsLab() {
+		fmt.Fprintln(out, "Its endpoint kinds and service addresses need a lab, so all callers use plain UDP.")
+	}
 	start, s, err := f.system(s, dir, log)
 	if err != nil {
 		return nil, err

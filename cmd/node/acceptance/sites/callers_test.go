@@ -145,6 +145,21 @@ func (w *world) goesOn(all ...one) {
 	}
 }
 
+// reunited waits until the callers of beta are with the one at home, after an outage that has just ended. On a slow machine that may
+// have been a long one, after which only new callers go home.
+func (w *world) reunited(outage time.Time, home one, away ...one) {
+	w.Helper()
+	ended := time.Now()
+	if ended.Sub(outage) > 30*time.Second {
+		w.hangUp(w.homeAgain("beta-1", home, away[0]))
+		return
+	}
+	w.heard([]one{home}, away...)
+	w.heard(away, home)
+	w.took("a short outage has ended: its callers are together again", time.Since(ended)-2*steady)
+	w.wantKinds("main at alpha")
+}
+
 // homeAgain calls a node until the caller is with who is at home, and not with who is in
 // the local conference. The link is trusted again only when it has been there for a while.
 func (w *world) homeAgain(at string, home, far one) one {

@@ -100,10 +100,8 @@ func TestHomeSiteIsKilled(t *testing.T) {
 	w.must(w.WaitReady(w.ctx))
 	w.hear(first, second)
 	home := w.call("alpha-3")
-	fresh := w.homeAgain("beta-2", home, far)
-	w.hear(home, fresh, first, second)
-	w.hear(far, near, other)
+	w.reunited(killed, home, far, near, other)
 	w.goesOn(far, near, other)
-	w.hangUp(home, fresh, far, near, other, first, second)
+	w.hangUp(home, far, near, other, first, second)
 	w.over()
 }

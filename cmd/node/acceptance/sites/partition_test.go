@@ -7,10 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 )
 
-// The room's home site is cut off. Callers of the other site are
-// moved, without dialling again, into a conference of their own, as are those who come
-// then; after the heal it goes on until they leave, and who comes goes home. Each stay has
-// one record.
+// The room's home site is cut off. Callers of the other site are moved into a local conference without dialling again, and new
+// callers join them. After a short cut all are together again. Each stay has one record.
 func TestHomeSiteIsCutOff(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 3, 2)
@@ -36,10 +34,34 @@ func TestHomeSiteIsCutOff(t *testing.T) {
 	w.always()
 
 	w.heal("alpha", "beta")
-	fresh := w.homeAgain("beta-2", home, far)
-	w.hear(home, fresh)
-	w.hear(far, near, other)
-	w.hangUp(fresh, home, far, near, other)
+	w.reunited(cut, home, far, near, other)
+	w.hangUp(home, far, near, other)
+	w.over()
+}
+
+// By default a local conference stays apart if only new callers have opened it, or after a long cut.
+func TestOtherCutsFollowThePolicy(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	w := newWorld(t, 1, 1)
+	home := w.call("alpha-1")
+	w.wantKinds("main at alpha")
+	w.cut("alpha", "beta")
+	far, near := w.call("beta-1"), w.call("beta-1")
+	w.hear(far, near)
+	w.heal("alpha", "beta")
+	fresh := w.homeAgain("beta-1", home, far)
+	w.deaf([]one{home, fresh}, []one{far, near})
+	w.wantKinds("main at alpha", "local at beta")
+	w.hangUp(far, near)
+	w.wantKinds("main at alpha")
+
+	w.cut("alpha", "beta")
+	w.pass(45 * time.Second)
+	w.heal("alpha", "beta")
+	last := w.homeAgain("beta-1", home, fresh)
+	w.deaf([]one{home, last}, []one{fresh})
+	w.hangUp(home, fresh, last)
 	w.over()
 }
 
@@ -62,6 +84,7 @@ func TestPartsAreBridged(t *testing.T) {
 	w.wantKinds("main at alpha", "local at beta", "local at gamma")
 	w.must(near.Press("*6"))
 	w.deaf([]one{far}, []one{near})
+	w.pass(long(0, 40*time.Second)) // a short cut is merged with any policy
 	healed := time.Now()
 	w.heal("alpha", "beta")
 	w.heal("alpha", "gamma")
@@ -102,6 +125,7 @@ func testCut(t *testing.T, cut func(*world)) {
 	w := newWorld(t, 1, 1, 1)
 	home, far, near, third := w.call("alpha-1"), w.call("beta-1"), w.call("beta-1"), w.call("gamma-1")
 	w.hear(home, far, near, third)
+	began := time.Now()
 	cut(w)
 	w.deaf([]one{home, third}, []one{far, near})
 	w.deaf([]one{far, near}, []one{home, third})
@@ -113,11 +137,9 @@ func testCut(t *testing.T, cut func(*world)) {
 	w.wantKinds("main at alpha", "local at beta")
 	w.always()
 	w.heal("alpha", "beta")
-	fresh := w.homeAgain("beta-1", home, far)
-	w.hear(home, third, another, fresh)
-	w.hear(far, near, other)
+	w.reunited(began, home, far, near, other)
 	w.goesOn(home, far, near, third, other, another)
-	w.hangUp(home, far, near, third, other, another, fresh)
+	w.hangUp(home, far, near, third, other, another)
 	w.over()
 }
 
@@ -137,9 +159,9 @@ func TestAudioOfHomeIsCut(t *testing.T) {
 	w.deaf([]one{home}, []one{far, near})
 	w.always()
 	w.heal("alpha", "beta")
+	w.reunited(cut, home, far, near)
 	fresh := w.call("beta-1") // the site was there all the time
 	w.hear(home, fresh)
-	w.hear(far, near)
 	w.hangUp(home, far, near, fresh)
 	w.over()
 }

@@ -1,0 +1,10 @@
+shows: Two sites are partitioned for some seconds. Their callers are together again after it, with the room's default policy.
+sites: {a: 2, b: 2}
+wan: delay 20ms
+rooms:
+  red:
+    home: a
+    callers: 1 speaker at a via nat, 1 speaker at a via trunk, 1 speaker at b via nat from public, 1 speaker at b via tls
+lasts: 40s
+faults:
+  - at 10s for 8s: cut a b
