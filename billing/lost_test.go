@@ -1,7 +1,7 @@
 package billing
 
 import (
-	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -11,92 +11,101 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// elsewhere runs work with the billing of another node, and waits until the database has its records.
-func (w *world) elsewhere(work func(*Service)) {
-	w.t.Helper()
-	other := NewService(w.db, DefaultPolicy(), w.clock, hclog.NewNullLogger())
-	work(other)
-	stopped, cancel := context.WithCancel(context.Background())
-	cancel()
-	w.must(other.Run(stopped))
-}
+// A node that does not come back: its stays are settled by others, and their money
+// is free again. When it comes back after all, what it knew corrects the record, once.
+func TestLostNode(t *testing.T) {
+	i := newIsland(t, openSQLite(t), t.TempDir(), 10*money.Unit, money.Unit)
+	stay, err := i.join()
+	i.must(err)
+	i.last(90*time.Second, stay)
+	i.must(i.journal.Heartbeat(t.Context(), i.run.Node, i.run.Incarnation, i.clock.Now()))
+	i.delivered()
+	i.must(i.parts().Look(t.Context()))
+	i.flaky.away.Store(true) // the node can no longer reach the store, and is then destroyed
+	i.last(5*time.Minute, stay)
+	ended := i.clock.Now()
+	stay.Settle(ended, store.CauseHangup, nil)
+	i.stop()
 
-func TestAnOutageIsNotBilled(t *testing.T) {
-	for name, c := range map[string]struct{ talk, outage time.Duration }{
-		"a lost quorum":    {9 * time.Second, 76 * time.Second},
-		"a night's outage": {2 * time.Minute, 8 * time.Hour},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
-			defer w.stop()
-			s, err := w.join()
-			w.must(err)
-			saved, state := w.clock.Now(), s.State(w.clock.Now())
-			w.clock.Advance(c.talk + c.outage)
-			w.elsewhere(func(other *Service) { other.SettleLost(state, saved, saved.Add(c.talk)) })
-			if x := w.xdrs()[0]; x.Duration != c.talk || x.Cause != store.CauseNodeFailure || !x.Provisional {
-				t.Errorf("a call of %v has the record %+v", c.talk, x)
-			}
-			w.balanced(1)
-		})
+	call := store.Call{ID: store.NewCallID(), Node: i.run.Place, Direction: "in", StartedAt: micros(began)}
+	i.must(i.db.PutCall(t.Context(), call))
+	losses := NewLosses(i.db, i.clock, hclog.NewNullLogger())
+	n, err := losses.Settle(t.Context(), i.run.Node)
+	if err != nil || n != 1 {
+		t.Fatalf("%d settled, %v", n, err)
+	}
+	x := i.xdrs()[0]
+	if !x.Provisional || x.Duration != 90*time.Second || x.Amount != money.MustParse("0.06") || x.Cause != store.CauseNodeFailure {
+		t.Errorf("%+v", x)
+	}
+	if a := i.state(i.account.ID); a.Reserved != 0 || a.Balance != 10*money.Unit-x.Amount {
+		t.Errorf("balance %s, reserved %s", a.Balance, a.Reserved)
+	}
+	if n, err := losses.Settle(t.Context(), i.run.Node); err != nil || n != 0 {
+		t.Errorf("again: %d settled, %v", n, err)
+	}
+
+	if c, _, err := i.db.Call(t.Context(), store.Scope{}, call.ID); err != nil || c.EndedAt.IsZero() {
+		t.Errorf("its call goes on: %+v, %v", c, err)
+	}
+	if parts, err := i.db.CreditParts(t.Context(), i.run.Site); err != nil || len(parts) > 0 {
+		t.Errorf("it has kept its part of the offline credit: %v, %v", parts, err)
+	}
+	i.flaky.away.Store(false) // its disk is found
+	i.live()
+	i.delivered()
+	i.stop()
+	x = i.xdrs()[0]
+	if c := x.Correction; c.Amount != money.MustParse("0.21") || c.Duration != 390*time.Second || !c.EndedAt.Equal(micros(ended)) || c.Cause != store.CauseHangup {
+		t.Errorf("%+v", x)
+	}
+	if a := i.state(i.account.ID); a.Balance != 10*money.Unit-money.MustParse("0.21") {
+		t.Errorf("balance %s", a.Balance)
+	}
+	if audit, err := i.db.Audit(t.Context()); err != nil || len(audit.Wrong) > 0 {
+		t.Errorf("%+v, %v", audit.Wrong, err)
 	}
 }
 
-func TestALostStayCostsAtMostItsReservation(t *testing.T) {
-	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
-	defer w.stop()
+// Somebody takes a node for lost that only could not reach the database. Its callers talk on as
+// long as there is money, and pay for all of it.
+func TestNodeWasNotLost(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, money.MustParse("0.30"), 0)
 	s, err := w.join()
 	w.must(err)
-	saved, state := w.clock.Now(), s.State(w.clock.Now())
-	w.clock.Advance(5 * time.Hour)
-	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, w.clock.Now()) })
-	if x := w.xdrs()[0]; x.Amount != state.Reserved || x.Amount == 0 {
-		t.Errorf("charged %v with a reservation of %v", x.Amount, state.Reserved)
-	}
-	w.balanced(1)
-}
-
-// The node was only cut off from its site, and its caller talked on.
-func TestALostStayIsCorrectedByItsNode(t *testing.T) {
-	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
-	s, err := w.join()
-	w.must(err)
-	saved, state := w.clock.Now(), s.State(w.clock.Now())
 	w.clock.Advance(3 * time.Minute)
-	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, saved.Add(10*time.Second)) })
-	s.Settle(w.clock.Now(), store.CauseHangup, nil)
+	n, err := NewLosses(w.db, w.clock, hclog.NewNullLogger()).Settle(t.Context(), w.run.Node)
+	if err != nil || n != 1 {
+		t.Fatalf("%d settled, %v", n, err)
+	}
+	for a := s.Tick(t.Context(), w.clock.Now()); a.Kind != End; a = s.Tick(t.Context(), w.clock.Now()) {
+		w.clock.Advance(time.Second)
+	}
+	x := s.Settle(w.clock.Now(), store.CauseFunds, nil)
+	w.settled()
+	if a := w.state(w.account.ID); x.Duration != 10*time.Minute || a.Balance != 0 || s.Offline() {
+		t.Errorf("%v for %s; %s are left", x.Duration, x.Amount, a.Balance)
+	}
+	_, err = NewLedger(w.db, w.clock).TopUp(t.Context(), "", w.account.ID, money.Unit, "", "test")
+	w.must(err)
+	next, err := w.join() // its conference goes on, too
+	w.must(err)
+	next.Void(w.clock.Now(), store.CauseRefused)
 	w.stop()
-	if c := w.xdrs()[0].Correction; c.Duration != 3*time.Minute || c.Cause != store.CauseHangup {
-		t.Errorf("the correction is %+v", c)
-	}
-	w.balanced(1)
-}
-
-func TestTheAuditFindsABilledOutage(t *testing.T) {
-	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
-	defer w.stop()
-	s, err := w.join()
-	w.must(err)
-	saved, state := w.clock.Now(), s.State(w.clock.Now())
-	w.clock.Advance(2 * time.Minute) // without a heartbeat
-	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, w.clock.Now()) })
-	w.balanced(1) // the node's journal may still hold heartbeats
-	w.must(w.db.StartRun(t.Context(), store.NodeRun{Place: w.run.Place, Incarnation: w.run.Incarnation + 1, StartedAt: w.clock.Now()}))
-	audit, err := w.db.Audit(t.Context())
-	if w.must(err); len(audit.Wrong) != 1 || audit.Wrong[0].What != "outage" || audit.Wrong[0].Says != w.xdrs()[0].Amount {
-		t.Errorf("found %+v", audit.Wrong)
+	if audit, err := w.db.Audit(t.Context()); err != nil || len(audit.Wrong) > 0 || len(w.xdrs()) != 2 {
+		t.Errorf("%+v, %v", audit.Wrong, err)
 	}
 }
 
-func TestAThawedStayAsksForMoneyBeforeItEnds(t *testing.T) {
-	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
-	defer w.stop()
-	s, err := w.join()
-	w.must(err)
-	w.clock.Advance(30 * time.Minute) // far beyond its reservation
-	s.Thawed(w.clock.Now())
-	if _, ended := w.runOut(s, time.Minute); ended {
-		t.Error("a stay with funds ends after a stall")
+func TestNodeThatLivesSettlesItself(t *testing.T) {
+	i := newIsland(t, openSQLite(t), t.TempDir(), money.Unit, money.Unit)
+	defer i.stop()
+	i.must(i.db.Heartbeat(t.Context(), i.run.Node, i.run.Incarnation, i.clock.Now()))
+	losses := NewLosses(i.db, i.clock, hclog.NewNullLogger())
+	if _, err := losses.Settle(t.Context(), i.run.Node); !errors.Is(err, ErrAlive) {
+		t.Errorf("%v", err)
 	}
-	s.Settle(w.clock.Now(), store.CauseHangup, nil)
+	if _, err := losses.Settle(t.Context(), "nobody"); !errors.Is(err, store.ErrNotFound) {
+		t.Errorf("%v", err)
+	}
 }

@@ -16,7 +16,8 @@ timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Th
 calls-1     ^cmd/node/acceptance$           ^Test[A-D]
 calls-2     ^cmd/node/acceptance$           ^Test[E-O]
 calls-3     ^cmd/node/acceptance$           .
-survival    ^cmd/node/acceptance/sites$     ^TestSurvival
+survival-1  ^cmd/node/acceptance/sites$     ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
+survival-2  ^cmd/node/acceptance/sites$     ^TestSurvival
 database    ^cmd/node/acceptance/sites$     Database|TimeToTheRoom
 partitions  ^cmd/node/acceptance/sites$     Cut|Bridged
 sites       ^cmd/node/acceptance/sites$     .

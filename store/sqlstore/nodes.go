@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/conclave-voice/conclave/store"
-
 	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
 )
 
 const runColumns = "node, incarnation, site, started_at, heartbeat_at, stopped_at, heartbeat_steady"

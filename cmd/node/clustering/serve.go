@@ -14,9 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/media/link"
-	"github.com/conclave-voice/conclave/store"
-
 	"github.com/conclave-voice/conclave/sites/coherence"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // Calls are the calls of this node.

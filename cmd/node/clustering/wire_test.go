@@ -22,13 +22,12 @@ import (
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/media/link"
+	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
-
-	"github.com/conclave-voice/conclave/cluster/serviceaddress"
-	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 type noPhones struct{ Phones }
@@ -65,6 +64,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
 	c.ShareDialogs(nil)
+	c.Scout(nil)
 	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)
 	new(coherence.Coordinator).Join(c.Coherence())

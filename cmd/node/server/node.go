@@ -35,6 +35,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/sounds"
@@ -43,6 +44,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/office"
 	"github.com/conclave-voice/conclave/cmd/node/speech"
@@ -51,6 +53,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/garbage"
@@ -58,6 +61,7 @@ import (
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/sites"
+	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
 	"github.com/conclave-voice/conclave/store/distance"
@@ -66,11 +70,6 @@ import (
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/store/telephone"
-
-	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/cmd/node/callfailover"
-	"github.com/conclave-voice/conclave/media/addresses"
-	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 // Node is everything that runs. Make one with New; call Run.

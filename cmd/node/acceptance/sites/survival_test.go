@@ -1,6 +1,8 @@
 package sites
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -102,20 +104,19 @@ func (t *trial) putBack(node string) {
 	t.must(t.process(node).Restart(t.ctx))
 }
 
+func TestSurvivalAtOwnAddresses(t *testing.T)     { testSurvival(t, false) }
+func TestSurvivalAtServiceAddresses(t *testing.T) { testSurvival(t, true) }
+
 // Each kind of endpoint has a call in a room and a two-party call through each outage. The result is the manual's table.
-func TestSurvival(t *testing.T) {
+func testSurvival(t *testing.T, serviceAddresses bool) {
 	testenv.Long(t)
-	for name, serviceAddresses := range map[string]bool{"own-addresses": false, "service-addresses": true} {
-		t.Run(name, func(t *testing.T) {
-			b := newBench(t, serviceAddresses)
-			for _, o := range outages {
-				if !t.Run(o.name, func(t *testing.T) { b.try(t, endpointKinds, o) }) {
-					return // the lab is in an unknown state
-				}
-			}
-			b.finish()
-		})
+	b := newBench(t, serviceAddresses)
+	for _, o := range outages {
+		if !t.Run(o.name, func(t *testing.T) { b.try(t, endpointKinds, o) }) {
+			return // the lab is in an unknown state
+		}
 	}
+	b.finish()
 }
 
 func TestSurvivalOfARollingRestart(t *testing.T) {
@@ -132,5 +133,40 @@ func TestSurvivalOfARollingRestart(t *testing.T) {
 		}
 		return time.Time{}
 	}})
+	b.finish()
+}
+
+func TestSurvivalOfUnluckyTiming(t *testing.T) {
+	testenv.Long(t)
+	b := newBench(t, false)
+	open := endpointKinds[:1]
+	t.Run("the phone's own re-INVITE waits at the dead node", func(t *testing.T) {
+		b.try(t, open, outage{cause: func(t *trial) time.Time {
+			t.process(victim).Kill()
+			t.each(t.calls, 15*time.Second, func(ctx context.Context, s *subject) error { // it answers 491 for that long
+				if s.near.(testPhone).Hold(ctx) == nil {
+					return errors.New("the failover was faster than the phone's re-INVITE")
+				}
+				return nil
+			})
+			return time.Time{}
+		}, repair: func(t *trial) { t.putBack(victim) }})
+	})
+	t.Run("a node thaws without its site", func(t *testing.T) {
+		b.try(t, open, outage{cause: func(t *trial) time.Time {
+			t.must(t.process(victim).Pause())
+			t.pass(20 * time.Second)
+			others := t.nodesOf("alpha", victim)
+			for _, n := range others {
+				t.must(t.CutNodes(t.ctx, victim, n), t.CutNodes(t.ctx, n, victim))
+			}
+			t.must(t.process(victim).Resume())
+			t.pass(15 * time.Second)
+			for _, n := range others {
+				t.must(t.HealNodes(t.ctx, victim, n), t.HealNodes(t.ctx, n, victim))
+			}
+			return time.Time{}
+		}})
+	})
 	b.finish()
 }

@@ -1,0 +1,102 @@
+package billing
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// elsewhere runs work with the billing of another node, and waits until the database has its records.
+func (w *world) elsewhere(work func(*Service)) {
+	w.t.Helper()
+	other := NewService(w.db, DefaultPolicy(), w.clock, hclog.NewNullLogger())
+	work(other)
+	stopped, cancel := context.WithCancel(context.Background())
+	cancel()
+	w.must(other.Run(stopped))
+}
+
+func TestAnOutageIsNotBilled(t *testing.T) {
+	for name, c := range map[string]struct{ talk, outage time.Duration }{
+		"a lost quorum":    {9 * time.Second, 76 * time.Second},
+		"a night's outage": {2 * time.Minute, 8 * time.Hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+			defer w.stop()
+			s, err := w.join()
+			w.must(err)
+			saved, state := w.clock.Now(), s.State(w.clock.Now())
+			w.clock.Advance(c.talk + c.outage)
+			w.elsewhere(func(other *Service) { other.SettleLost(state, saved, saved.Add(c.talk)) })
+			if x := w.xdrs()[0]; x.Duration != c.talk || x.Cause != store.CauseNodeFailure || !x.Provisional {
+				t.Errorf("a call of %v has the record %+v", c.talk, x)
+			}
+			w.balanced(1)
+		})
+	}
+}
+
+func TestALostStayCostsAtMostItsReservation(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	defer w.stop()
+	s, err := w.join()
+	w.must(err)
+	saved, state := w.clock.Now(), s.State(w.clock.Now())
+	w.clock.Advance(5 * time.Hour)
+	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, w.clock.Now()) })
+	if x := w.xdrs()[0]; x.Amount != state.Reserved || x.Amount == 0 {
+		t.Errorf("charged %v with a reservation of %v", x.Amount, state.Reserved)
+	}
+	w.balanced(1)
+}
+
+// The node was only cut off from its site, and its caller talked on.
+func TestALostStayIsCorrectedByItsNode(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	s, err := w.join()
+	w.must(err)
+	saved, state := w.clock.Now(), s.State(w.clock.Now())
+	w.clock.Advance(3 * time.Minute)
+	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, saved.Add(10*time.Second)) })
+	s.Settle(w.clock.Now(), store.CauseHangup, nil)
+	w.stop()
+	if c := w.xdrs()[0].Correction; c.Duration != 3*time.Minute || c.Cause != store.CauseHangup {
+		t.Errorf("the correction is %+v", c)
+	}
+	w.balanced(1)
+}
+
+func TestTheAuditFindsABilledOutage(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	defer w.stop()
+	s, err := w.join()
+	w.must(err)
+	saved, state := w.clock.Now(), s.State(w.clock.Now())
+	w.clock.Advance(2 * time.Minute) // without a heartbeat
+	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, w.clock.Now()) })
+	w.balanced(1) // the node's journal may still hold heartbeats
+	w.must(w.db.StartRun(t.Context(), store.NodeRun{Place: w.run.Place, Incarnation: w.run.Incarnation + 1, StartedAt: w.clock.Now()}))
+	audit, err := w.db.Audit(t.Context())
+	if w.must(err); len(audit.Wrong) != 1 || audit.Wrong[0].What != "outage" || audit.Wrong[0].Says != w.xdrs()[0].Amount {
+		t.Errorf("found %+v", audit.Wrong)
+	}
+}
+
+func TestAThawedStayAsksForMoneyBeforeItEnds(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	defer w.stop()
+	s, err := w.join()
+	w.must(err)
+	w.clock.Advance(30 * time.Minute) // far beyond its reservation
+	s.Thawed(w.clock.Now())
+	if _, ended := w.runOut(s, time.Minute); ended {
+		t.Error("a stay with funds ends after a stall")
+	}
+	s.Settle(w.clock.Now(), store.CauseHangup, nil)
+}
