@@ -11,7 +11,11 @@ import (
 
 // Announce makes the neighbours send an address's packets here. An interface without Ethernet neighbours needs nothing.
 func (i *Interface) Announce(a netip.Addr) error {
-	attrs := i.link.Attrs()
+	link, err := i.link()
+	if err != nil {
+		return err
+	}
+	attrs := link.Attrs()
 	if len(attrs.HardwareAddr) != 6 || attrs.RawFlags&(unix.IFF_NOARP|unix.IFF_LOOPBACK) != 0 {
 		return nil
 	}
