@@ -58,7 +58,7 @@ func Examine(ctx context.Context, config server.Config) []Finding {
 	}
 	checks := []func(context.Context, *patient){limits, kernel, clock, codecs}
 	if err == nil {
-		checks = append([]func(context.Context, *patient){data, address, ports}, checks...)
+		checks = append([]func(context.Context, *patient){data, address, ports, serviceAddresses}, checks...)
 		checks = append(checks, database, recordingBucket, speechRecognizer, prompts, certificates, raftLeader, encryption, carriers,
 			exposures, checklist)
 	}

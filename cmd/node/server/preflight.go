@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
@@ -21,6 +22,7 @@ type Places struct {
 	HTTPS             *x509.Certificate // nil: plain HTTP
 	Cluster           netip.AddrPort    // the first of clustering.Ports; zero: no cluster
 	Join              []string          // HOST:PORT of other nodes, the first of their ports
+	Service           []serviceaddress.Address
 }
 
 // Places reads a configuration as New does, with the same errors, and uses nothing of it.
@@ -32,7 +34,7 @@ func (c Config) Places() (Places, error) {
 	if c, err = c.named(); err != nil {
 		return Places{}, err
 	}
-	p := Places{SIP: s.sip, Public: s.public, RTPFirst: s.rtpFirst, RTPLast: s.rtpLast, Store: s.dsn}
+	p := Places{SIP: s.sip, Public: s.public, RTPFirst: s.rtpFirst, RTPLast: s.rtpLast, Store: s.dsn, Service: s.service}
 	if s.https != nil {
 		p.HTTPS = s.https.Leaf()
 	}
