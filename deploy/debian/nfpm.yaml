@@ -17,11 +17,13 @@ depends: [adduser, libc6]
 # What keeps the time, by which calls are charged; and codecs that are libraries: see conclave codecs.
 # Public authorities, for HTTPS to webhooks and storage.
 recommends: [chrony | time-daemon, libopus0, libspeex1, ca-certificates]
-suggests: [libavcodec59 | libavcodec60 | libavcodec61, postgresql-client]
+suggests: [libavcodec59 | libavcodec60 | libavcodec61, postgresql-client, awscli, curl]
 
 contents:
   - {src: "${FILES}/conclave", dst: /usr/bin/conclave, file_info: {mode: 0755}, expand: true}
   - {src: deploy/debian/conclave.service, dst: /lib/systemd/system/conclave.service, file_info: {mode: 0644}}
+  - {src: deploy/debian/service-addresses.conf, dst: /usr/share/conclave/service-addresses.conf, file_info: {mode: 0644}}
+  - {src: deploy/hooks/service-hook-aws, dst: /usr/lib/conclave/service-hook-aws, file_info: {mode: 0755}}
   - {src: deploy/debian/sysctl.conf, dst: /usr/lib/sysctl.d/60-conclave.conf, file_info: {mode: 0644}}
   - {src: "${FILES}/node.yaml", dst: /etc/conclave/node.yaml, type: "config|noreplace", file_info: {mode: 0644}, expand: true}
   - {src: "${FILES}/man1/*", dst: /usr/share/man/man1/, file_info: {mode: 0644}, expand: true}

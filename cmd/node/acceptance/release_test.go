@@ -53,6 +53,11 @@ func TestReleasePackageHasTheVersion(t *testing.T) {
 	}
 	runIn(t, ctx, dir, "dpkg-deb", "--extract", packages[0], "root")
 	checkProgramVersion(t, ctx, filepath.Join(dir, "root/usr/bin/conclave"))
+	runIn(t, ctx, dir, "test", "-x", "root/usr/lib/conclave/service-hook-aws")
+	const dropIn = "root/usr/share/conclave/service-addresses.conf"
+	if got := runIn(t, ctx, dir, "grep", "-rlE", "^AmbientCapabilities=.*CAP_NET_(ADMIN|RAW)", "root"); got != dropIn {
+		t.Errorf("the privileges for service addresses are in %q, want them only in %s", got, dropIn)
+	}
 }
 
 // generatedClient compiles only if a room needs no more than its name and account.
