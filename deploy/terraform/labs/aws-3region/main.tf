@@ -19,20 +19,21 @@ module "site" {
   source   = "../../modules/site"
   for_each = var.sites
 
-  name             = each.key
-  network          = each.value.network
-  addresses        = local.addresses[each.key]
-  public_addresses = [for n in range(var.nodes_per_site) : aws_eip.node["${each.key}-${n + 1}"].public_ip]
-  join             = [for addresses in values(local.addresses) : "${addresses[0]}:7940"]
-  store            = module.database.dsn[each.value.region]
-  store_region     = each.value.region
-  credentials      = { for name, files in local.credentials : name => files if local.nodes[name].site == each.key }
-  settings         = var.settings
-  package          = var.package
-  time_servers     = local.time_servers
-  secrets_from     = "${local.read_secret} --name /${var.name}/%n/%f"
-  reach            = "ssh admin@%s sudo"
-  callers          = { address = local.databases[each.key] }
+  name              = each.key
+  network           = each.value.network
+  addresses         = local.addresses[each.key]
+  public_addresses  = [for n in range(var.nodes_per_site) : aws_eip.node["${each.key}-${n + 1}"].public_ip]
+  service_addresses = local.service_addresses[each.key]
+  join              = [for addresses in values(local.addresses) : "${addresses[0]}:7940"]
+  store             = module.database.dsn[each.value.region]
+  store_region      = each.value.region
+  credentials       = { for name, files in local.credentials : name => files if local.nodes[name].site == each.key }
+  settings          = merge(local.service_settings, var.settings)
+  package           = var.package
+  time_servers      = local.time_servers
+  secrets_from      = "${local.read_secret} --name /${var.name}/%n/%f"
+  reach             = "ssh admin@%s sudo"
+  callers           = { address = local.databases[each.key] }
 }
 
 module "database" {

@@ -3,6 +3,11 @@ output "sip_endpoints" {
   value       = merge([for s in values(module.site) : s.sip_endpoints]...)
 }
 
+output "service_endpoints" {
+  description = "HOST:PORT of each node's service address, for SIP over UDP."
+  value       = merge([for s in values(module.site) : s.service_endpoints]...)
+}
+
 output "api_addresses" {
   description = "URL of each node's API, from inside the three networks."
   value       = merge([for s in values(module.site) : s.api_addresses]...)

@@ -32,6 +32,12 @@ variable "nodes_per_site" {
   }
 }
 
+variable "service_addresses" {
+  description = "Gives each node a service address with a second elastic address, which moves to another node of its site with its calls."
+  type        = bool
+  default     = false
+}
+
 variable "settings" {
   description = "Further keys of docs/operator/configuration.md for all nodes. The firewall follows them."
   type        = map(string)

@@ -19,17 +19,21 @@ locals {
   rtp       = [for port in split("-", lookup(var.settings, "rtp", "20000-29999")) : tonumber(port)]
   metrics   = contains(keys(local.port), "monitoring") ? "monitoring" : "http"
 
+  # The service address, followed by its public one if it has one.
+  service = var.service_address == null ? [] : compact([var.service_address.address, var.service_address.public])
+
   # Behind a 1:1 NAT the node listens at its own address, and tells callers from outside the public one.
   settings = merge({ for key, value in {
-    site         = var.site
-    node         = var.name
-    sip          = local.listeners.sip
-    public       = var.public_address
-    cluster      = local.listeners.cluster
-    monitoring   = lookup(local.listeners, "monitoring", "")
-    founders     = join(",", var.founders)
-    join         = join(",", var.join)
-    store-region = var.store_region
+    site            = var.site
+    node            = var.name
+    sip             = local.listeners.sip
+    public          = var.public_address
+    cluster         = local.listeners.cluster
+    monitoring      = lookup(local.listeners, "monitoring", "")
+    founders        = join(",", var.founders)
+    join            = join(",", var.join)
+    store-region    = var.store_region
+    service-address = join("=", local.service)
   } : key => value if value != "" }, var.settings)
 
   # A virtual machine has the package's user and folders.
@@ -40,14 +44,29 @@ locals {
     store-file  = "/etc/conclave/store-url"
   }, local.settings)
 
-  low_ports = anytrue([for port in concat(values(local.port), [local.sip_tls]) : port > 0 && port < 1024])
-  unit_files = !local.low_ports ? {} : {
+  low_ports  = anytrue([for port in concat(values(local.port), [local.sip_tls]) : port > 0 && port < 1024])
+  unit_files = merge(local.low_ports_file, local.stop_timeout_file)
+  low_ports_file = !local.low_ports ? {} : {
     "/etc/systemd/system/conclave.service.d/low-ports.conf" = <<-END
       [Service]
       CapabilityBoundingSet=CAP_NET_BIND_SERVICE
       AmbientCapabilities=CAP_NET_BIND_SERVICE
     END
   }
+
+  # systemd adds the two times. The unit has the same margin over the default.
+  stop_timeout_file = lookup(var.settings, "stop-timeout", "") == "" ? {} : {
+    "/etc/systemd/system/conclave.service.d/stop-timeout.conf" = <<-END
+      [Service]
+      TimeoutStopSec=${var.settings["stop-timeout"]} 70s
+    END
+  }
+
+  grant_privileges = var.service_address == null && lookup(var.settings, "service-address", "") == "" ? "" : <<-END
+    mkdir -p /etc/systemd/system/conclave.service.d
+    ln -sf /usr/share/conclave/service-addresses.conf /etc/systemd/system/conclave.service.d/
+    systemctl daemon-reload
+  END
 
   openings = concat(
     [

@@ -31,6 +31,7 @@ output "cloud_init" {
       mkdir -p /etc/conclave/cluster
       ${local.read_secrets}
       chown -R conclave: /etc/conclave/cluster /etc/conclave/store-url
+      ${local.grant_privileges}
       systemctl enable --now conclave
     END
     ]]
@@ -51,6 +52,11 @@ output "rtp" {
 output "sip" {
   description = "HOST:PORT that the node takes calls at."
   value       = "${coalesce(var.public_address, lookup(var.settings, "public", ""), local.host.sip)}:${local.port.sip}"
+}
+
+output "service_sip" {
+  description = "HOST:PORT for calls over UDP at the service address; null without one."
+  value       = var.service_address == null ? null : "${reverse(local.service)[0]}:${local.port.sip}"
 }
 
 output "private_sip" {

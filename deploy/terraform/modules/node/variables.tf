@@ -35,6 +35,17 @@ variable "public_address" {
   }
 }
 
+variable "service_address" {
+  description = "Free IPv4 address that moves to another node of the site with its calls, and the public one if a 1:1 NAT translates it."
+  type        = object({ address = string, public = optional(string, "") })
+  default     = null
+  validation {
+    condition = var.service_address == null ? true : (can(cidrnetmask("${var.service_address.address}/32")) &&
+    (var.service_address.public == "" || can(cidrnetmask("${var.service_address.public}/32"))))
+    error_message = "service_address: write IPv4 addresses, such as { address = \"10.1.0.101\", public = \"203.0.113.21\" }."
+  }
+}
+
 variable "founders" {
   description = "Names of the nodes that begin the site together, the same at each of them; empty at a node that joins a site which runs."
   type        = list(string)

@@ -17,6 +17,15 @@ output "sip_endpoints" {
   value       = { for name, node in module.node : name => node.sip }
 }
 
+output "service_endpoints" {
+  description = "HOST:PORT of each node's service address, for SIP over UDP."
+  value       = { for name in keys(local.service) : name => module.node[name].service_sip if contains(keys(local.nodes), name) }
+  precondition {
+    condition     = contains([0, length(var.addresses)], length(var.service_addresses))
+    error_message = "service_addresses: give one for each of addresses, or none."
+  }
+}
+
 output "api_addresses" {
   description = "URL of each node's API."
   value       = { for name, node in module.node : name => node.api }

@@ -22,6 +22,16 @@ variable "public_addresses" {
   default     = []
 }
 
+variable "service_addresses" {
+  description = "The service_address of each node, in the order of `addresses`; empty: none."
+  type        = list(object({ address = string, public = optional(string, "") }))
+  default     = []
+  validation {
+    condition     = length(distinct(var.service_addresses[*].address)) == length(var.service_addresses)
+    error_message = "service_addresses: give each node one of its own."
+  }
+}
+
 variable "join" {
   description = "HOST:PORT of the first node of every site (port 7940)."
   type        = list(string)

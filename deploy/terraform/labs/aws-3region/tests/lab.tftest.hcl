@@ -100,6 +100,54 @@ run "many_callers_fit_into_the_quotas" {
   }
 }
 
+run "service_addresses_are_opt_in" {
+  command = plan
+  assert {
+    condition     = length(aws_eip.service) + length(aws_iam_role_policy.service_addresses) + length(output.service_endpoints) == 0
+    error_message = "the lab has service addresses by default"
+  }
+}
+
+run "service_addresses_can_be_planned" {
+  command = plan
+  variables {
+    service_addresses = true
+  }
+}
+
+run "service_addresses_move_within_a_site" {
+  command = apply
+  variables {
+    service_addresses = true
+  }
+  assert {
+    condition = (yamldecode(module.site["paris"].nodes["paris-1"].configuration).service-address == "10.2.0.101=203.0.113.10" &&
+    endswith(yamldecode(module.site["paris"].nodes["paris-1"].configuration).service-hook, "/service-hook-aws"))
+    error_message = "a node lacks its service address, or the hook"
+  }
+  assert {
+    condition     = output.service_endpoints["paris-1"] == "203.0.113.10:5060"
+    error_message = "callers do not get the elastic address"
+  }
+  assert {
+    condition = (keys(aws_iam_role_policy.service_addresses) == ["frankfurt-1", "paris-1", "stockholm-1"] &&
+      jsondecode(aws_iam_role_policy.service_addresses["paris-1"].policy).Statement[0].Resource == [
+        "arn:aws:ec2:eu-west-3:*:network-interface/${aws_instance.machine["paris-1"].primary_network_interface_id}",
+        "arn:aws:ec2:eu-west-3:*:elastic-ip/${aws_eip.service["paris-1"].allocation_id}",
+    ])
+    error_message = "a machine may move other addresses than those of its site's nodes"
+  }
+}
+
+run "too_many_service_addresses_are_refused" {
+  command = plan
+  variables {
+    service_addresses = true
+    nodes_per_site    = 3
+  }
+  expect_failures = [aws_eip.service]
+}
+
 run "too_many_callers_are_refused" {
   command = plan
   variables {

@@ -115,6 +115,35 @@ run "a_loopback_port_stays_closed" {
   }
 }
 
+run "privileges_are_opt_in" {
+  command = plan
+  assert {
+    condition     = !strcontains(output.cloud_init, "service-address") && !strcontains(output.cloud_init, "TimeoutStopSec")
+    error_message = "a plain node has a drop-in"
+  }
+}
+
+run "a_service_address_comes_with_its_drop_in" {
+  command = plan
+  variables {
+    service_address = { address = "10.1.0.101", public = "203.0.113.21" }
+    settings        = { stop-timeout = "5m" }
+  }
+  assert {
+    condition = (yamldecode(output.configuration).service-address == "10.1.0.101=203.0.113.21" &&
+    output.service_sip == "203.0.113.21:5060")
+    error_message = "the service address is wrong"
+  }
+  assert {
+    condition     = can(regex("(?s)apt-get install.*service-addresses.conf.*daemon-reload.*enable --now", output.cloud_init))
+    error_message = "the node starts without its privileges"
+  }
+  assert {
+    condition     = strcontains(output.cloud_init, "TimeoutStopSec=5m 70s")
+    error_message = "systemd kills a node that waits for its calls"
+  }
+}
+
 run "mistakes_are_told" {
   command = plan
   variables {
@@ -122,7 +151,10 @@ run "mistakes_are_told" {
     address = "munich.example"
     store   = "conclave.db"
     join    = ["10.1.0.12"]
+
+    service_address = { address = "10.1.0.101/24" }
+
     package = { url = "http://example.com/conclave.deb", sha256 = "0" }
   }
-  expect_failures = [var.site, var.address, var.store, var.join, var.package]
+  expect_failures = [var.site, var.address, var.store, var.join, var.package, var.service_address]
 }

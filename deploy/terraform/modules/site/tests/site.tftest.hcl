@@ -56,3 +56,24 @@ run "mistakes_are_told" {
   }
   expect_failures = [var.addresses, var.network, var.callers]
 }
+
+run "each_node_gets_its_service_address" {
+  command = plan
+  variables {
+    addresses         = ["10.1.0.11", "10.1.0.12"]
+    service_addresses = [{ address = "10.1.0.101" }, { address = "10.1.0.102" }]
+  }
+  assert {
+    condition     = values(output.service_endpoints) == ["10.1.0.101:5060", "10.1.0.102:5060"]
+    error_message = "the service addresses are wrong"
+  }
+}
+
+run "a_missing_service_address_is_refused" {
+  command = plan
+  variables {
+    addresses         = ["10.1.0.11", "10.1.0.12"]
+    service_addresses = [{ address = "10.1.0.101" }]
+  }
+  expect_failures = [output.service_endpoints]
+}
