@@ -143,9 +143,7 @@ func TestConnectedCallsAreDisowned(t *testing.T) {
 		list := p.xdrs()
 		return len(list) == 2 && list[0].Provisional && list[1].Provisional && list[0].Amount+list[1].Amount == 0
 	})
-	for id, state := range states {
-		p.nodes["c"].engine.TakeOver(ctx, id, state)
-	}
+	p.takeThese(ctx, "c", states)
 	first.hearsAnew(tone.Caller(1))
 	second.hearsAnew(tone.Caller(0))
 	first.hangUp(ctx)

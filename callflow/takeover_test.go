@@ -102,6 +102,11 @@ func (p *pair) take(ctx context.Context, by string) store.CallID {
 // takeAll is take for all calls.
 func (p *pair) takeAll(ctx context.Context, by string) []store.CallID {
 	states := p.states()
+	p.takeThese(ctx, by, states)
+	return slices.Collect(maps.Keys(states))
+}
+
+func (p *pair) takeThese(ctx context.Context, by string, states map[store.CallID][]byte) {
 	p.site.mu.Lock()
 	for id := range states {
 		p.site.owner[id] = by
@@ -110,7 +115,6 @@ func (p *pair) takeAll(ctx context.Context, by string) []store.CallID {
 	for id, state := range states {
 		p.nodes[by].engine.TakeOver(ctx, id, state)
 	}
-	return slices.Collect(maps.Keys(states))
 }
 
 // states are those of the calls that are kept.

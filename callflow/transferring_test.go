@@ -337,8 +337,7 @@ func TestTransferorFailsOver(t *testing.T) {
 	outside.awaitRing()
 	own := bob.sip.Addrs()[0].Addr
 	id := f.findCall("a", func(c *call.Call) bool { return c.Leg.Dialog() != nil && c.Leg.Dialog().State().Peer == own }).Row.ID
-	state := f.states()[id]
-	f.nodes["c"].engine.TakeOver(f.ctx, id, state)
+	f.takeThese(f.ctx, "c", map[store.CallID][]byte{id: f.states()[id]})
 	f.entered("c", 1)
 	f.nodes["a"].engine.Lost(id, false)
 	outside.lift()

@@ -47,7 +47,7 @@ func (f *Failover) reclaimed() {
 		c.Step("take-over", "kept", "another node has not reached the caller")
 	}
 	if f.handover.counted = c.Node.Handovers.mode() != staying; f.Recovery == nil {
-		c.Leg.Takeover.Reassert()
+		c.Leg.Takeover().Reassert()
 	}
 	f.Save()
 }

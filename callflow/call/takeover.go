@@ -184,7 +184,7 @@ func (t *takeover) sendBye() {
 	}
 	for r := t.route(); ; r = (PhoneFlow{Node: c.Node.Place}) {
 		ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
-		err := c.Leg.Takeover.Hangup(ctx, t.stateBy(r), signaling.NodeLost)
+		err := c.Leg.Takeover().Hangup(ctx, t.stateBy(r), signaling.NodeLost)
 		if cancel(); err == nil || !t.isOwnFlow(r) {
 			return
 		}
@@ -287,14 +287,14 @@ func (t *takeover) attempt(r, best PhoneFlow, deadline time.Time) error {
 		t.waitIn(ctx, deadline, func() bool { return t.route() != best })
 	})
 	watcher.Go(func() { t.scout(ctx) })
-	if err := c.Leg.Takeover.Resume(ctx, t.stateBy(r), host); err != nil {
+	if err := c.Leg.Takeover().Resume(ctx, t.stateBy(r), host); err != nil {
 		return err
 	}
 	if t.isOwnFlow(r) {
 		c.Failover.Phone.Use(r.Flow)
 		c.Row.Source, c.Row.Transport = r.Remote.String(), strings.ToLower(r.Network)
 	}
-	return c.Leg.Takeover.Confirm()
+	return c.Leg.Takeover().Confirm()
 }
 
 // scout looks for a node that the firewall of a trunk allows, while an attempt gets no response.

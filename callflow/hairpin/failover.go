@@ -42,7 +42,7 @@ func (e *end) Recover(st leg.State) error {
 	if e.call.Outgoing() {
 		return e.reinvite(ctx, st)
 	}
-	if err := e.call.Leg.Takeover.Restore(ctx, st, st.Dialog.Peer.Addr()); err != nil {
+	if err := e.call.Leg.Takeover().Restore(ctx, st, st.Dialog.Peer.Addr()); err != nil {
 		return err
 	}
 	e.hasDialog.Set()
@@ -61,11 +61,11 @@ func (e *end) reinvite(ctx context.Context, st leg.State) error {
 				return errPeerEnded
 			}
 		case peer.hasDialog.IsSet() && !peer.call.Failover.Superseded.IsSet():
-			if err := c.Leg.Takeover.Resume(ctx, st, st.Dialog.Peer.Addr()); err != nil {
+			if err := c.Leg.Takeover().Resume(ctx, st, st.Dialog.Peer.Addr()); err != nil {
 				return err
 			}
 			peer.reinvited.Set()
-			return c.Leg.Takeover.Confirm()
+			return c.Leg.Takeover().Confirm()
 		}
 		if err := await(ctx, c, c.Node.Clock.After(claimInterval)); err != nil {
 			return err

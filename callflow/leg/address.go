@@ -61,7 +61,7 @@ func (n *negotiation) toldTo(seen ...netip.Addr) netip.AddrPort {
 
 // ServiceAddress returns the service address that the leg uses, or the zero value. Any goroutine may call it.
 func (l *Leg) ServiceAddress() netip.Addr {
-	if a := l.service.Load(); a != nil {
+	if a := l.sdp.service.Load(); a != nil {
 		return *a
 	}
 	return netip.Addr{}
@@ -73,7 +73,7 @@ func (l *Leg) useService(local netip.Addr) {
 		local = netip.Addr{}
 	}
 	if local != l.ServiceAddress() {
-		l.service.Store(&local)
+		l.sdp.service.Store(&local)
 		l.media.Prefer(local)
 	}
 }

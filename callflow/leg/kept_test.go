@@ -65,7 +65,7 @@ func TestResumedLegOfACarrier(t *testing.T) {
 		t.Error("the state changes without a reason")
 	}
 	first.Dialog().Abandon()
-	if err := next.Takeover.Resume(t.Context(), st, at.Addr()); err != nil {
+	if err := next.Takeover().Resume(t.Context(), st, at.Addr()); err != nil {
 		t.Fatal(err)
 	}
 	if got := next.Dialog().State().Credentials; got == nil || *got != login {

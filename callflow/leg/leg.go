@@ -89,14 +89,12 @@ type Leg struct {
 	turns
 	// HangupCause is the Q.850 cause with which the endpoint has hung up, or 0. It is set before HungUp is true.
 	HangupCause atomic.Uint32
-	Takeover    Takeover
 
-	config  Config
-	app     Application
-	media   *session.Session
-	live    atomic.Pointer[session.Session] // media, once the telephone is heard
-	hungUp  atomic.Bool
-	service atomic.Pointer[netip.Addr] // see ServiceAddress
+	config Config
+	app    Application
+	media  *session.Session
+	live   atomic.Pointer[session.Session] // media, once the telephone is heard
+	hungUp atomic.Bool
 
 	sdp     negotiation
 	dialogs dialogs
@@ -110,9 +108,10 @@ type Leg struct {
 
 // dialogs holds a leg's current SIP dialog. A leg has several in turn if it is dialled again, or its browser reconnects.
 type dialogs struct {
-	mu      sync.Mutex
-	current *signaling.Dialog
-	serial  int // of the latest
+	mu       sync.Mutex
+	current  *signaling.Dialog
+	serial   int    // of the latest
+	restored uint32 // attempts of a Takeover
 }
 
 // next returns the serial number for a new dialog, and the dialog that it replaces, if any.
@@ -127,7 +126,7 @@ func (d *dialogs) next() (serial int, previous *signaling.Dialog) {
 func New(c Config, app Application) *Leg {
 	l := &Leg{config: c, app: app}
 	l.turns.init(l)
-	l.sdp.leg, l.audio.leg, l.presence.leg, l.early.leg, l.Takeover.leg = l, l, l, l, l
+	l.sdp.leg, l.audio.leg, l.presence.leg, l.early.leg = l, l, l, l
 	return l
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/codec"
@@ -18,7 +19,8 @@ import (
 
 // negotiation is the state of offer and answer. The dialog and the application both negotiate.
 type negotiation struct {
-	leg *Leg
+	leg     *Leg
+	service atomic.Pointer[netip.Addr] // see Leg.ServiceAddress
 
 	mu      sync.Mutex
 	formats []codec.Format    // that are offered and taken; nil: all
@@ -49,6 +51,15 @@ func (n *negotiation) offer(local offeranswer.Local) ([]byte, error) {
 	offer, complete, err := offeranswer.OfferWithin(formats, local, cmp.Or(n.size.room, math.MaxInt)-len(video.Text))
 	n.size.shortened = !complete
 	return video.Into(offer), err
+}
+
+// offerSame makes an offer that leaves the audio as it is.
+func (n *negotiation) offerSame() ([]byte, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	local := n.again()
+	offer, err := offeranswer.OfferSame(n.leg.media.Agreed(), local, offeranswer.SendRecv)
+	return n.offerVideo(local).Into(offer), err
 }
 
 // begin is before the first offer.

@@ -59,7 +59,7 @@ func (n *negotiation) sealed() []byte {
 }
 
 // inherit restores the SRTP keys from the checkpoint of a call that fails over.
-func (t *Takeover) inherit(sealed []byte) error {
+func (t Takeover) inherit(sealed []byte) error {
 	l := t.leg
 	plain, err := l.config.Unseal(sealed)
 	if err != nil {
@@ -76,7 +76,7 @@ func (n *negotiation) sealLogin(c *signaling.Credentials) []byte {
 	return n.login.seal(&n.leg.config, []byte(c.Username+"\n"+c.Password)) // a user name has no line break
 }
 
-func (t *Takeover) unsealLogin(sealed []byte) (*signaling.Credentials, error) {
+func (t Takeover) unsealLogin(sealed []byte) (*signaling.Credentials, error) {
 	plain, err := t.leg.config.Unseal(sealed)
 	if err != nil {
 		return nil, err

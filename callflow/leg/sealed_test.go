@@ -20,7 +20,7 @@ func TestSRTPKeysAreSealedAgainAfterARotation(t *testing.T) {
 		t.Error("the state changes without a reason")
 	}
 	secret = "second"
-	if err := next.Takeover.inherit(l.sdp.sealed()); err != nil {
+	if err := next.Takeover().inherit(l.sdp.sealed()); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(next.media.Secrets().Master(suite), l.media.Secrets().Master(suite)) {

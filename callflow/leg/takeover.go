@@ -15,17 +15,20 @@ import (
 const attemptLeap = 32
 
 // Takeover continues a leg that another node has had, or has tried to take.
-type Takeover struct {
-	leg      *Leg
-	attempts uint32
-}
+type Takeover struct{ leg *Leg }
+
+// Takeover returns the leg's.
+func (l *Leg) Takeover() Takeover { return Takeover{l} }
 
 // Resume sends a re-INVITE in the dialog that the endpoint had with another node. host is where its signaling comes from. It may be
 // called again after an error. The dialog is tentative: it sends no BYE until Confirm. When ctx ends, the attempt is abandoned.
-func (t *Takeover) Resume(ctx context.Context, st State, host netip.Addr) error {
+func (t Takeover) Resume(ctx context.Context, st State, host netip.Addr) error {
 	l := t.leg
-	st.Dialog.Tentative = true
-	if err := t.Restore(ctx, st, host); err != nil {
+	if err := t.openMedia(st, host); err != nil {
+		return err
+	}
+	tentative := func(h handler) signaling.DialogHandler { return signaling.Tentative{DialogHandler: h} }
+	if err := t.restoreDialog(ctx, st, tentative); err != nil {
 		return err
 	}
 	d := l.Dialog()
@@ -41,10 +44,10 @@ func (t *Takeover) Resume(ctx context.Context, st State, host netip.Addr) error 
 }
 
 // Confirm makes the dialog of Resume an ordinary one. It fails if that has ended meanwhile.
-func (t *Takeover) Confirm() error { return t.leg.Dialog().Confirm() }
+func (t Takeover) Confirm() error { return t.leg.Dialog().Confirm() }
 
 // Restore continues the dialog without a re-INVITE, for a leg whose peer sends that.
-func (t *Takeover) Restore(ctx context.Context, st State, host netip.Addr) error {
+func (t Takeover) Restore(ctx context.Context, st State, host netip.Addr) error {
 	if err := t.openMedia(st, host); err != nil {
 		return err
 	}
@@ -52,7 +55,7 @@ func (t *Takeover) Restore(ctx context.Context, st State, host netip.Addr) error
 }
 
 // Hangup sends a BYE to an endpoint that Resume has not reached, in case that one arrives.
-func (t *Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) error {
+func (t Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) error {
 	if err := t.restoreDialog(ctx, st, func(h handler) signaling.DialogHandler { return deaf{h} }); err != nil {
 		return err
 	}
@@ -60,38 +63,36 @@ func (t *Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) e
 }
 
 // Reassert re-INVITEs the endpoint after another node has tried to take the leg over. It does not wait.
-func (t *Takeover) Reassert() {
+func (t Takeover) Reassert() {
 	l := t.leg
 	l.sdp.skipVersion()
 	l.presence.probes.Go(func() {
 		ctx, cancel := context.WithTimeout(l.open, answerTime)
 		defer cancel()
 		_ = l.contain(func() {
-			d := l.Dialog()
-			l.sdp.limit(d.OfferRoom(ctx))
-			if err := d.Reassert(ctx, l.LocalOffer, l.RemoteAnswer); err != nil {
+			if err := l.Dialog().Reassert(ctx, l.sdp.offerSame, l.RemoteAnswer); err != nil {
 				l.app.Log().Info("re-INVITE after a failed handover failed", "error", err)
 			}
 		})
 	})
 }
 
-func (t *Takeover) restoreDialog(ctx context.Context, st State, as func(handler) signaling.DialogHandler) error {
+func (t Takeover) restoreDialog(ctx context.Context, st State, as func(handler) signaling.DialogHandler) error {
 	l := t.leg
 	serial, previous := l.dialogs.next()
 	if previous != nil {
 		previous.Abandon()
 	}
 	st.Dialog.Credentials = t.login(st)
-	st.Dialog.LocalCSeq += t.attempts * attemptLeap
-	t.attempts++
+	st.Dialog.LocalCSeq += l.dialogs.restored * attemptLeap
+	l.dialogs.restored++
 	dialog, err := l.config.Restore(ctx, st.Dialog, as(handler{l, serial}))
 	l.setDialog(dialog)
 	return err
 }
 
 // openMedia opens the session for the first attempt, and resets it for later ones.
-func (t *Takeover) openMedia(st State, host netip.Addr) error {
+func (t Takeover) openMedia(st State, host netip.Addr) error {
 	l := t.leg
 	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codec: st.Codec}
 	if st.Peer != nil {
@@ -118,7 +119,7 @@ func (t *Takeover) openMedia(st State, host netip.Addr) error {
 }
 
 // login returns the credentials of a checkpoint, or nil.
-func (t *Takeover) login(st State) *signaling.Credentials {
+func (t Takeover) login(st State) *signaling.Credentials {
 	if st.Login == nil {
 		return nil
 	}

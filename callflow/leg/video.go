@@ -61,11 +61,5 @@ func (n *negotiation) videoAnswered(answer []byte) {
 
 // RenegotiateVideo sends a re-INVITE that leaves the audio as it is, and waits for the answer. Any goroutine may call it.
 func (l *Leg) RenegotiateVideo(ctx context.Context) error {
-	return l.Dialog().Negotiate(ctx, func() ([]byte, error) {
-		l.sdp.mu.Lock()
-		defer l.sdp.mu.Unlock()
-		local := l.sdp.again()
-		offer, err := offeranswer.OfferSame(l.media.Agreed(), local, offeranswer.SendRecv)
-		return l.sdp.offerVideo(local).Into(offer), err
-	}, l.RemoteAnswer)
+	return l.Dialog().Negotiate(ctx, l.sdp.offerSame, l.RemoteAnswer)
 }

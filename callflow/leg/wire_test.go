@@ -36,7 +36,7 @@ func TestStateJSONIsFrozen(t *testing.T) {
 func TestSealedLoginFormat(t *testing.T) {
 	l := &Leg{config: Config{ClusterKeys: func() [][]byte { return [][]byte{[]byte("the cluster's secret")} }}}
 	login := signaling.Credentials{Username: "trunk", Password: "password"}
-	got, err := (&Takeover{leg: l}).unsealLogin(wiretest.Recorded(t, "login", (&negotiation{leg: l}).sealLogin(&login)))
+	got, err := l.Takeover().unsealLogin(wiretest.Recorded(t, "login", (&negotiation{leg: l}).sealLogin(&login)))
 	if err != nil || *got != login {
 		t.Errorf("got %+v, %v", got, err)
 	}

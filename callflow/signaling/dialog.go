@@ -69,9 +69,6 @@ type DialogState struct {
 	LocalSDP       []byte         `json:"LocalSDP"`  // our last offer or answer
 	// Credentials answer the peer's challenges. They are left out of the JSON: encrypt them to pass them on.
 	Credentials *Credentials `json:"-"`
-	// Tentative makes a restored dialog end without a BYE and without DialogHandler.Ended, until Dialog.Confirm. The call may still be
-	// at its old node.
-	Tentative bool `json:"-"`
 	// TLSName is set if we have called Peer over TLS, and is the name in its certificate. All our requests then go to Peer, because
 	// the Contact and the route set usually name addresses that the certificate lacks.
 	TLSName string `json:"TLSName,omitzero"`
@@ -101,6 +98,7 @@ type Dialog struct {
 	ackSDP      []byte
 	referred    chan int // gets what comes of our REFER; nil: there is none
 	established bool     // the handler knows of the dialog
+	tentative   bool     // see Tentative
 	abandoned   bool
 	finished    bool
 	end         End
@@ -216,7 +214,7 @@ func (d *Dialog) finish(end End, bye bool, reason ...Header) bool {
 		d.mu.Unlock()
 		return false
 	}
-	d.finished, d.end, bye = true, end, bye && !d.state.Tentative
+	d.finished, d.end, bye = true, end, bye && !d.tentative
 	d.mu.Unlock()
 	d.endpoint.dialogs.remove(d)
 	if !d.refuseInvite(refusalOf(end), "") && bye && !d.apart {

@@ -214,7 +214,7 @@ func (w *dialogWorker) close() {
 	d.mu.Lock()
 	left := append(d.uas.deferred, w.queue...)
 	w.queue = nil
-	established, end := d.established && !d.state.Tentative, d.end
+	established, end := d.established && !d.tentative, d.end
 	d.mu.Unlock()
 	select {
 	case <-d.settled: // the ACK was here

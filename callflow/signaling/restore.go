@@ -51,8 +51,12 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	if e.dialogs.size() >= e.config.Limits.MaxDialogs {
 		return nil, &StatusError{Status: 503, Reason: "too many dialogs on this node"}
 	}
+	wrapped, tentative := h.(Tentative)
+	if tentative {
+		h = wrapped.DialogHandler
+	}
 	d := newDialog(e, h, nil)
-	d.state = st
+	d.state, d.tentative = st, tentative
 	d.state.RouteSet = slices.Clone(st.RouteSet)
 	d.state.LocalCSeq += cseqLeap
 	d.localSDP = slices.Clone(st.LocalSDP)
@@ -152,14 +156,18 @@ func (s DialogState) NextHop() (_ NextHop, found bool) {
 	return NextHop{Target: "sip:" + to.String() + ";transport=" + strings.ToLower(s.Network), TLSName: name}, true
 }
 
-// Confirm ends DialogState.Tentative. It returns an *EndedError if the dialog has ended.
+// Tentative, as the handler for Restore, makes the dialog end without a BYE and without DialogHandler.Ended, until Dialog.Confirm. The
+// call may still be at its old node.
+type Tentative struct{ DialogHandler }
+
+// Confirm ends the effect of Tentative. It returns an *EndedError if the dialog has ended.
 func (d *Dialog) Confirm() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.finished {
 		return &EndedError{d.end}
 	}
-	d.state.Tentative = false
+	d.tentative = false
 	return nil
 }
 

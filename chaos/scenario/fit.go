@@ -20,7 +20,7 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 	if len(there) < len(s.Sites) {
 		return s, fmt.Errorf("scenario %s needs %d sites, and there are %d", s.Name, len(s.Sites), len(there))
 	}
-	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(f.On, Public) }) {
+	if slices.ContainsFunc(s.Faults, func(f Step) bool { return slices.Contains(f.On, Public) }) {
 		return s, fmt.Errorf("scenario %s has a fault at %s, which needs a lab: run it without --inventory", s.Name, Public)
 	}
 	names := map[string]string{Database: Database}

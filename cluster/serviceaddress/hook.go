@@ -2,6 +2,7 @@ package serviceaddress
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,17 +67,17 @@ func (h *Hook) set(a Address, here bool) {
 	}
 }
 
-// Problem returns why the last "add" of an address has failed, or "". h may be nil.
-func (h *Hook) Problem() string {
+// Problem returns why the last "add" of one of the addresses has failed, or "". h may be nil.
+func (h *Hook) Problem(addresses ...Address) (problem string) {
 	if h == nil {
 		return ""
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if len(h.problems) == 0 {
-		return ""
+	for _, a := range addresses {
+		problem = cmp.Or(problem, h.problems[a])
 	}
-	return slices.Min(slices.Collect(maps.Values(h.problems)))
+	return problem
 }
 
 // hookJob carries out one change of an address.

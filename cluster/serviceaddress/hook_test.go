@@ -57,7 +57,7 @@ func (h *scriptedHook) awaitCalls(want ...string) {
 
 func (h *scriptedHook) awaitProblem(suffix string) {
 	h.t.Helper()
-	waitUntil(h.t, "the problem ends with "+suffix, func() bool { return strings.HasSuffix(h.Problem(), suffix) })
+	waitUntil(h.t, "the problem ends with "+suffix, func() bool { return strings.HasSuffix(h.Problem(plainAddress, mappedAddress), suffix) })
 }
 
 // advance moves the clock once a timer is set.
@@ -112,12 +112,12 @@ func TestHookRepeatsAFailedAdd(t *testing.T) {
 	h := startHook(t, `[ -e repaired ] || { seq 100000; echo access denied >&2; exit 3; }`)
 	h.set(plainAddress, true)
 	h.awaitProblem("access denied")
-	if p := h.Problem(); !strings.Contains(p, "add 2001:db8::21: exit status 3") || len(p) > 2*maxHookOutput {
+	if p := h.Problem(plainAddress, mappedAddress); !strings.Contains(p, "add 2001:db8::21: exit status 3") || len(p) > 2*maxHookOutput {
 		t.Errorf("the problem is %q", p)
 	}
 	succeed(t, os.WriteFile(filepath.Join(h.dir, "repaired"), nil, 0o600))
 	h.advance(hookPause)
-	waitUntil(t, "the problem is gone", func() bool { return h.Problem() == "" })
+	waitUntil(t, "the problem is gone", func() bool { return h.Problem(plainAddress, mappedAddress) == "" })
 	h.awaitCalls("add 2001:db8::21 eth0", "add 2001:db8::21 eth0")
 }
 
@@ -127,8 +127,8 @@ func TestHookRepeatsNothingForAnAddressThatHasLeft(t *testing.T) {
 	h.awaitProblem("exit status 1")
 	h.set(plainAddress, false)
 	h.stop()
-	if h.awaitCalls("add 2001:db8::21 eth0", "remove 2001:db8::21 eth0"); h.Problem() != "" {
-		t.Errorf("the problem stays: %s", h.Problem())
+	if h.awaitCalls("add 2001:db8::21 eth0", "remove 2001:db8::21 eth0"); h.Problem(plainAddress, mappedAddress) != "" {
+		t.Errorf("the problem stays: %s", h.Problem(plainAddress, mappedAddress))
 	}
 }
 

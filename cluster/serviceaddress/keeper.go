@@ -74,8 +74,9 @@ type State struct {
 
 // Keeper follows the leases of a site, and holds some of them. It is safe for concurrent use.
 type Keeper struct {
-	config  Config
-	leaving atomic.Bool
+	config   Config
+	failures sync.Map // when this node last failed to serve a netip.Addr
+	leaving  atomic.Bool
 
 	mu     sync.Mutex
 	states map[string]State // by home
@@ -147,7 +148,12 @@ func (k *Keeper) awaitMove(ctx context.Context, home string) {
 }
 
 // CanServe reports whether this node would take the lease of addresses now.
-func (k *Keeper) CanServe(addresses []Address) bool { return k.accepts() && k.isCapable(addresses) }
+func (k *Keeper) CanServe(addresses []Address) bool {
+	return k.accepts() && k.isCapable(addresses) && !slices.ContainsFunc(addresses, func(a Address) bool {
+		at, failed := k.failures.Load(a.Addr)
+		return failed && k.config.Clock.Since(at.(time.Time)) < failureTime
+	})
+}
 
 func (k *Keeper) accepts() bool { return !k.leaving.Load() && k.config.Accepts() }
 

@@ -41,6 +41,7 @@ type node struct {
 	self                         registry.Instance
 	stop                         context.CancelFunc
 	dead, cut, draining, ringing bool
+	broken                       bool // its interface
 	thaws                        time.Time
 	delay                        time.Duration // of the group's answers
 }
@@ -208,6 +209,9 @@ func (n *node) View(read func(*registry.State)) (err error) {
 }
 
 func (n *node) Add(a netip.Addr, lifetime time.Duration) error {
+	if n.is(&n.broken) {
+		return errors.New("no such device")
+	}
 	n.set(func() {
 		if n.dead {
 			return
@@ -293,6 +297,18 @@ func TestDrainAndStopPassTheAddressOnAtOnce(t *testing.T) {
 		b.stop()
 		a.Leave(t.Context()) // the last node keeps them to its end
 		s.stays("b", "a", 10*time.Second)
+	})
+}
+
+func TestANodeThatCannotServeItsAddressPassesItOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, "a", "b")
+		s.await("a", "a")
+		s.set(func() { s.nodes["a"].broken = true })
+		s.await("a", "b")
+		s.set(func() { s.nodes["a"].broken = false })
+		s.stays("a", "b", failureTime-time.Second)
+		s.await("a", "a")
 	})
 }
 

@@ -24,6 +24,8 @@ const (
 	quorumTime = 2 * renewInterval
 	// holdTime is how long a node serves addresses before it passes them home, so that their calls are not moved twice at once.
 	holdTime = 5 * time.Second
+	// failureTime is how long a node refuses addresses that it has failed to serve. Each attempt interrupts their calls.
+	failureTime = 10 * time.Minute
 	// ringingTime bounds how long that then waits for a moment at which no call rings.
 	ringingTime = 30 * time.Second
 
@@ -254,12 +256,11 @@ func (l *lease) renew(ctx context.Context) {
 		return
 	}
 	fresh := l.served == nil
-	err := l.conflict(l.home, next.Addresses, false)
-	if err == nil {
-		err = l.serve(next.Addresses)
-	}
-	if !l.check(err) {
+	if err := l.conflict(l.home, next.Addresses, false); err != nil {
+		l.check(err)
 		l.withdraw()
+	} else if !l.check(l.serve(next.Addresses)) {
+		l.giveUp(ctx, next.Addresses)
 	} else if fresh && l.served != nil {
 		l.config.Logger.Info("serving a service address", "of", l.home, "addresses", addrsOf(l.served))
 		l.report()
@@ -346,6 +347,17 @@ func (l *lease) passOn(ctx context.Context) {
 	}
 	if l.leaving.Load() || l.now().Sub(l.wanted) >= ringingTime || !slices.ContainsFunc(l.served, ringing) {
 		l.release(ctx, next)
+	}
+}
+
+// giveUp passes addresses on that do not work at this node. If no other node takes them, it keeps trying.
+func (l *lease) giveUp(ctx context.Context, addresses []Address) {
+	l.failures.Store(addresses[0].Addr, l.now())
+	if !l.withdraw() {
+		return
+	}
+	if next := l.successor(ctx, l.home, addresses); next != "" {
+		_ = l.put(ctx, record{Addresses: addresses, Released: true, Next: next}) // else the next renewal fails again
 	}
 }
 

@@ -28,10 +28,8 @@ func usageFor(node, incarnation string) usage {
 	return usage{"run.node = " + node + " AND run.incarnation = " + incarnation}
 }
 
-var (
-	currentUsage = usage{"FALSE"}
-	totalUsage   = usage{"TRUE"} // also of silent nodes
-)
+// totalUsage includes silent nodes. It is the basis of offline credit, which cannot tell them from nodes without a database.
+var totalUsage = usage{"TRUE"}
 
 func (u usage) heard(node, incarnation string) string {
 	return fmt.Sprintf(` AND NOT EXISTS (SELECT 1 FROM node_run AS run WHERE run.node = %s AND run.incarnation = %s

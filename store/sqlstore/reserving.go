@@ -123,5 +123,5 @@ func (s *Store) CallSpending(ctx context.Context, id store.AccountID) (money.Amo
 	return find(ctx, s, "call spending of account "+string(id), func(r scanner) (spent money.Amount, err error) {
 		err = r.Scan(&spent)
 		return spent, err
-	}, "SELECT "+currentUsage.spend("TRUE")+" FROM account WHERE id = $1", id)
+	}, "SELECT "+totalUsage.spend("TRUE")+" FROM account WHERE id = $1", id)
 }

@@ -16,7 +16,7 @@ func (s *System) Describe(status *v1.NodeStatus) {
 	}
 	for _, state := range s.keeper.States() {
 		if state.Served {
-			state.Problem = cmp.Or(state.Problem, s.hook.Problem())
+			state.Problem = cmp.Or(state.Problem, s.hook.Problem(state.Addresses...))
 		} else if state.Home != calls.Place.Node && state.Problem == "" {
 			continue
 		}

@@ -18,6 +18,10 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/addresses"
+	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/store/breaker"
+	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
 const (
@@ -40,6 +44,8 @@ type Config struct {
 	Cluster   *clustering.Cluster
 	Calls     *call.Node
 	Host      *conference.Host
+	Store     *sqlstore.Store
+	Breaker   *breaker.Breaker
 	// Endpoint returns the node's SIP endpoint, which exists before Run.
 	Endpoint func() *signaling.Endpoint
 	// Draining reports whether the node drains or stops, and Accepts whether it takes new calls.
@@ -83,7 +89,19 @@ func New(c Config) (*System, error) {
 	c.Calls.Replication.Scout = c.Cluster.Scout(func(ctx context.Context, hop signaling.NextHop) error {
 		return c.Endpoint().ProbeVia(ctx, signaling.DialRequest{Target: hop.Target, TLSName: hop.TLSName})
 	}).Find
+	c.Calls.Replication.Heartbeat = s.lastHeartbeat
 	return s, nil
+}
+
+// lastHeartbeat returns the zero time if the database does not answer.
+func (s *System) lastHeartbeat(node store.Place, incarnation int64) time.Time {
+	if s.config.Breaker.Open() {
+		return time.Time{}
+	}
+	ctx, cancel := s.config.Calls.StoreContext(context.Background())
+	defer cancel()
+	run, _ := s.config.Store.NodeRun(ctx, node.Node, incarnation)
+	return run.HeartbeatAt
 }
 
 func (s *System) serve(list []serviceaddress.Address) {

@@ -15,10 +15,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Replication connects the calls of this node to its site. heartbeat is as in call.Replication.
-func (c *Cluster) Replication(heartbeat func(store.Place, int64) time.Time) call.Replication {
+// Replication connects the calls of this node to its site.
+func (c *Cluster) Replication() call.Replication {
 	return call.Replication{
-		Custody: c.custody, Heartbeat: heartbeat, Holder: c.holder, Leaderless: func() bool { return c.Raft().Leader == "" },
+		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.Raft().Leader == "" },
 		Began: func(node store.Place, run int64) (time.Time, bool) {
 			return c.gossip.Began(node.Site, node.Node, uint64(run))
 		},

@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"time"
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/bridge"
@@ -43,7 +42,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
-		Replication: n.cluster.Replication(n.lastHeartbeat),
+		Replication: n.cluster.Replication(),
 	}
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets
 	c.Legs.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
@@ -51,17 +50,6 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	}
 	c.Legs.Terminate = func(ctx context.Context, p signaling.PendingInvite) error { return n.sip.Terminate(ctx, p) }
 	return c
-}
-
-// lastHeartbeat returns the zero time if the database does not answer.
-func (n *Node) lastHeartbeat(node store.Place, incarnation int64) time.Time {
-	if n.breaker.Open() {
-		return time.Time{}
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), n.config.StorePatience)
-	defer cancel()
-	run, _ := n.store.NodeRun(ctx, node.Node, incarnation)
-	return run.HeartbeatAt
 }
 
 // registerApplications gives the call core the applications that numbers lead to.

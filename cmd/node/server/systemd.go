@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"os"
 	"time"
@@ -27,7 +28,8 @@ func (n *Node) report(ctx context.Context) error {
 		}
 		notifySystemd(n.logger, state)
 	}
-	notifySystemd(n.logger, "STOPPING=1\nSTATUS=stopping")
+	limit := n.config.Failover.StopTimeout + time.Minute // for what follows the wait for calls
+	notifySystemd(n.logger, fmt.Sprintf("STOPPING=1\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=%d", limit.Microseconds()))
 	return nil
 }
 

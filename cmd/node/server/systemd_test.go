@@ -50,7 +50,7 @@ func TestSystemdIsTold(t *testing.T) {
 	await("READY=1")
 	await("WATCHDOG=1")
 	stop()
-	await("STOPPING=1")
+	await("STOPPING=1\nSTATUS=stopping\nEXTEND_TIMEOUT_USEC=80000000")
 	if err := <-done; err != nil {
 		t.Error(err)
 	}

@@ -187,7 +187,7 @@ func keys() []key {
 			"in a conference are moved back to it, from site-timeout to 1h; it doubles each time the site fails again soon (flap "+
 			"damping). New callers go there after a few seconds", func(c *server.Config) *time.Duration { return &c.Timing.Hold }),
 		duration(sectionCluster, "stop-timeout", "`TIME` that a stopping node waits for calls that no other node can reach, such as those "+
-			"of phones behind a NAT, up to 1h; it then ends them. The service manager must allow 30s more",
+			"of phones behind a NAT, up to 1h; it then ends them. Docker and Kubernetes must allow 30s more",
 			func(c *server.Config) *time.Duration { return &c.Failover.StopTimeout }),
 		text(sectionCluster, "service-address", "free `ADDRESS` of the site's network, or one of each family, separated by a comma. The "+
 			"node serves SIP over UDP and RTP there, and another node takes it over with its calls. Behind a 1:1 NAT write "+

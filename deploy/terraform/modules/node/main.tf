@@ -44,21 +44,12 @@ locals {
     store-file  = "/etc/conclave/store-url"
   }, local.settings)
 
-  low_ports  = anytrue([for port in concat(values(local.port), [local.sip_tls]) : port > 0 && port < 1024])
-  unit_files = merge(local.low_ports_file, local.stop_timeout_file)
-  low_ports_file = !local.low_ports ? {} : {
+  low_ports = anytrue([for port in concat(values(local.port), [local.sip_tls]) : port > 0 && port < 1024])
+  unit_files = !local.low_ports ? {} : {
     "/etc/systemd/system/conclave.service.d/low-ports.conf" = <<-END
       [Service]
       CapabilityBoundingSet=CAP_NET_BIND_SERVICE
       AmbientCapabilities=CAP_NET_BIND_SERVICE
-    END
-  }
-
-  # systemd adds the two times. The unit has the same margin over the default.
-  stop_timeout_file = lookup(var.settings, "stop-timeout", "") == "" ? {} : {
-    "/etc/systemd/system/conclave.service.d/stop-timeout.conf" = <<-END
-      [Service]
-      TimeoutStopSec=${var.settings["stop-timeout"]} 70s
     END
   }
 

@@ -118,7 +118,7 @@ run "a_loopback_port_stays_closed" {
 run "privileges_are_opt_in" {
   command = plan
   assert {
-    condition     = !strcontains(output.cloud_init, "service-address") && !strcontains(output.cloud_init, "TimeoutStopSec")
+    condition     = !strcontains(output.cloud_init, "service-address")
     error_message = "a plain node has a drop-in"
   }
 }
@@ -127,7 +127,6 @@ run "a_service_address_comes_with_its_drop_in" {
   command = plan
   variables {
     service_address = { address = "10.1.0.101", public = "203.0.113.21" }
-    settings        = { stop-timeout = "5m" }
   }
   assert {
     condition = (yamldecode(output.configuration).service-address == "10.1.0.101=203.0.113.21" &&
@@ -137,10 +136,6 @@ run "a_service_address_comes_with_its_drop_in" {
   assert {
     condition     = can(regex("(?s)apt-get install.*service-addresses.conf.*daemon-reload.*enable --now", output.cloud_init))
     error_message = "the node starts without its privileges"
-  }
-  assert {
-    condition     = strcontains(output.cloud_init, "TimeoutStopSec=5m 70s")
-    error_message = "systemd kills a node that waits for its calls"
   }
 }
 
