@@ -89,19 +89,17 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 	}
 	tr.awaitAudio(tr.calls)
 
-	lastServed := o.cause(tr)
-	var survivors []*subject
+	o.cause(tr)
+	var survivors, lost []*subject
 	for _, s := range tr.calls {
 		if o.survives == nil || o.survives(s.kind, b.serviceAddresses) {
 			survivors = append(survivors, s)
+		} else {
+			lost = append(lost, s)
 		}
 	}
 	tr.awaitAudio(survivors)
-	for _, s := range tr.calls {
-		if o.survives != nil && !o.survives(s.kind, b.serviceAddresses) {
-			tr.awaitEnd(s, o.bye, lastServed)
-		}
-	}
+	tr.awaitEnd(lost, o.bye)
 	tr.until("no failover is under way", func() bool { return tr.legs() == 2*len(survivors) })
 	tr.awaitAudio(survivors)
 	tr.hangUpAll(survivors)
@@ -111,18 +109,15 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 	tr.checkBills()
 }
 
-// awaitRest waits until the cluster is as before any fault.
+// awaitRest waits until the sites can bear another fault.
 func (t *trial) awaitRest() {
 	t.Helper()
 	t.awaitVoters()
-	t.untilAtMost(2*patience, "all sites are healthy", func() bool {
-		for _, n := range t.Nodes() {
-			if m := t.metrics(n.Name); t.serviceAddresses && m["conclave_service_addresses"] != 1 {
-				return false
-			}
-		}
-		return true
-	})
+	for _, n := range t.Nodes() {
+		t.until(n.Name+" has its service address", func() bool {
+			return !t.serviceAddresses || t.metrics(n.Name)["conclave_service_addresses"] == 1
+		})
+	}
 }
 
 // legs counts the calls of the nodes that run. One that is being taken over counts twice.
@@ -135,8 +130,8 @@ func (t *trial) legs() (n int) {
 	return n
 }
 
-// waitingAt counts the calls that stay at a draining node although they will outlive it: those of phones that reconnect.
-func (t *trial) waitingAt(string) (n float64) {
+// reconnecting counts the calls that stay at a draining node although they will outlive it: those of phones that reconnect.
+func (t *trial) reconnecting() (n float64) {
 	for _, s := range t.calls {
 		if s.kind.reconnects {
 			n++
@@ -175,17 +170,22 @@ func (t *trial) awaitAudio(calls []*subject) {
 	})
 }
 
-// awaitEnd waits for the end of a call that does not survive. The other party of a two-party call is released.
-func (t *trial) awaitEnd(s *subject, bye bool, lastServed time.Time) {
+// awaitEnd waits for the end of calls that do not survive. Each has lasted as long as its other party heard it.
+func (t *trial) awaitEnd(calls []*subject, bye bool) {
 	t.Helper()
-	t.each([]*subject{s}, 2*patience, func(ctx context.Context, s *subject) error {
-		if s.ended = lastServed; bye {
-			var err error
-			if s.ended, err = s.near.released(ctx); err != nil {
+	t.each(calls, 2*patience, func(ctx context.Context, s *subject) error {
+		if bye {
+			if err := s.near.released(ctx); err != nil {
 				return fmt.Errorf("it got no BYE: %w", err)
 			}
 		}
-		return s.endFar(ctx)
+		err := s.endFar(ctx)
+		for _, span := range s.far.Timeline().Heard {
+			if span.Tone == nearTone {
+				s.ended = span.To
+			}
+		}
+		return err
 	})
 }
 

@@ -68,8 +68,7 @@ func (s *subject) endFar(ctx context.Context) error {
 	if s.shape == inRoom {
 		return s.far.HangUp(ctx)
 	}
-	_, err := testPhone{s.far}.released(ctx)
-	if err != nil {
+	if err := (testPhone{s.far}).released(ctx); err != nil {
 		return fmt.Errorf("its other party got no BYE: %w", err)
 	}
 	return nil
@@ -79,8 +78,8 @@ func (s *subject) endFar(ctx context.Context) error {
 type nearEnd interface {
 	hears(context.Context) error
 	hangUp(context.Context) error
-	// released waits for a BYE, and returns its time.
-	released(context.Context) (time.Time, error)
+	// released waits for a BYE.
+	released(context.Context) error
 }
 
 // place makes both calls of an endpoint.
@@ -171,12 +170,12 @@ type testPhone struct{ *caller.Call }
 func (p testPhone) hears(ctx context.Context) error  { return p.AwaitTone(ctx, farTone, steady) }
 func (p testPhone) hangUp(ctx context.Context) error { return p.HangUp(ctx) }
 
-func (p testPhone) released(ctx context.Context) (time.Time, error) {
+func (p testPhone) released(ctx context.Context) error {
 	select {
 	case <-p.Done():
-		return p.Over(), nil
+		return nil
 	case <-ctx.Done():
-		return time.Time{}, ctx.Err()
+		return ctx.Err()
 	}
 }
 
@@ -185,9 +184,9 @@ type baresipPhone struct{ *baresip.Phone }
 func (p baresipPhone) hears(ctx context.Context) error  { return p.Hears(ctx, farTone, steady) }
 func (p baresipPhone) hangUp(ctx context.Context) error { return p.Hangup(ctx) }
 
-func (p baresipPhone) released(ctx context.Context) (time.Time, error) {
+func (p baresipPhone) released(ctx context.Context) error {
 	_, err := p.Closed(ctx)
-	return time.Now(), err
+	return err
 }
 
 type linphonePhone struct{ *linphone.Phone }
@@ -195,7 +194,6 @@ type linphonePhone struct{ *linphone.Phone }
 func (p linphonePhone) hears(ctx context.Context) error  { return p.Hears(ctx, farTone, steady) }
 func (p linphonePhone) hangUp(ctx context.Context) error { return p.Hangup(ctx) }
 
-func (p linphonePhone) released(ctx context.Context) (time.Time, error) {
-	err := p.Closed(ctx)
-	return time.Now(), err
+func (p linphonePhone) released(ctx context.Context) error {
+	return p.Closed(ctx)
 }

@@ -21,9 +21,8 @@ type outage struct {
 	// survives tells whether a call must continue; nil: all must.
 	survives func(e endpointKind, serviceAddresses bool) bool
 	// bye is whether an endpoint that loses its call must get a BYE.
-	bye bool
-	// cause makes the fault, and returns when its node last served the calls that do not survive.
-	cause func(*trial) (lastServed time.Time)
+	bye   bool
+	cause func(*trial)
 	// repair follows when the calls have ended.
 	repair func(*trial)
 }
@@ -40,47 +39,39 @@ var outages = []outage{
 	{name: "one-way-cut-5s", cause: cutFor(5*time.Second, "beta", "alpha", false)},
 	{name: "one-way-cut-25s", cause: cutFor(25*time.Second, "alpha", "beta", false)},
 	{name: "access-cut-25s", cause: cutFor(25*time.Second, "alpha", lab.Public, true)},
-	{name: "drain", cause: func(t *trial) time.Time {
+	{name: "drain", cause: func(t *trial) {
 		t.drain(victim)
-		return time.Time{}
 	}, repair: func(t *trial) { t.do("alpha-1", "nodes", "undrain", victim) }},
-	{name: "stop", survives: reachedByOthers, bye: true, cause: func(t *trial) time.Time {
+	{name: "stop", survives: reachedByOthers, bye: true, cause: func(t *trial) {
 		t.drain(victim)
 		t.must(t.process(victim).Stop(t.ctx))
-		return time.Time{} // until the BYE
 	}, repair: func(t *trial) { t.putBack(victim) }},
-	{name: "kill", survives: reachedByOthers, cause: func(t *trial) time.Time {
+	{name: "kill", survives: reachedByOthers, cause: func(t *trial) {
 		t.process(victim).Kill()
-		killed := time.Now()
-		t.reportAudioGaps(killed)
-		return killed
+		t.reportAudioGaps(time.Now())
 	}, repair: func(t *trial) { t.must(t.process(victim).Restart(t.ctx)) }},
-	{name: "kill-and-restart", survives: func(e endpointKind, _ bool) bool { return e.udp() || e.reconnects }, cause: func(t *trial) time.Time {
+	{name: "kill-and-restart", survives: func(e endpointKind, _ bool) bool { return e.udp() || e.reconnects }, cause: func(t *trial) {
 		t.process(victim).Kill()
-		killed := time.Now()
 		t.pass(5 * time.Second)
 		t.must(t.process(victim).Restart(t.ctx))
-		return killed
 	}},
 }
 
-func stall(d time.Duration) func(*trial) time.Time {
-	return func(t *trial) time.Time {
+func stall(d time.Duration) func(*trial) {
+	return func(t *trial) {
 		t.must(t.process(victim).Pause())
 		t.pass(d)
 		t.must(t.process(victim).Resume(), t.process(victim).WaitReady(t.ctx))
-		return time.Time{}
 	}
 }
 
-func cutFor(d time.Duration, from, to string, bothWays bool) func(*trial) time.Time {
-	return func(t *trial) time.Time {
+func cutFor(d time.Duration, from, to string, bothWays bool) func(*trial) {
+	return func(t *trial) {
 		if t.cutOneWay(from, to, ""); bothWays {
 			t.cutOneWay(to, from, "")
 		}
 		t.pass(d)
 		t.heal(from, to)
-		return time.Time{}
 	}
 }
 
@@ -90,17 +81,18 @@ func (t *trial) drain(node string) {
 	t.do("beta-1", "nodes", "drain", node)
 	t.until(node+" has tried to move its calls", func() bool {
 		m := t.metrics(node)
-		return m["conclave_calls"] == m["conclave_stuck_calls"]+t.waitingAt(node)
+		return m["conclave_calls"] == m["conclave_stuck_calls"]+t.reconnecting()
 	})
 	if t.metrics(node)["conclave_stuck_calls"] > 0 {
-		t.until("an alarm reports the calls that the drain waits for", func() bool {
-			return strings.Contains(t.do("beta-1", "sites", "show", "alpha"), "no other node can reach")
+		t.until("the drain reports the calls that it waits for", func() bool {
+			return strings.Contains(t.do("beta-1", "sites", "show", "alpha"), "No other node can reach")
 		})
 	}
 }
 
 func (t *trial) putBack(node string) {
 	t.Helper()
+	t.do("beta-1", "nodes", "undrain", node)
 	t.must(t.process(node).Restart(t.ctx))
 }
 
@@ -123,7 +115,7 @@ func TestSurvivalOfARollingRestart(t *testing.T) {
 	testenv.Long(t)
 	b := newBench(t, true)
 	kinds := slices.DeleteFunc(slices.Clone(endpointKinds), func(e endpointKind) bool { return !e.udp() && !e.reconnects })
-	b.try(t, kinds, outage{cause: func(t *trial) time.Time {
+	b.try(t, kinds, outage{cause: func(t *trial) {
 		for _, n := range t.nodesOf("alpha") {
 			t.do("beta-1", "nodes", "drain", n)
 			t.must(t.process(n).Stop(t.ctx))
@@ -131,7 +123,6 @@ func TestSurvivalOfARollingRestart(t *testing.T) {
 			t.awaitRest()
 			t.awaitAudio(t.calls)
 		}
-		return time.Time{}
 	}})
 	b.finish()
 }
@@ -141,7 +132,7 @@ func TestSurvivalOfUnluckyTiming(t *testing.T) {
 	b := newBench(t, false)
 	open := endpointKinds[:1]
 	t.Run("the phone's own re-INVITE waits at the dead node", func(t *testing.T) {
-		b.try(t, open, outage{cause: func(t *trial) time.Time {
+		b.try(t, open, outage{cause: func(t *trial) {
 			t.process(victim).Kill()
 			t.each(t.calls, 15*time.Second, func(ctx context.Context, s *subject) error { // it answers 491 for that long
 				if s.near.(testPhone).Hold(ctx) == nil {
@@ -149,11 +140,10 @@ func TestSurvivalOfUnluckyTiming(t *testing.T) {
 				}
 				return nil
 			})
-			return time.Time{}
-		}, repair: func(t *trial) { t.putBack(victim) }})
+		}, repair: func(t *trial) { t.must(t.process(victim).Restart(t.ctx)) }})
 	})
 	t.Run("a node thaws without its site", func(t *testing.T) {
-		b.try(t, open, outage{cause: func(t *trial) time.Time {
+		b.try(t, open, outage{cause: func(t *trial) {
 			t.must(t.process(victim).Pause())
 			t.pass(20 * time.Second)
 			others := t.nodesOf("alpha", victim)
@@ -165,7 +155,6 @@ func TestSurvivalOfUnluckyTiming(t *testing.T) {
 			for _, n := range others {
 				t.must(t.HealNodes(t.ctx, victim, n), t.HealNodes(t.ctx, n, victim))
 			}
-			return time.Time{}
 		}})
 	})
 	b.finish()
