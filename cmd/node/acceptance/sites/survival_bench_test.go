@@ -180,10 +180,8 @@ func (t *trial) awaitEnd(calls []*subject, bye bool) {
 			}
 		}
 		err := s.endFar(ctx)
-		for _, span := range s.far.Timeline().Heard {
-			if span.Tone == nearTone {
-				s.ended = span.To
-			}
+		for _, span := range s.heard() {
+			s.ended = span.To
 		}
 		return err
 	})
@@ -204,8 +202,8 @@ func (t *trial) hangUpAll(calls []*subject) {
 func (t *trial) reportAudioGaps(fault time.Time) {
 	t.Cleanup(func() {
 		for _, s := range t.calls {
-			for _, span := range s.far.Timeline().Heard {
-				if span.Tone == nearTone && span.From.After(fault.Add(200*time.Millisecond)) {
+			for _, span := range s.heard() {
+				if span.From.After(fault.Add(200*time.Millisecond)) {
 					t.took(fmt.Sprintf("killed: %v is heard again", s), span.From.Sub(fault))
 					break
 				}

@@ -63,6 +63,13 @@ func (s *subject) String() string {
 	return s.kind.name + [...]string{" in a room", " in a two-party call"}[s.shape]
 }
 
+// heard returns when the other party heard the endpoint. It leaves out the notes of the music that a lone caller hears.
+func (s *subject) heard() []caller.Span {
+	return slices.DeleteFunc(slices.Clone(s.far.Timeline().Heard), func(h caller.Span) bool {
+		return h.Tone != nearTone || h.To.Sub(h.From) < time.Second
+	})
+}
+
 // endFar ends the other party's call, after the endpoint's has ended.
 func (s *subject) endFar(ctx context.Context) error {
 	if s.shape == inRoom {
