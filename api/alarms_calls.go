@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -33,7 +34,7 @@ func downAlarm(s v1.SiteDetail, n v1.NodeDetail) v1.Alarm {
 	case sum == v1.Failover{}:
 		alarm.What = down + "No calls have failed over from it."
 	default:
-		alarm.What = down + "Of its calls, " + outcomesOf(sum) + "."
+		alarm.What = down + "Its call legs " + outcomesOf(sum) + "."
 	}
 	return alarm
 }
@@ -55,19 +56,19 @@ func failoverOf(s v1.SiteDetail, node string, counts func(v1.NodeDetail, v1.Fail
 }
 
 func outcomesOf(f v1.Failover) string {
-	text := fmt.Sprintf("%d moved to other nodes", f.Moved)
+	text := fmt.Sprintf("moved to other nodes: %d", f.Moved)
 	if f.Kept > 0 {
-		text += fmt.Sprintf(", %d stayed", f.Kept)
+		text += fmt.Sprintf(", stayed: %d", f.Kept)
 	}
 	if f.Pending > 0 {
-		text += fmt.Sprintf(", %d not reached yet", f.Pending)
+		text += fmt.Sprintf(", not reached yet: %d", f.Pending)
 	}
-	return text + fmt.Sprintf(", and %d lost", f.Lost)
+	return text + fmt.Sprintf(", lost: %d", f.Lost)
 }
 
 // failoverAlarms report recently lost calls of nodes that are not down, calls that hold up a drain, and problems with service addresses.
 func failoverAlarms(s v1.SiteDetail) (list []v1.Alarm) {
-	const advice = "Phones behind a NAT need a service address or a second registration to survive their node: see docs/operator/outages.md."
+	const advice = "docs/operator/outages.md says which endpoints survive their node, and what the others need."
 	site := s.Site.Site
 	recent := func(m v1.NodeDetail, f v1.Failover) bool { return m.Time.Sub(f.Latest) < v1.RecentWindow }
 	var reported []string
@@ -78,19 +79,42 @@ func failoverAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 			if sum := failoverOf(s, f.Node, recent); sum.Lost > 0 && !down && !slices.Contains(reported, f.Node) {
 				reported = append(reported, f.Node)
 				list = append(list, v1.Alarm{Site: site, Node: f.Node, Since: sum.Since, Do: advice,
-					What: fmt.Sprintf("Node %s failed or stopped recently. Of its calls, %s.", f.Node, outcomesOf(sum))})
+					What: fmt.Sprintf("Node %s failed or stopped recently. Its call legs %s.", f.Node, outcomesOf(sum))})
 			}
 		}
 		if m.StuckCalls > 0 {
 			list = append(list, v1.Alarm{Site: site, Node: name, Do: "Wait until they have ended, because a stop would end them. " + advice,
 				What: fmt.Sprintf("Node %s is draining, and no other node can reach %d of its %d calls.", name, m.StuckCalls, m.Calls)})
 		}
+	}
+	return append(list, addressAlarms(s)...)
+}
+
+// addressAlarms report service addresses that fail, or that no node serves.
+func addressAlarms(s v1.SiteDetail) (list []v1.Alarm) {
+	site, served := s.Site.Site, map[string]bool{}
+	var unserved []string
+	for _, m := range s.Members {
 		for _, a := range m.ServiceAddresses {
+			served[a.Address] = served[a.Address] || a.Served || a.Problem != ""
 			if a.Problem != "" {
-				list = append(list, v1.Alarm{Severe: true, Site: site, Node: name, Do: "Check the node's log, and run conclave doctor there.",
-					What: fmt.Sprintf("Service address %s does not work at node %s: %s.", a.Address, name, a.Problem)})
+				list = append(list, v1.Alarm{Severe: true, Site: site, Node: m.Node.Node, Do: "Check the node's log, and run conclave doctor there.",
+					What: fmt.Sprintf("Service address %s does not work at node %s: %s.", a.Address, m.Node.Node, a.Problem)})
 			}
 		}
+	}
+	for _, address := range slices.Sorted(maps.Keys(served)) {
+		if !served[address] {
+			unserved = append(unserved, address)
+		}
+	}
+	switch {
+	case len(unserved) > 0:
+		list = append(list, v1.Alarm{Severe: true, Site: site, Do: "It needs the site's quorum, and all nodes upgraded. A failover takes seconds.",
+			What: "No node serves the service address " + strings.Join(unserved, ", ") + ", so its callers hear nothing."})
+	case len(served) > 0 && len(s.Members) == 2:
+		list = append(list, v1.Alarm{Site: site, Do: "Add a third node, or remove the setting service-address.",
+			What: fmt.Sprintf("Site %s has service addresses and only two nodes. If the one that votes fails, all of them stop working.", site)})
 	}
 	return list
 }

@@ -30,21 +30,28 @@ func TestAlarms(t *testing.T) {
 		f.Node, f.Since, f.Latest = "m2", since, since
 		return func(n *v1.NodeDetail) { n.Time, n.Failovers = since, []v1.Failover{f} }
 	}
+	address := func(served bool) func(*v1.NodeDetail) {
+		return func(n *v1.NodeDetail) {
+			n.ServiceAddresses = []v1.ServiceAddress{{Address: "192.0.2.1", Served: served}}
+		}
+	}
 	view := v1.SiteView{From: v1.Place{Site: "berlin", Node: "b1"}, Verdict: "down", Mode: "auto", Since: since}
 	onlyVoterLost := &v1.SiteRaft{Voters: []string{"m1"}}
 	for want, list := range map[string][]v1.SiteDetail{
 		"": site(nil, node("m1", nil), node("m2", func(n *v1.NodeDetail) { n.Ready, n.Draining = "draining", true })),
 		"!Node m2 of site munich is down. No calls have": site(nil, node("m1", nil), node("m2", down)),
-		"!Node m2 of site munich is down. Of its calls, 3 moved to other nodes, 1 not reached yet, and 2 lost.": site(nil,
+		"!Node m2 of site munich is down. Its call legs moved to other nodes: 3, not reached yet: 1, lost: 2.": site(nil,
 			node("m1", took(v1.Failover{Moved: 2, Lost: 2})), node("m3", took(v1.Failover{Moved: 1, Pending: 1})), node("m2", down)),
 		"!Node m2 of site munich does not answer, nor does any other there": site(nil, node("m2", down)),
-		"Node m2 failed or stopped recently. Of its calls, 0 moved to other nodes, 4 stayed, and 1 lost.": site(nil,
+		"Node m2 failed or stopped recently. Its call legs moved to other nodes: 0, stayed: 4, lost: 1.": site(nil,
 			node("m1", took(v1.Failover{Kept: 4, Lost: 1})), node("m2", nil)),
 		"Node m1 is draining, and no other node can reach 2 of its 5 calls": site(nil,
 			node("m1", func(n *v1.NodeDetail) { n.Calls, n.StuckCalls = 5, 2 })),
 		"!Service address 192.0.2.1 does not work at node m1: no permission": site(nil, node("m1", func(n *v1.NodeDetail) {
 			n.ServiceAddresses = []v1.ServiceAddress{{Address: "192.0.2.1", Problem: "no permission"}}
 		})),
+		"!No node serves the service address 192.0.2.1":        site(nil, node("m1", address(false))),
+		"Site munich has service addresses and only two nodes": site(nil, node("m1", address(false)), node("m2", address(true))),
 		"Clocks differ from the queried node's: m2 by -7 s": site(nil, node("m1", func(n *v1.NodeDetail) { n.ClockOffsetSeconds = 0.5 }),
 			node("m2", func(n *v1.NodeDetail) { n.ClockOffsetSeconds = -7 })),
 		"!Node m1 is overloaded and rejects new calls":   site(nil, node("m1", func(n *v1.NodeDetail) { n.Ready = "overloaded" })),

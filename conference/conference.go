@@ -55,7 +55,7 @@ type Conference struct {
 	homeward  bool        // it goes on in the main conference of its room
 	summoned  bool        // whom the room calls has been called
 	parting   Parting     // of the party that has ended a bridge
-	displaced time.Time   // see Displaced
+	displaced displacement
 	last      lastCaller
 	leaveBy   time.Time // its callers have followed it to another node, or are let go; zero: it stays
 }
@@ -163,9 +163,7 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 			return nil, roster.ErrFull
 		}
 	}
-	if at := c.host.config.Clock.Now().Add(-a.Displaced); a.Displaced > 0 && (c.displaced.IsZero() || at.Before(c.displaced)) {
-		c.displaced = at
-	}
+	c.displaced.add(a, c.host.config.Clock.Now())
 	s := newSeat(c, a)
 	switch {
 	case c.seats[s.id] == nil:

@@ -198,6 +198,8 @@ type Admission struct {
 	Newcomer bool `json:"Newcomer,omitempty"`
 	// Displaced is how long ago a partition took the participant out of the main conference, or 0.
 	Displaced time.Duration `json:"Displaced,omitempty"`
+	// Unheard is the main conference's focus, if that partition has only cut the media link to it.
+	Unheard store.Place `json:"Unheard,omitzero"`
 	// From is the rejoining participant's previous Caller; nil if this node did not mix it.
 	From *Caller `json:"-"`
 	// Mixer is the node that mixes the participant. The zero value means the focus.

@@ -35,11 +35,33 @@ func (c *Conference) GoHome() {
 	c.leave(store.EndMoved)
 }
 
-// Displaced returns when a partition first took a caller of this local conference out of the main one, or the zero time if none was.
-func (c *Conference) Displaced() time.Time {
+// displacement is the partition that has taken callers of a local conference out of the main one.
+type displacement struct {
+	since   time.Time   // zero if there is none
+	unheard store.Place // as in Admission
+}
+
+func (d *displacement) add(a Admission, now time.Time) {
+	if at := now.Add(-a.Displaced); a.Displaced > 0 && (d.since.IsZero() || at.Before(d.since)) {
+		*d = displacement{at, a.Unheard}
+	}
+}
+
+// CanReturn reports whether a partition has lately taken a caller of this local conference out of the main one. If it has only cut
+// the media link, that must work again, so call it repeatedly.
+func (c *Conference) CanReturn(within time.Duration) bool {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.displaced
+	d := c.displaced
+	c.mu.Unlock()
+	if d.since.IsZero() || c.host.config.Clock.Since(d.since) > within {
+		return false
+	}
+	hub := c.host.config.Voices
+	if d.unheard == (store.Place{}) || hub == nil {
+		return true
+	}
+	line, err := hub.Line(lineTo(d.unheard))
+	return err == nil && line.Probe()
 }
 
 // leave tells the callers.

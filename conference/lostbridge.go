@@ -1,7 +1,6 @@
 package conference
 
 import (
-	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -33,8 +32,8 @@ func (l lostBridges) has(room store.RoomID) bool {
 	return found
 }
 
-// LoseParty releases the other party of a bridge, or refuses it when it rejoins. It returns ErrEpochOver if that party will look for
-// a later assignment, whose node must get the report too.
+// LoseParty releases the other party of a bridge, or refuses it when it rejoins. It returns ErrEpochOver if that party may look for
+// a later assignment, whose node must get the report too: one that is just joining does not get its release.
 func (h *Host) LoseParty(p LostParty) error {
 	of := use{p.Room, store.KindMain, false}
 	h.mu.Lock()
@@ -46,14 +45,17 @@ func (h *Host) LoseParty(p LostParty) error {
 		h.lost[p.Room] = lostBridge{p.Epoch, h.config.Clock.Now().Add(lostBridgeTime)}
 	}
 	h.mu.Unlock()
-	told := c == nil && !over
-	if c != nil && c.policy.TwoParty {
-		_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) { // fails if it has ended
-			told = !r.Ended() && slices.ContainsFunc(r.Members(), func(m *roster.Member) bool { return m.ID != p.Participant })
-			return r.LoseParty(now), nil
+	if c != nil {
+		over = c.policy.TwoParty
+		_ = c.command(func(r *roster.Roster, now time.Time) (events []roster.Event, _ error) { // fails if it has ended
+			if c.policy.TwoParty {
+				events = r.LoseParty(now)
+				over = r.Ended() || len(events) > 0
+			}
+			return events, nil
 		})
 	}
-	if !told {
+	if over {
 		return ErrEpochOver
 	}
 	return nil

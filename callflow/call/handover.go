@@ -105,13 +105,14 @@ func (h *Handovers) Ringing(at netip.Addr) bool {
 
 // handover moves one call. Except for the atomic fields, the call's turn owns it.
 type handover struct {
-	call    *Call
-	round   uint32        // of Handovers, as last seen
-	tried   atomic.Uint32 // the mode of the last offer
-	stuck   atomic.Bool   // as in Remaining
-	offered time.Time     // when the last offer ended
-	flow    PhoneFlow     // its phone's other flow at that time
-	counted bool          // as kept, in this drain or stop
+	call      *Call
+	round     uint32        // of Handovers, as last seen
+	tried     atomic.Uint32 // the mode of the last offer
+	stuck     atomic.Bool   // as in Remaining
+	offered   time.Time     // when the last offer ended
+	flow      PhoneFlow     // its phone's other flow at that time
+	unreached bool          // by that offer
+	counted   bool          // as kept, in this drain or stop
 }
 
 // ready returns the work after a wake-up by Handovers, or nil.
@@ -193,10 +194,16 @@ func (h *handover) offer(why string) bool {
 	err := f.custody().Offer(ctx, c.Row.ID)
 	if h.offered = c.Now(); err == nil {
 		h.depart(why)
-	} else if errors.Is(err, custody.ErrNotReached) {
+	} else if h.unreached = errors.Is(err, custody.ErrNotReached); h.unreached || h.hidden() {
 		h.stuck.Store(!h.reconnects())
 	}
 	return err == nil
+}
+
+// hidden reports whether other nodes are unlikely to reach the endpoint, for a site that cannot try that without losing the call.
+func (h *handover) hidden() bool {
+	d := h.call.Leg.Dialog()
+	return d != nil && d.State().BehindNAT && h.flow == PhoneFlow{}
 }
 
 // reconnects reports whether the call's phone will come to another node by itself when this one has stopped.
@@ -233,7 +240,7 @@ func (h *handover) last() bool {
 	if h.tried.Load() != uint32(stopping) && h.offer(why) {
 		return true
 	}
-	if h.stuck.Load() && c.Active() {
+	if h.stuck.Load() && h.unreached && c.Active() {
 		c.Node.Outcomes.count(c.Node.Place.Node, lost)
 		c.Log().Warn("call ends with this node: no other node reaches its endpoint")
 		return false

@@ -28,7 +28,7 @@ func (s *Service) MergeLocal() {
 			continue
 		}
 		room := c.Room()
-		merges := room.AfterCut == store.AfterCutBridge || s.node.Clock.Since(c.Displaced()) <= shortPartition
+		merges := room.AfterCut == store.AfterCutBridge || c.CanReturn(shortPartition)
 		if merges && !c.Leaving() && s.config.Locator.Healed(*room, c.Alone()) {
 			s.node.Logger.Info("merging a local conference into the main one", "conference", c.ID(), "room", room.ID)
 			c.GoHome()

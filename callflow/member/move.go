@@ -105,7 +105,7 @@ func (r *router) readmission(where sites.Assignment) conference.Admission {
 	a := r.admission(where)
 	a.Role, a.Standing, a.Newcomer, a.From = st.Role, &st, r.localOnly && st.Bridged, r.member.audio.mixed
 	if where.Kind == store.KindLocal && !r.displaced.IsZero() {
-		a.Displaced = r.member.call.Now().Sub(r.displaced)
+		a.Displaced, a.Unheard = r.member.call.Now().Sub(r.displaced), r.unheard
 	}
 	return a
 }

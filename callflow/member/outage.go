@@ -32,6 +32,7 @@ type outage struct {
 	since  time.Time // zero if there is none
 	back   time.Time // when it seemed to be over; zero while it lasts
 	leftAt time.Time // when the caller left the conference, or zero
+	saved  bool      // the call's checkpoint has it
 	told   bool      // the other party knows that the bridge has ended
 }
 
@@ -51,6 +52,7 @@ func (o *outage) observe() {
 	if m.standing.Connected && m.audio.mixed != nil {
 		_, down, _ = m.audio.mixed.Peer()
 	}
+	lasted := o.lasts()
 	switch now := m.call.Now(); {
 	case down > linkTimeout:
 		o.begin(now.Add(-down))
@@ -60,6 +62,9 @@ func (o *outage) observe() {
 		o.back = now
 	case now.Sub(o.back) >= steadyTime:
 		o.since, o.back = time.Time{}, time.Time{}
+	}
+	if o.saved && lasted && !o.lasts() {
+		m.call.Failover.Save()
 	}
 }
 
@@ -104,8 +109,9 @@ func (s *Service) reportLostParty(room store.Room, id store.ParticipantID) {
 		if err == nil {
 			return
 		}
-		if focus.Outdated(err) {
+		if focus.Outdated(err) && where != over {
 			over = where
+			continue
 		}
 		select {
 		case <-s.node.Clock.After(lostPartyPause):

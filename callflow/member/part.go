@@ -23,12 +23,17 @@ type Saved struct {
 	Standing roster.Standing  `json:"Standing"`
 	Stranger bool             `json:"Stranger,omitempty"` // the caller has been in local conferences only
 	Calling  bool             `json:"Calling,omitempty"`  // the node waits for the second party of the caller's bridge
+	// OutageAfter is how long after the answer an outage began that has not ended, or 0.
+	OutageAfter time.Duration `json:"OutageAfter,omitempty"`
 	// CallAccount pays for the call, if that is not the room's account.
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 }
 
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, Standing: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
+	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
+		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
+	}
 	if m.room.ID != "" {
 		s.Found = &store.CodeMatch{Room: *m.room, Role: m.role}
 		if caller := m.room.Forward.Caller; caller != nil { // a signature alone would take a quarter of the checkpoint
@@ -66,7 +71,9 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
-		m.outage.begin(c.Failover.LastAlive())
+		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {
+			m.outage.begin(c.AnsweredAt().Add(saved.OutageAfter))
+		}
 	}
 	if saved.Calling {
 		m.peer.call = &peerCall{failure: &store.Ending{Cause: store.CauseNodeFailure}}

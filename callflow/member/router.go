@@ -45,6 +45,8 @@ type router struct {
 	localOnly bool
 	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
 	displaced time.Time
+	// unheard is as in conference.Admission.
+	unheard store.Place
 	// previous is the old seat during a planned move.
 	previous        seat
 	leavePreviousAt time.Time
@@ -179,6 +181,9 @@ func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 	around, err := m.service.config.Locator.Around(ctx, *m.room, where)
 	if err == nil {
 		m.service.suspects.add(where.Focus, m.call.Now())
+	}
+	if mixed := m.audio.mixed; around.Kind == store.KindLocal && r.where.Kind == store.KindMain && mixed != nil && mixed.Apart() > linkTimeout {
+		r.displaced, r.unheard = m.call.Now().Add(-mixed.Apart()), where.Focus
 	}
 	return around, err
 }
@@ -411,7 +416,7 @@ func (r *router) endVoided(retries bool) {
 func (r *router) seated(s seat, where sites.Assignment, step string, conf store.ConferenceID) {
 	m, c, was := r.member, r.member.call, r.where.Kind
 	if where.Kind == store.KindMain {
-		r.homeward, r.localOnly, r.displaced = false, false, time.Time{}
+		r.homeward, r.localOnly, r.displaced, r.unheard = false, false, time.Time{}, store.Place{}
 	} else if !m.HasJoined() {
 		r.localOnly = true
 	}

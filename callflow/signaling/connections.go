@@ -128,19 +128,25 @@ func (c *connections) closeAll() {
 // is given up before a call needs it, which would wait for two seconds.
 var alive = net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: time.Second, Count: 3}
 
+// acceptedProbes replaces that count for a connection that the peer has opened. It outlasts a short partition, because such a
+// connection may be the only way through a NAT.
+const acceptedProbes = 45
+
 // adopt serves a connection until it ends.
-func (tr *transport) adopt(c net.Conn, kind string) (*tcpConn, error) {
+func (tr *transport) adopt(c net.Conn, kind string, accepted bool) (*tcpConn, error) {
 	t := newTCPConn(c, kind, tr.config.Limits)
+	t.accepted = accepted
 	return t, tr.open(t, func() bool { return tr.greet(t) })
 }
 
 // accept adopts a connection that has come to a listener.
 func (tr *transport) accept(c net.Conn, kind string) {
 	if kind != "TCP" || tr.config.Nodes == nil {
-		_, _ = tr.adopt(c, kind) // a refusal is counted
+		_, _ = tr.adopt(c, kind, true) // a refusal is counted
 		return
 	}
 	t := newTCPConn(c, kind, tr.config.Limits)
+	t.accepted = true
 	_ = tr.open(t, func() bool { return tr.screen(t) })
 }
 
@@ -150,7 +156,11 @@ func (tr *transport) open(t *tcpConn, begin func() bool) error {
 	t.sent, t.needed = tr.config.sent, func() bool { return tr.isNeeded(t) }
 	stranger := t.node == nil && !tr.limiter.trusts(t.far.Addr())
 	if tcp, ok := bare(t.conn).(*net.TCPConn); ok && !stranger { // strangers may be telephones, whose batteries it would cost
-		_ = tcp.SetKeepAliveConfig(alive) // without it, the first request finds out
+		probing := alive
+		if t.accepted {
+			probing.Count = acceptedProbes
+		}
+		_ = tcp.SetKeepAliveConfig(probing) // without it, the first request finds out
 	}
 	if !tr.connections.add(t, stranger) {
 		t.Close()
@@ -203,7 +213,7 @@ func (tr *transport) connect(ctx context.Context, h hop, peer netip.AddrPort) (*
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrTransport, err)
 	}
-	return tr.adopt(c, h.network)
+	return tr.adopt(c, h.network, false)
 }
 
 // dialFrom is the address that we listen on and that reaches a peer, so that it sees calls come from

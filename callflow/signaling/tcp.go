@@ -20,6 +20,7 @@ import (
 // tcpConn is a TCP connection, accepted or made, with or without TLS and WebSocket. Reads have two time limits: one
 // between messages, and a shorter one inside a message.
 type tcpConn struct {
+	accepted      bool // the peer has opened it
 	conn          net.Conn
 	kind          string      // as in Via
 	certified     atomic.Bool // see Origin.Certified

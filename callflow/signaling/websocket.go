@@ -40,7 +40,7 @@ func (e *Endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.TLS != nil {
 		kind = "WSS"
 	}
-	_, _ = e.transport.adopt(c, kind) // it is counted, and closed
+	_, _ = e.transport.adopt(c, kind, true) // it is counted, and closed
 }
 
 func isWebSocket(network string) bool { return network == "WS" || network == "WSS" }

@@ -121,7 +121,7 @@ const (
 	// shortCut is the longest cut after which callers return to the main conference, whatever their room's policy.
 	shortCut = 30 * time.Second
 	// returnWindow is how long after such a cut's beginning they may return, with a second attempt.
-	returnWindow = 80 * time.Second
+	returnWindow = 70 * time.Second
 )
 
 // displacedLately reports whether the local conference of a call has a caller who has lately been in the main one.
@@ -137,7 +137,7 @@ func (w *world) displacedLately(c *call, at time.Time, known map[string]tenure) 
 // waits longer until it trusts a site.
 func (w *world) displacedBriefly(c *call, f fault, known map[string]tenure) bool {
 	first := !slices.ContainsFunc(w.faults, func(g fault) bool { return g.ID != f.ID && g.from.Before(f.to) })
-	return first && f.Kind == "cut" && f.length() < shortCut && slices.ContainsFunc(c.seats, func(s seat) bool {
+	return first && f.Kind == "cut" && f.length().Round(time.Second) < shortCut && slices.ContainsFunc(c.seats, func(s seat) bool {
 		return known[s.conference].Kind == "main" && s.from.Before(f.from) && s.to.After(f.from)
 	})
 }

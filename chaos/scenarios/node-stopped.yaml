@@ -1,7 +1,7 @@
 shows: A node is stopped in good order while it mixes. It gives its calls and conferences away first.
 sites: {a: 3}
-service-addresses: true
 wan: delay 20ms
+service-addresses: true
 rooms:
   red:
     home: a

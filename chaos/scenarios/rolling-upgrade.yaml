@@ -1,7 +1,7 @@
 shows: The nodes of a site are drained, stopped and started again, one after the other, while callers come and go.
 sites: {a: 3, b: 1}
-service-addresses: true
 wan: delay 20ms
+service-addresses: true
 rooms:
   red:
     home: a

@@ -1,7 +1,7 @@
 shows: A node with a service address is killed. Another takes the address, and the calls from behind a NAT continue.
 sites: {a: 3, b: 1}
-service-addresses: true
 wan: delay 20ms
+service-addresses: true
 rooms:
   red:
     home: a

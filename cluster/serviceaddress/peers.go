@@ -19,8 +19,9 @@ type Peers struct {
 
 // Serve answers their queries.
 func (p Peers) Serve(k *Keeper) {
-	rpc.Handle(p.Server, methodCanServe, func(_ context.Context, _ certs.Identity, addresses []Address) (bool, error) {
-		return k.CanServe(addresses), nil
+	rpc.Handle(p.Server, methodCanServe, func(ctx context.Context, _ certs.Identity, addresses []Address) (bool, error) {
+		// A node that has just come back may be far behind the Raft log, and would miss the release.
+		return k.CanServe(addresses) && k.config.Group.Sync(ctx) == nil, nil
 	})
 }
 

@@ -49,7 +49,7 @@ const transferTime = time.Minute
 func (s *step) partyLeft(id store.ParticipantID, cause store.ReleaseCause) {
 	switch t := s.r.transfer; {
 	case cause == store.CauseLeft || id == t.by && t.pending:
-	case cause == store.CauseLost || cause == store.CauseMediaTimeout: // its call has ended
+	case cause == store.CauseLost || cause == store.CauseMediaTimeout || cause == store.CauseShutdown: // its call has ended
 		s.end(store.CausePeerLost)
 	case Lost(cause):
 	case t.crosses(s.now, id):

@@ -19,6 +19,7 @@ func TestTwoAreConnected(t *testing.T) {
 		{"hangs up", func(r *Roster) { r.Leave(began, "b", store.CauseHangup, By{}) }, 0, store.CauseHangup},
 		{"loses its node", func(r *Roster) { r.Leave(began, "b", store.CauseNodeFailure, By{}) }, peerTime, store.CausePeerLost},
 		{"falls silent", func(r *Roster) { r.Leave(began, "b", store.CauseMediaTimeout, By{}) }, 0, ""},
+		{"is ended by a stop", func(r *Roster) { r.Leave(began, "b", store.CauseShutdown, By{}) }, 0, ""},
 		{"is reported lost", func(r *Roster) { r.LoseParty(began) }, 0, ""},
 		{"comes back", func(r *Roster) {
 			r.Leave(began, "b", store.CauseMoved, By{})

@@ -145,7 +145,7 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 	}
 	id := ID(content[:len(ID{})])
 	if id == nobody {
-		l.kept(content[len(id)], now)
+		l.kept(content[len(id):], now)
 		l.passOn(b[:headerLength], append(relayedKeepAlive[:], l.node...), now)
 		return
 	}

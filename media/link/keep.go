@@ -60,14 +60,33 @@ func (l *Line) keep(now time.Duration) {
 	if now-time.Duration(l.heard.Load()) < 4*keepTime {
 		heard = 1
 	}
-	l.send(nil, [headerLength]byte{0: 2 << 6, 1: byte(narrow)}, append(nobody[:len(nobody):len(nobody)], heard))
+	content := append(nobody[:len(nobody):len(nobody)], heard)
+	if now < time.Duration(l.probeUntil.Load()) {
+		content = append(content, probing)
+	}
+	l.send(nil, [headerLength]byte{0: 2 << 6, 1: byte(narrow)}, content)
 }
 
+// probing is an optional last byte of a keep-alive. It asks the receiver to keep the line alive too.
+const probing = 1
+
 // kept takes a sign of life.
-func (l *Line) kept(heard byte, now time.Duration) {
-	if heard == 1 {
+func (l *Line) kept(content []byte, now time.Duration) {
+	if content[0] == 1 {
 		l.good.Store(int64(now))
+		l.confirmedUntil.Store(int64(now + 2*keepTime))
 	}
+	if len(content) > 1 && content[1] == probing {
+		l.Want()
+	}
+}
+
+// Probe tests a line that no conference uses. Call it repeatedly: it reports whether datagrams pass both ways now.
+func (l *Line) Probe() bool {
+	now := l.hub.config.Now()
+	l.Want()
+	l.probeUntil.Store(int64(now + 4*keepTime))
+	return now < time.Duration(l.confirmedUntil.Load())
 }
 
 func (h *Hub) keptByDetour(node string, now time.Duration) {

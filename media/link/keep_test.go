@@ -68,3 +68,24 @@ func TestLostVoicesAreNoticed(t *testing.T) {
 	n.lose("b/1", "a/1")
 	n.until("both have noticed", func() bool { lives(); return one.Lost() > time.Second && other.Lost() > time.Second })
 }
+
+func TestProbeNeedsBothDirections(t *testing.T) {
+	n := newNodes(t, "a/1", "b/1")
+	one, other := n.line("a/1", "b/1"), n.line("b/1", "a/1")
+	n.now.Add(int64(2 * inUse)) // the other node has no use for the line
+	probe := func() bool {
+		n.now.Add(int64(keepTime))
+		one.keep(one.hub.config.Now())
+		other.keep(other.hub.config.Now())
+		return one.Probe()
+	}
+	if one.Probe() {
+		t.Error("the line works before anything has been sent")
+	}
+	n.until("the line works", probe)
+	n.lose("a/1", "b/1")
+	for range 20 {
+		probe()
+	}
+	n.until("the loss is noticed", func() bool { return !probe() })
+}

@@ -36,6 +36,8 @@ type Line struct {
 	wanted, heard, good atomic.Int64
 	relayed             atomic.Int64 // when a keep-alive last came through the detour
 
+	probeUntil, confirmedUntil atomic.Int64 // see Probe
+
 	mu     sync.Mutex
 	asking bool
 	asked  time.Duration

@@ -130,8 +130,11 @@ func printMoves(t task, nodes []v1.NodeDetail) {
 	var lines []string
 	for _, n := range nodes {
 		if n.Draining && n.Calls > 0 {
-			lines = append(lines, fmt.Sprintf("The drain of %s waits for %d calls. No other node can reach %d of them, so a stop would end those.",
-				n.Node.Node, n.Calls, n.StuckCalls))
+			line := fmt.Sprintf("The drain of %s waits for %d calls.", n.Node.Node, n.Calls)
+			if n.StuckCalls > 0 {
+				line += fmt.Sprintf(" No other node can reach %d of them, so a stop would end those.", n.StuckCalls)
+			}
+			lines = append(lines, line)
 		}
 		for _, a := range n.ServiceAddresses {
 			if a.Served {

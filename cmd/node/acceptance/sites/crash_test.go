@@ -90,7 +90,7 @@ func TestHomeSiteIsKilled(t *testing.T) {
 	}
 	w.deaf([]one{far}, []one{first})
 	w.hear(far, near)
-	w.took("home site killed: its callers elsewhere hear each other", w.heardAgain(killed, far, near))
+	w.took("home site killed: its callers elsewhere do not hear each other for", w.pause(killed, far, near))
 	other := w.call("beta-1")
 	w.hear(far, near, other)
 	w.always()

@@ -142,6 +142,16 @@ func TestSurvivalOfUnluckyTiming(t *testing.T) {
 			})
 		}, repair: func(t *trial) { t.must(t.process(victim).Restart(t.ctx)) }})
 	})
+	t.Run("the phone hangs up at the dead node", func(t *testing.T) {
+		b.try(t, open, outage{survives: func(endpointKind, bool) bool { return false }, cause: func(t *trial) {
+			t.process(victim).Kill()
+			t.each(t.calls, 100*time.Millisecond, func(ctx context.Context, s *subject) error {
+				_ = s.near.hangUp(ctx) // nobody answers the BYE
+				return nil
+			})
+			t.each(t.calls, 30*time.Second, func(ctx context.Context, s *subject) error { return s.endFar(ctx) }) // sooner than a timeout
+		}, repair: func(t *trial) { t.must(t.process(victim).Restart(t.ctx)) }})
+	})
 	t.Run("a node thaws without its site", func(t *testing.T) {
 		b.try(t, open, outage{cause: func(t *trial) {
 			t.must(t.process(victim).Pause())
