@@ -172,7 +172,8 @@ func (w *world) goHome() Verdict {
 			continue
 		}
 		if s, f, late := w.keptApart(c, home, kinds); late {
-			all = append(all, mishap{s, "was kept apart", c, fmt.Sprintf("was still in a local conference %s after %q was over, and was to return to the main one", took(s.to.Sub(f.to)), f.Text)})
+			all = append(all, mishap{s, "was kept apart", c, fmt.Sprintf(
+				"was still in a local conference %s after %q was over, and was to return to the main one", took(s.to.Sub(f.to)), f.Text)})
 		}
 		first := c.seats[0]
 		t, known := kinds[first.conference]

@@ -50,7 +50,8 @@ func parseOne(text string) (a Address, err error) {
 func parseHost(text string) (netip.Addr, error) {
 	a, err := netip.ParseAddr(strings.TrimSpace(text))
 	if a = a.Unmap(); err != nil || !a.IsGlobalUnicast() || a.Zone() != "" {
-		return a, fmt.Errorf("%q is not a unicast IP address that other machines reach; write one without a port or a prefix length, such as 192.0.2.21", text)
+		return a, fmt.Errorf("%q is not a unicast IP address that other machines reach; "+
+			"write one without a port or a prefix length, such as 192.0.2.21", text)
 	}
 	return a, nil
 }

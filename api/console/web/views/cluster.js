@@ -119,7 +119,8 @@ function preview({ moves, stays, calls, silent = [] }, name, deadline) {
     moves.map(m => h('li', null, h('strong', null, count(m.conferences, 'conference')), ` with ${count(m.participants, 'person', 'people')} ${m.conferences === 1 ? 'moves' : 'move'} to ${m.to.node}, ${m.to.site}, without an audio gap.`)),
     stays.slice(0, most).map(c => h('li', null, h('strong', null, c.room), ` with ${count(c.participants, 'person', 'people')} stays until it ends: ${c.why}.`)),
     left.length > 0 && h('li', null, `So do ${count(left.length, 'more conference')}.`),
-    calls > 0 && h('li', null, `${count(calls, 'call')} that came in here ${calls === 1 ? 'continues' : 'continue'} at another node of the site if possible, or else here. Stop it when none is left.`),
+    calls > 0 && h('li', null, `${count(calls, 'call')} that came in here ${calls === 1 ? 'continues' : 'continue'} `
+      + 'at another node of the site if possible, or else here. Stop it when none is left.'),
     deadline > 0 && h('li', null, word(`Calls that remain after ${span(deadline)} are ended.`, 'warn')),
     silent.map(n => h('li', null, word(`Node ${n.node} did not report its conferences.`, 'warn'))));
 }
