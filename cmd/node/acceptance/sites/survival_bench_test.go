@@ -203,7 +203,7 @@ func (t *trial) reportAudioGaps(fault time.Time) {
 	t.Cleanup(func() {
 		for _, s := range t.calls {
 			for _, span := range s.heard() {
-				if span.From.After(fault.Add(200*time.Millisecond)) {
+				if span.From.After(fault.Add(200 * time.Millisecond)) {
 					t.took(fmt.Sprintf("killed: %v is heard again", s), span.From.Sub(fault))
 					break
 				}
