@@ -42,7 +42,7 @@ func downAlarm(s v1.SiteDetail, n v1.NodeDetail) v1.Alarm {
 // failoverOf adds up what the nodes of a site report about the calls of one.
 func failoverOf(s v1.SiteDetail, node string, counts func(v1.NodeDetail, v1.Failover) bool) (sum v1.Failover) {
 	for _, m := range s.Members {
-		for _, f := range m.Failovers {
+		for _, f := range m.Failovers() {
 			if f.Node != node || f.Moved+f.Kept+f.Lost+f.Pending == 0 || !counts(m, f) {
 				continue
 			}
@@ -74,7 +74,7 @@ func failoverAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 	var reported []string
 	for _, m := range s.Members {
 		name := m.Node.Node
-		for _, f := range m.Failovers {
+		for _, f := range m.Failovers() {
 			down := slices.ContainsFunc(s.Members, func(o v1.NodeDetail) bool { return o.Node.Node == f.Node && !o.Alive })
 			if sum := failoverOf(s, f.Node, recent); sum.Lost > 0 && !down && !slices.Contains(reported, f.Node) {
 				reported = append(reported, f.Node)
@@ -95,7 +95,7 @@ func addressAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 	site, served := s.Site.Site, map[string]bool{}
 	var unserved []string
 	for _, m := range s.Members {
-		for _, a := range m.ServiceAddresses {
+		for _, a := range m.ServiceAddresses() {
 			served[a.Address] = served[a.Address] || a.Served || a.Problem != ""
 			if a.Problem != "" {
 				list = append(list, v1.Alarm{Severe: true, Site: site, Node: m.Node.Node, Do: "Check the node's log, and run conclave doctor there.",

@@ -28,11 +28,11 @@ func TestAlarms(t *testing.T) {
 	down := func(n *v1.NodeDetail) { n.Alive, n.Since, n.Problem = false, since, "dead" }
 	took := func(f v1.Failover) func(*v1.NodeDetail) {
 		f.Node, f.Since, f.Latest = "m2", since, since
-		return func(n *v1.NodeDetail) { n.Time, n.Failovers = since, []v1.Failover{f} }
+		return func(n *v1.NodeDetail) { n.Time, n.Continuity = since, &v1.Continuity{Failovers: []v1.Failover{f}} }
 	}
 	address := func(served bool) func(*v1.NodeDetail) {
 		return func(n *v1.NodeDetail) {
-			n.ServiceAddresses = []v1.ServiceAddress{{Address: "192.0.2.1", Served: served}}
+			n.Continuity = &v1.Continuity{ServiceAddresses: []v1.ServiceAddress{{Address: "192.0.2.1", Served: served}}}
 		}
 	}
 	view := v1.SiteView{From: v1.Place{Site: "berlin", Node: "b1"}, Verdict: "down", Mode: "auto", Since: since}
@@ -48,7 +48,7 @@ func TestAlarms(t *testing.T) {
 		"Node m1 is draining, and no other node can reach 2 of its 5 calls": site(nil,
 			node("m1", func(n *v1.NodeDetail) { n.Calls, n.StuckCalls = 5, 2 })),
 		"!Service address 192.0.2.1 does not work at node m1: no permission": site(nil, node("m1", func(n *v1.NodeDetail) {
-			n.ServiceAddresses = []v1.ServiceAddress{{Address: "192.0.2.1", Problem: "no permission"}}
+			n.Continuity = &v1.Continuity{ServiceAddresses: []v1.ServiceAddress{{Address: "192.0.2.1", Problem: "no permission"}}}
 		})),
 		"!No node serves the service address 192.0.2.1":        site(nil, node("m1", address(false))),
 		"Site munich has service addresses and only two nodes": site(nil, node("m1", address(false)), node("m2", address(true))),

@@ -1,7 +1,6 @@
 package clusterstatus
 
 import (
-	"reflect"
 	"testing"
 	"time"
 
@@ -43,7 +42,7 @@ func TestTimeoutsAndOfflineStaysExpire(t *testing.T) {
 	if got = s.after(4 * time.Minute); got.StoreTimeouts != (v1.Occurrences{Count: 1, Since: s.At}) {
 		t.Errorf("a new episode: %+v", got)
 	}
-	if got = s.after(v1.RecentWindow); !reflect.DeepEqual(got, v1.NodeStatus{}) {
+	if got = s.after(v1.RecentWindow); got != (v1.NodeStatus{}) {
 		t.Errorf("at rest: %+v", got)
 	}
 }

@@ -55,15 +55,36 @@ type NodeStatus struct {
 
 	OverloadRefusals Occurrences `json:"overloadRefusals,omitzero" doc:"New calls refused with 503 for overload in the last 5 minutes"`
 
-	Time             time.Time        `json:"time,omitzero" doc:"The node's clock"`
-	StuckCalls       int              `json:"stuckCalls,omitempty" doc:"Calls of a draining node that no other node can reach; a stop ends them"`
-	Failovers        []Failover       `json:"failovers,omitempty" doc:"Its part in the latest failover of each node, for a day"`
-	ServiceAddresses []ServiceAddress `json:"serviceAddresses,omitempty" doc:"Its own, and those of other nodes that it serves"`
+	Time       time.Time   `json:"time,omitzero" doc:"The node's clock"`
+	StuckCalls int         `json:"stuckCalls,omitempty" doc:"Calls of a draining node that no other node can reach; a stop ends them"`
+	Continuity *Continuity `json:"continuity,omitempty" doc:"Absent if it has seen no failover and has no service addresses"`
 
 	Unencrypted       *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
 	Recordings        RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
 	Carriers          *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier fails at this node"`
 	RecognizerProblem string           `json:"recognizerProblem,omitempty" doc:"Why speech recognition fails at this node. Absent if it does not"`
+}
+
+// Continuity is a node's part in keeping the calls of its site alive.
+type Continuity struct {
+	Failovers        []Failover       `json:"failovers,omitempty" doc:"Its part in the latest failover of each node, for a day"`
+	ServiceAddresses []ServiceAddress `json:"serviceAddresses,omitempty" doc:"Its own, and those of other nodes that it serves"`
+}
+
+// Failovers returns those of Continuity, if there is any.
+func (s NodeStatus) Failovers() []Failover {
+	if s.Continuity == nil {
+		return nil
+	}
+	return s.Continuity.Failovers
+}
+
+// ServiceAddresses returns those of Continuity, if there is any.
+func (s NodeStatus) ServiceAddresses() []ServiceAddress {
+	if s.Continuity == nil {
+		return nil
+	}
+	return s.Continuity.ServiceAddresses
 }
 
 // Failover counts what has become of a node's calls when it failed, stalled, drained or stopped. Each call is counted at one node.

@@ -38,9 +38,15 @@ type turns struct {
 	again  bool            // it was woken meanwhile
 	rang   bool            // the clock has to be looked at
 	alarm  clockwork.Timer // nil before the first rest
-	rested time.Time       // when there was nothing to do last
+	rested instant         // when there was nothing to do last
 	tickIn time.Duration   // from then to the next regular tick; 0: it is not set yet
 	after  func()          // called at the end
+}
+
+// instant is a time by the node's clock, and by the machine's.
+type instant struct {
+	time.Time
+	real time.Time
 }
 
 func (t *turns) init(l *Leg) {
@@ -132,11 +138,12 @@ func (t *turns) serve(handle func()) (resting bool) {
 	return resting
 }
 
-// wasFrozen says whether the alarm was missed by so much that the node stood still.
+// wasFrozen says whether the alarm was missed by so much that the node stood still. Audio runs in real time, so a jump of
+// an injected clock alone is no stall.
 func (t *turns) wasFrozen() (since time.Time, frozen bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.rested, t.leg.config.Clock.Now().Sub(t.rested) > frozenTime
+	return t.rested.Time, t.leg.config.Clock.Now().Sub(t.rested.Time) > frozenTime && time.Since(t.rested.real) > frozenTime
 }
 
 // next is the next that there is to do; nil: nothing.
@@ -173,11 +180,11 @@ func (t *turns) rest() bool {
 	now := t.leg.config.Clock.Now()
 	left := housekeeping - time.Duration(now.UnixNano())%together
 	if t.tickIn != 0 { // other work must not postpone it
-		left = t.tickIn - now.Sub(t.rested)
+		left = t.tickIn - now.Sub(t.rested.Time)
 	}
-	t.rested, t.tickIn = now, left
+	t.rested, t.tickIn = instant{now, time.Now()}, left
 	if !due.IsZero() {
-		left = min(left, due.Sub(t.rested))
+		left = min(left, due.Sub(t.rested.Time))
 	}
 	if left <= 0 {
 		t.rang = true

@@ -91,7 +91,7 @@ func TestConsole(t *testing.T) {
 
 	b.Click("nav", "Cluster")
 	b.Click("main", "Drain")
-	b.Shows("takes no new calls", "3 calls that came in here continue until hangup")
+	b.Shows("takes no new calls", "3 calls that came in here continue at another node")
 	b.Click("dialog", "Drain")
 	b.Shows("draining", "Return to service")
 

@@ -8,10 +8,10 @@ import (
 
 // Describe adds the node's failovers and service addresses to its status.
 func (s *System) Describe(status *v1.NodeStatus) {
-	calls := s.config.Calls
+	calls, part := s.config.Calls, v1.Continuity{}
 	status.StuckCalls = calls.Handovers.Remaining().Stuck
 	for _, i := range calls.Outcomes.Incidents() {
-		status.Failovers = append(status.Failovers, v1.Failover{Node: i.Node, Moved: int(i.Moved), Kept: int(i.Kept), Lost: int(i.Lost),
+		part.Failovers = append(part.Failovers, v1.Failover{Node: i.Node, Moved: int(i.Moved), Kept: int(i.Kept), Lost: int(i.Lost),
 			Pending: i.Pending, Since: i.Since.UTC(), Latest: i.Latest.UTC()})
 	}
 	for _, state := range s.keeper.States() {
@@ -21,9 +21,12 @@ func (s *System) Describe(status *v1.NodeStatus) {
 			continue
 		}
 		for _, a := range state.Addresses {
-			status.ServiceAddresses = append(status.ServiceAddresses,
+			part.ServiceAddresses = append(part.ServiceAddresses,
 				v1.ServiceAddress{Address: a.Addr.String(), Home: state.Home, Served: state.Served, Problem: state.Problem})
 		}
+	}
+	if len(part.Failovers)+len(part.ServiceAddresses) > 0 {
+		status.Continuity = &part
 	}
 }
 

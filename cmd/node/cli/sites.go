@@ -136,7 +136,7 @@ func printMoves(t task, nodes []v1.NodeDetail) {
 			}
 			lines = append(lines, line)
 		}
-		for _, a := range n.ServiceAddresses {
+		for _, a := range n.ServiceAddresses() {
 			if a.Served {
 				lines = append(lines, fmt.Sprintf("Service address %s of %s is at %s.", a.Address, a.Home, n.Node.Node))
 			}

@@ -134,8 +134,8 @@ func (l *lab) account() store.Account {
 // health, of whether the database answers operators, of old entries of the audit trail, of mail,
 // of the certificate, of how much there was to do, of speakers, of events for webhooks, of database symptoms, of leases,
 // of checkpoints, of the database's failover, of a distant database, four for copies of recordings, three for the office's state,
-// two each for notifications and mailboxes, and one each for presence, queues and old transcripts.
-const parts = 41
+// two each for notifications and mailboxes, and one each for presence, queues, old transcripts and registrations.
+const parts = 42
 
 // With one more part than is counted, tests would move the clock before a call has looked at it, and fail now and then.
 func TestPartsAreCounted(t *testing.T) {
