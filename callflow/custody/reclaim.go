@@ -103,7 +103,9 @@ type contest struct {
 
 // review compares a call with the group's state, and reports whether it is this node's. The lock is held.
 func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists bool, news *findings) bool {
-	if exists && (e.version == 0 || d.Owner == e.from && d.Version <= e.taken) { // the state here is behind
+	// The state here may be behind the takeover, and after a restart behind several.
+	unseen := e.from != registry.Instance{} && d.Owner != c.config.Self && d.Version <= e.taken
+	if exists && (e.version == 0 || unseen) {
 		return true
 	}
 	if e.busy {

@@ -70,6 +70,29 @@ func TestStalledNodeDropsAReachedCall(t *testing.T) {
 	})
 }
 
+// A restarted node gets a call while its Raft log still names an owner from two takeovers ago.
+func TestTakeoverSurvivesAStaleLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		past, s := newSite(t, "a", "b", "c"), newSite(t, "a", "b", "c")
+		past.nodes["a"].custody.Keep("1", []byte("x"))
+		s.nodes["a"].custody.Keep("1", []byte("x"))
+		time.Sleep(lookEvery)
+		a, b, c := s.nodes["a"], s.nodes["b"], s.nodes["c"]
+		b.shutOut.Store(true)
+		c.shutOut.Store(true)
+		c.stale.Store(past.state)
+		if err := errors.Join(b.custody.Take(t.Context(), b, "1", a.self), c.custody.Take(t.Context(), c, "1", b.self)); err != nil {
+			t.Fatal(err)
+		}
+		c.run()
+		time.Sleep(5 * time.Second)
+		c.stop()
+		if len(c.lost) != 0 {
+			t.Errorf("c has dropped %v", c.lost)
+		}
+	})
+}
+
 // The previous release ends a call that it cannot reach, whoever has taken it back.
 func TestNoCallIsTakenBackBesideOlderNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -35,6 +35,7 @@ func (s *site) secrets() [][]byte { return [][]byte{{byte(s.secret.Load())}} }
 
 // node is one of the site's nodes, and its calls.
 type node struct {
+	stale atomic.Pointer[registry.State] // replaces the state that it sees
 	*site
 	self    registry.Instance
 	custody *Custody
@@ -158,6 +159,10 @@ func (n *node) Sync(context.Context) error {
 }
 
 func (n *node) View(read func(*registry.State)) error {
+	if old := n.stale.Load(); old != nil {
+		read(old)
+		return nil
+	}
 	n.site.mu.Lock()
 	defer n.site.mu.Unlock()
 	read(n.state)

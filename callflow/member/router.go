@@ -40,7 +40,8 @@ type router struct {
 	// participant is the caller's id in that conference.
 	participant store.ParticipantID
 	// homeward is set while the caller goes from a local conference to the room's main one.
-	homeward bool
+	homeward   bool
+	mergeBegan time.Time
 	// localOnly is set if the caller has been in local conferences only.
 	localOnly bool
 	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
@@ -124,6 +125,11 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
 	locator := m.service.config.Locator
+	if m.call.Now().Sub(r.mergeBegan) < mergeTime { // the local focus has seen the repair, and this node may be a moment behind
+		if where, err := locator.Main(ctx, *m.room, over); err == nil {
+			return where, nil
+		}
+	}
 	if !m.HasJoined() || r.homeward {
 		return locator.Locate(ctx, *m.room, over)
 	}
@@ -139,12 +145,15 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	return where, err
 }
 
+// mergeTime is how long after the start of a merge a caller takes the home site for reachable.
+const mergeTime = time.Second
+
 // goHome begins a merge. If the first one fails, a new partition has begun, and may be short too.
 func (r *router) goHome() {
 	if !r.homeward && !r.displaced.IsZero() {
 		r.displaced = r.member.call.Now()
 	}
-	r.homeward = true
+	r.homeward, r.mergeBegan = true, r.member.call.Now()
 }
 
 // hasPeer reports whether the caller is one of two parties who have talked in a main conference.

@@ -41,7 +41,12 @@ func ListenService(e *Endpoint, a netip.Addr) error {
 	}
 	s.sent, all.sockets[a] = tr.config.sent, s
 	tr.tasks.spawnIO(func() {
-		if err := s.serve(tr.receiveUDP); err != nil {
+		receive := func(raw []byte, f flow) {
+			if tr.config.Service.Has(a) { // else the call's media would not use the address; the sender repeats its request
+				tr.receiveUDP(raw, f)
+			}
+		}
+		if err := s.serve(receive); err != nil {
 			tr.logger.Error("reading SIP at a service address failed", "address", at, "error", err)
 		}
 	})

@@ -7,4 +7,4 @@ rooms:
     callers: 1 speaker at a via nat, 1 speaker at a via trunk, 1 speaker at b via nat from public, 1 speaker at b via tls
 lasts: 40s
 faults:
-  - at 10s for 8s: cut a b
+  - at 10s for 12s: cut a b

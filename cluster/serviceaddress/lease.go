@@ -263,7 +263,6 @@ func (l *lease) renew(ctx context.Context) {
 		l.giveUp(ctx, next.Addresses)
 	} else if fresh && l.served != nil {
 		l.config.Logger.Info("serving a service address", "of", l.home, "addresses", addrsOf(l.served))
-		l.report()
 		next.Holder = l.config.Self.Node
 		_ = l.put(ctx, next) // the next renewal repeats it
 	}
@@ -295,11 +294,16 @@ func (l *lease) serve(addresses []Address) error {
 
 // introduce opens the sockets of fresh addresses, and tells the network.
 func (l *lease) introduce(fresh bool) error {
-	for _, a := range l.served {
-		if fresh {
+	if fresh {
+		for _, a := range l.served {
 			if err := l.config.Listen(a.Addr); err != nil {
 				return err
 			}
+		}
+		l.report() // before the announcement brings calls
+	}
+	for _, a := range l.served {
+		if fresh {
 			l.config.Hook.set(a, true)
 		}
 		if l.renewals <= announcements {

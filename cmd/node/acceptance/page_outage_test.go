@@ -22,7 +22,6 @@ func TestMeetingPageSurvivesStallsAndADrain(t *testing.T) {
 	b.Shows("You are in.")
 	p := c.call(0, "a1")
 	b.Click("main", "Raise hand")
-	b.Click("main", "Unmute")
 	talks := func() {
 		t.Helper()
 		b.Shows("You are in.", "2 people", "Lower hand")
