@@ -20,7 +20,7 @@ func TestNodeThatHasCalledPeopleIsKilled(t *testing.T) {
 	w := loadWords(t)
 	host := c.call(0, "a1")
 	_, others := c.focus("a1", "a1", "a2", "a3")
-	by, left := others[0], others[1]
+	by, left := others[1], others[0] // the host's call is not at the killed node, so its tone has no gap
 	people := map[string]*baresip.Phone{}
 	for i, number := range []string{"49891", "49892", "49893"} {
 		people[number] = baresip.Start(t, baresip.Options{Name: "+" + number + "234567", Tone: tone.Caller(i + 1), Answers: number != "49893"})
