@@ -76,7 +76,7 @@ func TestTakeoverSurvivesAStaleLog(t *testing.T) {
 		past, s := newSite(t, "a", "b", "c"), newSite(t, "a", "b", "c")
 		past.nodes["a"].custody.Keep("1", []byte("x"))
 		s.nodes["a"].custody.Keep("1", []byte("x"))
-		time.Sleep(lookEvery)
+		synctest.Wait()
 		a, b, c := s.nodes["a"], s.nodes["b"], s.nodes["c"]
 		b.shutOut.Store(true)
 		c.shutOut.Store(true)
