@@ -18,7 +18,8 @@ var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, Neve
 	DailyLimitUnchecked, ReferUnchecked, ClaimBelieved, CallbackTaken, ForeignNumberShown, EarlyMediaFree, SIPCallsUnchecked,
 	TLSUnpinned, StateUnsealed, GroupHeard, GroupSeen, GroupForgotten, InterpreterOnFloor,
 	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
-	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut}
+	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut,
+	OutageBilled, AddressTakenEarly}
 
 // planted is the one that the environment names. A wrong name ends the program: who looks
 // for a mistake that is not there learns nothing.
