@@ -187,7 +187,7 @@ func addMember(d *v1.SiteDetail, n v1.Node, r statusResponse, err error, asked t
 	}
 }
 
-// clockOffset returns how far a time in a response is outside the span from the request until now, in seconds.
+// clockOffset returns how far a time in a response is outside the request's round trip, in seconds.
 func clockOffset(told, asked time.Time) float64 {
 	if told.IsZero() { // a node of an earlier release
 		return 0

@@ -14,7 +14,7 @@ type Audit struct {
 type Discrepancy struct {
 	AccountID string       `json:"accountId"`
 	XDRID     string       `json:"xdrId,omitempty"`
-	What      string       `json:"what" enum:"balance,reserved,charge,correction,record,account,currency,book,outage" doc:"balance: differs from the ledger; reserved: differs from the open stays; charge, correction: the xDR differs from the ledger; record: an entry's xDR is missing; account: an entry's xDR belongs to another account; currency: an xDR's differs from the account's; book: an entry is in the wrong book; outage: the xDR charges for time after its node had failed"`
+	What      string       `json:"what" enum:"balance,reserved,charge,correction,record,account,currency,book,outage" doc:"See docs/operator/billing.md"`
 	Says      money.Amount `json:"says" example:"10.00"`
 	Sum       money.Amount `json:"sum" example:"9.97"`
 }

@@ -130,7 +130,7 @@ func (t Takeover) login(st State) *signaling.Credentials {
 	return credentials
 }
 
-// resume goes on with the descriptions of another node.
+// resume restores the SDP state from another node's checkpoint.
 func (n *negotiation) resume(st State, ours offeranswer.Secrets) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -50,7 +50,8 @@ func (f *File) Load() error {
 	defer file.Close()
 	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, maxLine)
-	for now := f.Clock.Now(); lines.Scan(); {
+	now := f.Clock.Now()
+	for lines.Scan() {
 		var b Binding
 		if json.Unmarshal(lines.Bytes(), &b) == nil {
 			f.Table.Learn([]Binding{b}, now)

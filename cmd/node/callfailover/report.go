@@ -45,7 +45,7 @@ func (s *System) Metrics(gauge, counter func(name, help string, value func() flo
 
 	counter("calls_taken_over_total", "The same as conclave_failover_calls_moved_total.",
 		func() float64 { return float64(outcomes.Totals().Moved) })
-	counter("calls_not_taken_over_total", "Failed failovers: calls of dead nodes whose callers could no longer be reached.",
+	counter("calls_not_taken_over_total", "Failed failovers: calls of dead nodes whose callers could not be reached.",
 		func() float64 { return float64(outcomes.Totals().Unreached) })
 	counter("calls_given_total", "Calls that this node has handed over to another.",
 		func() float64 { return float64(outcomes.Totals().Given) })

@@ -54,7 +54,7 @@ type Config struct {
 	Logger            hclog.Logger
 }
 
-// System moves the conferences, addresses and calls of a node that should no longer have them.
+// System moves the conferences, addresses and calls off a node that drains or stops.
 type System struct {
 	// Elsewhere is for signaling.Config.
 	Elsewhere func(context.Context, signaling.StrayRequest) bool
