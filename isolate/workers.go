@@ -25,8 +25,9 @@ const (
 	Memory = 320 << 20
 	// maxWaiting is how many files of one customer may wait for a worker, of each size.
 	maxWaiting = 64
-	// stallFactor times its processor time is how long a child may live: it may hang without using any.
-	stallFactor = 5
+	// A child may hang without using the processor, so it lives at most stallFactor times its processor time, and stallMargin more.
+	// On a busy machine it needs the margin to start.
+	stallFactor, stallMargin = 5, time.Minute
 
 	taskVariable = "CONCLAVE_ISOLATED_TASK"
 )
@@ -71,7 +72,7 @@ func (w *Workers) run(ctx context.Context, j job) error {
 	}
 	defer done()
 
-	running, stop := context.WithTimeoutCause(ctx, stallFactor*j.time, errStalled)
+	running, stop := context.WithTimeoutCause(ctx, stallFactor*j.time+stallMargin, errStalled)
 	defer stop()
 	child := exec.CommandContext(running, "/proc/self/exe") // still this version after an upgrade has replaced the file
 	child.Args = []string{"conclave-parse-" + j.name}
@@ -97,8 +98,10 @@ func (w *Workers) run(ctx context.Context, j job) error {
 
 	reason, log := "the file cannot be read: its parser has crashed; save the file again, or in another format", stderr.text.String()
 	switch used := child.ProcessState.UserTime() + child.ProcessState.SystemTime(); {
-	case running.Err() != nil || used >= j.time*9/10: // the kernel enforces the limit by a coarser clock
+	case used >= j.time*9/10: // the kernel enforces the limit by a coarser clock
 		reason = fmt.Sprintf("timeout: reading the file takes longer than the limit of %v; make it smaller", j.time)
+	case running.Err() != nil:
+		reason = "timeout: this node is too busy to read the file; try again later"
 	case slices.ContainsFunc(outOfMemory, func(message string) bool { return strings.Contains(log, message) }):
 		reason = fmt.Sprintf("reading the file takes more than the limit of %d MiB of memory; make it smaller", Memory>>20)
 	}

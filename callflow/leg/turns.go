@@ -143,7 +143,8 @@ func (t *turns) serve(handle func()) (resting bool) {
 func (t *turns) wasFrozen() (since time.Time, frozen bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.rested.Time, t.leg.config.Clock.Now().Sub(t.rested.Time) > frozenTime && time.Since(t.rested.real) > frozenTime
+	gap := t.leg.config.Clock.Now().Sub(t.rested.Time)
+	return t.rested.Time, gap > frozenTime && time.Since(t.rested.real) > max(frozenTime, gap/2)
 }
 
 // next is the next that there is to do; nil: nothing.

@@ -96,7 +96,7 @@ func (l *lab) eventually(what string, is func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			l.Fatal("never: ", what)
+			l.Fatalf("never: %s; the breaker has opened %d times; journal %+v", what, l.node.breaker.Trips(), l.node.journal.Stats())
 		}
 	}
 }

@@ -22,7 +22,20 @@ func (w *world) leased(node, account string) int {
 // awaitStays waits until the database has so many open stays.
 func (w *world) awaitStays(n int) {
 	w.Helper()
+	defer func() {
+		if w.Failed() {
+			w.logTraces()
+		}
+	}()
 	w.until("the database has the stays", func() bool { return w.count("SELECT count(*) FROM participant WHERE left_at = 0") == n })
+}
+
+// logTraces logs the steps of all calls that the database has.
+func (w *world) logTraces() {
+	var traces string
+	const all = `SELECT coalesce(string_agg(call_id || ' ' || step || ' ' || outcome || ' ' || detail, E'\n' ORDER BY call_id, at), '') FROM call_step`
+	err := w.db.QueryRowContext(w.ctx, all).Scan(&traces)
+	w.Logf("traces (%v):\n%s", err, traces)
 }
 
 // Three sites contend for an account that can pay for eight callers. All eight get in and no ninth, although one node
