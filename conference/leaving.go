@@ -39,21 +39,29 @@ func (c *Conference) GoHome() {
 type displacement struct {
 	since   time.Time   // zero if there is none
 	unheard store.Place // as in Admission
+	short   bool        // it is known to have ended in time
 }
 
 func (d *displacement) add(a Admission, now time.Time) {
 	if at := now.Add(-a.Displaced); a.Displaced > 0 && (d.since.IsZero() || at.Before(d.since)) {
-		*d = displacement{at, a.Unheard}
+		*d = displacement{since: at, unheard: a.Unheard, short: d.short}
 	}
 }
 
-// CanReturn reports whether a partition has lately taken a caller of this local conference out of the main one. If it has only cut
-// the media link, that must work again, so call it repeatedly.
-func (c *Conference) CanReturn(within time.Duration) bool {
+// isShort reports whether it has lasted at most a time. healing says that it has ended, which is remembered.
+func (d *displacement) isShort(now time.Time, within time.Duration, healing bool) bool {
+	recent := !d.since.IsZero() && now.Sub(d.since) <= within
+	d.short = d.short || recent && healing
+	return recent || d.short
+}
+
+// CanReturn reports whether a partition of at most a time has taken a caller of this local conference out of the main one. healing
+// says that it has ended. If it has only cut the media link, that must work again. Call it repeatedly.
+func (c *Conference) CanReturn(within time.Duration, healing bool) bool {
 	c.mu.Lock()
-	d := c.displaced
+	short, d := c.displaced.isShort(c.host.config.Clock.Now(), within, healing), c.displaced
 	c.mu.Unlock()
-	if d.since.IsZero() || c.host.config.Clock.Since(d.since) > within {
+	if !short {
 		return false
 	}
 	hub := c.host.config.Voices

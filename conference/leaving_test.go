@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -41,5 +42,22 @@ func TestConferenceIsLeft(t *testing.T) {
 	<-c.closed
 	if got := h.history(c); slices.Contains(got, "end-scheduled") {
 		t.Errorf("history: %q", got)
+	}
+}
+
+// On a link that flaps, the home site is trusted only long after the partition has ended.
+func TestShortPartitionIsRemembered(t *testing.T) {
+	const limit = 30 * time.Second
+	began := time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
+	for healedAfter, want := range map[time.Duration]bool{10 * time.Second: true, 40 * time.Second: false} {
+		var d displacement
+		if d.isShort(began, limit, true) {
+			t.Error("a conference of new callers counts as displaced")
+		}
+		d.add(Admission{Displaced: time.Second}, began)
+		d.isShort(began.Add(healedAfter), limit, true)
+		if got := d.isShort(began.Add(2*time.Minute), limit, false); got != want {
+			t.Errorf("a partition of %v counts as short: %v", healedAfter, got)
+		}
 	}
 }

@@ -49,6 +49,8 @@ type Config struct {
 	// Reachable reports whether callers who are already in a conference may be moved to another site. Welcomes reports whether new
 	// callers may go there, which is true sooner after the site has come back.
 	Reachable, Welcomes func(site string) bool
+	// Returning reports whether a site that was down answers again, and is not trusted yet.
+	Returning func(site string) bool
 	// HasQuorum reports whether this node knows a leader of its site's Raft group.
 	HasQuorum func() bool
 	// Mixers returns the nodes that are known to have callers of a room's conference. If the focus is lost, one of them is the best
@@ -132,6 +134,9 @@ func (c *Cluster) Healed(room store.Room, alone bool) bool {
 	}
 	return c.config.Welcomes(home) && !c.isSilent(home)
 }
+
+// Healing reports whether a room's home site answers again after a partition. On a link that flaps, Healed follows much later.
+func (c *Cluster) Healing(room store.Room) bool { return c.config.Returning(c.Home(room.HomeSite)) }
 
 // find is Locate, with another site asked only if it is usable.
 func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, usable func(site string) bool) (Assignment, error) {

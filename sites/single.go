@@ -53,6 +53,9 @@ func (s *Single) Around(context.Context, store.Room, Assignment) (Assignment, er
 // Healed always returns false, because there are no other sites.
 func (s *Single) Healed(store.Room, bool) bool { return false }
 
+// Healing likewise.
+func (s *Single) Healing(store.Room) bool { return false }
+
 // Current returns the room's assignment, if it has one.
 func (s *Single) Current(room store.RoomID) (Assignment, bool) {
 	s.mu.Lock()

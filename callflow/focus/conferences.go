@@ -15,6 +15,8 @@ type Locator interface {
 	Current(room store.RoomID) (sites.Assignment, bool)
 	// Healed reports whether the callers of the room's local conference can join the main one again.
 	Healed(room store.Room, alone bool) bool
+	// Healing reports whether the room's home site answers again, even if it is not trusted yet.
+	Healing(room store.Room) bool
 }
 
 // shortPartition is 30 s, and the time that a node may need to see the repair.
@@ -28,7 +30,7 @@ func (s *Service) MergeLocal() {
 			continue
 		}
 		room := c.Room()
-		merges := room.AfterCut == store.AfterCutBridge || c.CanReturn(shortPartition)
+		merges := room.AfterCut == store.AfterCutBridge || c.CanReturn(shortPartition, s.config.Locator.Healing(*room))
 		if merges && !c.Leaving() && s.config.Locator.Healed(*room, c.Alone()) {
 			s.node.Logger.Info("merging a local conference into the main one", "conference", c.ID(), "room", room.ID)
 			c.GoHome()

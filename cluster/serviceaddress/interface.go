@@ -1,6 +1,7 @@
 package serviceaddress
 
 import (
+	"slices"
 	"errors"
 	"fmt"
 	"net"
@@ -78,6 +79,19 @@ func CheckPrivileges() error {
 
 // Name returns the interface's name.
 func (i *Interface) Name() string { return i.name }
+
+// OnLink reports whether an address is in a subnet of the interface, whose hosts hear an announcement of it.
+func (i *Interface) OnLink(a netip.Addr) bool {
+	link, err := net.InterfaceByName(i.name)
+	if err != nil {
+		return false
+	}
+	addrs, _ := link.Addrs() // an error leaves it unknown
+	return slices.ContainsFunc(addrs, func(own net.Addr) bool {
+		prefix, err := netip.ParsePrefix(own.String())
+		return err == nil && !prefix.IsSingleIP() && prefix.Contains(a)
+	})
+}
 
 // Add adds a host address, so that no route changes. It is deprecated from the start, or else the kernel would choose an IPv6 one as the
 // source of the node's own connections.

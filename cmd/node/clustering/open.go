@@ -29,6 +29,8 @@ import (
 	"github.com/conclave-voice/conclave/sites/probe"
 	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/sites/reach"
 )
 
 // Open binds the ports and starts looking for the other nodes, without waiting for them. The caller must Close the result.
@@ -56,6 +58,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.Credentials = b.newTrust()
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
 		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Mixers: c.mixers, Learn: c.Admin.Poll,
+		Returning: func(site string) bool { return c.prober.Verdict(site) == reach.Returning },
 		HasQuorum: func() bool { return c.Raft().Leader != "" }, Clock: clock, Logger: logger.Named("sites")})
 	return c, nil
 }

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"net/netip"
 	"context"
 	"os/exec"
 	"slices"
@@ -25,6 +26,7 @@ func serviceAddresses(ctx context.Context, p *patient) {
 		p.add(serviceCheck, Error, "name the interface of the site's network with --service-interface", "%v", err)
 	} else {
 		p.add(serviceCheck, OK, "", "its interface is %s", i.Name())
+		p.serviceSubnets(i)
 	}
 	for _, a := range p.places.Service {
 		switch name, err := serviceaddress.ConfiguredOn(a.Addr); {
@@ -33,6 +35,8 @@ func serviceAddresses(ctx context.Context, p *patient) {
 		case name != "":
 			p.add(serviceCheck, Error, "remove it from the interface and from the machine's network configuration, or choose a free address",
 				"%s is configured on %s, so it would stay here when another node takes it over", a.Addr, name)
+		case slices.ContainsFunc(p.places.Join, func(node string) bool { return hasHost(node, a.Addr) }):
+			p.add(serviceCheck, Error, "choose a free address", "%s is the address of another node, as join says", a.Addr)
 		default:
 			p.add(serviceCheck, OK, "", "%s is not in the machine's own network configuration", a.Addr)
 		}
@@ -43,6 +47,21 @@ func serviceAddresses(ctx context.Context, p *patient) {
 			p.add(serviceCheck, Error, "name a file with --service-hook that the node's user may execute (chmod +x)", "the hook: %v", err)
 		} else {
 			p.add(serviceCheck, OK, "", "the hook %s is executable", hook)
+		}
+	}
+}
+
+func hasHost(address string, host netip.Addr) bool {
+	parsed, err := netip.ParseAddrPort(address)
+	return err == nil && parsed.Addr() == host
+}
+
+// serviceSubnets finds the addresses that only a hook could bring to the interface.
+func (p *patient) serviceSubnets(i *serviceaddress.Interface) {
+	for _, a := range p.places.Service {
+		if p.config.Failover.Hook == "" && !i.OnLink(a.Addr) {
+			p.add(serviceCheck, Warning, "choose an address of that subnet, or route it with --service-hook",
+				"%s is in no subnet of %s, so an announcement there does not bring its packets", a.Addr, i.Name())
 		}
 	}
 }

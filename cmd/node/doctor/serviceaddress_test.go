@@ -36,6 +36,7 @@ func examineService(t *testing.T, address, iface, hook string) []Finding {
 	p := &patient{}
 	p.places.SIP = []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:5060")}
 	p.places.Service = []serviceaddress.Address{{Addr: netip.MustParseAddr(address)}}
+	p.places.Join = []string{"127.0.0.3:7946", "node.example.com:7946"}
 	p.config.Failover.Interface, p.config.Failover.Hook = iface, hook
 	serviceAddresses(t.Context(), p)
 	return p.findings
@@ -58,6 +59,11 @@ func TestServiceAddress(t *testing.T) {
 	if findings := examineService(t, "192.0.2.21", "", "/bin/sh"); Errors(findings) != 0 || len(findings) != 4 {
 		t.Errorf("%+v", findings)
 	}
+	if findings := examineService(t, "127.0.0.2", "", ""); Errors(findings) != 0 || len(findings) != 3 {
+		t.Errorf("%+v", findings)
+	}
+	expect(t, examineService(t, "192.0.2.21", "", ""), serviceCheck, Warning, "in no subnet of lo", "--service-hook")
+	expect(t, examineService(t, "127.0.0.3", "", ""), serviceCheck, Error, "another node", "a free address")
 	hook := filepath.Join(t.TempDir(), "hook")
 	findings := examineService(t, "127.0.0.1", "missing0", hook)
 	expect(t, findings, serviceCheck, Error, "missing0", "--service-interface")

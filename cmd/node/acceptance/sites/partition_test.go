@@ -12,7 +12,7 @@ import (
 func TestHomeSiteIsCutOff(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 3, 2)
-	// On a busy machine the link flaps after the cut, and the default policy gives up. The long tests have that policy.
+	// On a busy machine this cut lasts over 30 s. The long tests have the default policy.
 	w.do("alpha-1", "rooms", "edit", "Room "+code, "--after-cut", "bridge")
 	home, far := w.call("alpha-1"), w.call("beta-1")
 	w.hear(home, far)
