@@ -65,6 +65,8 @@ type Local struct {
 	Secrets   Secrets        // nil: no stream is encrypted
 	// Opportunistic has keys taken that come with RTP/AVP (RFC 8643). That is of use only where nobody can read the signalling.
 	Opportunistic bool
+	// Sent is the description that we have sent last. ReadAnswer takes our payload types from it; nil: they are the answer's.
+	Sent []byte
 
 	offered bool // what is read is the answer to our offer
 	terse   bool // static payload types get no a=rtpmap
@@ -74,8 +76,10 @@ type Local struct {
 // a new one.
 type Media struct {
 	// What each packet needs comes before Remote, for the processor's cache.
-	Format codec.Format // the codec, with the payload type that this call uses in Format.PayloadType
-	DTMF   uint8        // payload type of telephone events, both ways; 0: none agreed
+	Format codec.Format // the codec, with the payload type that we send in Format.PayloadType
+	DTMF   uint8        // payload type of telephone events; 0: none agreed
+	// Inbound is nil if the peer sends the same payload types as we do, and no other codec; see Arrived.
+	Inbound *Inbound
 	// DTMFClock is the Hz of those events, if it is not Format.ClockRate; else 0.
 	DTMFClock int
 	// ComfortNoise is the payload type of what a peer sends in pauses (RFC 3389); 0: none

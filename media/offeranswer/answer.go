@@ -40,7 +40,9 @@ func (d *description) choose(formats []codec.Format, l Local) (*section, Media, 
 			failure = fmt.Errorf("%w: the peer offers %s", ErrNoCommonMedia, names(s.payloads))
 			continue
 		}
-		agreed.Refused = d.beside(i)
+		if agreed.Refused = d.beside(i); l.offered && l.Sent != nil {
+			agreed.Inbound = inboundOf(l.Sent, s, formats, agreed)
+		}
 		return m, agreed, nil
 	}
 	return nil, Media{}, failure
@@ -48,34 +50,19 @@ func (d *description) choose(formats []codec.Format, l Local) (*section, Media, 
 
 // agree settles codec, events, packet time and direction of one stream.
 func agree(s stream, formats []codec.Format) (Media, bool) {
-	agreed := Media{Remote: s.remote, RemoteRTCP: s.remoteRTCP, RemoteSSRC: s.ssrc, Profile: s.profile, Keys: s.keys}
+	var first choice
 	found := false
-	for _, p := range s.payloads {
-		for _, f := range formats {
-			if !found && p.matches(f) {
-				f = f.Agree(p.fmtp)
-				f.PayloadType = int(p.number)
-				agreed.Format, found = f, true
-			}
-		}
+	for i := 0; i < len(s.payloads) && !found; i++ {
+		first, found = choiceOf(s, s.payloads[i], formats)
 	}
-	if !found {
-		return agreed, false
-	}
-	agreed.DTMF, agreed.DTMFClock = event(s, agreed.Format.ClockRate)
-	for _, p := range s.payloads {
-		if agreed.ComfortNoise == 0 && p.noise(agreed.Format.ClockRate) {
-			agreed.ComfortNoise = p.number
-		}
-	}
+	agreed := Media{Remote: s.remote, RemoteRTCP: s.remoteRTCP, RemoteSSRC: s.ssrc, Profile: s.profile, Keys: s.keys}.with(first)
 	if s.mux && !likeRTCP(uint8(agreed.Format.PayloadType)) && !likeRTCP(agreed.DTMF) && !likeRTCP(agreed.ComfortNoise) {
 		agreed.Mux, agreed.RemoteRTCP = true, s.remote
 	}
-	agreed.PacketTime = packetTime(s, agreed.Format.Frame())
 	agreed.XR = s.metrics
 	agreed.Direction = s.direction.Mirror()
 	agreed.PeerOnHold = !agreed.Direction.Sends() || s.heldByAddress
-	return agreed, true
+	return agreed, found
 }
 
 // likeRTCP says whether packets of a payload type could be taken for RTCP (RFC 5761 section 4).

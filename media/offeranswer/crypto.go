@@ -2,7 +2,7 @@ package offeranswer
 
 import (
 	"encoding/base64"
-	"encoding/binary"
+	"math/big"
 	"strconv"
 	"strings"
 )
@@ -57,12 +57,19 @@ func readCrypto(w []string) (c crypto, ok bool) {
 	return c, true
 }
 
+// maxMKI is the longest MKI, in octets (RFC 4568 section 6.1).
+const maxMKI = 128
+
 // readMKI gives the octets that name a key in each packet.
 func readMKI(value, length string) (string, bool) {
-	n, err := strconv.ParseUint(value, 10, 64)
-	size, bad := strconv.Atoi(length)
-	if err != nil || bad != nil || size < 1 || size > 8 {
+	size, err := strconv.Atoi(length)
+	if err != nil || size < 1 || size > maxMKI || len(value) > 3*maxMKI {
 		return "", false
 	}
-	return string(binary.BigEndian.AppendUint64(nil, n)[8-size:]), true
+	n, ok := new(big.Int).SetString(value, 10)
+	if !ok || n.Sign() < 0 {
+		return "", false
+	}
+	octets := append(make([]byte, size), n.Bytes()...)
+	return string(octets[len(octets)-size:]), true
 }

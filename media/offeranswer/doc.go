@@ -2,8 +2,8 @@
 //
 // It is pure: session descriptions go in, and session descriptions and a [Media] agreement come out.
 //
-//   - It agrees on one codec: the first of the offer that the node has. So a peer never changes the codec in the middle
-//     of a call.
+//   - Its answer has one codec: the first of the offer that the node has. A peer's answer may have several, and payload types
+//     of its own (inbound.go).
 //   - It accepts the first audio stream with RTP or SRTP (security.go). It rejects all other streams with port 0 (RFC
 //     3264 section 6), and keeps their places in later offers ([Refused]).
 //   - One video stream may take the place of such a rejection (video.go).

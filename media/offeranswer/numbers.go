@@ -15,7 +15,7 @@ const (
 	offeredEvent = 101
 )
 
-// Numbers are the dynamic payload types that the other end of a dialog has named, a line for
+// Numbers are the dynamic payload types that either end of a dialog has named, a line for
 // each with what it stands for: "97 ilbc/8000". That must not change within the dialog (RFC
 // 3264 section 8.3.2), so our later offers keep to it.
 type Numbers string
@@ -23,22 +23,27 @@ type Numbers string
 // NumbersIn finds them in an offer or answer. Of a type that is mapped twice the first mapping
 // counts.
 func NumbersIn(description []byte) (n Numbers) {
-	d, err := read(description)
-	if err != nil {
-		return ""
-	}
-	for i := range d.streams {
-		if !d.streams[i].usable() {
-			continue
-		}
-		list, _ := d.payloads(&d.streams[i]) // none, if they cannot be read
-		for _, p := range list {
-			if p.number >= firstDynamic && len(p.mappings) > 0 {
-				n += Numbers(fmt.Sprintf("%d %s\n", p.number, meaning(p.mappings[0].name, p.mappings[0].clockRate)))
-			}
+	for _, p := range audioPayloads(description) {
+		if p.number >= firstDynamic && len(p.mappings) > 0 {
+			n += Numbers(fmt.Sprintf("%d %s\n", p.number, meaning(p.mappings[0].name, p.mappings[0].clockRate)))
 		}
 	}
 	return n
+}
+
+// audioPayloads returns those of a description's usable streams, as far as they can be read.
+func audioPayloads(description []byte) (all []payload) {
+	d, err := read(description)
+	if err != nil {
+		return nil
+	}
+	for i := range d.streams {
+		if d.streams[i].usable() {
+			list, _ := d.payloads(&d.streams[i])
+			all = append(all, list...)
+		}
+	}
+	return all
 }
 
 func meaning(name string, clock int) string {

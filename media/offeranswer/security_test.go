@@ -42,6 +42,8 @@ func TestEncryptedOffers(t *testing.T) {
 			profile: sdes, keys: Keys{Master: master}, lines: []string{"m=audio 20000 RTP/SAVP 0", "a=crypto:2 " + sha1Tag + " inline:" + strings.Repeat("A", 40)}},
 		"not one without encryption": {offer: offer("m=audio 4000 RTP/SAVP 0", "a=crypto:1 "+sha1Tag+" "+inline+" UNENCRYPTED_SRTP", "a=crypto:2 "+sha1Tag+" "+inline+"|2^20|258:4 WSH=64"),
 			profile: sdes, keys: Keys{Master: master, MKI: "\x00\x00\x01\x02"}},
+		"a long MKI": {offer: offer("m=audio 4000 RTP/SAVP 0", "a=crypto:2 "+sha1Tag+" "+inline+"|2^20|258:32"),
+			profile: sdes, keys: Keys{Master: master, MKI: strings.Repeat("\x00", 30) + "\x01\x02"}},
 		"keys that anybody has read are left": {offer: offer("m=audio 4000 RTP/AVP 0", "a=crypto:1 "+sha1Tag+" "+inline)},
 		"and taken if nobody has": {offer: offer("m=audio 4000 RTP/AVP 0", "a=crypto:1 "+sha1Tag+" "+inline), opportunistic: true,
 			profile: Profile{Keying: SDES, Transport: "RTP/AVP", Suite: sha1Tag, Tag: 1}, keys: Keys{Master: master}},

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/netip"
+	"strconv"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/codec"
@@ -44,6 +45,29 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	line("a=%s", m.Direction)
 	b.WriteString(others.After)
 	return b.Bytes()
+}
+
+// splitOrigin splits a description of ours around the session's id and version.
+func splitOrigin(description []byte) (session, version, rest []byte) {
+	words := bytes.SplitN(description, []byte(" "), 4)
+	if len(words) < 4 {
+		return nil, nil, description
+	}
+	return words[1], words[2], words[3]
+}
+
+// Unchanged reports whether two descriptions of ours differ at most in their versions.
+func Unchanged(a, b []byte) bool {
+	sessionA, _, restA := splitOrigin(a)
+	sessionB, _, restB := splitOrigin(b)
+	return bytes.Equal(sessionA, sessionB) && bytes.Equal(restA, restB)
+}
+
+// VersionOf returns the version of a description of ours.
+func VersionOf(description []byte) uint64 {
+	_, version, _ := splitOrigin(description)
+	n, _ := strconv.ParseUint(string(version), 10, 64) // write has made it
+	return n
 }
 
 // CNAME names a source of ours, in SDP and RTCP, by a value that tells nothing (RFC 7022).

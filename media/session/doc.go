@@ -5,6 +5,8 @@
 // sessions of its goroutine share. It uses a port that other sessions may share (place.go, package sockets). The Traffic
 // encodes and decodes G.722 for 16 sessions at once (batch.go).
 //
+// It follows the peer from one codec of an answer to another (follow.go).
+//
 // # Source latching
 //
 // The session accepts packets from the address in the peer's SDP. If none come from there, it latches onto the first

@@ -87,13 +87,15 @@ func (s *Session) control(now time.Duration, by *Traffic) {
 }
 
 // accept reads a datagram into packet, and says whether it is one of the peer's
-// stream that is to be played: no stray, and not while the call is held.
+// stream that is to be played: no stray, and not while the call is held. The packet gets the payload type that we send.
 func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now time.Duration) bool {
 	if s.decode.rate == 0 {
 		s.stats.Strays++
 		return false
 	}
-	if packet.Unmarshal(b) != nil || packet.Version != 2 || !s.expected(packet.PayloadType) {
+	err, otherCodec := packet.Unmarshal(b), false
+	packet.PayloadType, otherCodec = s.agreed.Arrived(packet.PayloadType)
+	if err != nil || packet.Version != 2 || !otherCodec && !s.expected(packet.PayloadType) {
 		s.stats.Malformed++
 		return false
 	}
@@ -105,6 +107,10 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 	if !known && from == s.source.locked {
 		s.source.peer.SSRC, s.source.peer.Learned = h.SSRC, from != s.source.signalled
 		s.tellPort()
+	}
+	if otherCodec && !s.follow(h.PayloadType, now) {
+		s.stats.Malformed++
+		return false
 	}
 	s.stats.Received++
 	s.last = now

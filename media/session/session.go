@@ -50,6 +50,7 @@ type Session struct {
 	later      *later        // nil: none had to wait yet
 	last       time.Duration // when the last packet was taken, or the format agreed
 	rating     time.Duration // when what has arrived is rated next
+	followAt   time.Duration // from when the peer's codec may be followed again; 0 if it never was
 
 	source   source
 	agreed   offeranswer.Media
@@ -139,6 +140,9 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 		return fmt.Errorf("apply a negotiation: %w", errClosed)
 	}
 	s.interrupt()
+	if same, listed := m.Following(uint8(s.agreed.Format.PayloadType)); listed && s.followAt != 0 && same.Format == s.agreed.Format {
+		m = same // a repeated answer does not undo what the peer has chosen
+	}
 	if s.decode.rate == 0 || m.Format != s.agreed.Format {
 		if err := s.changeFormat(m); err != nil {
 			return err
@@ -152,11 +156,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 			s.channel().Resumed()
 		}
 	}
-	perPacket := s.decode.rate * int(m.PacketTime/time.Millisecond) / 1000
-	s.encode.pack.resize(perPacket, s.decode.rate/50)
-	s.encode.rest = evenly(perPacket, s.decode.rate/50)
-	s.encode.kind = kind(m)
-	s.encode.step = uint32(m.Format.ClockRate * int(m.PacketTime/time.Millisecond) / 1000)
+	s.packetize(m)
 	s.source.exact = s.source.exact || m.Profile.ICE
 	if !heldByAddress(&m) && !(m.Profile.ICE && s.agreed.Profile.ICE) { // else the way that was checked holds until another one is
 		s.source.arm(m.Remote, now)
@@ -174,6 +174,15 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 		s.rating = now + meterInterval
 	}
 	return nil
+}
+
+// packetize sets the length of the packets that are sent.
+func (s *Session) packetize(m offeranswer.Media) {
+	perPacket := s.decode.rate * int(m.PacketTime/time.Millisecond) / 1000
+	s.encode.pack.resize(perPacket, s.decode.rate/50)
+	s.encode.rest = evenly(perPacket, s.decode.rate/50)
+	s.encode.kind = kind(m)
+	s.encode.step = uint32(m.Format.ClockRate * int(m.PacketTime/time.Millisecond) / 1000)
 }
 
 func (s *Session) changeFormat(m offeranswer.Media) error {
