@@ -2,6 +2,7 @@ package callflow
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 	"time"
 
@@ -34,6 +35,20 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
+// DefaultRingTime exceeds the three minutes that a proxy must wait (RFC 3261 section 16.6).
+const DefaultRingTime = 5 * time.Minute
+
+// CheckTimeouts refuses a Config.MediaTimeout or a Config.RingTime that is out of range.
+func CheckTimeouts(media, ring time.Duration) error {
+	switch {
+	case media < 0:
+		return fmt.Errorf("--media-timeout %v: it may not be below 0", media)
+	case ring < 30*time.Second || ring > 15*time.Minute:
+		return fmt.Errorf("--max-ring-time %v: write 30s to 15m", ring)
+	}
+	return nil
+}
+
 // Config is what an Engine depends on.
 type Config struct {
 	Place       store.Place
@@ -65,6 +80,8 @@ type Config struct {
 
 	// MediaTimeout releases a call whose RTP has stopped for this long without hold.
 	MediaTimeout time.Duration
+	// RingTime is how long a caller may wait for the other party's answer; 0 means DefaultRingTime.
+	RingTime time.Duration
 	// StorePatience is the timeout of one database query, after which the replica answers.
 	StorePatience time.Duration
 }

@@ -45,7 +45,7 @@ func (h *handset) hasNotHeard(frequency float64, since time.Duration) {
 	}
 }
 
-// The carrier's audio replaces the ringback tone while it lasts. Nothing goes the other way before the answer, and the callee's DTMF
+// The carrier's audio replaces the ringback tone while it lasts. Only keys go the other way before the answer, and the callee's DTMF
 // from then is dropped.
 func TestEarlyMediaIsHeard(t *testing.T) {
 	t.Parallel()
@@ -62,6 +62,7 @@ func TestEarlyMediaIsHeard(t *testing.T) {
 			first.hears(tone.Caller(1), true)
 			began := first.mark()
 			first.sendKeys("7")
+			callee.getsKey('7')
 			callee.media.Press('5')
 			first.hearsAnew(tone.Caller(1))
 			if callee.hasNotHeard(tone.Caller(0), 0); callee.media.Stats().Received == 0 {

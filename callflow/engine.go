@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -13,9 +14,11 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/messaging"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/replaces"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/subscription"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -74,15 +77,19 @@ func New(c Config) *Engine {
 		video:     phonevideo.Service{Pool: c.PhoneVideo},
 		methods:   map[string]UserRequestHandler{},
 	}
-	c.Legs.Clock, c.Legs.Logger = c.Clock, c.Logger
+	var messages *messaging.InCall
+	c.Legs.Clock, c.Legs.Logger, c.Legs.Login = c.Clock, c.Logger, c.Carriers.Login
 	e.Node = call.NewNode(call.Config{
 		Place: c.Place, Incarnation: c.Incarnation, Clock: c.Clock, Logger: c.Logger, Legs: c.Legs, Billing: c.Billing, Prompts: c.Prompts,
 		Tracing: c.Tracing, Replication: c.Cluster.Replication, MediaTimeout: c.MediaTimeout, StoreTimeout: c.StorePatience,
-		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses,
+		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, RingTime: cmp.Or(c.RingTime, DefaultRingTime),
 		InDialog: call.Requests{
 			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
 			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
-			Video:     e.video.Offered,
+			Message: func(ctx context.Context, of *call.Call, r signaling.Request) (signaling.Response, bool) {
+				return messages.Serve(ctx, of, r)
+			},
+			Video: e.video.Offered,
 		},
 		Carriers: c.Carriers,
 	})
@@ -93,8 +100,9 @@ func New(c Config) *Engine {
 	e.Members = member.New(e.Node, member.Config{
 		Catalogue: c.Catalogue, Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
-		MeterVideo: videometer.Attach, Caption: c.Captions.Attach,
+		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, Directory: e.Directory,
 	})
+	messages = messaging.NewInCall(e.Members)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
 	e.hairpins = hairpin.New(c.Admission.Realm, e)
@@ -159,7 +167,11 @@ func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 }
 
 // ServeReplaces handles a new call that is to take the place of another.
-func (e *Engine) ServeReplaces(ctx context.Context, in *signaling.Invite) { e.serveCall(ctx, in) }
+func (e *Engine) ServeReplaces(ctx context.Context, in *signaling.Invite) {
+	if !replaces.ServeOwnLeg(ctx, e.Node, in) {
+		e.serveCall(ctx, in)
+	}
+}
 
 func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite) {
 	c := e.newCall(in)

@@ -34,20 +34,22 @@ type handset struct {
 	ingress   string    // the node that it calls for early media; empty: a
 	elsewhere string    // where it redirects calls to; empty: it takes them
 
-	mu       sync.Mutex
-	media    *session.Session
-	says     float64 // Hz; 0: it sends no RTP
-	voice    []int16 // a second of that
-	at       int     // sample of the tone
-	keys     []int16 // still to be sent
-	heard    tone.Sound
-	version  uint64
-	refuses  int    // status of its answers to re-INVITEs; 0: it takes them
-	stubborn bool   // it answers them, and its RTP goes to where it went
-	gone     bool   // it sends neither RTP nor RTCP
-	offers   int    // that came
-	caller   string // in the From of the last call to it
-	sdpAddr  netip.AddrPort
+	mu        sync.Mutex
+	media     *session.Session
+	says      float64 // Hz; 0: it sends no RTP
+	voice     []int16 // a second of that
+	at        int     // sample of the tone
+	keys      []int16 // still to be sent
+	heard     tone.Sound
+	version   uint64
+	refuses   int    // status of its answers to re-INVITEs; 0: it takes them
+	stubborn  bool   // it answers them, and its RTP goes to where it went
+	gone      bool   // it sends neither RTP nor RTCP
+	offers    int    // that came
+	caller    string // in the From of the last call to it
+	connected string // in the latest P-Asserted-Identity
+	progress  []int  // the provisional responses that it has got
+	sdpAddr   netip.AddrPort
 }
 
 // handset starts one that says a tone; a port other than 0 is what it tells of its RTP.
@@ -66,7 +68,7 @@ func (p *pair) handset(n int, pretended uint16) *handset {
 		h.sdpAddr = netip.AddrPortFrom(h.sdpAddr.Addr(), pretended)
 	}
 	h.sip, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: loopback.Address(loopback.Ports(p, 1))}},
-		Logger: hclog.NewNullLogger(), Clock: clockwork.NewRealClock()}, h)
+		Logger: hclog.NewNullLogger(), Clock: clockwork.NewRealClock(), Observe: h.observe}, h)
 	p.must(err)
 	ticks := engine.New(1)
 	ticks.Add(h)

@@ -32,7 +32,7 @@ func (e *Engine) newCall(in *signaling.Invite) *call.Call {
 // call and the stay still have it: carriers settle and trace calls by it, and the payer of a toll-free call may know who called.
 func (e *Engine) identify(c *call.Call, caller signaling.Party, in *signaling.Invite) {
 	c.Row.From = call.Readable(e.Node.Country.Read(caller.User).String())
-	c.Row.Withheld = withheld(in.Header("Privacy"), in.From())
+	c.Row.Withheld = withheld(in.Header("Privacy"), in.From()) || in.PartyPrivacy()
 	if name := call.Readable(caller.Display); name != "" {
 		c.Party.Name = name
 		c.Step("caller", call.OK, name)

@@ -31,6 +31,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/codec"
@@ -169,6 +170,7 @@ func (n *testNode) register(db *sqlstore.Store) {
 		Catalogue: db, Directory: e.Directory, Dialer: e.Dialer, Transfers: e.Transfers, Host: n.host,
 		Sessions: program.Config{
 			Check: allow, Client: &http.Client{}, Dial: new(net.Dialer).DialContext, Clock: e.Node.Clock, Logger: e.Node.Logger,
+			Sounds: sounds.New(sounds.Config{Client: &http.Client{}, Clock: e.Node.Clock, Logger: e.Node.Logger}),
 		},
 	})
 	e.Register(store.ApplicationConference, conferencing.New(e.Codes, e.Dialer, dialogue.DefaultConfig()))

@@ -15,6 +15,8 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -122,6 +124,20 @@ func (p from) Reroute(ctx context.Context, node store.Place, r Reroute) error {
 func (p from) Fate(_ context.Context, node store.Place, call store.CallID, e store.Ending) error {
 	p.at(node).Dialer.Fate(call, e)
 	return nil
+}
+
+func (p from) Progress(_ context.Context, node store.Place, progress outbound.Progress) error {
+	p.at(node).Dialer.Progress(progress)
+	return nil
+}
+
+func (p from) EarlyKey(_ context.Context, node store.Place, key focus.EarlyKey) error {
+	p.at(node).Focus.EarlyKey(key)
+	return nil
+}
+
+func (p from) Message(ctx context.Context, node store.Place, m member.Message) (int, error) {
+	return p.at(node).Members.Message(ctx, m), nil
 }
 
 func (p *pair) Shown(context.Context, store.Room, store.Account) (string, error) {

@@ -57,6 +57,8 @@ type view struct {
 	unwatched bool        // see News
 	next      *store.Room // where who is left of two is to go; nil: nowhere
 	failure   roster.TransferFailure
+	transfer  *Attempt
+	parties   roster.Parties
 	heard     int64     // the number of the last event, if another node is the focus
 	keyed     int64     // and that of the last key between two telephones
 	over      time.Time // when another conference took its place; zero: none has
@@ -69,6 +71,8 @@ type news struct {
 	homeward bool
 	next     *store.Room
 	failure  roster.TransferFailure
+	transfer *Attempt
+	parties  roster.Parties
 }
 
 func newView(focus store.Place) *view { return &view{focus: focus, roster: roster.Replay(nil)} }
@@ -236,6 +240,7 @@ func (b *Branch) follow(v *view, n news) {
 // take is follow with the lock held.
 func (b *Branch) take(v *view, n news) {
 	v.leaving, v.homeward, v.next, v.failure = n.leaving, n.homeward, n.next, n.failure
+	v.transfer, v.parties = n.transfer, n.parties
 	if v != b.last() {
 		n.events = slices.DeleteFunc(slices.Clone(n.events), isMove)
 	}

@@ -87,6 +87,7 @@ func (c *Caller) Standing() <-chan roster.Standing { return c.standing }
 func (c *Caller) tellStanding() {
 	st, in := c.view.roster.Standing(c.id)
 	st.Leaving, st.Homeward, st.Next, st.Failure = c.view.leaving, c.view.homeward, c.view.next, c.view.failure
+	st.Transfer, st.Peer = c.view.transfer, c.view.parties.Other(c.id)
 	if !in || st == c.told {
 		return
 	}

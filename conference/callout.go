@@ -11,8 +11,10 @@ import (
 
 // CallOut is a dial-out request: it asks to call somebody into a conference.
 type CallOut struct {
-	Room   store.Room
-	Number string // as the moderator dialled it; a number from the room's list has a plus sign
+	// Progress takes the provisional responses of a bridge's second party. It may be nil.
+	Progress func(status int)
+	Room     store.Room
+	Number   string // as the moderator dialled it; a number from the room's list has a plus sign
 	// By is the requesting participant. It is empty if the room dials its list at the start of the conference.
 	By     store.ParticipantID
 	Caller string      // the requester's name or number

@@ -30,6 +30,7 @@ const (
 	Leave         Verb = "leave"          // by an in-call key
 	TalkAside     Verb = "talk-aside"     // whisper. Participant, To: the only listener, empty for all; On: private
 	PassKey       Verb = "pass-key"       // Digit, for the other party of a bridge
+	Represent     Verb = "represent"      // Party, as which the other party of a bridge is to know the participant
 	SetLobby      Verb = "lobby"          // On
 	Admit         Verb = "admit"          // Participant, from the lobby
 	Deny          Verb = "deny"           // Participant, in the lobby
@@ -60,6 +61,7 @@ type Command struct {
 	Breakout    roster.BreakoutPlan `json:"Breakout,omitzero"`
 	Group       roster.Group        `json:"Group,omitempty"`
 	Language    string              `json:"Language,omitempty"`
+	Party       roster.Party        `json:"Party,omitzero"`
 	By          By                  `json:"By"`
 	// Application is set if the command comes from the application that controls the call of By.Participant.
 	Application bool `json:"Application,omitempty"`
@@ -100,6 +102,11 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	if k.Verb == PassKey {
 		return func(*roster.Roster, time.Time) ([]roster.Event, error) {
 			return nil, c.passKey(k.By.Participant, k.Digit)
+		}, nil
+	}
+	if k.Verb == Represent {
+		return func(*roster.Roster, time.Time) ([]roster.Event, error) {
+			return nil, c.represent(k.By.Participant, k.Party)
 		}, nil
 	}
 	if k.Verb == Record {

@@ -282,6 +282,7 @@ func (c *Conference) isDeserted() bool {
 func (c *Conference) finish(reason string) {
 	c.finished = true
 	close(c.over)
+	c.transfer.stopRinging()
 	reason = firstOf(c.why, reason)
 	at := c.host.config.Clock.Now().UTC()
 	c.branch.drop()
@@ -361,8 +362,12 @@ func (c *Conference) recordRole(id store.ParticipantID) {
 // seats returned are to be let go after it.
 func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 	c.record(events)
+	if !c.roster.Transferring() || !c.leaveBy.IsZero() {
+		c.transfer.stopRinging()
+	}
 	c.branch.follow(c.view, news{
 		events: events, leaving: !c.leaveBy.IsZero(), homeward: c.homeward, next: c.next, failure: c.transferFailure(),
+		transfer: c.ringingTransfer(), parties: c.parties(),
 	})
 	for _, e := range events {
 		c.carryRecording(e)
@@ -438,6 +443,7 @@ func (c *Conference) tick() {
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		events := append(c.expireTransfer(r, now), r.Tick(now)...)
 		c.summon(r, now)
+		c.redialTarget(r, now)
 		if c.segment != nil && c.segment.Long() {
 			events = append(events, r.NextSegment(now)...)
 		}

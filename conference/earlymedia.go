@@ -78,6 +78,14 @@ func (b *Branch) playEarlyMedia(source earlySource, open func() earlyMedia) bool
 	return true
 }
 
+// EarlyCallee returns the call whose early media the caller may be hearing, and its node. It returns false if the caller is not alone.
+func (c *Caller) EarlyCallee() (node store.Place, call store.CallID, found bool) {
+	b := c.branch
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.early.source.node, b.early.source.call, b.early.source.call != "" && c.view.roster.Len() == 1
+}
+
 // earlySource is a call, and the node that makes it.
 type earlySource struct {
 	node store.Place

@@ -217,7 +217,8 @@ func (b *Branch) hear(v *view, n News, events []roster.Event) error {
 	for id, name := range n.Names {
 		b.names[id] = prompt.NewRecording(name, prompt.Narrowband)
 	}
-	b.take(v, news{events: events, leaving: n.Leaving, homeward: n.Homeward, next: n.Next, failure: n.Failure})
+	b.take(v, news{events: events, leaving: n.Leaving, homeward: n.Homeward, next: n.Next, failure: n.Failure,
+		transfer: n.Transfer, parties: n.Parties})
 	return nil
 }
 

@@ -29,8 +29,10 @@ type News struct {
 	Keys     []PassedKey             `json:"Keys,omitempty"`
 	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio.
 	Unwatched bool `json:"Unwatched,omitempty"`
-	// Failure is as in roster.Standing.
-	Failure roster.TransferFailure `json:"Failure,omitzero"`
+	// Failure and Transfer are as in roster.Standing.
+	Failure  roster.TransferFailure `json:"Failure,omitzero"`
+	Transfer *Attempt               `json:"Transfer,omitempty"`
+	Parties  roster.Parties         `json:"Parties,omitzero"`
 	// Names are the recorded names, at 8 kHz, of the participants that the events concern.
 	Names map[store.ParticipantID][]int16 `json:"-"`
 }
@@ -133,6 +135,7 @@ func (c *Conference) newsFor(f *follower) (n News, more bool) {
 		return n, false
 	}
 	n = News{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole, Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
+	n.Transfer, n.Parties = c.ringingTransfer(), c.parties()
 	if n.Failure, n.Unwatched = c.transferFailure(), c.branch.policy.TwoParty && !c.watched; f.whole {
 		n.First = c.seq + 1
 		n.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))

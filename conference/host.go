@@ -196,6 +196,10 @@ type Admission struct {
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
 	// lock, the lobby and the participant limit then apply.
 	Newcomer bool `json:"Newcomer,omitempty"`
+	// Ingress is the node that has the call of a bridge's party.
+	Ingress store.Place `json:"Ingress,omitzero"`
+	// Transfer is the roster.Standing.Transfer that such a party had in the previous conference.
+	Transfer *Attempt `json:"Transfer,omitempty"`
 	// Displaced is how long ago a partition took the participant out of the main conference, or 0.
 	Displaced time.Duration `json:"Displaced,omitempty"`
 	// Unheard is the main conference's focus, if that partition has only cut the media link to it.

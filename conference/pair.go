@@ -103,6 +103,30 @@ func (c *Caller) Peer() (node store.Place, down time.Duration, present bool) {
 	return node, down, present
 }
 
+// parties returns those of a bridge. The lock is held.
+func (c *Conference) parties() (both roster.Parties) {
+	if !c.policy.TwoParty || c.roster.Len() != len(both) {
+		return both
+	}
+	for i, m := range c.roster.Members() {
+		if s := c.seats[m.ID]; s != nil {
+			both[i] = roster.PartyOf(m.ID, s.ingress, s.identity)
+		}
+	}
+	return both
+}
+
+// represent changes the identity of a bridge's party. The lock is held.
+func (c *Conference) represent(id store.ParticipantID, as roster.Party) error {
+	s := c.seats[id]
+	if s == nil {
+		return roster.ErrNotIn
+	}
+	s.identity = as.Identity(c.room.CustomerID)
+	c.publish(nil)
+	return nil
+}
+
 // PassedKey is a DTMF digit from one party of a bridge to the other. It is not a roster event, because events are stored and the
 // digit may be part of a PIN.
 type PassedKey struct {

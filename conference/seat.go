@@ -29,6 +29,8 @@ type Seat struct {
 	caller     string
 	language   string // of the number that it has dialled, or its choice there
 	identity   store.CallerIdentity
+	ingress    store.Place // see Admission
+	transfer   *Attempt    // likewise
 	mixer      store.Place // that node; zero: this one does
 	follower   *follower   // the same; nil: this one does
 	from       *Caller     // in the conference that it comes from; nil: it comes from none here
@@ -58,7 +60,7 @@ type Release struct {
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, traits: a.Traits, muted: a.Muted,
 		identity: a.Identity, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: firstOf(a.Chosen, a.Language),
-		released: make(chan Release, 1)}
+		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)
 	}
@@ -85,6 +87,7 @@ func (s *Seat) Enter(port *mixer.Port, name mixer.Sound) error {
 		before = c.succeed(s)
 		s.state, entered = seatIn, true
 		events = append(events, r.MixAt(now, s.id, s.mixer)...)
+		c.resumeTransfer(r, now, s.transfer)
 		events = append(events, r.CompleteTransfer(now)...)
 		c.callOther(s)
 		if s.Caller == nil {

@@ -1,6 +1,8 @@
 package conference
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -8,11 +10,14 @@ import (
 )
 
 // The focus of a bridge runs its transfers, because the transferor may hang up at any time. The transferor learns of a success by
-// its release with store.CauseLeft, and of a failure by roster.Standing.Failure.
+// its release with store.CauseLeft, and of a failure by roster.Standing.Failure. While the target rings, both parties know the
+// attempt, and bring it along to the next focus. That one calls the target again.
 
 const (
 	// ringTimeout ends a transfer whose call has reported no outcome, because its node was lost.
 	ringTimeout = 2 * time.Minute
+	// redialPause lets a target that had answered reach the next focus, and one that still rings be cancelled.
+	redialPause = 3 * time.Second
 	// ArrivalTimeout is how long the party of another bridge may take to move to this one.
 	ArrivalTimeout = 10 * time.Second
 )
@@ -29,27 +34,8 @@ type Transfer struct {
 	Out string `json:"Out,omitempty"`
 }
 
-// Attempt is a transfer that may fail. Its JSON is the format between nodes.
-type Attempt struct {
-	ID uint32 `json:"ID"` // not 0
-	// Transferor is the participant that is replaced. If that is not the sender, it is the same phone in another bridge: the sender
-	// leaves, the parties of that bridge join, and the call that already rings is the target.
-	Transferor store.ParticipantID `json:"Transferor"`
-	// User is the transferor's SIP user, if any. It is called back if it hangs up and the transfer then fails.
-	User string `json:"User,omitempty"`
-	// Called is set if we have called the transferor. Its right to call outside numbers does not apply then.
-	Called bool `json:"Called,omitempty"`
-	// Account pays for the call to the target, and Trusted are the SIP hosts that it may go to.
-	Account store.AccountID `json:"Account"`
-	Trusted []string        `json:"Trusted,omitempty"`
-	// To is the target as a phone names it. Into is a room to which the transferor has been admitted, by the access number To if
-	// that is set. Without either, the target is on its way.
-	To   string       `json:"To,omitempty"`
-	Into store.RoomID `json:"Into,omitempty"`
-}
-
-// Dials reports whether the attempt needs a new call.
-func (a Attempt) Dials() bool { return a.To != "" || a.Into != "" }
+// Attempt is a transfer that may fail.
+type Attempt = roster.Attempt
 
 // TransferCall is the part of a CallOut for an Attempt.
 type TransferCall struct {
@@ -66,6 +52,17 @@ type transfer struct {
 	Attempt
 	deadline time.Time
 	failure  roster.TransferFailure // of the target; zero until then
+	redial   *Attempt               // for the next focus; nil if the target needs no call
+	redialAt time.Time              // when this focus calls the target of a previous one; zero if it does not
+	ringing  chan struct{}          // closed to cancel the call to the target; nil if there is none
+}
+
+// stopRinging cancels the call to the target, unless that is answered. t may be nil.
+func (t *transfer) stopRinging() {
+	if t != nil && t.ringing != nil {
+		close(t.ringing)
+		t.ringing = nil
+	}
 }
 
 // Transfer executes a request of the participant.
@@ -125,9 +122,15 @@ func (s *Seat) beginTransfer(r *roster.Roster, now time.Time, a Attempt, next *s
 	r.BeginTransfer(a.Transferor)
 	switch {
 	case a.Transferor != s.id:
+		again := a
+		if again.To = cmp.Or(c.room.Forward.Contact, PeerCall(*c.room, "", "").Number); again.Dials() {
+			t.redial = &again
+		}
 		return r.Vacate(now, s.id), nil
 	case a.Dials():
+		t.redial = &a
 		c.callTarget(r, t, false)
+		c.publish(nil)
 	case next != nil:
 		c.moveParties(next)
 	default:
@@ -144,15 +147,46 @@ func (c *Conference) callTarget(r *roster.Roster, t *transfer, recall bool) {
 			want.Transferee = s.identity
 		}
 	}
+	t.stopRinging()
+	ringing := make(chan struct{})
+	t.ringing = ringing
 	want.Failed = func(ending store.Ending, reason string) {
 		_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
-			if c.transfer != t {
+			if c.transfer != t || t.ringing != ringing {
 				return nil, nil
 			}
 			return c.failTransfer(r, now, ending, reason), nil
 		})
 	}
-	c.host.config.CallOut(CallOut{Room: *c.room, Over: c.over, Transfer: want})
+	c.host.config.CallOut(CallOut{Room: *c.room, Over: ringing, Transfer: want})
+}
+
+// resumeTransfer continues the transfer that a party brings along from the previous focus. The lock is held.
+func (c *Conference) resumeTransfer(r *roster.Roster, now time.Time, a *Attempt) {
+	if a != nil && c.transfer == nil {
+		c.transfer = &transfer{Attempt: *a, redial: a, redialAt: now.Add(redialPause), deadline: now.Add(ringTimeout)}
+		r.BeginTransfer(a.Transferor)
+	}
+}
+
+// redialTarget calls the target of a resumed transfer, once the transferee is back. The lock is held.
+func (c *Conference) redialTarget(r *roster.Roster, now time.Time) {
+	t := c.transfer
+	if !r.Transferring() || t.redialAt.IsZero() || now.Before(t.redialAt) {
+		return
+	}
+	if slices.ContainsFunc(r.Members(), func(m *roster.Member) bool { return m.ID != t.Transferor }) {
+		t.redialAt = time.Time{}
+		c.callTarget(r, t, false)
+	}
+}
+
+// ringingTransfer returns the attempt that the parties would bring along, or nil. The lock is held.
+func (c *Conference) ringingTransfer() *Attempt {
+	if c.transfer == nil || !c.roster.Transferring() {
+		return nil
+	}
+	return c.transfer.redial
 }
 
 // failTransfer tells the transferor that a pending transfer has failed. If the transferor has left, its user is called back once;

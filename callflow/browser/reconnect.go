@@ -142,7 +142,7 @@ func (p *page) accept(r reconnect) error {
 		return err
 	}
 	c.FollowDialog(r.in.CallID(), ladder.Peer{Kind: ladder.Caller})
-	if err := c.Leg.Replace(r.ctx, r.in); err != nil {
+	if err := c.Leg.Replace(r.ctx, r.in, func(old *signaling.Dialog) { old.Abandon() }); err != nil {
 		c.Step("comeback", call.Failed, err.Error())
 		return err
 	}

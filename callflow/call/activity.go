@@ -52,8 +52,9 @@ func (c *Call) attachUserDialog(user activity.Party, remoteName string) *userDia
 	return u
 }
 
-// showFor replaces the number that a SIP user has dialled by the party that it reaches.
+// showFor replaces the number that an endpoint has dialled or was shown by the party that it reaches.
 func (to Connected) showFor(c *Call) {
+	c.Party.Shown = cmp.Or(to.Number, Anonymous)
 	if u, found := Find[*userDialog](c); found {
 		u.dialog.Remote, u.dialog.RemoteName = cmp.Or(to.Number, Anonymous), to.Name
 	}

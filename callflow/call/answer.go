@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/netip"
-	"net/url"
 	"strings"
 	"time"
 
@@ -37,6 +36,9 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 	c.Switch(a.App)
 	peer := c.Peer()
 	peer.Local = netip.AddrPortFrom(in.Flow().Local.Addr(), 0)
+	if a.EarlyMedia && peer.Patience > 0 {
+		peer.Patience += c.Node.RingTime
+	}
 	if err := c.Leg.Open(peer); err != nil {
 		c.Reject(in, c.NoPort(err, 30*time.Second))
 		return false
@@ -52,12 +54,16 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 		c.Reject(in, rejection)
 		return false
 	}
-	if (c.Number.EarlyMedia || a.EarlyMedia) && in.Offer() != nil {
+	if a.EarlyMedia || c.Number.EarlyMedia && in.Offer() != nil {
 		if err := c.Leg.Progress(in, description); err != nil {
 			c.cancelled(err)
 			return false
 		}
-		c.Step("early-media", OK, c.Leg.Agreement())
+		if c.Audio.awaitsAnswer = in.Offer() == nil; c.Audio.awaitsAnswer {
+			c.Step("early-media", OK, "none, because the INVITE has no offer")
+		} else {
+			c.Step("early-media", OK, c.Leg.Agreement())
+		}
 		c.Flush()
 		return true
 	}
@@ -74,7 +80,7 @@ func (a Acceptance) confirm(ctx context.Context, c *Call, in *signaling.Invite) 
 		return rejection
 	}
 	if to.showFor(c); to.Number != "" {
-		in.Assert(to.Name, "sip:"+url.PathEscape(to.Number)+"@"+to.Realm)
+		in.Assert(to.party())
 	}
 	return nil
 }

@@ -55,7 +55,7 @@ type Factory interface {
 type Acceptance struct {
 	App App
 	// EarlyMedia leaves the call unanswered until [Call.Answer], as does an access number with early media. Such a call
-	// costs nothing and cannot fail over. An INVITE without an offer is answered at once.
+	// costs nothing and cannot fail over. If its INVITE has no offer, it hears nothing until then; see Audio.Heard.
 	EarlyMedia bool
 	// Focus marks our Contact as a conference focus (RFC 4579).
 	Focus bool
@@ -63,9 +63,6 @@ type Acceptance struct {
 	// first response, and may Switch the application. It may be nil.
 	Confirm func(context.Context) (Connected, *Rejection)
 }
-
-// Connected is the party that a caller reaches, if that is not the one that it has dialled. Without a number it is not shown.
-type Connected struct{ Name, Number, Realm string }
 
 // Rejection is a final response to an INVITE, with the trace step that explains it.
 type Rejection struct {

@@ -17,8 +17,9 @@ const farewellTag = NoTag + 1
 
 // Audio plays sounds to the caller alone, and records the caller.
 type Audio struct {
-	call *Call
-	tags int
+	awaitsAnswer bool // the INVITE had no offer, so there is no early media
+	call         *Call
+	tags         int
 }
 
 // NewTag returns a tag that no other sound of the call has.
@@ -81,3 +82,6 @@ func (a *Audio) Fetch(customer store.CustomerID, needed ...prompt.ID) {
 		a.call.Log().Warn("loading the customer's prompts failed", "error", err)
 	}
 }
+
+// Heard reports whether the caller hears what is played. One whose INVITE has no offer does only after the answer.
+func (a *Audio) Heard() bool { return !a.awaitsAnswer || a.call.Answered() }

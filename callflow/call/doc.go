@@ -39,6 +39,7 @@
 //	base.go, trace.go        the leg and the trace, also for calls from other nodes
 //	call.go, party.go        a call, and the identity of its remote party
 //	answer.go, release.go    its beginning and its end; ending.go chooses the final status and the Q.850 cause
+//	progress.go              what an endpoint is told of the other party: its ringing, and its identity
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video
 //	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for extra services
 //	checkpoint.go            the saved state; failover.go replicates it, and ringing.go ends a call that was not answered

@@ -40,6 +40,8 @@ type (
 type (
 	// Responded reports each INVITE of an outbound call, and each response to it. It comes before the call has begun.
 	Responded struct{ control.Response }
+	// Progressed reports each response from 180 to 183 to an outbound call, likewise.
+	Progressed struct{ Status int }
 	// Answered comes once, when the answer is published.
 	Answered struct{ View control.Call }
 	// Delivered is emitted by a part when the call has reached its destination. It may come more than once.

@@ -2,6 +2,7 @@ package call
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -16,10 +17,11 @@ import (
 type legEvents struct{ *Call }
 
 var (
-	_ leg.Application  = legEvents{}
-	_ leg.Transferable = legEvents{}
-	_ leg.Watchable    = legEvents{}
-	_ leg.Wisher       = legEvents{}
+	_ leg.Application     = legEvents{}
+	_ leg.Transferable    = legEvents{}
+	_ leg.Watchable       = legEvents{}
+	_ leg.Wisher          = legEvents{}
+	_ signaling.Messenger = legEvents{}
 )
 
 func (c legEvents) Pressed(digit byte, how leg.Method) { c.Emit(DTMF{digit, how}) }
@@ -29,6 +31,10 @@ func (c legEvents) Transfer(to signaling.Contact)      { c.Node.InDialog.Refer(c
 func (c legEvents) Watch(s *signaling.Subscription)    { c.Node.InDialog.Subscribe(c.Call, s) }
 func (c legEvents) Thawed(since time.Time)             { c.Failover.stall.thawed(since) }
 func (c legEvents) Over() bool                         { return c.state == ended }
+
+func (c legEvents) Message(ctx context.Context, r signaling.Request) (_ signaling.Response, taken bool) {
+	return c.Node.InDialog.Message(ctx, c.Call, r)
+}
 
 func (c legEvents) Played(tag int) {
 	switch {
@@ -113,7 +119,8 @@ func (c legEvents) Tick() {
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}
-	c.Leg.Watch(c.Node.MediaTimeout)
+	c.Leg.Watch(c.Node.MediaTimeoutOf(c.Answered()))
+	c.Failover.ringing.remind(now)
 	c.Failover.handover.tick(now)
 }
 

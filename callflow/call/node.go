@@ -44,16 +44,20 @@ type Config struct {
 	Refuses func() (reason string)
 	// MediaTimeout releases a call whose RTP has stopped for this long without hold.
 	MediaTimeout time.Duration
+	// RingTime is how long a caller may wait for the other party's answer.
+	RingTime time.Duration
 	// StoreTimeout is the timeout of one database query, after which the replica answers.
 	StoreTimeout time.Duration
 
 	InDialog Requests
 }
 
-// Requests handles the REFER and the SUBSCRIBE in a call's dialog, on the call's turn.
+// Requests handles the requests in a call's dialog, on the call's turn.
 type Requests struct {
 	Refer     func(*Call, signaling.Contact)
 	Subscribe func(*Call, *signaling.Subscription)
+	// Message is as in signaling.Messenger. It runs outside the turn.
+	Message func(context.Context, *Call, signaling.Request) (_ signaling.Response, taken bool)
 	// Video may attach a VideoPart before an offer with video is answered. It runs on the goroutine that negotiates, and may be nil.
 	Video func(*Call)
 }
@@ -151,6 +155,14 @@ func (n *Node) Refusal() string {
 		return ""
 	}
 	return n.Refuses()
+}
+
+// MediaTimeoutOf returns the media timeout of a call, or 0. A caller need not send anything while it waits for the answer.
+func (n *Node) MediaTimeoutOf(answered bool) time.Duration {
+	if answered || n.MediaTimeout == 0 {
+		return n.MediaTimeout
+	}
+	return n.MediaTimeout + n.RingTime
 }
 
 // StoreContext bounds one step of call setup that queries the database. A step makes up to ten queries, and a slow database

@@ -37,6 +37,8 @@ type Party struct {
 	Hops int
 	// ByAddress is set if the party was called as a SIP user or URI, and not by a number, or has picked such a call up.
 	ByAddress bool
+	// Shown is the number of the other party, once the endpoint has been told of one; see Connected.
+	Shown string
 	// Invite is set for an inbound call to a customer application, until a failover.
 	Invite *control.Invite
 

@@ -24,7 +24,7 @@ func (c *Call) Release(cause store.ReleaseCause, prompts ...prompt.ID) {
 	c.state, c.Row.Cause = releasing, cause
 	c.Failover.Save()
 	c.Step("release", string(cause), "")
-	if len(prompts) == 0 {
+	if len(prompts) == 0 || !c.Audio.Heard() {
 		c.hangUp()
 		return
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/signaling"
 )
 
-// emitsResponses makes dial emit Responded. It leaves out repeated provisional responses, of which a peer can send any number.
+// emitsResponses makes dial emit Progressed and Responded. The latter leaves out repeated provisional responses, of which a peer can
+// send any number.
 func emitsResponses(c *Call, dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 		r.CallID = cmp.Or(r.CallID, rand.Text())
@@ -22,6 +23,9 @@ func emitsResponses(c *Call, dial ladder.Dial) ladder.Dial {
 		r.Progress = func(status int, sdp []byte) {
 			if also != nil {
 				also(status, sdp)
+			}
+			if status >= 180 && status <= 183 {
+				c.Emit(Progressed{status})
 			}
 			if media := len(sdp) > 0; status > 100 && status < 199 && !seen[media] { // 199 ends an early dialog (RFC 6228)
 				seen[media] = true

@@ -48,6 +48,8 @@ type ringing struct {
 	// What the last checkpoint of an inbound call had. Nothing else that changes is needed to end the call.
 	stay  *billing.Stay
 	steps int64
+
+	remindedAt time.Time // see remind
 }
 
 // dials makes dial save each INVITE that it sends.

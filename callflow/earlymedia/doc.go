@@ -4,7 +4,7 @@
 //	                                 └── media link ──► mixer of another node ──►
 //
 // The audio takes the place of the ringback tone, which returns a second after it has stopped. The path is one-way, and bypasses the
-// roster: nobody is answered, charged or recorded because of it.
+// roster: nobody is answered, charged or recorded because of it. Only DTMF goes the other way (focus.Service.PressEarly).
 //
 // A stream offers itself to the nodes that know the room, and each names the others. It repeats the offer, so it follows a party
 // who moves to another node.

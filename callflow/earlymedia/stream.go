@@ -56,9 +56,9 @@ func (s Service) Play(c *call.Call, room store.Room) (stop func()) {
 		}
 		offering.Go(func() { _ = c.Contain(func() { st.offerUntilDone(ctx) }) })
 	})
-	c.Leg.OnEarlyMedia(st)
+	c.Leg.Early.Listen(st)
 	return func() {
-		c.Leg.OnEarlyMedia(nil)
+		c.Leg.Early.Listen(nil)
 		cancel()
 		offering.Wait()
 	}

@@ -47,6 +47,7 @@ type participant struct {
 	stateUnsent bool
 	outage      time.Duration // as in conference.Parting
 	checkedAt   time.Time     // when the ingress was last asked about the call
+	waitedAt    time.Duration // when the caller last waited for the other party, by the media clock
 	held        bool          // the endpoint may send nothing
 	stopHandled bool
 	over        bool
@@ -157,7 +158,10 @@ func (p *participant) Tick() {
 	silence := p.Now().Sub(time.Unix(0, p.polled.Load()))
 	if !p.mixedAtIngress {
 		now, media, limit := p.Node.Legs.Media.Now(), p.Leg.Media(), p.Node.MediaTimeout
-		if quiet, expected := media.Quiet(now); limit > 0 && quiet > limit && !expected && !p.held {
+		if p.seat.Conference().Policy().TwoParty && !p.state.Connected { // an unanswered caller need send nothing
+			p.waitedAt = now
+		}
+		if quiet, expected := media.Quiet(now); limit > 0 && min(quiet, now-p.waitedAt) > limit && !expected && !p.held {
 			p.Step("media", call.Failed, "no RTP for "+limit.String())
 			p.seat.PassOn(conference.Parting{Outage: quiet})
 			p.seat.Leave(store.CauseMediaTimeout)
@@ -197,7 +201,12 @@ func (p *participant) sendState(st roster.Standing) {
 	}
 }
 
-func (p *participant) Pressed(digit byte, _ leg.Method) { p.seat.Key(digit) }
+func (p *participant) Pressed(digit byte, _ leg.Method) {
+	if !p.mixedAtIngress {
+		p.seat.Key(digit)
+		p.service.PressEarly(p.seat.Caller, digit)
+	}
+}
 
 // execute runs a command. A conference that is moving refuses it: the ingress may already have taken the participant state
 // along, and sends the command to the next focus.

@@ -19,6 +19,8 @@ import (
 
 // Peers makes the focus's RPCs to other nodes.
 type Peers interface {
+	// EarlyKey is served by Service.EarlyKey.
+	EarlyKey(ctx context.Context, node store.Place, key EarlyKey) error
 	// Standing sends a relayed caller's participant state to its ingress.
 	Standing(ctx context.Context, node store.Place, p store.ParticipantID, st roster.Standing) error
 	// MediaEnded sends the final media report of a relayed caller to its ingress.

@@ -1,11 +1,13 @@
 package hairpin
 
 import (
+	"cmp"
 	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -17,6 +19,7 @@ type end struct {
 	peer    store.CallID // empty while an outbound call rings
 
 	holdsOther bool
+	peerParty  roster.Party // the last one that this call has met in a bridge
 
 	// The other end reads or sets the following fields.
 
@@ -50,6 +53,29 @@ func (e *end) other() *end {
 	}
 	other, _ := call.Find[*end](c)
 	return other
+}
+
+// Handle passes the other party of this call's bridge on to the other end, which then stands for that party.
+func (e *end) Handle(event call.Event) bool {
+	changed, is := event.(member.Changed)
+	party, before := changed.State.Peer, e.peerParty
+	if !is || party.Participant == "" || party == before {
+		return false
+	}
+	e.peerParty = party
+	other, customer := e.other(), member.Of(e.call).Room().CustomerID
+	// The INVITE has named the first caller, as its originator chose.
+	if first := before.Participant == ""; other == nil || first && e.call.Outgoing() || member.Of(e.call).Policy().AppControlled && first {
+		return false
+	}
+	e.call.Node.Tasks.Go("hairpin", func() {
+		other.call.Do(func() {
+			if cmp.Or(other.call.Payer.Customer, other.call.Number.CustomerID) == customer { // no other customer learns of its users
+				member.Of(other.call).Identity.Represent(party)
+			}
+		})
+	})
+	return false
 }
 
 // Ready passes a hold on: while this call is held in its bridge, the other end holds its own conference or bridge. Otherwise a whole

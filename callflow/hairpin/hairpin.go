@@ -78,7 +78,7 @@ func (s *Service) Admit(c *call.Call, invite *signaling.Invite) *call.Rejection 
 	e.hasDialog.Set()
 	s.identify(c, in)
 	c.Number, c.Row.To = in.to.AccessNumber, in.to.Name
-	c.Number.EarlyMedia = false // an outbound call passes no DTMF on before its answer, so nobody could enter a code
+	c.Number.EarlyMedia = false // a room that has called passes no DTMF on before the answer
 	c.Step("number", call.OK, string(c.Number.Application))
 	return nil
 }

@@ -14,6 +14,9 @@ import (
 // signature is the header of STIR/SHAKEN (RFC 8224).
 const signature = "Identity"
 
+// Replaces is the header by which the call of a transfer takes the place of another (RFC 3891). No caller can pass it on.
+const Replaces = "Replaces"
+
 // date is needed to verify a signature (RFC 8224 section 6.2), and is passed on only with one.
 const date = "Date"
 

@@ -53,7 +53,10 @@ func Present(caller store.CallerIdentity, to Audience, payer Payer) Presentation
 		return toCarrier(caller, payer)
 	}
 	p := Presentation{Private: caller.Withheld, Diversions: caller.Diversions}
-	if caller.Withheld { // any header may name the caller
+	if caller.Withheld { // any other header may name the caller
+		if i := slices.IndexFunc(caller.Headers, func(h store.Header) bool { return h.Name == Replaces }); i >= 0 {
+			p.Headers = []store.Header{caller.Headers[i]}
+		}
 		return p
 	}
 	p.Name, p.Number = caller.Name, cmp.Or(caller.Number, payer.Chosen, payer.Default)

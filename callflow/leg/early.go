@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
 )
@@ -19,8 +20,8 @@ import (
 // maxGone is how many former callees stay excluded. The oldest are forgotten.
 const maxGone = 64
 
-// earlyMedia is the signaling.EarlyHandler of a leg.
-type earlyMedia struct {
+// EarlyMedia is the signaling.EarlyHandler of a leg.
+type EarlyMedia struct {
 	leg *Leg
 
 	mu       sync.Mutex
@@ -28,10 +29,11 @@ type earlyMedia struct {
 	callees  []*callee     // of the current INVITE, in the order of their latest SDP
 	followed *callee       // nil if the session has no callee's SDP in force
 	audio    *earlyAudio   // ticks the session while a callee is followed
+	keys     int           // that Press has sent
 	gone     []origin      // of callees who will not be the peer
 }
 
-var _ signaling.EarlyHandler = (*earlyMedia)(nil)
+var _ signaling.EarlyHandler = (*EarlyMedia)(nil)
 
 // callee is an early dialog that has SDP.
 type callee struct {
@@ -47,21 +49,34 @@ type origin struct {
 	learned   session.Sender // zero unless its packets have come from elsewhere
 }
 
-// OnEarlyMedia sets the listener for the early media of the calls that Dial makes. Without one, that audio is discarded.
-func (l *Leg) OnEarlyMedia(listener EarlyListener) {
-	l.early.mu.Lock()
-	defer l.early.mu.Unlock()
-	l.early.listener = listener
+// Listen sets the listener for the early media of the calls that Dial makes. Without one, that audio is discarded.
+func (e *EarlyMedia) Listen(listener EarlyListener) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.listener = listener
 }
 
-func (e *earlyMedia) find(tag string) *callee {
+// maxEarlyKeys is enough for a menu and an account number. More would be a channel that nobody pays for.
+const maxEarlyKeys = 32
+
+// Press sends a key to the callee whose early media is heard, if there is one. The caller's audio never reaches it.
+func (e *EarlyMedia) Press(digit byte) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.audio != nil && e.keys < maxEarlyKeys {
+		e.keys++
+		e.audio.press(dtmf.Digit(digit))
+	}
+}
+
+func (e *EarlyMedia) find(tag string) *callee {
 	if i := slices.IndexFunc(e.callees, func(c *callee) bool { return c.tag == tag }); i >= 0 {
 		return e.callees[i]
 	}
 	return nil
 }
 
-func (e *earlyMedia) EarlyAnswer(tag string, sdp []byte) {
+func (e *EarlyMedia) EarlyAnswer(tag string, sdp []byte) {
 	agreed, err := e.leg.sdp.readAnswer(sdp)
 	if err != nil {
 		e.leg.app.Log().Debug("early media ignored", "error", err)
@@ -77,7 +92,7 @@ func (e *earlyMedia) EarlyAnswer(tag string, sdp []byte) {
 }
 
 // EarlyOffer keeps our address, because the other callees know it too.
-func (e *earlyMedia) EarlyOffer(tag string, offer []byte) ([]byte, error) {
+func (e *EarlyMedia) EarlyOffer(tag string, offer []byte) ([]byte, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	c := e.find(tag)
@@ -96,12 +111,13 @@ func (e *earlyMedia) EarlyOffer(tag string, offer []byte) ([]byte, error) {
 	if agreed.Profile.Keying == offeranswer.Plain && c.agreed.Profile.Keying != offeranswer.Plain {
 		return nil, fmt.Errorf("%w: the call is encrypted, and the offer is not", offeranswer.ErrNoCommonMedia)
 	}
+	local.Sent = answer
 	c.updated = &local
 	e.renew(c, agreed)
 	return answer, nil
 }
 
-func (e *earlyMedia) EarlyEnded(tag string) {
+func (e *EarlyMedia) EarlyEnded(tag string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if c := e.find(tag); c != nil {
@@ -110,7 +126,7 @@ func (e *earlyMedia) EarlyEnded(tag string) {
 	}
 }
 
-func (e *earlyMedia) Declined(sdp []byte) {
+func (e *EarlyMedia) Declined(sdp []byte) {
 	agreed, err := e.leg.sdp.readAnswer(sdp)
 	if err != nil {
 		return
@@ -122,7 +138,7 @@ func (e *earlyMedia) Declined(sdp []byte) {
 }
 
 // answered puts the SDP of the callee who has answered into force. If that one was followed, its audio goes on without a break.
-func (e *earlyMedia) answered(dialog signaling.DialogState, sdp []byte) error {
+func (e *EarlyMedia) answered(dialog signaling.DialogState, sdp []byte) error {
 	l := e.leg
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -144,21 +160,21 @@ func (e *earlyMedia) answered(dialog signaling.DialogState, sdp []byte) error {
 }
 
 // end follows each Dial, however it has ended.
-func (e *earlyMedia) end() {
+func (e *EarlyMedia) end() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.drop(func(*callee) bool { return true })
 }
 
 // renew takes a callee's new SDP. The lock is held, here and in all methods below.
-func (e *earlyMedia) renew(c *callee, agreed offeranswer.Media) {
+func (e *EarlyMedia) renew(c *callee, agreed offeranswer.Media) {
 	c.agreed, c.signalled = agreed, agreed.Remote
 	e.callees = append(slices.DeleteFunc(e.callees, func(other *callee) bool { return other == c }), c)
 	e.followNewest()
 }
 
 // followNewest bypasses negotiation.apply: the application has not begun, and a sendonly announcement is no hold.
-func (e *earlyMedia) followNewest() {
+func (e *EarlyMedia) followNewest() {
 	l := e.leg
 	if len(e.callees) == 0 {
 		return
@@ -178,7 +194,7 @@ func (e *earlyMedia) followNewest() {
 	}
 }
 
-func (e *earlyMedia) unfollow() {
+func (e *EarlyMedia) unfollow() {
 	e.stopAudio()
 	if c := e.followed; c != nil {
 		if sender, learned := e.leg.media.Forget(); learned {
@@ -188,7 +204,7 @@ func (e *earlyMedia) unfollow() {
 	}
 }
 
-func (e *earlyMedia) stopAudio() {
+func (e *EarlyMedia) stopAudio() {
 	if e.audio != nil {
 		e.leg.config.Media.Remove(e.audio)
 		e.audio = nil
@@ -196,7 +212,7 @@ func (e *earlyMedia) stopAudio() {
 }
 
 // drop removes the callees that match, and remembers their origins.
-func (e *earlyMedia) drop(match func(*callee) bool) {
+func (e *EarlyMedia) drop(match func(*callee) bool) {
 	if e.followed != nil && match(e.followed) {
 		e.unfollow()
 	}
@@ -208,7 +224,7 @@ func (e *earlyMedia) drop(match func(*callee) bool) {
 	e.callees = slices.DeleteFunc(e.callees, match)
 }
 
-func (e *earlyMedia) remember(o origin) {
+func (e *EarlyMedia) remember(o origin) {
 	if !slices.Contains(e.gone, o) {
 		e.gone = append(e.gone[max(0, len(e.gone)+1-maxGone):], o)
 	}
@@ -216,7 +232,7 @@ func (e *earlyMedia) remember(o origin) {
 
 // exclude keeps all callees out of the session but its peer. A gateway may use several tags for one stream, so the peer is known
 // by the address in its SDP.
-func (e *earlyMedia) exclude() {
+func (e *EarlyMedia) exclude() {
 	all, peer := slices.Clone(e.gone), e.leg.media.Agreed().Remote
 	for _, c := range e.callees {
 		all = append(all, c.origin)

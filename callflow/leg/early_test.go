@@ -98,7 +98,7 @@ func TestEncryptedEarlyMediaOfAFork(t *testing.T) {
 			defer running.Wait()
 			defer stop()
 			listener := &toneListener{}
-			l.OnEarlyMedia(listener)
+			l.Early.Listen(listener)
 			l.Encrypt(offeranswer.Profile{Keying: keying})
 			busy := &signaling.StatusError{Status: 486}
 			l.config.Dial = func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
@@ -124,9 +124,40 @@ func TestEncryptedEarlyMediaOfAFork(t *testing.T) {
 			if err := l.Dial(ctx, signaling.DialRequest{Target: "sip:callee@127.0.0.1"}, []string{"PCMU"}); err != busy {
 				t.Errorf("Dial: %v", err)
 			}
-			if l.early.audio != nil {
+			if l.Early.audio != nil {
 				t.Error("the session is still ticked")
 			}
 		})
+	}
+}
+
+func TestKeysBeforeTheAnswerAreLimited(t *testing.T) {
+	t.Parallel()
+	l, _ := open(t, Peer{})
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	var running sync.WaitGroup
+	running.Go(func() { _ = l.config.Media.Run(ctx) })
+	defer running.Wait()
+	defer stop()
+	var got []byte
+	l.Early.keys = maxEarlyKeys - 2
+	l.config.Dial = func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+		offer, err := r.MakeOffer(netip.MustParseAddr("127.0.0.1"), math.MaxInt)
+		must(t, err)
+		callee, sdp := announce(t, l, offer, 500)
+		r.Early.EarlyAnswer("one", sdp)
+		for _, key := range []byte("123") {
+			l.Early.Press(key)
+		}
+		l.media.Press('#') // marks the end
+		for tick := time.Tick(session.FrameTime); len(got) < 3 && ctx.Err() == nil; <-tick {
+			if key, is := callee.media.Digit(); is {
+				got = append(got, byte(key))
+			}
+		}
+		return nil, nil, context.Canceled
+	}
+	if err := l.Dial(ctx, signaling.DialRequest{Target: "sip:callee@127.0.0.1"}, []string{"PCMU"}); string(got) != "12#" {
+		t.Errorf("the callee gets %q: %v", got, err)
 	}
 }

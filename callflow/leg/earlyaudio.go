@@ -2,8 +2,10 @@ package leg
 
 import (
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/session"
 )
 
@@ -14,6 +16,8 @@ const (
 	longestPause = 6 * time.Second
 	// stoppedTime without RTP ends early media too, unless the callee has announced the pause.
 	stoppedTime = time.Second
+	// keyTime is the length of a DTMF tone and of the pause after it. keyLevel is in dBm0.
+	keyTime, keyLevel = 100 * time.Millisecond, -10
 )
 
 // EarlyListener hears a callee before the answer (RFC 3960).
@@ -26,12 +30,15 @@ type EarlyListener interface {
 	Hear(frame []int16, now time.Duration, missed int)
 }
 
-// earlyAudio is the engine.Ticker of a leg before the answer. The callee is sent silence only, which opens the way through NATs and
-// media relays, and its DTMF is discarded.
+// earlyAudio is the engine.Ticker of a leg before the answer. The callee is sent the caller's keys, and otherwise silence, which opens the
+// way through NATs and media relays. Its own DTMF is discarded.
 type earlyAudio struct {
 	media    *session.Session
 	listener EarlyListener // may be nil
 	until    time.Duration // of early media, unless there is another sound
+
+	mu    sync.Mutex
+	tones []int16 // still to be sent
 }
 
 func startEarlyAudio(l *Leg, listener EarlyListener) *earlyAudio {
@@ -56,7 +63,22 @@ func (a *earlyAudio) Tick(now time.Duration, by *session.Traffic) {
 		a.listener.Hear(a.audible(frame[:n], now), now, by.Skipped())
 	}
 	clear(frame)
+	a.mu.Lock()
+	a.tones = a.tones[copy(frame, a.tones):]
+	a.mu.Unlock()
 	by.Send(a.media, frame)
+}
+
+// press sends a key as a telephone event or, if the callee has none, as a tone.
+func (a *earlyAudio) press(key dtmf.Digit) {
+	if a.media.Press(key) {
+		return
+	}
+	if tone, err := dtmf.Generate(key, a.media.Rate(), keyTime, keyLevel); err == nil {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.tones = slices.Concat(a.tones, tone, make([]int16, len(tone)))
+	}
 }
 
 // audible returns the frame if it is early media, and otherwise nil. That begins with the first sound: many gateways send SDP and

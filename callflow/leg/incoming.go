@@ -42,8 +42,13 @@ func (l *Leg) Answer(ctx context.Context, in *signaling.Invite, description []by
 	return nil
 }
 
-// Progress begins the media of a call that is answered later, by PickUp.
+// Progress begins the media of a call that is answered later, by PickUp. Without an offer, nothing is heard until then.
 func (l *Leg) Progress(in *signaling.Invite, description []byte) error {
+	if in.Offer() == nil {
+		if err := l.sdp.await(); err != nil {
+			return err
+		}
+	}
 	dialog, err := in.Progress(description, handler{Leg: l})
 	if err != nil {
 		return err
@@ -53,8 +58,11 @@ func (l *Leg) Progress(in *signaling.Invite, description []byte) error {
 	return nil
 }
 
-// PickUp answers a call that has been heard so far.
-func (l *Leg) PickUp() error { return l.Dialog().Answer() }
+// PickUp answers a call that Progress has begun. Many gateways send nothing before that, so the media timeout counts from now.
+func (l *Leg) PickUp() error {
+	l.presence.known = l.config.Clock.Now()
+	return l.Dialog().Answer()
+}
 
 // Explain tells the telephone why an offer cannot be answered. What went wrong inside the node is for the
 // log alone.

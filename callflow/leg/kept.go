@@ -14,7 +14,8 @@ type State struct {
 	Session uint64                `json:"Session"` // id of our session description (RFC 4566 section 5.2)
 	Version uint64                `json:"Version"` // of it
 	Held    bool                  `json:"Held"`
-	Peer    *session.Peer         `json:"Peer,omitempty"` // where its media is; nil in checkpoints of early releases
+	OneWay  bool                  `json:"OneWay,omitempty"` // the endpoint has never wanted our audio
+	Peer    *session.Peer         `json:"Peer,omitempty"`   // where its media is; nil in checkpoints of early releases
 	Profile offeranswer.Profile   `json:"Profile,omitzero"`
 	Codec   string                `json:"Codec,omitempty"` // is offered first, so that a wideband call stays one
 	Keys    []byte                `json:"Keys,omitempty"`  // sealed
@@ -33,7 +34,7 @@ func (l *Leg) State() State {
 	dialog.LocalSDP = offeranswer.WithoutSecrets(dialog.LocalSDP)
 	dialog.LocalContact = "" // another node makes one of its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,
-		Profile: l.sdp.local.Profile, Codec: format.Name, Login: l.sdp.sealLogin(dialog.Credentials)}
+		OneWay: !l.sdp.twoWay && !l.sdp.peer.Internal, Profile: l.sdp.local.Profile, Codec: format.Name, Login: l.sdp.sealLogin(dialog.Credentials)}
 	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser comes back with new ones
 		st.Keys = l.sdp.sealed()
 	}

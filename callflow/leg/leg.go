@@ -24,9 +24,11 @@ type Config struct {
 	Restore func(context.Context, signaling.DialogState, signaling.DialogHandler) (*signaling.Dialog, error)
 	// Terminate ends a call that was ringing at a lost node.
 	Terminate func(context.Context, signaling.PendingInvite) error
-	Ports     *sockets.Ports
-	Registry  *codec.Registry
-	Media     *engine.Engine
+	// Login returns the credentials for a carrier that challenges our requests in its call, as signaling.Authenticator. It may be nil.
+	Login    func(challenger netip.AddrPort, user string) *signaling.Credentials
+	Ports    *sockets.Ports
+	Registry *codec.Registry
+	Media    *engine.Engine
 	// ClusterKeys are the secrets that all nodes have, the one in use first; nil: there is no cluster.
 	ClusterKeys func() [][]byte
 	Clock       clockwork.Clock
@@ -89,6 +91,8 @@ type Leg struct {
 	turns
 	// HangupCause is the Q.850 cause with which the endpoint has hung up, or 0. It is set before HungUp is true.
 	HangupCause atomic.Uint32
+	// Early is the media of an outbound leg before its answer.
+	Early EarlyMedia
 
 	config Config
 	app    Application
@@ -98,7 +102,6 @@ type Leg struct {
 
 	sdp     negotiation
 	dialogs dialogs
-	early   earlyMedia
 
 	// Owned by the goroutine that handles what happens.
 	audio        audio
@@ -126,7 +129,7 @@ func (d *dialogs) next() (serial int, previous *signaling.Dialog) {
 func New(c Config, app Application) *Leg {
 	l := &Leg{config: c, app: app}
 	l.turns.init(l)
-	l.sdp.leg, l.audio.leg, l.presence.leg, l.early.leg = l, l, l, l
+	l.sdp.leg, l.audio.leg, l.presence.leg, l.Early.leg = l, l, l, l
 	return l
 }
 
@@ -187,7 +190,24 @@ type handler struct {
 var (
 	_ signaling.DialogHandler = handler{}
 	_ signaling.Explainer     = handler{}
+	_ signaling.Authenticator = handler{}
+	_ signaling.Messenger     = handler{}
 )
+
+func (h handler) Credentials(challenger netip.AddrPort, user string) *signaling.Credentials {
+	if h.config.Login == nil {
+		return nil
+	}
+	return h.config.Login(challenger, user)
+}
+
+// Message passes a MESSAGE on to an application that is a signaling.Messenger, outside its turn.
+func (h handler) Message(ctx context.Context, r signaling.Request) (_ signaling.Response, taken bool) {
+	if app, takes := h.app.(signaling.Messenger); takes {
+		return app.Message(ctx, r)
+	}
+	return signaling.Response{}, false
+}
 
 // Ended: the dialog is over.
 func (h handler) Ended(end signaling.End) {

@@ -28,6 +28,7 @@ type negotiation struct {
 	peer    Peer
 	ssrc    uint32
 	held    bool
+	twoWay  bool // the endpoint has wanted our audio at some time, so that sendonly is a hold
 	keys    sealedValue
 	login   sealedValue
 	size    offerSize
@@ -41,16 +42,16 @@ type offerSize struct {
 	unlimited bool // see Leg.OfferAllCodecs
 }
 
-// offer makes one of a description. The lock is held.
-func (n *negotiation) offer(local offeranswer.Local) ([]byte, error) {
+// offer makes one of a description, with a codec first. The lock is held.
+func (n *negotiation) offer(local offeranswer.Local, first string) ([]byte, error) {
 	video := n.offerVideo(local)
 	formats := n.offered()
-	if i := slices.IndexFunc(formats, func(f codec.Format) bool { return f.Name == n.peer.Codec }); i > 0 {
+	if i := slices.IndexFunc(formats, func(f codec.Format) bool { return f.Name == first }); i > 0 {
 		formats = slices.Concat(formats[i:i+1], formats[:i], formats[i+1:])
 	}
 	offer, complete, err := offeranswer.OfferWithin(formats, local, cmp.Or(n.size.room, math.MaxInt)-len(video.Text))
-	n.size.shortened = !complete
-	return video.Into(offer), err
+	n.size.shortened, n.local.Sent = !complete, video.Into(offer)
+	return n.local.Sent, err
 }
 
 // offerSame makes an offer that leaves the audio as it is.
@@ -58,8 +59,27 @@ func (n *negotiation) offerSame() ([]byte, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	local := n.again()
-	offer, err := offeranswer.OfferSame(n.leg.media.Agreed(), local, offeranswer.SendRecv)
-	return n.offerVideo(local).Into(offer), err
+	offer, err := offeranswer.OfferSame(n.leg.media.Agreed().Offered(), local, offeranswer.SendRecv)
+	n.local.Sent = n.offerVideo(local).Into(offer)
+	return n.local.Sent, err
+}
+
+// sendAnswer notes our answer. If nothing has changed, it returns the last description with its version (RFC 4028 section 7.4).
+func (n *negotiation) sendAnswer(answer []byte) []byte {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if offeranswer.Unchanged(answer, n.local.Sent) {
+		n.local.Version = offeranswer.VersionOf(n.local.Sent)
+	} else {
+		n.local.Sent = answer
+	}
+	return n.local.Sent
+}
+
+// await lets the session run without audio, until our offer has its answer.
+func (n *negotiation) await() error {
+	local, formats := n.current()
+	return n.leg.media.Apply(offeranswer.Unanswered(formats, local), n.leg.config.Media.Now())
 }
 
 // begin is before the first offer.
@@ -104,22 +124,27 @@ func (l *Leg) OnHold() bool {
 	return l.sdp.held
 }
 
-// hold notes whether the telephone holds the call, and says whether that is news.
-func (n *negotiation) hold(held bool) (news bool) {
+// hold notes whether an agreement puts the call on hold, and says whether that is news. A stream that only the endpoint has sent from
+// its start is no hold, but an announcement.
+func (n *negotiation) hold(m offeranswer.Media) (held, news bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.peer.Internal { // see Leg.SetHeld
-		return false
+		return false, false
 	}
+	n.twoWay = n.twoWay || !m.PeerOnHold
+	held = m.PeerOnHold && (n.twoWay || m.Direction != offeranswer.RecvOnly)
 	news, n.held = held != n.held && !n.peer.Node, held
-	return news
+	return held, news
 }
 
-// heed has later descriptions number payload types as the telephone has, name the streams that were
-// refused, and be encrypted in the same way.
+// heed has later descriptions keep the dialog's payload types, name the streams that were refused, and be encrypted in the same way.
 func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if agreed.Inbound != nil { // the endpoint's types may not be ours
+		n.local.Numbers = n.local.Numbers.And(offeranswer.NumbersIn(n.local.Sent))
+	}
 	n.local.Numbers, n.local.Refused = n.local.Numbers.And(offeranswer.NumbersIn(description)), agreed.Refused
 	n.local.Profile = agreed.Profile
 }
@@ -156,7 +181,7 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 	if err := n.apply(agreed, offer); err != nil {
 		return nil, err
 	}
-	return n.answerVideo(offer, answer), nil
+	return n.sendAnswer(n.answerVideo(offer, answer)), nil
 }
 
 // apply puts an agreement into force, and tells the application. The lock is not held: the application,
@@ -169,8 +194,8 @@ func (n *negotiation) apply(m offeranswer.Media, theirs []byte) error {
 	}
 	n.heed(theirs, m)
 	l.app.Agreed()
-	if n.hold(m.PeerOnHold) {
-		l.Do(func() { l.app.Held(m.PeerOnHold) })
+	if held, news := n.hold(m); news {
+		l.Do(func() { l.app.Held(held) })
 	}
 	return nil
 }
@@ -182,14 +207,14 @@ func (n *negotiation) silent() ([]byte, error) {
 	return offeranswer.Silent(n.next(netip.AddrPort{}))
 }
 
-// LocalOffer makes our offer for an INVITE without one.
+// LocalOffer makes our offer for an INVITE without one. It begins with the codec in use.
 func (l *Leg) LocalOffer() ([]byte, error) {
 	if l.media == nil {
 		return l.sdp.silent()
 	}
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
-	return l.sdp.offer(l.sdp.again())
+	return l.sdp.offer(l.sdp.again(), cmp.Or(l.media.Agreed().Format.Name, l.sdp.peer.Codec))
 }
 
 // RemoteAnswer reads the answer to an offer of ours.

@@ -24,14 +24,14 @@ func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string
 	serial, _ := l.dialogs.next()
 	l.hungUp.Store(false)
 	l.HangupCause.Store(0)
-	r.Early = &l.early
-	defer l.early.end()
+	r.Early = &l.Early
+	defer l.Early.end()
 	dialog, answer, err := l.config.Dial(ctx, r, handler{l, serial})
 	if err != nil {
 		return err
 	}
 	l.setDialog(dialog)
-	if err := l.early.answered(dialog.State(), answer); err != nil {
+	if err := l.Early.answered(dialog.State(), answer); err != nil {
 		l.Hangup(200, ErrUnusableAnswer.Error())
 		return err
 	}
@@ -88,5 +88,5 @@ func (n *negotiation) firstOffer(peer netip.Addr, codecs []string, room int) ([]
 	if n.size.room = max(room, 1); len(codecs) > 0 || n.size.unlimited {
 		n.size.room = 0
 	}
-	return n.offer(n.next(n.home))
+	return n.offer(n.next(n.home), n.peer.Codec)
 }

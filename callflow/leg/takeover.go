@@ -137,14 +137,14 @@ func (n *negotiation) resume(st State, ours offeranswer.Secrets) {
 	version := max(st.Version, n.local.Version) // the endpoint may have seen an earlier attempt's
 	n.local = offeranswer.Local{SessionID: st.Session, Version: version, Refused: offeranswer.RefusedIn(st.Dialog.LocalSDP),
 		Numbers: offeranswer.NumbersIn(st.Dialog.LocalSDP), Profile: st.Profile, Secrets: ours}
-	n.held = st.Held
+	n.held, n.twoWay = st.Held, !st.OneWay
 }
 
 // skipVersion leaves out the versions that another node may have offered.
 func (n *negotiation) skipVersion() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.local.Version += attemptLeap
+	n.local.Version, n.local.Sent = n.local.Version+attemptLeap, nil
 }
 
 // limit sets the room for further offers, in bytes.

@@ -116,6 +116,7 @@ func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.service.removeStay(m)
 	m.call.Charge.SettleConferencing(at, cause)
 	m.route, m.standing, m.unheard = newRouter(m), roster.Standing{}, unheardDTMF{}
+	m.transfer, m.Identity.peer = nil, roster.Party{}
 	m.call.Emit(Reset{})
 }
 

@@ -46,7 +46,8 @@ type Options struct {
 
 // Member is a call's membership in conferences. Use it on the call's turn only.
 type Member struct {
-	Options Options
+	Options  Options
+	Identity Identity
 
 	call    *call.Call
 	service *Service
@@ -62,8 +63,9 @@ type Member struct {
 	updates    <-chan roster.Standing
 	conference store.ConferenceID
 	standing   roster.Standing
-	failed     uint32 // the id of the bridge's last transfer, if that has failed
-	savedMuted bool   // in the last checkpoint
+	failed     uint32              // the id of the bridge's last transfer, if that has failed
+	transfer   *conference.Attempt // of the bridge, while its target rings
+	savedMuted bool                // in the last checkpoint
 	state      state
 	unheard    unheardDTMF
 	stats      remoteStats
@@ -142,6 +144,11 @@ func (m *Member) State() roster.Standing { return m.standing }
 
 // TransferFailed reports whether the attempt with this id is the bridge's last, and has failed.
 func (m *Member) TransferFailed(attempt uint32) bool { return m.failed == attempt }
+
+// TransferResumes reports whether the attempt with this id continues at another focus.
+func (m *Member) TransferResumes(attempt uint32) bool {
+	return m.transfer != nil && m.transfer.ID == attempt
+}
 
 // Latest is State with the changes that the mixer knows of and the call has yet to handle, such as a mute.
 func (m *Member) Latest() roster.Standing {
@@ -229,6 +236,8 @@ func (m *Member) name() string {
 func (m *Member) changed(st roster.Standing) {
 	c, had := m.call, m.standing
 	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
+	m.transfer = st.Transfer
+	m.Identity.meet(st.Peer)
 	if st.Homeward {
 		m.route.goHome()
 	}
@@ -274,6 +283,7 @@ func (m *Member) startCharging(stay *billing.Stay) {
 
 // transferTo takes one of two parties to another two-party call, or to the conference that their call becomes.
 func (m *Member) transferTo(next *store.Room) {
+	m.transfer = nil
 	if conference.PolicyOf(*next).TwoParty {
 		own := *m.room // the call keeps its account, its trusted hosts and its application
 		own.ID, own.Name, own.HomeSite = next.ID, next.Name, next.HomeSite

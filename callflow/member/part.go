@@ -25,12 +25,16 @@ type Saved struct {
 	Calling  bool             `json:"Calling,omitempty"`  // the node waits for the second party of the caller's bridge
 	// OutageAfter is how long after the answer an outage began that has not ended, or 0.
 	OutageAfter time.Duration `json:"OutageAfter,omitempty"`
+	// Shown is call.Party.Shown, and Redial the bridge's transfer while its target rings.
+	Shown  string              `json:"Shown,omitempty"`
+	Redial *conference.Attempt `json:"Redial,omitempty"`
 	// CallAccount pays for the call, if that is not the room's account.
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 }
 
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, Standing: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
+	s.Shown, s.Redial = m.call.Party.Shown, m.transfer
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
 	}
@@ -69,6 +73,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
 	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
+	c.Party.Shown, m.transfer = saved.Shown, saved.Redial
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
 		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {
@@ -132,7 +137,9 @@ func (m part) Handle(e call.Event) (consumed bool) {
 			m.seat.Say(prompt.FundsLow)
 		}
 	case *call.Ending:
-		m.outage.shorten(e)
+		if m.outage.shorten(e); !m.HasJoined() {
+			e.At = call.Earliest(e.At, m.peer.missedAt)
+		}
 	case call.CanMove:
 		return m.Joined() && !m.peer.ringing
 	case call.Completed:
@@ -168,6 +175,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 
 func (m part) tick(now time.Time) {
 	m.outage.observe()
+	m.peer.expire(now)
 	switch m.state {
 	case joining:
 		m.route.attempt()
@@ -185,7 +193,9 @@ func (m part) tick(now time.Time) {
 func (m part) press(e call.DTMF) (consumed bool) {
 	switch {
 	case m.Joined():
-		m.seat.press(e)
+		if m.seat.press(e); m.audio.mixed != nil {
+			m.service.config.Focus.PressEarly(m.audio.mixed, e.Digit)
+		}
 	case !m.Joining():
 		return false
 	case m.audio.mixed != nil:

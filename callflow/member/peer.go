@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -14,15 +15,37 @@ import (
 const (
 	// relayInterval is how often a node asks whether a bridge that its caller has left still needs the call that rings.
 	relayInterval = 500 * time.Millisecond
-	// relayTimeout is longer than a phone rings.
-	relayTimeout = time.Minute
+	// relayTimeout is how long the second party rings on for a transferee.
+	relayTimeout = 45 * time.Second
+	// callerTime is how long a callee who has answered waits for a caller whose focus has failed.
+	callerTime = 4 * time.Second
 )
 
 // peerWait is a caller's wait for the second party of its bridge. The caller's own node places that call and waits for it, and not
 // the focus. So the focus may move or fail while it rings.
 type peerWait struct {
-	ringing bool
-	call    *peerCall // nil if the application has placed it
+	ringing  bool
+	call     *peerCall // nil if the application has placed it
+	until    time.Time // when the caller gives that call up
+	missedAt time.Time // when a callee first found its bridge without the caller, or zero
+}
+
+// awaitsCaller reports whether a callee tries again to join a bridge that has no caller. That one may be on its way to a new focus.
+func (w *peerWait) awaitsCaller(m *Member) bool {
+	if m.HasJoined() || m.service.config.Foci == nil {
+		return false
+	}
+	w.missedAt = cmp.Or(w.missedAt, m.call.Now())
+	return m.call.Now().Sub(w.missedAt) < callerTime
+}
+
+// expire fails a call that has rung for as long as the node allows, however often it was forwarded.
+func (w *peerWait) expire(now time.Time) {
+	if w.ringing && w.call != nil && !w.until.IsZero() && !now.Before(w.until) {
+		w.until = time.Time{}
+		w.call.fail(store.Ending{Cause: store.CauseNoAnswer, Status: 480})
+		w.call.cancelled.Set()
+	}
 }
 
 // peerCall connects a member with the call that it has placed. Any goroutine may use it.
@@ -36,7 +59,7 @@ type peerCall struct {
 func (p *peerCall) fail(e store.Ending) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.failure = &e
+	p.failure = cmp.Or(p.failure, &e)
 }
 
 // failed returns nil unless the call has failed. p may be nil.
@@ -57,9 +80,9 @@ func (m *Member) callsPeer() bool {
 // callPeer places the call, once the caller has its seat.
 func (m *Member) callPeer(a conference.Admission) {
 	c, p := m.call, new(peerCall)
-	m.peer = peerWait{ringing: true, call: p}
+	m.peer = peerWait{ringing: true, call: p, until: c.Now().Add(c.Node.RingTime)}
 	want := conference.PeerCall(a.Room, a.Participant, a.Caller)
-	want.Over, want.Q850 = p.cancelled.Done(), c.HangupCause
+	want.Over, want.Q850, want.Progress = p.cancelled.Done(), c.HangupCause, call.Progress(c)
 	want.Failed = func(e store.Ending) {
 		p.fail(e)
 		c.Leg.Wake()
@@ -104,7 +127,10 @@ func (m *Member) leavePeer() {
 	s, node, bridge := m.service, m.route.where.Focus, m.conference
 	s.node.Tasks.Go("call", func() {
 		defer p.cancelled.Set()
-		for end := s.node.Clock.Now().Add(relayTimeout); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
+		for end := s.node.Clock.Now().Add(relayTimeout); !s.node.Tasks.Closed(); {
+			if !s.node.Clock.Now().Before(end) {
+				p.fail(store.Ending{Cause: store.CauseNoAnswer, Status: 480}) // the focus ignores it if the callee has joined
+			}
 			failure := p.failed()
 			if !s.reportPeer(node, focus.PeerReport{Conference: bridge, Failure: failure}) || failure != nil {
 				return

@@ -27,6 +27,7 @@ type relayedSeat struct {
 	*focusLeg
 	media   *session.Session
 	offered relayFormat    // guarded by sdp.mu
+	seen    relayFormat    // by the last tick
 	relay   *session.Relay // nil before connect
 }
 
@@ -50,6 +51,7 @@ func newRelayedSeat(l *focusLeg) (_ *relayedSeat, err error) {
 	}
 	s.media.ExpectReports(focus.RTCPInterval)
 	s.offered = s.callerFormat()
+	s.seen = s.offered
 	return s, nil
 }
 
@@ -92,8 +94,14 @@ func (s *relayedSeat) order(k conference.Command) {
 	s.send("command", func(ctx context.Context) error { return s.foci().Command(ctx, s.node, s.participant, k) })
 }
 
-// tick relies on the focus always sending RTP.
-func (s *relayedSeat) tick() { s.watchFocus(s.media.Silence(s.clock().Now()), s.media.Unheard()) }
+// tick relies on the focus always sending RTP. The caller may change its codec without an offer.
+func (s *relayedSeat) tick() {
+	if format := s.callerFormat(); format != s.seen {
+		s.seen = format
+		s.renegotiate()
+	}
+	s.watchFocus(s.media.Silence(s.clock().Now()), s.media.Unheard())
+}
 
 // Leave fetches the focus's last media report before the BYE.
 func (s *relayedSeat) Leave(cause store.ReleaseCause) {

@@ -87,7 +87,11 @@ func (r *router) attempt() {
 			if reached, err = r.enter(step.Where); err == nil {
 				return
 			}
-			step = r.journey.Failed(c.Now(), failureOf(reached, err), err)
+			failure := failureOf(reached, err)
+			if errors.Is(err, conference.ErrGone) && m.peer.awaitsCaller(m) {
+				failure = journey.Passing
+			}
+			step = r.journey.Failed(c.Now(), failure, err)
 			r.endVoided(step.Kind == journey.Wait && !c.Leg.HungUp())
 		case journey.Wait:
 			if step.Err != nil {
@@ -247,7 +251,7 @@ func (r *router) admission(where sites.Assignment) conference.Admission {
 		Kind: where.Kind, Epoch: where.Epoch, Run: where.Run, Alone: where.Alone,
 	}
 	if m.Policy().TwoParty {
-		a.Identity = c.Identity()
+		a.Identity, a.Ingress = m.Identity.Own(), c.Node.Place
 	}
 	if stay := m.stay(); stay != nil && (m.HasJoined() || !m.Policy().SeparateStays) {
 		a.Participant = stay.Participant.ID

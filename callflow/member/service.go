@@ -44,6 +44,8 @@ type Foci interface {
 	Transfer(ctx context.Context, node store.Place, p store.ParticipantID, to conference.Transfer) error
 	PeerReport(ctx context.Context, node store.Place, r focus.PeerReport) (open bool, err error)
 	LoseParty(ctx context.Context, node store.Place, p conference.LostParty) error
+	// Message is served by Service.Message.
+	Message(ctx context.Context, node store.Place, m Message) (status int, err error)
 	// Media also serves as a liveness probe, and may then name no caller.
 	Media(ctx context.Context, node store.Place, callers []store.ParticipantID) (map[store.ParticipantID]mediastats.Report, error)
 	// Qualities is served by Service.Qualities.
@@ -58,6 +60,7 @@ type Foci interface {
 // Config is what a Service depends on. The fields from Foci on are nil outside a cluster.
 type Config struct {
 	Catalogue directory.Catalogue
+	Directory directory.Directory
 	Host      *conference.Host
 	Locator   Locator
 	Focus     *focus.Service // of this node
@@ -116,6 +119,7 @@ func New(node *call.Node, c Config) *Service {
 func (s *Service) Attach(c *call.Call) *Member {
 	m := &Member{call: c, service: s, room: &noRoom}
 	m.route, m.audio, m.outage = newRouter(m), audioPath{member: m}, outage{member: m}
+	m.Identity.member = m
 	c.Attach(part{m})
 	return m
 }

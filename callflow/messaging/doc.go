@@ -5,6 +5,7 @@
 // that are registered with it, so their delivery needs no other node.
 //
 //	service.go   MESSAGE, and forking
+//	incall.go    a MESSAGE within a two-party call
 //	content.go   the accepted bodies
 //	inbox.go     the stored messages and their limits
 //	courier.go   delivers the stored messages

@@ -28,6 +28,9 @@ const (
 	maxBranches, maxBranchesEach = 4096, 1024
 )
 
+var tooMany = signaling.Response{Status: 500, RetryAfter: sendBurst * sendInterval,
+	Warning: fmt.Sprintf("too many messages: the limit is %d at once, and then %d a second", sendBurst, time.Second/sendInterval)}
+
 // Directory finds SIP users. directory.Directory implements it.
 type Directory interface {
 	User(ctx context.Context, name string) (store.SIPUser, store.CustomerID)
@@ -83,8 +86,7 @@ func (s *Service) Serve(ctx context.Context, r signaling.Request, from store.SIP
 	case account.Blocked:
 		return signaling.Response{Status: 403, Warning: "the account is blocked"}
 	case !s.rate.Allow(from.Username, now):
-		warning := fmt.Sprintf("too many messages: the limit is %d at once, and then %d a second", sendBurst, time.Second/sendInterval)
-		return signaling.Response{Status: 500, RetryAfter: sendBurst * sendInterval, Warning: warning}
+		return tooMany
 	}
 	c, refusal := contentOf(r)
 	if refusal != nil {

@@ -20,15 +20,16 @@ import (
 // attempt rings one callee. After the answer it stays with the call as a call.Part, to report the outcome.
 type attempt struct {
 	call.NopPart
-	dialer    *Dialer
-	call      *call.Call
-	in        *Invitation
-	target    dialplan.Target // the zero value after a failover
-	redirects []string        // the contacts of a phone's 3xx
-	diverted  string          // its reason, if it names one
-	alerting  alerting
-	delivered bool
-	free      func() // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
+	dialer          *Dialer
+	call            *call.Call
+	in              *Invitation
+	target          dialplan.Target // the zero value after a failover
+	redirects       []string        // the contacts of a phone's 3xx
+	diverted        string          // its reason, if it names one
+	alerting        alerting
+	status, reports int // the last provisional response that was passed on, and their number
+	delivered       bool
+	free            func() // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
 }
 
 // newAttempt returns a call that has the permit's stay, and is in the node's table.
@@ -88,7 +89,9 @@ func (a *attempt) Save() any {
 }
 
 func (a *attempt) Handle(e call.Event) bool {
-	switch e.(type) {
+	switch e := e.(type) {
+	case call.Progressed:
+		a.progress(e.Status)
 	case call.Delivered:
 		a.delivered = true
 		joined := a.in.Joined
@@ -192,10 +195,10 @@ func (a *attempt) ringTarget(ctx context.Context) (answered bool) {
 	return answered
 }
 
-// withRingTimeout ends a context after RingTimeout, with the cause trunk.ErrRung.
+// withRingTimeout ends a context after the ring time, with the cause trunk.ErrRung.
 func (a *attempt) withRingTimeout(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	timer := a.call.Node.Clock.AfterFunc(RingTimeout, func() { cancel(trunk.ErrRung) })
+	timer := a.call.Node.Clock.AfterFunc(a.in.Waiting.ringTime(), func() { cancel(trunk.ErrRung) })
 	return ctx, func() { timer.Stop(); cancel(nil) }
 }
 
@@ -212,7 +215,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		return false
 	}
 	to := trunk.Call{To: c.Row.To, From: c.Row.From, Caller: a.in.shown, Hops: a.in.hops(), MayCall: a.mayFollowCarrier}
-	tries, free := config.Carriers.Dial(ctx, c.Leg, routes, to, RingTimeout)
+	tries, free := config.Carriers.Dial(ctx, c.Leg, routes, to, a.in.Waiting.ringTime())
 	a.free = free
 	outcome := trunk.Failed
 	for _, t := range tries {

@@ -26,6 +26,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 		Reason: CancelReason(want.Q850, nil),
 	}
 	if conference.PolicyOf(want.Room).TwoParty {
+		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress}
 		forward(&in, want.Caller)
 	}
 	if want.By != "" {
@@ -54,7 +55,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 // forward makes an invitation the second call of a two-party room, whose first party has a name.
 func forward(in *Invitation, name string) {
 	f := in.Room.Forward
-	switch in.covered = true; {
+	switch in.Waiting.covered = true; {
 	case f.Caller != nil:
 		in.Caller = *f.Caller
 	case name == call.Anonymous:

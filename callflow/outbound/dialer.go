@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// RingTimeout is how long a phone rings.
+	// RingTimeout is how long a phone rings, unless a caller waits for it.
 	RingTimeout = 45 * time.Second
 	// JoinTimeout is how long a phone that has answered may take to reach the caller.
 	JoinTimeout = 10 * time.Second

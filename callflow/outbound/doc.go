@@ -19,7 +19,8 @@
 //	redirect.go                   follows the 3xx of a phone or a SIP host
 //	remote.go, deflect.go         commands to a phone that rings: answer, and send the call elsewhere
 //	forwarding.go                 applies a user's forwarding, do not disturb and mailbox
-//	steered.go     the carrier and the credentials that a customer application chooses
+//	progress.go                   passes provisional responses on to the caller, from any node
+//	steered.go                    the carrier and the credentials that a customer application chooses
 //	reroute.go                    hands a call to an edge or to another site
 //	watch.go                      ends a call that two nodes share when one of them is lost
 //	callout.go, connect.go        calls that a conference asks for; click to call

@@ -42,7 +42,8 @@ type Ringing struct {
 	Shown    *identity.Presentation `json:"Shown,omitempty"`
 	Role     store.Role             `json:"Role,omitempty"`
 	Parallel bool                   `json:"Parallel,omitempty"`
-	Agent    bool                   `json:"Agent,omitempty"` // see DeliverToAgent
+	Agent    bool                   `json:"Agent,omitempty"`   // see DeliverToAgent
+	RingTime time.Duration          `json:"RingTime,omitzero"` // as in Waiting; the sender then wants the call's progress too
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -84,6 +85,7 @@ type fork struct {
 	claim     func() bool // see Invitation.ClaimBy; may be nil
 	concluded call.Latch  // by the winner's final report
 	outcome   store.Ending
+	over      call.Latch // nobody waits for it any more
 
 	in         Invitation  // that the fork serves
 	deflection *Invitation // set under forks.mu, together with the winner nobody
@@ -105,6 +107,7 @@ func (all *forks) add(f *fork) {
 }
 
 func (all *forks) remove(f *fork) {
+	f.over.Set()
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	for id := range f.nodes {
@@ -124,6 +127,12 @@ func (all *forks) giveUp(f *fork) bool {
 type ringingCalls struct {
 	mu      sync.Mutex
 	cancels map[store.CallID]context.CancelCauseFunc
+}
+
+func (r *ringingCalls) has(id store.CallID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.cancels[id] != nil
 }
 
 // callUser rings all phones of a user. It returns when one has reached the caller, or none will.
@@ -191,7 +200,7 @@ func (d *Dialer) ringBranches(
 	for i, b := range branches {
 		r := Ringing{
 			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
-			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent,
+			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime,
 		}
 		r.Room.Forward.Hops = in.hops()
 		r.Parallel = in.Parallel || len(branches) > 1
@@ -212,7 +221,7 @@ func (d *Dialer) ringBranches(
 	defer d.forks.remove(f)
 	var sent sync.WaitGroup
 	for _, r := range requests {
-		d.whenLost(f.nodes[r.Call], func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
+		d.whenLost(f.nodes[r.Call], f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
 		sent.Go(func() {
 			if err := d.ringAt(ctx, f.nodes[r.Call], r); err != nil {
 				d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", f.nodes[r.Call].Node, "error", err)
@@ -235,7 +244,7 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 		defer timer.Stop()
 		unanswered = timer.Chan()
 	}
-	timeout := d.node.Clock.NewTimer(RingTimeout + JoinTimeout) // in case a node is lost
+	timeout := d.node.Clock.NewTimer(in.Waiting.ringTime() + JoinTimeout) // in case a node is lost
 	defer timeout.Stop()
 	ringing, winner := maps.Clone(f.nodes), store.CallID("")
 	defer d.unringAll(ringing, signaling.Reason{})
@@ -325,7 +334,7 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 	}
 	switch {
 	case r.Answered && r.Picks != "":
-		d.whenLost(r.Picker, func() { d.Rung(Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}) })
+		d.whenLost(r.Picker, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}) })
 		fallthrough
 	case r.Answered:
 		f.winner = r.Call
@@ -373,10 +382,10 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	}
 	in := Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Steering: r.Steering, id: r.Call, shown: identity.Presentation{Number: r.Caller},
-		Parallel: r.Parallel,
-		forked:   forkedCall{phone: r.Phone, isFirst: func() bool { return report(Rung{Answered: true}) }},
-		Joined:   func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
-		Told:     func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
+		Parallel: r.Parallel, Waiting: waitingAt(d, from, r.Call, r.RingTime),
+		forked: forkedCall{phone: r.Phone, isFirst: func() bool { return report(Rung{Answered: true}) }},
+		Joined: func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
+		Told:   func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
 	}
 	if r.Agent {
 		in.Delivery = DeliverToAgent
@@ -415,7 +424,7 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 
 // unringIfLost cancels such a call if the node that waits for it is lost.
 func (d *Dialer) unringIfLost(node store.Place, id store.CallID) {
-	d.whenLost(node, func() { d.Unring(id, signaling.NodeLost) })
+	d.whenLost(node, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 }
 
 // Unring cancels a call that this node makes for another, if it still rings.

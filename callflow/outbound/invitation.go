@@ -55,14 +55,34 @@ type Invitation struct {
 	// Delivery says whether a called user's forwarding, do not disturb and mailbox apply.
 	Delivery Delivery `json:"-"`
 
+	// Waiting is the zero value unless a caller waits for this call.
+	Waiting Waiting `json:"-"`
+
 	// Steering is the call-control state of a call that a customer application makes, or nil. It names the call's id.
 	Steering *program.Steering `json:"-"`
 
-	id      store.CallID
-	shown   identity.Presentation
+	id     store.CallID
+	shown  identity.Presentation
+	passed history
+	forked forkedCall
+}
+
+// Waiting is what a caller needs who waits for the callee.
+type Waiting struct {
+	// RingTime replaces RingTimeout, unless it is 0.
+	RingTime time.Duration
+	// Progress takes the callee's responses from 180 to 183. It may be nil, and must not block.
+	Progress func(status int)
+
 	covered bool // as in gate.Request
-	passed  history
-	forked  forkedCall
+}
+
+func (w Waiting) ringTime() time.Duration { return cmp.Or(w.RingTime, RingTimeout) }
+
+func (w Waiting) report(status int) {
+	if w.Progress != nil {
+		w.Progress(status)
+	}
 }
 
 // Delivery is the way in which a call reaches a SIP user.

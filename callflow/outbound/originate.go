@@ -34,13 +34,16 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	defer d.node.Tasks.Done()
 	in.id, in.Role = in.newCallID(), cmp.Or(in.Role, in.Room.GuestRole)
 	stay := d.Participant(in.Room, in.id, in.Role, in.shown.Number, target.Name)
-	stay.AccountID = payer.ID
+	stay.AccountID, stay.JoinedAt = payer.ID, d.node.Clock.Now().Add(in.Waiting.ringTime())
 	permit, err := d.Gate.Authorize(ctx, gate.Request{
 		Target: target, Stay: stay, Label: in.Room.Name, Hops: in.hops(), TwoParty: conference.PolicyOf(in.Room).TwoParty,
-		Counted: in.Origin == dialplan.FromAPI || in.Origin == dialplan.FromRoom, Covered: in.covered,
+		Counted: in.Origin == dialplan.FromAPI || in.Origin == dialplan.FromRoom, Covered: in.Waiting.covered,
 	})
 	if err != nil {
 		return "", err
+	}
+	if len(in.passed.users) > 0 {
+		in.Waiting.report(181)
 	}
 	if err := d.originate(permit, in); err != nil {
 		return "", err
@@ -87,7 +90,7 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 // available returns why this node cannot make a call now.
 func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
 	endpoint := !target.IsNumber() && target.Kind != dialplan.OwnRoom
-	if why := d.node.Refusal(); why != "" && !(endpoint && in.covered) { // a caller who is admitted gets through
+	if why := d.node.Refusal(); why != "" && !(endpoint && in.Waiting.covered) { // a caller who is admitted gets through
 		return fmt.Errorf("%w: %s", ErrNodeBusy, why)
 	}
 	return nil

@@ -21,13 +21,14 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Sites makes the RPCs for calls that another node makes in this one's place. Reroute and Fate are served by the Dialer's methods.
+// Sites makes the RPCs for calls that another node makes in this one's place. All but Elsewhere are served by the Dialer's methods.
 type Sites interface {
 	// Elsewhere returns one node of each other site that could make an outbound call.
 	Elsewhere() []store.Place
 	// Reroute may return ErrUnsure.
 	Reroute(ctx context.Context, node store.Place, r Reroute) error
 	Fate(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error
+	Progress(ctx context.Context, node store.Place, p Progress) error
 }
 
 // Reroute is a call that another node is to make, with its trace and its stay. Its JSON is the format between nodes.
@@ -47,13 +48,14 @@ type Reroute struct {
 	Steering      *program.Steering      `json:"Steering,omitempty"`
 	Shown         *identity.Presentation `json:"Shown,omitempty"`
 	Parallel      bool                   `json:"Parallel,omitempty"`
+	RingTime      time.Duration          `json:"RingTime,omitzero"` // as in Ringing
 }
 
 // ErrUnsure means that the other node has not answered, and may make the call anyway.
 var ErrUnsure = errors.New("it is unknown whether the other node placed the call")
 
 const (
-	// outcomeTimeout is how long the outcome of a rerouted call is awaited.
+	// outcomeTimeout is how long the outcome of a rerouted call is awaited after its ring time.
 	outcomeTimeout = 5 * time.Minute
 	// edgePollInterval is how often a node checks whether its edge still rings.
 	edgePollInterval = 250 * time.Millisecond
@@ -66,15 +68,16 @@ type reroutedCalls struct {
 }
 
 type reroutedCall struct {
-	report func(store.Ending)
-	until  time.Time
+	report  func(store.Ending)
+	waiting Waiting
+	until   time.Time
 }
 
-func (r *reroutedCalls) add(id store.CallID, report func(store.Ending), now time.Time) {
+func (r *reroutedCalls) add(id store.CallID, w Waiting, report func(store.Ending), now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	maps.DeleteFunc(r.calls, func(_ store.CallID, c reroutedCall) bool { return now.After(c.until) })
-	r.calls[id] = reroutedCall{report, now.Add(outcomeTimeout)}
+	r.calls[id] = reroutedCall{report, w, now.Add(w.RingTime + outcomeTimeout)}
 }
 
 func (r *reroutedCalls) has(id store.CallID) bool {
@@ -105,7 +108,7 @@ func (a *attempt) ringByEdge(ctx context.Context, edge store.Place) {
 	if !a.rerouteTo(edge, "it is the edge") || a.in.Over == nil {
 		return
 	}
-	for end := c.Now().Add(RingTimeout); ctx.Err() == nil && c.Now().Before(end) && a.dialer.rerouted.has(c.Row.ID); {
+	for end := c.Now().Add(a.in.Waiting.ringTime()); ctx.Err() == nil && c.Now().Before(end) && a.dialer.rerouted.has(c.Row.ID); {
 		c.Pause(edgePollInterval)
 	}
 	if call.IsClosed(a.in.Over) || c.Cancelled.IsSet() {
@@ -140,10 +143,11 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, Steering: in.Steering, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
 		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.Told != nil, Joins: true, Parallel: in.Parallel,
+		RingTime: in.Waiting.RingTime,
 	}
 	r.Room.Forward.Hops = in.hops()
 	if told, joined := in.Told, in.Joined; r.Asked {
-		d.rerouted.add(c.Row.ID, func(e store.Ending) {
+		d.rerouted.add(c.Row.ID, in.Waiting, func(e store.Ending) {
 			if e.Cause != "" {
 				told(e)
 			} else if joined != nil {
@@ -170,13 +174,10 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 
 // watchRerouted reports a call as failed if its new node is lost, and passes a cancellation on to that node.
 func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation) {
-	d.whenLost(node, func() { d.Fate(id, store.Ending{Cause: store.CauseNodeFailure}) })
+	over := func() bool { return !d.rerouted.has(id) }
+	d.whenLost(node, over, func() { d.Fate(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
-		d.when(func() bool { return call.IsClosed(in.Over) }, func() {
-			if d.rerouted.has(id) {
-				d.unringAt(node, id, in.cancelReason())
-			}
-		})
+		d.when(over, func() bool { return call.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}
 }
 
@@ -187,7 +188,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	in := &Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Inviter: spokenname.Decode(r.Inviter), InviterNumber: r.InviterNumber, Parallel: r.Parallel,
-		Back: r.Back, Steering: r.Steering, passed: history{sites: r.Tried},
+		Back: r.Back, Steering: r.Steering, passed: history{sites: r.Tried}, Waiting: waitingAt(d, from, r.Call.ID, r.RingTime),
 		shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From},
 	}
 	if r.Shown != nil {
@@ -211,8 +212,8 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	if c.MarkPublished(); !d.node.Calls.Add(c) {
 		return errNodeFull
 	}
-	// The stay begins with the answer, which is at most RingTimeout away.
-	r.Stay.Participant.Focus, r.Stay.Participant.JoinedAt, r.Stay.Lasted = d.node.Place, c.Now().Add(RingTimeout), -RingTimeout
+	rings := in.Waiting.ringTime() // the stay begins with the answer, which is at most that far away
+	r.Stay.Participant.Focus, r.Stay.Participant.JoinedAt, r.Stay.Lasted = d.node.Place, c.Now().Add(rings), -rings
 	if c.Charge.Stay, err = d.node.Billing.Resume(ctx, r.Stay, c.Now(), d.node.Place, d.node.Incarnation); err != nil {
 		c.Log().Warn("recording the stay's new node in the database failed; it will be retried", "error", err)
 	}

@@ -18,6 +18,9 @@ func TransferInvitation(bridge store.Room, a conference.Attempt) Invitation {
 	if a.Into != "" {
 		in.To = dialplan.Admitted(a.Into, a.To)
 	}
+	if a.Replaces.URI != "" {
+		in.To = dialplan.Any(a.Replaces.URI)
+	}
 	if !a.Called {
 		in.User = a.User
 	}
@@ -55,6 +58,9 @@ func (d *Dialer) transferee(
 	if id.User != "" && id.Name+id.Outside == "" { // a phone that was called has not authenticated
 		user, _ := d.config.Directory.User(ctx, id.User)
 		id.Name, id.Outside = user.Name, user.Number
+	}
+	if t.Replaces.URI != "" && to.Kind == dialplan.SIPHost {
+		id.Headers = append(slices.Clone(id.Headers), store.Header{Name: identity.Replaces, Value: t.Replaces.Dialog})
 	}
 	if t.User != "" && !t.Recall {
 		id.Headers = append(slices.Clone(id.Headers), referredBy(d.config.Directory.AddressOf(t.User)))

@@ -13,9 +13,9 @@ import (
 
 // watch is a condition that is checked while a call may ring.
 type watch struct {
-	due   func() bool
-	then  func()
-	until time.Time
+	over, due func() bool
+	then      func()
+	until     time.Time
 }
 
 type watches struct {
@@ -23,17 +23,17 @@ type watches struct {
 	list []watch
 }
 
-// when calls then once if due becomes true in time. The call may be over by then.
-func (d *Dialer) when(due func() bool, then func()) {
+// when calls then once if due becomes true before over does. The call may have ended by then.
+func (d *Dialer) when(over, due func() bool, then func()) {
 	d.watches.mu.Lock()
 	defer d.watches.mu.Unlock()
-	d.watches.list = append(d.watches.list, watch{due, then, d.node.Clock.Now().Add(RingTimeout + JoinTimeout)})
+	d.watches.list = append(d.watches.list, watch{over, due, then, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
 }
 
 // whenLost is when for another node's failure, restart or stop.
-func (d *Dialer) whenLost(node store.Place, then func()) {
+func (d *Dialer) whenLost(node store.Place, over func() bool, then func()) {
 	if node != d.node.Place && d.config.Watch != nil {
-		d.when(d.config.Watch(node), then)
+		d.when(over, d.config.Watch(node), then)
 	}
 }
 
@@ -43,6 +43,9 @@ func (d *Dialer) Poll() {
 	d.watches.mu.Lock()
 	defer d.watches.mu.Unlock()
 	d.watches.list = slices.DeleteFunc(d.watches.list, func(w watch) bool {
+		if w.over() {
+			return true
+		}
 		due := w.due()
 		if due {
 			d.node.Tasks.Go("call out", w.then)

@@ -5,6 +5,8 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -45,6 +47,7 @@ type Focus interface {
 	Transfer(from store.Place, p store.ParticipantID, to conference.Transfer) error
 	PeerReport(r focus.PeerReport) (open bool)
 	LoseParty(p conference.LostParty) error
+	EarlyKey(key focus.EarlyKey)
 	Media(from store.Place, callers []store.ParticipantID) mediaReports
 }
 
@@ -53,6 +56,7 @@ type Ingress interface {
 	Standing(from store.Place, p store.ParticipantID, st roster.Standing) error
 	Qualities(ctx context.Context, callers []store.ParticipantID) qualityReports
 	MediaEnded(from store.Place, p store.ParticipantID, r callflow.MediaReport) error
+	Message(ctx context.Context, m member.Message) (status int)
 	Origins
 }
 
@@ -60,6 +64,7 @@ type Ingress interface {
 type Dialer interface {
 	Reroute(ctx context.Context, from store.Place, r callflow.Reroute) error
 	Fate(call store.CallID, e store.Ending)
+	Progress(p outbound.Progress)
 }
 
 // Transfers completes attended transfers; a transfer.Service.
@@ -123,6 +128,7 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 	rpc.Handle(s, methodReplace, func(ctx context.Context, _ certs.Identity, r transfer.Replacement) (transfer.Replaced, error) {
 		return h.Replace(ctx, r), nil
 	})
+	serveTwoParties(s, h)
 	rpc.Handle(s, methodWhereIs, func(ctx context.Context, _ certs.Identity, r whereRequest) (sites.Assignment, error) {
 		return l.WhereIs(ctx, store.Room{ID: r.Room, HomeSite: r.Home}, r.Over, r.Mixers...)
 	})

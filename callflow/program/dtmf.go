@@ -36,7 +36,8 @@ const typeAhead = 2 * time.Second
 
 // gather asks for digits and, unless withSpeech is nil, for speech.
 func (iv *ivr) gather(ctx context.Context, v *verb.Gather, withSpeech *verb.SpeechGather) ([]verb.Verb, error) {
-	if err := iv.answerUnless(v.Say != nil && v.Say.EarlyMedia || v.Play != nil && v.Play.EarlyMedia); err != nil {
+	early := v.Say != nil && v.Say.EarlyMedia || v.Play != nil && v.Play.EarlyMedia
+	if err := iv.answerUnless(early && iv.line.HasEarlyMedia()); err != nil {
 		return nil, err
 	}
 	since := iv.now().Add(-typeAhead)

@@ -69,6 +69,8 @@ func (l *fakeLine) Invite() control.Invite { return l.node.invite }
 
 func (l *fakeLine) Steerable() error { return l.do("Steerable", "", nil) }
 
+func (l *fakeLine) HasEarlyMedia() bool { return true }
+
 func (l *fakeLine) Answer() error {
 	return l.do("Answer", "", func() {
 		if l.call.Status != control.Answered {

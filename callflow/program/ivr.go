@@ -52,7 +52,7 @@ func (iv *ivr) say(ctx context.Context, v *verb.Say) error {
 	if err != nil {
 		return verbError{fmt.Errorf("say: %w", err)}
 	}
-	if err := iv.answerUnless(v.EarlyMedia); err != nil {
+	if err := iv.answerUnless(v.EarlyMedia && iv.line.HasEarlyMedia()); err != nil {
 		return err
 	}
 	return iv.repeat(ctx, v.Loop.Times(), sound)
@@ -140,7 +140,7 @@ func (iv *ivr) playFiles(ctx context.Context, v *verb.Play) (reached verb.Offset
 	if from > 0 {
 		sounds[0] = rest{first, from}
 	}
-	if err := iv.answerUnless(v.EarlyMedia); err != nil {
+	if err := iv.answerUnless(v.EarlyMedia && iv.line.HasEarlyMedia()); err != nil {
 		return 0, err
 	}
 	ctx, cancel := iv.withTimeout(ctx, v.Longest.Duration())

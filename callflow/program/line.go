@@ -25,6 +25,8 @@ type Line interface {
 	// Steerable returns an error if an application may not route the call.
 	Steerable() error
 	Answer() error
+	// HasEarlyMedia reports whether the caller hears what is played before the answer.
+	HasEarlyMedia() bool
 	// End ends the call. If it is not answered, it is refused with the status; 0: with one that fits the cause.
 	End(cause store.ReleaseCause, status int)
 	// Decline ends the call as the application has asked. Only a redirect can fail, with the errors of Refer.

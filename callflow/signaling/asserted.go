@@ -1,5 +1,10 @@
 package signaling
 
+import (
+	"slices"
+	"strings"
+)
+
 // Asserted is who the call is from by the word of the network that it came through
 // (RFC 3325 section 9.1): usually one identity, or one by a SIP URI and one by a tel URI. It
 // counts only where that network is trusted. Values that cannot be read are left out.
@@ -24,9 +29,39 @@ func (in *Invite) CalledParty() Party {
 }
 
 // Assert tells the caller whom it has reached, by a P-Asserted-Identity in the 200 (RFC 5876 section 4.2). Call it before the answer.
-func (in *Invite) Assert(name, uri string) {
-	in.asserted = "<" + uri + ">"
-	if name != "" {
-		in.asserted = quote(name) + " " + in.asserted
+func (in *Invite) Assert(p Party) { in.asserted = assertion(p) }
+
+// Assert tells the peer whom it talks to: in the 200 if the call is not answered yet, and otherwise by an UPDATE or a re-INVITE (RFC 5876
+// section 3.3). It does not wait.
+func (d *Dialog) Assert(p Party) {
+	d.mu.Lock()
+	d.uac.asserted = assertion(p)
+	early := d.early
+	d.mu.Unlock()
+	if early != nil && !early.promised.Load() {
+		return
 	}
+	d.endpoint.tasks.spawn(func() {
+		if d.AwaitACK(d.endpoint.tasks.calls) == nil && !d.uac.refreshByUpdate() {
+			d.uac.refreshByReinvite()
+		}
+	})
+}
+
+// assertion returns the headers that name a party. One without a user is anonymous.
+func assertion(p Party) []Header {
+	if p.User == "" {
+		return []Header{{"P-Asserted-Identity", `"Anonymous" <sip:anonymous@anonymous.invalid>`}, {"Privacy", "id"}}
+	}
+	return []Header{{"P-Asserted-Identity", partyAddr(p)}}
+}
+
+// PartyPrivacy reports whether Remote-Party-ID hides the caller. That header is only a draft (draft-ietf-sip-privacy-04), but older
+// gateways have no other.
+func (in *Invite) PartyPrivacy() bool {
+	return slices.ContainsFunc(in.tx.list("remote-party-id"), func(value string) bool {
+		params := value[strings.LastIndexByte(value, '>')+1:] // so that a malformed address does not reveal the caller
+		privacy := strings.ToLower(parameter(params, "privacy"))
+		return privacy != "" && !strings.HasPrefix(privacy, "off") && !strings.EqualFold(parameter(params, "party"), "called")
+	})
 }

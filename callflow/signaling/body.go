@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 )
 
@@ -42,6 +43,19 @@ func (m *message) findSDP(nesting int) []byte {
 		}
 	}
 	return nil
+}
+
+// requiresOtherPart reports whether a multipart has a part besides SDP that it marks as required (RFC 5621 section 8). One without
+// any mark is required too, but gateways that send such parts expect their calls to pass.
+func (m *message) requiresOtherPart(nesting int) bool {
+	kind, _, _ := strings.Cut(strings.ToLower(m.get("content-type")), ";")
+	if nesting == 0 || strings.TrimSpace(kind) != "multipart/mixed" {
+		return false
+	}
+	return slices.ContainsFunc(parts(m.body, parameter(m.get("content-type"), "boundary")), func(part *message) bool {
+		required := strings.EqualFold(parameter(part.get("content-disposition"), "handling"), "required")
+		return required && part.findSDP(nesting-1) == nil || part.requiresOtherPart(nesting-1)
+	})
 }
 
 // parts splits the body of a multipart (RFC 2046 section 5.1.1). What stands before the first

@@ -227,7 +227,7 @@ func checkBody(r *request) *refusal {
 		return nil
 	}
 	sdp, ok := sessionDescription(r.message)
-	if !ok {
+	if !ok || r.method != "ACK" && r.requiresOtherPart(maxNesting) {
 		if e := r.get("content-encoding"); e != "" && !strings.EqualFold(e, "identity") {
 			return &refusal{status: 415, extra: []Header{{"Accept-Encoding", "identity"}, acceptHeader}}
 		}

@@ -10,7 +10,6 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/emiago/sipgo/sip"
 )
@@ -145,7 +144,6 @@ type leg struct {
 	hop      hop
 	peer     netip.AddrPort
 	dialog   *Dialog
-	least    time.Duration // Min-SE that the callee asked for
 	realms   challenged
 	sdp      []byte // of the callee who has answered
 
@@ -262,7 +260,7 @@ func (l *leg) invite(ctx context.Context) (*message, uint32, error) {
 		}
 		o.hop, o.peer, o.maxForwards, o.sdp = l.hop, l.peer, l.request.MaxForwards, l.request.Offer
 		o.headers = append(append(o.headers, allowHeader, l.supported()), l.request.Headers...)
-		o.headers = append(o.headers, askSessionTimer(l.endpoint.config, sessionTimer{}, l.least)...)
+		o.headers = append(o.headers, askSessionTimer(l.endpoint.config, sessionTimer{}, d.uac.minSE)...)
 		req, f, err := o.prepare(ctx, l.endpoint.transport)
 		if err != nil {
 			return nil, 0, err
@@ -298,15 +296,7 @@ var supportedWithOffer = Header{"Supported", supported + ", 100rel, 199"}
 
 // tryAgain: the refusal was a question that we have an answer to.
 func (l *leg) tryAgain(res *message) bool {
-	if res.status == 422 { // RFC 4028 section 7.3
-		asked := minSE(res)
-		if asked <= l.least {
-			return false
-		}
-		l.least = asked
-		return true
-	}
-	return l.dialog.uac.auth.retry(res, &l.realms)
+	return l.dialog.uac.raiseInterval(res) || l.dialog.uac.auth.retry(res, &l.realms)
 }
 
 func (l *leg) progress(early *earlyDialogs, m *message) {

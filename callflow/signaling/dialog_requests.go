@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -135,7 +136,9 @@ func (uas *dialogServer) dispatch(ev event) {
 	case "NOTIFY":
 		ev.tx.reject(uas.onNotify(ev.tx), "")
 	case "SUBSCRIBE":
-		uas.onSubscribe(ev.tx, "", d.apart)
+		if !uas.refreshReferral(ev.tx) {
+			uas.onSubscribe(ev.tx, "", d.apart)
+		}
 	case "OPTIONS":
 		ev.tx.reject(200, "", d.endpoint.capabilities()...)
 	default: // CANCEL is handled by its transaction; others do not get here
@@ -161,29 +164,39 @@ func (uas *dialogServer) acked(r *request) {
 		return
 	}
 	uas.unacked = nil
-	switch {
-	case u.offered && r.sdp == nil:
+	if u.offered && !uas.takeLateAnswer(r, u.initial) {
 		d.finish(End{By: ByLocal, Cause: CauseNoAnswer}, true)
 		return
+	}
+	switch {
 	case d.early != nil:
 		d.mu.Lock()
 		close(d.early.acked)
 		d.early = nil // with it the INVITE
 		d.mu.Unlock()
-	case u.initial:
-		if !d.establish(r.sdp) {
-			d.finish(End{By: ByLocal, Cause: CauseAbandoned}, true)
-			return
-		}
-	case u.offered:
-		if err := uas.remoteAnswer(r.sdp); err != nil {
-			d.endpoint.logger.Debug("unusable SDP answer in the ACK", "call_id", r.callID, "error", err)
-			d.finish(End{By: ByLocal, Cause: CauseNoAnswer}, true)
-			return
-		}
+	case u.initial && !d.establish(r.sdp):
+		d.finish(End{By: ByLocal, Cause: CauseAbandoned}, true)
+		return
 	}
 	d.offers.release()
 	uas.resume()
+}
+
+// takeLateAnswer reads the answer in an ACK, and reports whether the call can go on. Some peers leave it out after a re-INVITE, and
+// mean the session to stay as it was.
+func (uas *dialogServer) takeLateAnswer(ack *request, initial bool) bool {
+	d := uas.dialog
+	if ack.sdp == nil {
+		return !initial
+	}
+	if initial && d.early == nil { // Accept returns it
+		return true
+	}
+	err := uas.remoteAnswer(ack.sdp)
+	if err != nil {
+		d.endpoint.logger.Debug("unusable SDP answer in the ACK", "call_id", ack.callID, "error", err)
+	}
+	return err == nil
 }
 
 // resume handles what waited for the ACK, until something waits again.
@@ -249,7 +262,7 @@ func (uas *dialogServer) onUpdate(t *serverTx) {
 		_ = t.respond(uas.success(t, nil))
 		return
 	}
-	if !d.offers.tryPeer() {
+	if d.early != nil && d.early.invite.Offer() == nil || !d.offers.tryPeer() { // the first offer is ours to make
 		t.reject(491, "")
 		return
 	}
@@ -296,7 +309,7 @@ func (uas *dialogServer) success(t *serverTx, sdp []byte) *sip.Response {
 	if sdp != nil {
 		d.localSDP = sdp
 	}
-	headers = append([]Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}, headers...)
+	headers = slices.Concat([]Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}, headers, d.uac.asserted)
 	res := e.response(t.message, 200, "", "", headers...)
 	setSDP(res, sdp)
 	return res

@@ -18,9 +18,12 @@ type dialogClient struct {
 	answers   netip.Addr // the host that answered our last request
 	unheard   int        // unanswered requests to other hosts, see maxUnheard
 	lastACK   sentACK
-	auth      *digestClient // set before the first request
-	pinned    *candidate    // the server of all requests until a 2xx names the remote target; nil afterwards
-	responded func()        // called for each response to a request outside a call; may be nil
+	auth      *digestClient  // nil without credentials
+	minSE     time.Duration  // that the peer has asked for, or 0
+	asserted  []Header       // name the party that the peer talks to
+	referrals map[string]int // the last status of each REFER that has a subscription, by its event id
+	pinned    *candidate     // the server of all requests until a 2xx names the remote target; nil afterwards
+	responded func()         // called for each response to a request outside a call; may be nil
 }
 
 // sentACK is what a retransmitted 2xx is answered with.
@@ -56,10 +59,32 @@ func (uac *dialogClient) exchangeBody(ctx context.Context, method string, header
 		if uac.noteAnswer(f, err); err == nil && uac.responded != nil {
 			uac.responded()
 		}
-		if err != nil || !uac.auth.retry(res, &answered) {
+		if err != nil || !uac.authenticates(res, &answered) {
 			return res, err
 		}
 	}
+}
+
+// Authenticator is a DialogHandler that may have credentials for a peer that has called us.
+type Authenticator interface {
+	// Credentials returns those for the challenger, or nil. user is that of the URI which the peer has called.
+	Credentials(challenger netip.AddrPort, user string) *Credentials
+}
+
+// authenticates is digestClient.retry. The dialog of an inbound call gets its credentials with the first challenge.
+func (uac *dialogClient) authenticates(res *message, answered *challenged) bool {
+	d := uac.dialog
+	d.mu.Lock()
+	auth, inbound, contact := uac.auth, !d.state.Initiator, d.state.LocalContact
+	d.mu.Unlock()
+	if h, has := d.handler.(Authenticator); has && auth == nil && inbound && (res.status == 401 || res.status == 407) {
+		called, _ := parseAddress(contact) // it is our own
+		auth = newDigestClient(h.Credentials(res.flow.remote(), uriUser(&called.uri)))
+		d.mu.Lock()
+		uac.auth = auth
+		d.mu.Unlock()
+	}
+	return auth.retry(res, answered)
 }
 
 // SendKey presses a key of the telephone that this side is, by INFO.
@@ -130,7 +155,7 @@ func (uac *dialogClient) reinviteOnce(
 			return err
 		}
 		switch {
-		case uac.auth.retry(res, &realms):
+		case uac.authenticates(res, &realms), uac.raiseInterval(res):
 			continue
 		case res.status < 300:
 			answer, err := uac.reinvited(res, req, sdp)
@@ -153,11 +178,7 @@ func (uac *dialogClient) sendReinvite(ctx context.Context, offer []byte) (*messa
 	if err != nil {
 		return nil, nil, err
 	}
-	d.mu.Lock()
-	timer := askSessionTimer(d.endpoint.config, d.timer, d.endpoint.config.MinSE)
-	d.mu.Unlock()
-	o.headers = append(append(o.headers, allowHeader, supportedHeader), timer...)
-	o.sdp = offer
+	o.headers, o.sdp = append(o.headers, uac.sessionHeaders()...), offer
 	req, f, err := o.prepare(ctx, d.endpoint.transport)
 	if err != nil {
 		return nil, nil, err

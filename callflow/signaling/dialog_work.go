@@ -45,11 +45,16 @@ func (w *dialogWorker) enqueue(ev event) error {
 	}
 	w.queue = append(w.queue, ev)
 	w.start()
+	w.announce()
+	return nil
+}
+
+// announce has Dial look at the queue.
+func (w *dialogWorker) announce() {
 	select {
 	case w.arrived <- struct{}{}:
 	default:
 	}
-	return nil
 }
 
 // extract removes and returns the events that match, from a dialog that is not served yet.

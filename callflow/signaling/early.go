@@ -12,7 +12,7 @@ import (
 
 // A call can be heard before it is answered, and paid for: a 183 with a session description
 // begins its dialog. Where the caller knows 100rel it is repeated until the PRACK (RFC 3262),
-// and the 200 waits for that.
+// and the 200 waits for that. A call without an offer rings without media: our offer is in the 200.
 
 // servesHeader is Supported in responses. Of our requests, only the first INVITE names 100rel (earlydialogs.go).
 var servesHeader = Header{"Supported", supported + ", 100rel"}
@@ -20,14 +20,16 @@ var servesHeader = Header{"Supported", supported + ", 100rel"}
 // early is what a dialog has until the ACK of its answer. All but invite and acked is owned by the
 // goroutine that looks after the dialog.
 type early struct {
-	invite    *Invite
-	number    uint32     // RSeq; 0: the caller does not know 100rel
-	unpracked *unpracked // nil: there is none
-	heard     bool       // the caller has acknowledged the 183
-	answering bool       // the 200 goes as soon as it may
-	answered  bool
-	acked     chan struct{} // closed by the ACK of the 200
-	promised  atomic.Bool   // Answer has been called; any goroutine may read it
+	invite     *Invite
+	number     uint32     // RSeq; 0: no response is reliable
+	status     int        // of the latest provisional response
+	unreported bool       // that has not been sent yet
+	unpracked  *unpracked // nil: there is none
+	heard      bool       // the caller has acknowledged the 183
+	answering  bool       // the 200 goes as soon as it may
+	answered   bool
+	acked      chan struct{} // closed by the ACK of the 200
+	promised   atomic.Bool   // Answer has been called; any goroutine may read it
 }
 
 // unpracked is a reliable response that the caller has not acknowledged.
@@ -39,13 +41,10 @@ type unpracked struct {
 }
 
 // Progress has the caller hear us, and us the caller, before the call is answered. sdp is the
-// answer to Offer, which must be there. The dialog is the call's from now on, and ServeInvite
-// may return: Dialog.Answer answers it, Dialog.Hangup refuses it. h is told when the caller
-// gives up, like any other end.
+// answer to Offer. Without one it is our offer, and nothing is heard until the ACK. The dialog is
+// the call's from now on, and ServeInvite may return: Dialog.Answer answers it, Dialog.Hangup
+// refuses it. h is told when the caller gives up, like any other end.
 func (in *Invite) Progress(sdp []byte, h DialogHandler) (*Dialog, error) {
-	if in.Offer() == nil {
-		return nil, errors.New("an INVITE without an offer has no early media")
-	}
 	d, err := in.beginEarly(sdp, h)
 	if err != nil {
 		return nil, err
@@ -75,18 +74,18 @@ func (in *Invite) beginEarly(sdp []byte, h DialogHandler) (*Dialog, error) {
 	d.initAsServer(r, in.localTag, in.contact(r.flow))
 	d.localSDP, d.established = sdp, true
 	close(d.settled)
-	d.early = &early{invite: in, acked: make(chan struct{})}
-	if r.hasToken("supported", "100rel") || r.hasToken("require", "100rel") {
+	d.early = &early{invite: in, status: 183, acked: make(chan struct{})}
+	if r.sdp != nil && (r.hasToken("supported", "100rel") || r.hasToken("require", "100rel")) {
 		d.early.number = 1 + rand.Uint32N(1<<31-1)
 	}
 	in.early = d
 	return d, nil
 }
 
-// progress sends the 183, by the way that the INVITE came last.
+// progress sends the 183, and takes the way that the INVITE came last.
 func (uas *dialogServer) progress() {
 	d := uas.dialog
-	in, e := d.early.invite, d.endpoint
+	in := d.early.invite
 	in.mu.Lock()
 	way, closed := in.way, in.closed
 	in.mu.Unlock()
@@ -96,23 +95,10 @@ func (uas *dialogServer) progress() {
 	d.mu.Lock()
 	d.flow, d.state.RouteSet = way.flow, cloned(way.routes)
 	d.mu.Unlock()
-	headers := []Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}
-	if d.early.number != 0 {
-		headers = append(headers, Header{"Require", "100rel"}, Header{"RSeq", strconv.Itoa(int(d.early.number))})
-	}
-	res := e.response(way.message, 183, "", in.localTag, headers...)
-	setSDP(res, d.localSDP)
-	send := func() error { return way.respond(res) }
-	if err := send(); err != nil {
-		e.logger.Debug("sending 183 failed", "call_id", way.callID, "error", err)
-	}
-	if d.early.number != 0 {
-		now := e.config.Clock.Now()
-		d.early.unpracked = &unpracked{send: send, interval: e.config.T1, next: now.Add(e.config.T1), deadline: now.Add(64 * e.config.T1)}
-	}
+	uas.provisional(183, d.early.number != 0, true)
 }
 
-// pressOn sends the 183 again, with twice the pause each time, until the PRACK (RFC 3262
+// pressOn sends a reliable response again, with twice the pause each time, until the PRACK (RFC 3262
 // section 3).
 func (uas *dialogServer) pressOn(now time.Time) {
 	d := uas.dialog
@@ -153,6 +139,7 @@ func (uas *dialogServer) onPRACK(t *serverTx) {
 	res := d.endpoint.response(t.message, 200, "", "", allowHeader, servesHeader)
 	setSDP(res, answer)
 	_ = t.respond(res)
+	uas.report()
 	uas.answerEarly()
 }
 

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
+
+	"github.com/jonboulle/clockwork"
 )
 
 // A proxy may fork our INVITE. Each callee that sends a provisional response then has an early dialog of its own, named by its To
@@ -41,6 +44,13 @@ type earlyDialogs struct {
 	stop  context.CancelFunc
 	open  context.Context // until the final response, even after a CANCEL
 	tasks sync.WaitGroup
+	held  map[*serverTx]heldRequest
+}
+
+// heldRequest is a request that needs an answered call. It may have overtaken a lost 2xx, so it waits for two retransmissions of that.
+type heldRequest struct {
+	until time.Time
+	timer clockwork.Timer
 }
 
 // earlyDialog is one callee before the answer. It is the DialogHandler of its dialog, which is in no table and has no worker.
@@ -57,7 +67,7 @@ type earlyDialog struct {
 }
 
 func newEarlyDialogs(l *leg, cseq uint32) *earlyDialogs {
-	all := &earlyDialogs{leg: l, cseq: cseq}
+	all := &earlyDialogs{leg: l, cseq: cseq, held: map[*serverTx]heldRequest{}}
 	all.open, all.stop = context.WithCancel(context.Background())
 	return all
 }
@@ -167,20 +177,42 @@ func (all *earlyDialogs) sendPRACKs(b *earlyDialog) {
 	}
 }
 
-// serve answers the queued requests that belong in an early dialog. All others wait for the call's worker, and so do all once
-// answered reports true: they may have followed the 2xx.
+// serve answers the queued requests that belong in an early dialog, and refuses those that have waited in vain for the answer. All
+// wait for the call's worker once answered reports true: they may have followed the 2xx.
 func (all *earlyDialogs) serve(answered func() bool) {
-	early := func(ev event) bool {
-		return ev.tx != nil && slices.Contains([]string{"UPDATE", "INFO", "OPTIONS"}, ev.tx.method) &&
-			all.find(ev.request.from.param("tag")) != nil && !answered()
+	belongs := func(t *serverTx) bool { return slices.Contains([]string{"UPDATE", "INFO", "OPTIONS"}, t.method) }
+	due := func(ev event) bool {
+		return ev.tx != nil && all.find(ev.request.from.param("tag")) != nil && !answered() && (belongs(ev.tx) || all.hasWaited(ev.tx))
 	}
-	for _, ev := range all.leg.dialog.worker.extract(early) {
-		if b := all.find(ev.request.from.param("tag")); b.ended {
+	for _, ev := range all.leg.dialog.worker.extract(due) {
+		switch b := all.find(ev.request.from.param("tag")); {
+		case b.ended || ev.tx.method == "BYE":
 			ev.tx.reject(481, "")
-		} else {
+		case belongs(ev.tx):
 			b.dialog.uas.handle(ev)
+		case ev.tx.method == "INVITE": // RFC 3261 section 14.2
+			ev.tx.reject(491, "")
+		default:
+			ev.tx.reject(403, "", Warning(WarnOther, "the call has not been answered"))
 		}
 	}
+}
+
+// hasWaited starts the wait of a request, or reports whether that is over. A BYE is held as long as a 2xx may be retransmitted.
+func (all *earlyDialogs) hasWaited(t *serverTx) bool {
+	config, worker := &all.leg.endpoint.config, &all.leg.dialog.worker
+	h, known := all.held[t]
+	if known && !config.Clock.Now().Before(h.until) {
+		delete(all.held, t)
+		return true
+	}
+	if wait := 4 * config.T1; !known {
+		if t.method == "BYE" {
+			wait = 64 * config.T1
+		}
+		all.held[t] = heldRequest{config.Clock.Now().Add(wait), config.Clock.AfterFunc(wait, worker.announce)}
+	}
+	return false
 }
 
 // close ends the early dialogs with the INVITE's final response, which is nil if there is none. The call's dialog continues that of
@@ -188,6 +220,9 @@ func (all *earlyDialogs) serve(answered func() bool) {
 func (all *earlyDialogs) close(res *message) (sdp []byte) {
 	all.stop()
 	all.tasks.Wait()
+	for _, h := range all.held {
+		h.timer.Stop()
+	}
 	d := all.leg.dialog
 	for _, b := range all.list { // so a BYE to any of the callees is in order
 		cseq := b.dialog.State().LocalCSeq
@@ -244,7 +279,7 @@ func (b *earlyDialog) Offer(offer []byte) ([]byte, error) {
 	return answer, err
 }
 
-// Info discards the request: no DTMF passes before the answer.
+// Info discards the request: the callee's DTMF does not pass before the answer.
 func (*earlyDialog) Info(string, []byte) int { return 200 }
 
 // An early dialog has no re-INVITE, and no worker that reports its end.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+	"github.com/jonboulle/clockwork"
 )
 
 // ErrCancelled: the caller sent CANCEL before the final response.
@@ -32,7 +33,8 @@ type Invite struct {
 	early  *Dialog   // that Progress has begun
 	focus  bool      // see LeadsToConference
 
-	asserted string // see Assert
+	expiry   clockwork.Timer // of its Expires; nil if it has none
+	asserted []Header        // see Assert
 }
 
 func newInvite(e *Endpoint, t *serverTx) *Invite {
@@ -42,6 +44,11 @@ func newInvite(e *Endpoint, t *serverTx) *Invite {
 	t.state.mu.Lock()
 	t.state.invite, t.state.tag = in, in.localTag
 	t.state.mu.Unlock()
+	if valid := seconds(t.get("expires")); valid > 0 { // RFC 3261 section 13.3.1
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		in.expiry = e.config.Clock.AfterFunc(valid, func() { in.cancelled("") })
+	}
 	return in
 }
 
@@ -74,7 +81,7 @@ func (in *Invite) close() {
 	}
 }
 
-// cancelled is called by the CANCEL's goroutine.
+// cancelled ends the INVITE after a CANCEL, or when it expires.
 func (in *Invite) cancelled(reason string) {
 	if in.refuse(487, "") != nil {
 		return
@@ -100,7 +107,9 @@ func (in *Invite) settle(as error) (*serverTx, error) {
 	if in.closed != nil {
 		return nil, in.closed
 	}
-	in.closed = as
+	if in.closed = as; in.expiry != nil {
+		in.expiry.Stop()
+	}
 	if in.early == nil {
 		in.endpoint.pending.Add(-1)
 	}
@@ -267,11 +276,11 @@ func (in *Invite) success(d *Dialog, r *request, sdp []byte) *sip.Response {
 	e := in.endpoint
 	timer, headers := answerSessionTimer(r.message, e.config, e.config.Clock.Now())
 	headers = append([]Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}, headers...)
-	if in.asserted != "" {
-		headers = append(headers, Header{"P-Asserted-Identity", in.asserted})
-	}
 	d.mu.Lock()
-	d.timer = timer
+	if d.timer = timer; d.uac.asserted == nil {
+		d.uac.asserted = in.asserted
+	}
+	headers = append(headers, d.uac.asserted...)
 	d.mu.Unlock()
 	anew := func(r *request) *sip.Response {
 		res := e.response(r.message, 200, "", in.localTag, headers...)

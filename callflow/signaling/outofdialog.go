@@ -114,7 +114,25 @@ func (r Request) Body(limit int) (Body, *Response) {
 	return NewBody(r.tx.get("content-type"), data), nil
 }
 
-// onOutOfDialog ignores a tag in To: some phones repeat that of our challenge, and some send a MESSAGE within a call.
+// Messenger is a DialogHandler that may take the MESSAGEs in its dialog.
+type Messenger interface {
+	// Message runs like RequestHandler.ServeRequest, which gets the request if this returns false.
+	Message(ctx context.Context, r Request) (_ Response, taken bool)
+}
+
+// serveMessage offers a MESSAGE to the call in whose dialog it has come, if there is one.
+func (t *dialogTable) serveMessage(tx *serverTx) (_ Response, taken bool) {
+	d := t.find(tx.callID, tx.to.param("tag"))
+	if tx.method != "MESSAGE" || d == nil || d.remoteTag() != tx.from.param("tag") || !d.admits(tx.flow) {
+		return Response{}, false
+	}
+	if h, takes := d.handler.(Messenger); takes {
+		return h.Message(d.endpoint.tasks.calls, Request{Origin{tx}})
+	}
+	return Response{}, false
+}
+
+// onOutOfDialog otherwise ignores a tag in To: some phones repeat that of our challenge.
 func (e *Endpoint) onOutOfDialog(t *serverTx) {
 	handler, is := e.handler.(RequestHandler)
 	if !is {
@@ -122,7 +140,10 @@ func (e *Endpoint) onOutOfDialog(t *serverTx) {
 		return
 	}
 	e.decide(t, func() {
-		res := handler.ServeRequest(e.tasks.calls, Request{Origin{t}})
+		res, taken := e.dialogs.serveMessage(t)
+		if !taken {
+			res = handler.ServeRequest(e.tasks.calls, Request{Origin{t}})
+		}
 		if res.Status < 300 {
 			t.once = false // a retransmission must get this response again, and not be served twice
 		}

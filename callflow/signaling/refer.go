@@ -66,6 +66,7 @@ func (uas *dialogServer) refer(t *serverTx) (status int, extra []Header) {
 	extra = []Header{{"Contact", d.State().LocalContact}}
 	if subscribes(t) {
 		contact.asked, contact.eventID = d, strconv.FormatUint(uint64(t.cseq), 10)
+		d.uac.addReferral(contact.eventID)
 	} else {
 		extra = append(extra, Header{"Refer-Sub", "false"})
 	}
@@ -74,6 +75,7 @@ func (uas *dialogServer) refer(t *serverTx) (status int, extra []Header) {
 		defer d.endpoint.tasks.recovered("dialog handler")
 		status = h.Refer(contact)
 	}()
+	d.uac.setReferral(contact.eventID, 0, status >= 300)
 	return status, extra
 }
 
@@ -84,22 +86,18 @@ func (c Contact) Told(ctx context.Context, status int) error {
 	if d == nil {
 		return nil
 	}
-	state := fmt.Sprintf("active;expires=%d", referTime/time.Second)
-	if status >= 200 {
-		state = "terminated;reason=noresource"
-		if d.apart {
-			defer d.finish(End{By: ByLocal, Cause: CauseHangup}, false)
-		}
-	}
 	d.refers.Lock() // waits for the response to the REFER
-	headers := []Header{{"Event", "refer;id=" + c.eventID}, {"Subscription-State", state}}
+	_, subscribed := d.uac.setReferral(c.eventID, status, status >= 200)
 	d.refers.Unlock()
-	res, err := d.uac.exchangeBody(ctx, "NOTIFY", headers, nil,
-		Header{"message/sipfrag;version=2.0", fmt.Sprintf("SIP/2.0 %d %s\r\n", status, reasonPhrase(status))})
-	if err == nil && res.status >= 300 {
-		err = statusError(res)
+	switch {
+	case !subscribed:
+		return nil
+	case status < 200:
+		return d.uac.notifyReferral(ctx, c.eventID, status, referActive)
+	case d.apart:
+		defer d.finish(End{By: ByLocal, Cause: CauseHangup}, false)
 	}
-	return err
+	return d.uac.notifyReferral(ctx, c.eventID, status, "terminated;reason=noresource")
 }
 
 // EventID identifies the subscription of a REFER within the call's dialog. It is empty if there is no subscription in that dialog.
@@ -115,6 +113,7 @@ func (d *Dialog) RestoreRefer(eventID string) Contact {
 	if eventID == "" {
 		return Contact{}
 	}
+	d.uac.addReferral(eventID)
 	return Contact{asked: d, eventID: eventID}
 }
 

@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
@@ -29,19 +30,42 @@ func (uac *dialogClient) refresh() {
 	d.worker.wake()
 }
 
+// sessionHeaders returns those of a re-INVITE or an UPDATE.
+func (uac *dialogClient) sessionHeaders() []Header {
+	d := uac.dialog
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	timer := askSessionTimer(d.endpoint.config, d.timer, max(d.endpoint.config.MinSE, uac.minSE))
+	return slices.Concat([]Header{allowHeader, supportedHeader}, timer, uac.asserted)
+}
+
+// raiseInterval reports whether a response is a 422 that asks for a longer session interval than before (RFC 4028 section 7.3).
+func (uac *dialogClient) raiseInterval(res *message) bool {
+	d := uac.dialog
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	raised := res.status == 422 && minSE(res) > uac.minSE
+	if raised {
+		uac.minSE = minSE(res)
+	}
+	return raised
+}
+
 // refreshByUpdate is true when there is nothing left to do: the session is refreshed, or over.
 func (uac *dialogClient) refreshByUpdate() bool {
 	d := uac.dialog
 	d.mu.Lock()
-	update, timer := d.state.PeerUpdates, d.timer
+	update := d.state.PeerUpdates
 	d.mu.Unlock()
 	if !update {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(d.endpoint.tasks.calls, refreshTime)
 	defer cancel()
-	headers := append([]Header{supportedHeader, allowHeader}, askSessionTimer(d.endpoint.config, timer, d.endpoint.config.MinSE)...)
-	res, err := uac.exchange(ctx, "UPDATE", headers, nil)
+	res, err := uac.exchange(ctx, "UPDATE", uac.sessionHeaders(), nil)
+	for err == nil && uac.raiseInterval(res) && ctx.Err() == nil {
+		res, err = uac.exchange(ctx, "UPDATE", uac.sessionHeaders(), nil)
+	}
 	if err == nil {
 		switch {
 		case res.status < 300:

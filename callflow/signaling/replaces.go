@@ -31,6 +31,11 @@ func (in *Invite) Replaces() (r Replacement, found bool) {
 	return r, err == nil
 }
 
+// Header returns the value of a Replaces header that names the dialog.
+func (r Replaced) Header() string {
+	return r.CallID + ";to-tag=" + r.LocalTag + ";from-tag=" + r.RemoteTag
+}
+
 func parseReplaces(value string) (Replacement, error) {
 	callID, rest, _ := strings.Cut(value, ";")
 	params, err := parseParams(rest)
@@ -41,12 +46,20 @@ func parseReplaces(value string) (Replacement, error) {
 	}, err
 }
 
+// Replaced returns the dialog of this endpoint that Replaces names, or nil.
+func (in *Invite) Replaced() *Dialog {
+	r, _ := in.Replaces()
+	if d := in.endpoint.dialogs.find(r.CallID, r.LocalTag); d != nil && d.remoteTag() == r.RemoteTag {
+		return d
+	}
+	return nil
+}
+
 // RefuseReplaces returns the response for a caller who may replace no dialog (RFC 3891 section 3). The tags of a dialog prove no
 // right to it, and the caller must not land in a new call that nobody has asked for.
 func (in *Invite) RefuseReplaces() Rejection {
-	r, _ := in.Replaces()
-	switch d := in.endpoint.dialogs.find(r.CallID, r.LocalTag); {
-	case d == nil || d.remoteTag() != r.RemoteTag:
+	switch r, _ := in.Replaces(); {
+	case in.Replaced() == nil:
 		return Rejection{Status: 481, Warning: "the call to be replaced is not here"}
 	case r.EarlyOnly:
 		return Rejection{Status: 486}

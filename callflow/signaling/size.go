@@ -23,7 +23,7 @@ func (d *Dialog) OfferRoom(ctx context.Context) int { return d.uac.offerRoom(ctx
 func (uac *dialogClient) offerRoom(ctx context.Context, headers []Header) int {
 	d := uac.dialog
 	d.mu.Lock()
-	f := d.flow
+	f, authenticates := d.flow, uac.auth != nil
 	d.mu.Unlock()
 	if f.network() != "UDP" {
 		return math.MaxInt
@@ -36,7 +36,7 @@ func (uac *dialogClient) offerRoom(ctx context.Context, headers []Header) int {
 	o.headers = slices.Concat([]Header{allowHeader, supportedWithOffer}, askSessionTimer(config, sessionTimer{}, config.MinSE), headers)
 	o.sdp = make([]byte, 100) // for Content-Type, and the digits of Content-Length
 	room := maxDatagram - proxyHeaders - (len(encode(o.encode(d.endpoint.transport, f))) - len(o.sdp))
-	if uac.auth != nil {
+	if authenticates {
 		room -= digestHeader
 	}
 	return room

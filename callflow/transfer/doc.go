@@ -12,6 +12,7 @@
 //	none (blind transfer)        a new call to the Refer-To
 //	a bridge that is connected   its other party, which moves to this bridge
 //	a bridge that still rings    the callee that rings; transferor and transferee move to that bridge
+//	a call inside a trusted PBX  a new call to that PBX, with the same Replaces
 //	anything else                a new call to the room or the number that the transferor has reached
 //
 // # Files

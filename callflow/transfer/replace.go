@@ -3,14 +3,17 @@ package transfer
 import (
 	"context"
 	"net/netip"
+	"strings"
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -68,6 +71,15 @@ func (s *Service) replaceAnywhere(r Replacement) Replaced {
 		}
 	}
 	return result
+}
+
+// isAtHost makes the target of an attempt the call that a REFER names, if that is at a SIP host which the transferor may reach. A PBX
+// names a call of its own like that.
+func (s *Service) isAtHost(ctx context.Context, bridge store.Room, a *conference.Attempt, to signaling.Contact) bool {
+	uri, _, _ := strings.Cut(to.URI, "?")
+	a.Replaces = roster.ForeignCall{URI: uri, Dialog: to.Replaces.Header()}
+	target, err := s.dialer.Check(ctx, outbound.TransferInvitation(bridge, *a))
+	return err == nil && target.Kind == dialplan.SIPHost
 }
 
 // Replace ends a call of this node in favour of a transferee, unless it returns a refusal.

@@ -35,6 +35,7 @@ type transferor struct {
 	sub      *subscription // of the latest transfer; nil after a failover, until it is needed
 	deferred bool          // its REFER waits until the caller has joined
 	pending  *Pending
+	resumed  bool           // it has been brought along to another focus
 	report   func(*Refusal) // takes the outcome in place of the endpoint; see Service.Order
 	replaced bool           // the transfer has succeeded, and the call's verbs would go on
 }
@@ -123,6 +124,9 @@ func (t *transferor) attempt() *Refusal {
 	other := Replaced{To: to.URI}
 	if to.Replaces != nil {
 		other = s.replaceAnywhere(Replacement{Call: *to.Replaces, Room: *m.Room(), Attempt: a, Peer: t.call.Leg.Dialog().State().Peer})
+		if !other.found() && s.isAtHost(ctx, *m.Room(), &a, to) {
+			other = Replaced{}
+		}
 		if other.Refusal != nil {
 			return other.Refusal
 		}
@@ -141,10 +145,11 @@ func (t *transferor) Handle(e call.Event) bool {
 		if f := e.State.Failure; t.pending != nil && f.ID == t.pending.ID {
 			t.finish(statusOf(f.Ending), cmp.Or(f.Reason, string(f.Ending.Cause)))
 		}
-	case member.Joined:
-		if t.pending != nil && t.member.Conference() != t.pending.Conference {
-			t.finish(503, "the call has moved to another node")
+		if t.resumed {
+			t.checkFocus()
 		}
+	case member.Joined:
+		t.checkFocus()
 	case member.Left:
 		t.replaced = t.pending != nil && e.Cause == store.CauseLeft
 		t.leave(e.Cause)
@@ -154,6 +159,16 @@ func (t *transferor) Handle(e call.Event) bool {
 		}
 	}
 	return false
+}
+
+// checkFocus ends a pending transfer that the bridge's new focus does not continue.
+func (t *transferor) checkFocus() {
+	if t.pending == nil || t.member.Conference() == t.pending.Conference {
+		return
+	}
+	if t.resumed = t.member.TransferResumes(t.pending.ID); !t.resumed {
+		t.finish(503, "the call has moved to another node")
+	}
 }
 
 // leave ends a pending transfer because the transferor is out of the bridge.
@@ -171,7 +186,7 @@ func (t *transferor) leave(cause store.ReleaseCause) {
 func (t *transferor) finish(status int, reason string) {
 	c := t.call
 	t.tell(status, reason)
-	t.pending = nil
+	t.pending, t.resumed = nil, false
 	if status == 200 {
 		c.Step("transfer", call.OK, "")
 		return

@@ -63,7 +63,7 @@ type Desk struct {
 type hosts struct {
 	of    string // the carrier's address as it was written
 	at    time.Time
-	found []netip.Prefix
+	found []netip.AddrPort
 }
 
 // Share says which of how many nodes this one is, beginning with 0. A limit of a carrier is for all of them
@@ -191,7 +191,9 @@ func (d *Desk) Hosts() (all []netip.Prefix) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, h := range d.hosts {
-		all = append(all, h.found...)
+		for _, a := range h.found {
+			all = append(all, netip.PrefixFrom(a.Addr(), a.Addr().BitLen()))
+		}
 	}
 	return all
 }
@@ -277,10 +279,7 @@ func (d *Desk) find(ctx context.Context, c store.Carrier) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	h := d.hosts[c.ID]
-	h.found = nil
-	for _, a := range addresses {
-		h.found = append(h.found, netip.PrefixFrom(a.Addr(), a.Addr().BitLen()))
-	}
+	h.found = addresses
 	d.hosts[c.ID] = h
 }
 

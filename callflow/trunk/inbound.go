@@ -1,6 +1,7 @@
 package trunk
 
 import (
+	"net/netip"
 	"net/url"
 	"slices"
 
@@ -38,6 +39,33 @@ func (d *Desk) Called(in Invite, country telephone.Country) (telephone.Number, b
 	// The user name may be an access number itself, and To may be a number that was forwarded to it.
 	candidates := append(named, country.Read(contact))
 	return candidates[max(0, slices.IndexFunc(candidates, k.hasNumber))], true
+}
+
+// Login returns the credentials of the carrier at an address, for a challenge in a call that it has sent (RFC 3261 section 22.2), or
+// nil. Of several carriers at one host it prefers that whose user name was called, and then that with the same port. d may be nil.
+func (d *Desk) Login(challenger netip.AddrPort, user string) (login *signaling.Credentials) {
+	if d == nil || d.latest.Load() == nil {
+		return nil
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	best := 0
+	for _, c := range d.latest.Load().carriers {
+		found, fit := d.hosts[c.ID].found, 1
+		if !slices.ContainsFunc(found, func(a netip.AddrPort) bool { return a.Addr() == challenger.Addr() }) || credentials(c) == nil {
+			continue
+		}
+		if slices.Contains(found, challenger) {
+			fit++
+		}
+		if isUser(user, c.Username) {
+			fit += 2
+		}
+		if fit > best {
+			best, login = fit, credentials(c)
+		}
+	}
+	return login
 }
 
 // isUser reports whether the user part of a URI is a name.

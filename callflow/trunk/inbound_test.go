@@ -1,6 +1,7 @@
 package trunk
 
 import (
+	"net/netip"
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -35,6 +36,28 @@ func TestCallsToARegisteredContact(t *testing.T) {
 	} {
 		if got, is := d.Called(in, telephone.Country{}); got.Key() != want || is != (want != "") {
 			t.Errorf("%v: %q, %v", in, got.Key(), is)
+		}
+	}
+}
+
+// Only a carrier's own host gets its password. Of several accounts there, the one that was called answers.
+func TestLoginForAnInboundCall(t *testing.T) {
+	first := store.Carrier{ID: "a", Address: "192.0.2.1", Transport: "udp", Username: "first", Password: "1"}
+	second := store.Carrier{ID: "b", Address: "192.0.2.1", Transport: "udp", Username: "second", Password: "2"}
+	d, _ := deskOf(first)
+	d.latest.Store(&known{carriers: []store.Carrier{first, second}})
+	for _, c := range d.unknown(d.latest.Load().carriers) {
+		d.find(t.Context(), c)
+	}
+	for _, c := range []struct{ challenger, user, want string }{
+		{"192.0.2.1:5060", "49891", "1"}, {"192.0.2.1:40000", "second", "2"}, {"192.0.2.2:5060", "first", ""},
+	} {
+		var got string
+		if login := d.Login(netip.MustParseAddrPort(c.challenger), c.user); login != nil {
+			got = login.Password
+		}
+		if got != c.want {
+			t.Errorf("%+v: the password is %q", c, got)
 		}
 	}
 }

@@ -49,11 +49,16 @@ type Standing struct {
 	Next *store.Room `json:"next,omitempty"`
 	// Failure is the outcome of the bridge's last transfer, if that has failed.
 	Failure TransferFailure `json:"transferFailure,omitzero"`
+	// Transfer is the bridge's transfer while its target rings, or nil.
+	Transfer *Attempt `json:"transfer,omitempty"`
+	// Peer is the other party of a bridge.
+	Peer Party `json:"peer,omitzero"`
 }
 
 // Lasting returns the state without the fields that announce something, which the next conference must not get.
 func (st Standing) Lasting() Standing {
 	st.Leaving, st.Homeward, st.Next, st.Failure = false, false, nil, TransferFailure{}
+	st.Transfer, st.Peer = nil, Party{} // they would be stored with the event of its return
 	return st
 }
 

@@ -13,6 +13,36 @@ import (
 // outcome, or hangs up whatever that is.
 const crossingTime = time.Second
 
+// Attempt is a transfer that may fail. Its JSON is the format between nodes.
+type Attempt struct {
+	ID uint32 `json:"ID"` // not 0
+	// Transferor is the participant that is replaced. If that is not the sender, it is the same phone in another bridge: the sender
+	// leaves, the parties of that bridge join, and the call that already rings is the target.
+	Transferor store.ParticipantID `json:"Transferor"`
+	// User is the transferor's SIP user, if any. It is called back if it hangs up and the transfer then fails.
+	User string `json:"User,omitempty"`
+	// Called is set if we have called the transferor. Its right to call outside numbers does not apply then.
+	Called bool `json:"Called,omitempty"`
+	// Account pays for the call to the target, and Trusted are the SIP hosts that it may go to.
+	Account store.AccountID `json:"Account"`
+	Trusted []string        `json:"Trusted,omitempty"`
+	// To is the target as a phone names it. Into is a room to which the transferor has been admitted, by the access number To if
+	// that is set. Without either, the target is on its way.
+	To   string       `json:"To,omitempty"`
+	Into store.RoomID `json:"Into,omitempty"`
+	// Replaces is set instead if the target is a SIP host that is to give up a call of its own (RFC 5589 section 7.3).
+	Replaces ForeignCall `json:"Replaces,omitzero"`
+}
+
+// ForeignCall is a dialog at a SIP host, with the value of the Replaces header that names it. Its JSON is the format between nodes.
+type ForeignCall struct {
+	URI    string `json:"URI"`
+	Dialog string `json:"Dialog"`
+}
+
+// Dials reports whether the attempt needs a new call.
+func (a Attempt) Dials() bool { return a.To != "" || a.Into != "" || a.Replaces.URI != "" }
+
 // transfer is the last transfer of a bridge. No event records it, because only the focus needs it: it decides when the bridge ends.
 type transfer struct {
 	by       store.ParticipantID // empty if there is none

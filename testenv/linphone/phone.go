@@ -119,6 +119,7 @@ func (p *Phone) Trace() string { return p.file("trace.log") }
 // What linphonec writes about its call.
 const (
 	talks       = "Media streams established"
+	connected   = " connected."
 	paused      = "is now paused"
 	transferred = "has been transfered"
 	ended       = " ended ("
@@ -128,6 +129,13 @@ const (
 // Call calls a number at a node (HOST:PORT) and returns when both can talk.
 func (p *Phone) Call(ctx context.Context, number, node string) error {
 	return p.talk(ctx, "call sip:"+number+"@"+node)
+}
+
+// CallAndWait is Call with a function that runs while the call is not answered.
+func (p *Phone) CallAndWait(ctx context.Context, number, node string, ringing func() error) error {
+	return p.recorded(ctx, func() error {
+		return errors.Join(p.does("call sip:"+number+"@"+node), ringing(), p.tells(ctx, connected), p.tells(ctx, talks))
+	})
 }
 
 // Answer takes the call that dial makes, and returns when both can talk. linphonec crashes if it is told to record while it rings.

@@ -85,11 +85,12 @@ func (f *forwarder) authorize(m *member.Member) error {
 	m.SetRoom(&room, store.RoleModerator)
 	room.Forward.Hops, room.Forward.Caller = c.Party.Hops, new(c.Forwarded()) // that needs the payer
 	c.Row.CustomerID = account.CustomerID
+	answerWithin := c.Node.RingTime + outbound.JoinTimeout
 	if dialled { // the outbound call has the usage record
 		p := c.Charge.Participant(store.NewParticipantID())
-		p.JoinedAt = c.Now().Add(outbound.RingTimeout)
+		p.JoinedAt = c.Now().Add(answerWithin)
 		c.Charge.Stay = c.Node.Billing.Unpaid(p)
 		return nil
 	}
-	return c.Charge.AuthorizeInbound(ctx, outbound.RingTimeout)
+	return c.Charge.AuthorizeInbound(ctx, answerWithin)
 }

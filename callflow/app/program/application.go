@@ -78,8 +78,8 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	ctl.program, ctl.state = app, interp.Steering{Application: app.ID, Program: &interp.State{}}
 	ctl.state.Payload = payloadOf(app, line{ctl}.Invite())
 	ctl.member.SetRoom(a.lobby(app.CustomerID, app.AccountID, app.Name), store.RoleSpeaker)
-	c.Row.CustomerID, c.Number.EarlyMedia = app.CustomerID, true
-	return call.Acceptance{App: verbs{controller: ctl}}, nil
+	c.Row.CustomerID = app.CustomerID
+	return call.Acceptance{App: verbs{controller: ctl}, EarlyMedia: true}, nil
 }
 
 func payloadOf(app store.Program, invite control.Invite) control.Payload {

@@ -60,6 +60,10 @@ func (l line) Steerable() error {
 
 func (l line) Answer() error { return l.inTurn(l.answer) }
 
+func (l line) HasEarlyMedia() (heard bool) {
+	return l.inTurn(func() error { heard = l.call.Audio.Heard(); return nil }) == nil && heard
+}
+
 func (l line) answer() error {
 	if !l.call.Answer() {
 		return interp.ErrEnded

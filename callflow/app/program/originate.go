@@ -24,6 +24,7 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 	in := outbound.Invitation{
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
 		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel, Steering: &state,
+		Waiting: outbound.Waiting{RingTime: c.Node.RingTime, Progress: call.Progress(c)},
 	}
 	state.Name, state.Headers = call.Readable(r.Name), r.Headers
 	state.Payload, state.Capture, state.Watched = r.Payload, r.Capture, r.Watched

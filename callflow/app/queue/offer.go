@@ -53,7 +53,7 @@ func (w *waiting) offerTo(p *proposal) {
 	if len(o.agents) == 0 || hairpin.InBridge(c, func(m *member.Member) error { in.Room = *m.Room(); return nil }) != nil {
 		return // the dispatcher proposes again
 	}
-	in.Caller, in.Room.AccountID = c.Identity(), p.queue.AccountID
+	in.Caller, in.Room.AccountID = member.Of(c).Identity.Own(), p.queue.AccountID
 	in.Told = func(store.Ending) { c.Do(func() { w.offerEnded(o) }) }
 	in.OfferTo(o.agents, func() bool { return c.InTurn(func() error { return w.answered(o, in.Room.ID) }) == nil })
 	w.offer, o.began = o, c.Now()

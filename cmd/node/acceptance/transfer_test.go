@@ -147,7 +147,7 @@ func TestTransferAcrossSitesOutlivesANode(t *testing.T) {
 	c.balanced()
 }
 
-// The focus is killed while the target of a transfer rings. The target stops ringing, and the transferor learns of the failure.
+// The focus is killed while the target of a transfer rings. The next focus calls it again, and the account pays for that call.
 func TestNodeIsKilledDuringATransfer(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -156,7 +156,7 @@ func TestNodeIsKilledDuringATransfer(t *testing.T) {
 	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
 	a1 := c.nodes["a1"]
 	furnishReception(t, ctx, a1, "acme-1")
-	target := baresip.Start(t, baresip.Options{Name: "+49301234567"})
+	target := baresip.Start(t, baresip.Options{Name: "+49301234567", Tone: tone.Caller(2)})
 	command(t, ctx, a1, "accounts", "edit", "acme-1", "--calls-to", "*")
 	command(t, ctx, a1, "carriers", "set", "Carrier", target.Address())
 	command(t, ctx, a1, "routes", "add", "Carrier")
@@ -173,16 +173,21 @@ func TestNodeIsKilledDuringATransfer(t *testing.T) {
 	calls := live(t, ctx, a1, "the target rings", func(calls []v1.LiveCall) bool { return len(calls) == 3 })
 	focus := c.nodes[calls[2].Node.Node]
 	focus.Kill9()
-	failed, err := bob.Await(ctx, baresip.TransferFailed)
-	if must(t, err); !strings.HasPrefix(failed.Param, "503") {
-		t.Errorf("the transfer has failed with %q", failed.Param)
-	}
-	for _, p := range []*baresip.Phone{target, caller} { // baresip hangs up after a failure
-		_, err = p.Closed(within(t, time.Minute)) // after two minutes of ringing it would give up by itself
-		must(t, err)
-	}
+	_, err := target.Closed(within(t, time.Minute)) // after two minutes of ringing it would give up by itself
+	must(t, err)
+	rings(t, ctx, target)
+	must(t, target.Accept(ctx))
+	must(t, caller.Mute(ctx, false))
+	hearEachOther(t, ctx, caller, 0, target, 2)
+	_, err = bob.Closed(ctx)
+	must(t, err)
+	must(t, target.Hangup(ctx))
+	closedByNode(t, ctx, caller)
 	must(t, focus.Restart(ctx))
 	must(t, focus.WaitReady(ctx))
-	paid(t, ctx, a1, map[string]string{receptionNumber: "0.00", "49301234567": "0.00"})
+	await(t, ctx, "the records", func() (string, bool) {
+		records := command(t, ctx, a1, "xdrs", "list")
+		return records, strings.Count(records, "49301234567") == 2 && strings.Count(records, " 0.05 ") == 1
+	})
 	c.balanced()
 }

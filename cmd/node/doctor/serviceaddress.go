@@ -1,8 +1,8 @@
 package doctor
 
 import (
-	"net/netip"
 	"context"
+	"net/netip"
 	"os/exec"
 	"slices"
 	"strings"

@@ -27,8 +27,8 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 		Place: n.run.Place, Incarnation: n.run.Incarnation, Clock: n.clock, Logger: n.logger.Named("call"),
 		Catalogue: n.reader, Billing: n.billing, Locator: l, Host: n.host, Prompts: prompts, Trunks: n.trunks, Carriers: n.desk,
 		Legs: leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media}, MediaTimeout: n.config.MediaTimeout,
-		Captions: n.stt.Captions,
-		Tracing:  call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
+		Captions: n.stt.Captions, RingTime: n.config.MaxRingTime,
+		Tracing: call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
 		Admission: callflow.Admission{
 			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
 			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses, Logins: n.replica.Logins(),

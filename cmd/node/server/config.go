@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
+	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/screening"
@@ -108,13 +109,14 @@ type Config struct {
 
 	Heartbeat       time.Duration // how far off the end of a stay may be after a crash
 	MediaTimeout    time.Duration // a caller whose RTP stops for so long is released; 0: never
-	ForwardMedia    string        // forwardMedia, or what earlier releases knew besides
-	CustomerCPU     int           // percent of the processors' time for each kind of one customer's work; 0: no limit
-	MaxVideoRate    int           // Mbit/s; 0: no video
-	MaxMediaLoad    int           // percent of the processors' time for audio, above which callers are refused; 0: no limit
-	LoadRelief      bool          // calls are given to other nodes while their audio is late here
-	MaxCalls        int           // on this node; 0: no limit
-	MaxParticipants int           // in conferences on this node; 0: no limit
+	MaxRingTime     time.Duration
+	ForwardMedia    string // forwardMedia, or what earlier releases knew besides
+	CustomerCPU     int    // percent of the processors' time for each kind of one customer's work; 0: no limit
+	MaxVideoRate    int    // Mbit/s; 0: no video
+	MaxMediaLoad    int    // percent of the processors' time for audio, above which callers are refused; 0: no limit
+	LoadRelief      bool   // calls are given to other nodes while their audio is late here
+	MaxCalls        int    // on this node; 0: no limit
+	MaxParticipants int    // in conferences on this node; 0: no limit
 
 	MaxSpeakers  int  // of a crowd who are heard at once in a conference
 	AutoGain     bool // speakers are brought to one loudness
@@ -167,7 +169,7 @@ func DevConfig() Config {
 		Role: "all", Timing: clustering.DefaultTiming(), Seed: true, OpenHTTP: true, WebhookPrivate: true, EventsKept: events.DefaultKeep,
 		Recognition: speech.Defaults(), Failover: callfailover.Defaults(),
 		SocketHeartbeat: controlsocket.DefaultHeartbeat, SocketTimeout: controlsocket.DefaultTimeout,
-		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, ForwardMedia: forwardMedia, LoadRelief: true,
+		Heartbeat: 5 * time.Second, MediaTimeout: 60 * time.Second, MaxRingTime: callflow.DefaultRingTime, ForwardMedia: forwardMedia, LoadRelief: true,
 		MaxSpeakers: mixer.DefaultSpeakers, AutoGain: true, ComfortNoise: -60, SendBatching: BatchAuto,
 		StorePatience: time.Second, OfflineCredit: "auto", CopyMaxAge: 24 * time.Hour, JournalSize: 1024,
 		journalGather:    100 * time.Millisecond,
@@ -306,9 +308,11 @@ func (c Config) check() (settings, error) {
 	if c.Heartbeat < 100*time.Millisecond {
 		return s, fmt.Errorf("heartbeat %v: at least 100ms", c.Heartbeat)
 	}
-	if c.MaxCalls < 0 || c.MaxParticipants < 0 || c.MediaTimeout < 0 {
-		return s, fmt.Errorf("--max-calls %d, --max-participants %d, --media-timeout %v: none may be below 0",
-			c.MaxCalls, c.MaxParticipants, c.MediaTimeout)
+	if c.MaxCalls < 0 || c.MaxParticipants < 0 {
+		return s, fmt.Errorf("--max-calls %d, --max-participants %d: neither may be below 0", c.MaxCalls, c.MaxParticipants)
+	}
+	if err := callflow.CheckTimeouts(c.MediaTimeout, c.MaxRingTime); err != nil {
+		return s, err
 	}
 	if s.digest, err = screening.ParseAlgorithms(c.Digest); err != nil {
 		return s, fmt.Errorf("--digest: %w", err)

@@ -230,6 +230,8 @@ func keys() []key {
 			"that it is full. 0: no limit", func(c *server.Config) *int { return &c.MaxParticipants }),
 		duration(sectionCalls, "media-timeout", "`TIME` without RTP and RTCP after which a call is released; a caller on hold or "+
 			"muted is probed first. 0: never", func(c *server.Config) *time.Duration { return &c.MediaTimeout }),
+		duration(sectionCalls, "max-ring-time", "longest `TIME` that a caller may wait for the other party's answer, 30s to 15m",
+			func(c *server.Config) *time.Duration { return &c.MaxRingTime }),
 		text(sectionCalls, "speech", "text-to-speech `COMMAND` or URL for applications, such as \"espeak-ng --stdout -v "+
 			"{language}\", or http://HOST/v1/audio/speech?model=MODEL&voice=VOICE. Empty: none; conclave dev uses espeak-ng if it is installed",
 			func(c *server.Config) *string { return &c.Speech }),

@@ -47,10 +47,7 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	w.do("alpha-1", "accounts", "add", "small", "--customer", "Lab", "--tariff", "Lab", "--balance", "2.00")
 	w.do("alpha-1", "accounts", "edit", "small", "--offline-credit", "0")
 	w.must(w.operator.AddRoom(w.ctx, w.Lab, "alpha-1", "alpha", small, "--account", "small"))
-	added := time.Now()
-	w.until("beta's replica has the account", func() bool {
-		return w.metrics("beta-1")["conclave_copy_age_seconds"] < time.Since(added).Seconds()-1
-	})
+	w.awaitReplica("beta-1")
 	callers := []one{w.callRoom("beta-1", small), w.callRoom("gamma-1", small)}
 	w.awaitStays(2)
 	w.until("beta has a lease", func() bool { return w.leased("beta-1", "small") > 0 })

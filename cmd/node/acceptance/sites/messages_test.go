@@ -37,6 +37,7 @@ func TestMessagesAtASiteThatIsCutOff(t *testing.T) {
 	is("ann", "available")
 	w.must(bob.Text(w.ctx, "ann", "before", 200))
 
+	w.awaitReplica("beta-1")
 	w.cut("alpha", "beta")
 	w.cut("beta", "db")
 	is("ann", "offline")

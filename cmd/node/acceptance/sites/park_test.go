@@ -64,6 +64,7 @@ func TestSlotIsFilledTwiceInACut(t *testing.T) {
 	ann, bob := w.desk("ann", "alpha-1", hz(0)), w.desk("bob", "alpha-1", hz(1))
 	cat, dan := w.desk("cat", "beta-1", hz(2)), w.desk("dan", "beta-1", hz(3))
 
+	w.awaitReplica("beta-1")
 	w.must(w.Isolate("beta"))
 	older := w.parkAt(ann, bob)
 	newer := w.parkAt(cat, dan)

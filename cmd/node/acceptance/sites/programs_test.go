@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/events"
@@ -58,10 +57,7 @@ func TestProgramsAtASiteThatIsCutOff(t *testing.T) {
 	w.must(json.Unmarshal([]byte(w.do("beta-1", "accounts", "list", "-o", "json")), &accounts))
 	w.do("beta-1", "applications", "add", "Help", "--account", accounts[0].ID, "--script", script)
 	w.do("beta-1", "numbers", "add", help, "--application", "Help")
-	added := time.Now()
-	w.until("the node has copied them", func() bool {
-		return w.metrics("beta-1")["conclave_copy_age_seconds"] < time.Since(added).Seconds()-2
-	})
+	w.awaitReplica("beta-1")
 	near, far := w.events("beta-1"), w.events("alpha-1")
 	w.cut("beta", "alpha")
 	w.cut("beta", "db")

@@ -75,6 +75,16 @@ func (w *world) count(query string, args ...any) (n int) {
 	return n
 }
 
+// awaitReplica waits until a node's local replica has all changes so far.
+func (w *world) awaitReplica(node string) {
+	w.Helper()
+	began := time.Now()
+	w.until(node+" has refreshed its replica", func() bool {
+		since := time.Since(began)
+		return w.metrics(node)["conclave_copy_age_seconds"] < since.Seconds()-1
+	})
+}
+
 // records waits until the database has so many, and tells if there are more. Those of one
 // account are told one after the other, over the WAN.
 func (w *world) records(n int) {

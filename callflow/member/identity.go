@@ -1,0 +1,84 @@
+package member
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Identity is how the two parties of a bridge know each other. Only the customer's own phones and SIP hosts are told whom they talk
+// to: others must not learn a user's name, or the target of a forwarding.
+type Identity struct {
+	member     *Member
+	represents *roster.Party // see Represent
+	peer       roster.Party
+}
+
+// Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
+func (i *Identity) Own() store.CallerIdentity {
+	own := i.member.call.Identity()
+	if p := i.represents; p != nil {
+		return p.Identity(own.Customer)
+	}
+	return own
+}
+
+// Peer returns the other party. It is the zero value unless the caller is one of two in a bridge.
+func (i *Identity) Peer() roster.Party { return i.peer }
+
+// Represent makes one end of a hairpin appear as the party behind the other end.
+func (i *Identity) Represent(p roster.Party) {
+	if i.represents = &p; i.member.Joined() && i.member.Policy().TwoParty {
+		i.member.Do(conference.Command{Verb: conference.Represent, Party: p})
+	}
+}
+
+// meet takes the other party from a new participant state, and shows it to the endpoint.
+func (i *Identity) meet(p roster.Party) {
+	m, c, before := i.member, i.member.call, i.peer
+	if i.peer = p; p == before || p.Participant == "" || !i.isTold() {
+		return
+	}
+	to, known := i.connected(p)
+	switch {
+	case !known:
+	case m.Policy().AppControlled && c.Party.Shown == "": // the application has chosen what its parties see of each other
+		c.Party.Shown = cmp.Or(to.Number, call.Anonymous)
+	default:
+		to.Show(c)
+	}
+}
+
+func (i *Identity) isTold() bool {
+	c := i.member.call
+	ownUser := c.Party.User != "" && c.Party.Customer == i.member.room.CustomerID
+	return (ownUser || c.Party.ByAddress) && !c.Peer().Internal && !c.Leg.HungUp()
+}
+
+// connected returns what a phone is shown of a party. A service, such as a mailbox, has nothing to show.
+func (i *Identity) connected(p roster.Party) (_ call.Connected, known bool) {
+	c, names := i.member.call, i.member.service.config.Directory
+	to := call.Connected{Name: p.Name, Number: cmp.Or(p.User, p.Number), Realm: names.Realm}
+	digits, international := strings.CutPrefix(to.Number, "+")
+	switch {
+	case p.Withheld:
+		return to, true
+	case p.User != "" && p.Name == "":
+		ctx, cancel := c.Node.StoreContext(context.Background())
+		defer cancel()
+		user, _ := names.User(ctx, p.User)
+		to.Name = user.Name
+	case international && strings.Trim(digits, "0123456789") != "":
+		return to, false
+	case strings.Contains(to.Number, ":"):
+		uri, _ := signaling.ReadContact(to.Number) // one that cannot be read has no user
+		to.Number = uri.User
+	}
+	return to, to.Number != ""
+}

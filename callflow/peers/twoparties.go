@@ -1,0 +1,44 @@
+package peers
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// serveTwoParties registers the methods that go from one leg of a two-party call to the other.
+func serveTwoParties(s *rpc.Server, h Hosting) {
+	rpc.Handle(s, methodProgress, func(_ context.Context, _ certs.Identity, p outbound.Progress) (empty, error) {
+		h.Progress(p)
+		return empty{}, nil
+	})
+	rpc.Handle(s, methodEarlyKey, func(_ context.Context, _ certs.Identity, key focus.EarlyKey) (empty, error) {
+		h.EarlyKey(key)
+		return empty{}, nil
+	})
+	rpc.Handle(s, methodMessage, func(ctx context.Context, _ certs.Identity, m member.Message) (int, error) {
+		return h.Message(ctx, m), nil
+	})
+}
+
+// Progress sends a callee's provisional response to the node at which its caller waits.
+func (c *Client) Progress(ctx context.Context, node store.Place, p outbound.Progress) error {
+	_, err := rpc.Call[outbound.Progress, empty](ctx, c.rpc, c.identity(node), methodProgress, p)
+	return err
+}
+
+// EarlyKey sends a caller's key to the node that rings its callee.
+func (c *Client) EarlyKey(ctx context.Context, node store.Place, key focus.EarlyKey) error {
+	_, err := rpc.Call[focus.EarlyKey, empty](ctx, c.rpc, c.identity(node), methodEarlyKey, key)
+	return err
+}
+
+// Message has a node send an instant message to its caller, and returns the status of that one's endpoint.
+func (c *Client) Message(ctx context.Context, node store.Place, m member.Message) (status int, err error) {
+	return rpc.Call[member.Message, int](ctx, c.rpc, c.identity(node), methodMessage, m)
+}
