@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	firstPort = 10000
+	firstPort = 10500 // browsers refuse port 10080
 	blockSize = 500
-	blocks    = 44 // up to 31999
+	blocks    = 43 // up to 31999
 )
 
 // Ports returns the first of n consecutive ports of 127.0.0.1, 1 to 500, that are
