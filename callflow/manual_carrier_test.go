@@ -89,14 +89,14 @@ func (g *manualCarrier) send(sdp []byte, lines ...string) {
 }
 
 // respond sends the response of the callee with a tag.
-func (g *manualCarrier) respond(tag string, status int, sdp []byte) {
+func (g *manualCarrier) respond(tag string, status int, sdp []byte, headers ...string) {
 	g.Helper()
 	in, to := g.invite, g.invite.To().Value()
 	if tag != "" {
 		to += ";tag=" + tag
 	}
-	g.send(sdp, fmt.Sprint("SIP/2.0 ", status, " Status"), "Via: "+in.Via().Value(), "From: "+in.From().Value(), "To: "+to,
-		"CSeq: "+in.CSeq().Value())
+	g.send(sdp, append([]string{fmt.Sprint("SIP/2.0 ", status, " Status"), "Via: " + in.Via().Value(), "From: " + in.From().Value(),
+		"To: " + to, "CSeq: " + in.CSeq().Value()}, headers...)...)
 }
 
 // progress sends a 183, and starts the media of a callee.

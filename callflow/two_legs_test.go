@@ -145,6 +145,19 @@ func TestPBXReplacesCalls(t *testing.T) {
 	p.nothingLeft()
 }
 
+func TestCalleeWithholdsItsIdentity(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t)
+	bob, callee, g := f.line("bob"), f.handset(5, 0), f.manualCarrier()
+	f.phone.set(g.address())
+	answered := bob.dial(personNumber)
+	g.rings()
+	g.progress("callee", callee)
+	g.respond("callee", 200, nil, "Privacy: id")
+	f.must(<-answered)
+	bob.shows("anonymous")
+}
+
 func TestMessagesPassWithinACall(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)

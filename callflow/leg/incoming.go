@@ -18,7 +18,11 @@ var ErrUnusableAnswer = errors.New("the SDP answer is unusable")
 // offer to a call that came without.
 func (l *Leg) Describe(in *signaling.Invite) ([]byte, error) {
 	l.sdp.mu.Lock()
-	l.sdp.local.Opportunistic = in.Flow().Encrypted()
+	local := &l.sdp.local
+	local.Opportunistic = in.Flow().Encrypted()
+	if local.Opportunistic && in.Offer() == nil && !in.Flow().WebSocket() && local.Profile.Keying == offeranswer.Plain {
+		local.Profile = offeranswer.OptionalSDES
+	}
 	l.sdp.mu.Unlock()
 	if offer := in.Offer(); offer != nil {
 		return l.sdp.answer(offer, portTime)

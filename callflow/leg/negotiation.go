@@ -25,6 +25,7 @@ type negotiation struct {
 	mu      sync.Mutex
 	formats []codec.Format    // that are offered and taken; nil: all
 	local   offeranswer.Local // our latest description
+	listed  string            // the formats of the endpoint's latest description, if it may send several
 	peer    Peer
 	ssrc    uint32
 	held    bool
@@ -72,6 +73,9 @@ func (n *negotiation) sendAnswer(answer []byte) []byte {
 		n.local.Version = offeranswer.VersionOf(n.local.Sent)
 	} else {
 		n.local.Sent = answer
+	}
+	if n.listed != "" { // it may give a type of our earlier offer another meaning
+		n.local.Numbers = offeranswer.NumbersIn(answer).And(n.local.Numbers)
 	}
 	return n.local.Sent
 }
@@ -142,7 +146,8 @@ func (n *negotiation) hold(m offeranswer.Media) (held, news bool) {
 func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if agreed.Inbound != nil { // the endpoint's types may not be ours
+	if n.listed = ""; agreed.Inbound != nil { // the endpoint's types may not be ours
+		n.listed = offeranswer.Listed(description)
 		n.local.Numbers = n.local.Numbers.And(offeranswer.NumbersIn(n.local.Sent))
 	}
 	n.local.Numbers, n.local.Refused = n.local.Numbers.And(offeranswer.NumbersIn(description)), agreed.Refused
@@ -159,7 +164,15 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 	}
 	n.mu.Lock()
 	local, formats := n.again(), n.offered()
+	repeats := n.listed != "" && n.listed == offeranswer.Listed(offer)
 	n.mu.Unlock()
+	before := n.leg.media.Agreed()
+	if repeats { // a refresh or a hold keeps the codec in use
+		other := func(f codec.Format) bool {
+			return f.Name != before.Format.Name || f.ClockRate != before.Format.ClockRate
+		}
+		formats = slices.DeleteFunc(slices.Clone(formats), other)
+	}
 	answer, agreed, err := offeranswer.Answer(offer, formats, local)
 	if err != nil {
 		return nil, err
@@ -177,6 +190,9 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 		if answer, agreed, err = offeranswer.Answer(offer, formats, local); err != nil {
 			return nil, err
 		}
+	}
+	if repeats {
+		agreed = agreed.Continuing(before)
 	}
 	if err := n.apply(agreed, offer); err != nil {
 		return nil, err

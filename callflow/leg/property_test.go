@@ -37,6 +37,7 @@ type farEnd struct {
 	leg     *Leg
 	conn    *net.UDPConn
 	types   map[string]int // by which it receives; they stay for the dialog (section 8.3.2)
+	latest  []byte         // its description
 	version int
 	header  rtp.Header
 	now     time.Duration
@@ -133,6 +134,7 @@ func (f *farEnd) describe(legs map[string]int) (description []byte, codecs []str
 	f.version++
 	description = fmt.Appendf(nil, "v=0\r\no=- 1 %d IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio %d RTP/AVP%s\r\n%s",
 		f.version, f.conn.LocalAddr().(*net.UDPAddr).Port, line, attributes)
+	f.latest = description
 	fmt.Fprintf(&f.history, "the far end:\n%s", description)
 	return description, codecs
 }
@@ -262,6 +264,30 @@ func TestLegalOffersAndAnswersCarryAudioAndKeys(t *testing.T) {
 				}
 				f.exchangesKeys(legs)
 			}
+		})
+	}
+}
+
+// The far end refreshes the session with its answer as an offer, and sends the same codec as before.
+func TestRefreshKeepsTheCodecInUse(t *testing.T) {
+	for seed := range uint64(20) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			f := newFarEnd(t, seed)
+			legs, codecs := f.answers()
+			used := codecs[len(codecs)-1]
+			f.talks(used, legs, codecs)
+			answer, err := f.leg.Offer(f.latest)
+			f.must(err)
+			again, err := f.leg.Offer(f.latest)
+			f.must(err)
+			offer, err := f.leg.LocalOffer()
+			f.must(err)
+			legs = f.typesIn(answer)
+			if _, kept := legs[used]; !kept || string(again) != string(answer) || f.typesIn(offer)[events] != legs[events] {
+				t.Fatalf("%s is in use; the answers and the next offer:\n%s%s%s", used, answer, again, offer)
+			}
+			f.talks(used, legs, []string{used})
+			f.exchangesKeys(legs)
 		})
 	}
 }

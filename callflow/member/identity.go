@@ -22,9 +22,13 @@ type Identity struct {
 
 // Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
 func (i *Identity) Own() store.CallerIdentity {
-	own := i.member.call.Identity()
+	c := i.member.call
+	own := c.Identity()
 	if p := i.represents; p != nil {
 		return p.Identity(own.Customer)
+	}
+	if d := c.Leg.Dialog(); d != nil && c.Outgoing() && d.State().PeerWithheld {
+		own.Withheld = true
 	}
 	return own
 }

@@ -65,3 +65,9 @@ func (in *Invite) PartyPrivacy() bool {
 		return privacy != "" && !strings.HasPrefix(privacy, "off") && !strings.EqualFold(parameter(params, "party"), "called")
 	})
 }
+
+// withholdsIdentity reports whether Privacy has the value id (RFC 3325 section 9.3).
+func (m *message) withholdsIdentity() bool {
+	values := strings.FieldsFunc(strings.ToLower(m.get("privacy")), func(r rune) bool { return r == ';' || r == ',' || r == ' ' })
+	return slices.Contains(values, "id")
+}

@@ -262,7 +262,7 @@ func (uas *dialogServer) onUpdate(t *serverTx) {
 		_ = t.respond(uas.success(t, nil))
 		return
 	}
-	if d.early != nil && d.early.invite.Offer() == nil || !d.offers.tryPeer() { // the first offer is ours to make
+	if d.early != nil && d.early.awaitsAnswer() || !d.offers.tryPeer() { // the first offer is ours to make
 		t.reject(491, "")
 		return
 	}

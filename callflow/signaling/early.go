@@ -12,7 +12,8 @@ import (
 
 // A call can be heard before it is answered, and paid for: a 183 with a session description
 // begins its dialog. Where the caller knows 100rel it is repeated until the PRACK (RFC 3262),
-// and the 200 waits for that. A call without an offer rings without media: our offer is in the 200.
+// and the 200 waits for that. A call without an offer rings without media: our offer is in the 200. If
+// it requires 100rel, that offer is in the 183 instead, and the answer in the PRACK (section 5).
 
 // servesHeader is Supported in responses. Of our requests, only the first INVITE names 100rel (earlydialogs.go).
 var servesHeader = Header{"Supported", supported + ", 100rel"}
@@ -31,6 +32,9 @@ type early struct {
 	acked      chan struct{} // closed by the ACK of the 200
 	promised   atomic.Bool   // Answer has been called; any goroutine may read it
 }
+
+// awaitsAnswer reports whether the INVITE had no offer, and ours has no answer yet.
+func (e *early) awaitsAnswer() bool { return e.invite.Offer() == nil && !e.heard }
 
 // unpracked is a reliable response that the caller has not acknowledged.
 type unpracked struct {
@@ -75,7 +79,7 @@ func (in *Invite) beginEarly(sdp []byte, h DialogHandler) (*Dialog, error) {
 	d.localSDP, d.established = sdp, true
 	close(d.settled)
 	d.early = &early{invite: in, status: 183, acked: make(chan struct{})}
-	if r.sdp != nil && (r.hasToken("supported", "100rel") || r.hasToken("require", "100rel")) {
+	if r.sdp != nil && r.hasToken("supported", "100rel") || r.hasToken("require", "100rel") {
 		d.early.number = 1 + rand.Uint32N(1<<31-1)
 	}
 	in.early = d
@@ -123,9 +127,16 @@ func (uas *dialogServer) onPRACK(t *serverTx) {
 		t.reject(481, "")
 		return
 	}
+	answers := d.early.awaitsAnswer()
 	d.early.unpracked, d.early.heard = nil, true
 	var answer []byte
-	if t.sdp, _ = sessionDescription(t.message); len(t.body) > 0 && t.sdp != nil {
+	if t.sdp, _ = sessionDescription(t.message); answers {
+		if t.sdp == nil || uas.remoteAnswer(t.sdp) != nil {
+			t.reject(200, "")
+			d.finish(End{By: ByLocal, Cause: CauseNoAnswer}, true)
+			return
+		}
+	} else if len(t.body) > 0 && t.sdp != nil {
 		var err error
 		if answer, err = uas.negotiate(t); err != nil {
 			t.reject(200, "")

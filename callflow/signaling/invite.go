@@ -288,7 +288,7 @@ func (in *Invite) success(d *Dialog, r *request, sdp []byte) *sip.Response {
 		return res
 	}
 	res := anew(r)
-	d.uas.awaitACK(r, res, r.sdp == nil, true)
+	d.uas.awaitACK(r, res, r.sdp == nil && sdp != nil, true)
 	d.uas.unacked.anew = anew
 	return res
 }

@@ -18,7 +18,7 @@ func (d *Dialog) Report(status int) {
 
 // take notes a status to report, and returns whether it is news.
 func (e *early) take(status int) bool {
-	if status == 183 && e.invite.Offer() == nil { // the caller cannot hear the early media
+	if status == 183 && e.invite.Offer() == nil && e.number == 0 { // the caller cannot hear the early media
 		status = 180
 	}
 	if status == e.status {
@@ -51,19 +51,19 @@ func (uas *dialogServer) provisional(status int, reliable, withSDP bool) {
 	in.mu.Lock()
 	way, closed := in.way, in.closed
 	in.mu.Unlock()
-	offered := in.Offer() != nil
-	if closed != nil || !offered && in.tx.hasToken("require", "100rel") { // a reliable one would need our offer (RFC 3262 section 5)
+	if closed != nil {
 		return
 	}
+	hasMedia := in.Offer() != nil || reliable
 	headers := []Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}
 	if reliable {
 		headers = append(headers, Header{"Require", "100rel"}, Header{"RSeq", strconv.Itoa(int(d.early.number))})
 	}
-	if offered && in.tx.has("p-early-media") { // RFC 5009 section 8
+	if hasMedia && in.tx.has("p-early-media") { // RFC 5009 section 8
 		headers = append(headers, Header{"P-Early-Media", "sendrecv"})
 	}
 	res := e.response(way.message, status, "", in.localTag, headers...)
-	if offered && withSDP {
+	if hasMedia && withSDP {
 		setSDP(res, d.localSDP)
 	}
 	send := func() error { return way.respond(res) }

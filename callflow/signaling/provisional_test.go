@@ -76,6 +76,29 @@ func TestCallWithoutAnOfferRings(t *testing.T) {
 	p.bye()
 }
 
+// RFC 3262 section 5: our offer is in the first reliable response, and the answer in its PRACK.
+func TestCallWithoutAnOfferRequiresReliableResponses(t *testing.T) {
+	p, d, h, first := unanswered(t, Config{Clock: clockwork.NewFakeClock()}, "", "Require: 100rel")
+	if string(first.body) != testAnswer || !first.has("rseq") {
+		t.Fatalf("183 with %v and %q", first.fields, first.body)
+	}
+	p.prack(first, testOffer)
+	if ok, got := p.expect("PRACK", 200), wait(t, h.answers, "the answer"); got != testOffer || len(ok.body) > 0 {
+		t.Errorf("the answer is %q, and the response to it has %q", got, ok.body)
+	}
+	d.Report(180)
+	p.prack(p.expect("INVITE", 180), "")
+	p.expect("PRACK", 200)
+	if err := d.Answer(); err != nil {
+		t.Fatal(err)
+	}
+	if ok := p.expect("INVITE", 200); len(ok.body) > 0 {
+		t.Errorf("the 200 has %q", ok.body)
+	}
+	p.send(p.request("ACK", "", 1, ""))
+	p.bye()
+}
+
 func TestInviteExpires(t *testing.T) {
 	clock := clockwork.NewFakeClock()
 	p, _, h, _ := unanswered(t, Config{Clock: clock}, testOffer, "Expires: 3")

@@ -1,6 +1,7 @@
 package offeranswer
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -123,4 +124,37 @@ func (m Media) Offered() Media {
 	}
 	m.ComfortNoise = 0 // our offers have none, and its type might be taken
 	return m
+}
+
+// Continuing returns the agreement on an offer that repeats the formats of the peer's answer in before. What could arrive then still
+// can, unless its payload type has another meaning now: many peers do not read the answer to a session refresh.
+func (m Media) Continuing(before Media) Media {
+	if before.Inbound == nil {
+		return m
+	}
+	in := Inbound{slices.Clone(before.Inbound.choices), before.Inbound.events}
+	taken := func(number uint8) bool {
+		return number == m.DTMF || slices.ContainsFunc(in.choices, func(c choice) bool { return c.format.PayloadType == int(number) })
+	}
+	if taken(in.events) {
+		in.events = 0
+	}
+	for i, c := range in.choices {
+		if taken(c.offered) {
+			in.choices[i].offered = uint8(c.format.PayloadType)
+		}
+	}
+	m.Inbound = &in
+	return m
+}
+
+// Listed identifies the audio formats of a description, with their order and their payload types.
+func Listed(description []byte) string {
+	var list []byte
+	for _, p := range audioPayloads(description) {
+		if list = fmt.Append(list, " ", p.number); p.number >= firstDynamic && len(p.mappings) > 0 {
+			list = fmt.Append(list, "=", meaning(p.mappings[0].name, p.mappings[0].clockRate))
+		}
+	}
+	return string(list)
 }

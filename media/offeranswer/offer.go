@@ -52,7 +52,7 @@ func (l Local) ReadAnswer(answer []byte, formats []codec.Format, offered Directi
 	if err != nil {
 		return Media{}, err
 	}
-	if agreed.Profile.Keying != l.Profile.Keying {
+	if agreed.Profile.Keying != l.Profile.Keying && (l.Profile != OptionalSDES || agreed.Profile.Keying != Plain) {
 		return Media{}, fmt.Errorf("%w: %s was offered, and %s answered", ErrNoCommonMedia, l.Profile, agreed.Profile)
 	}
 	agreed.Direction = narrow(offered, agreed.Direction)

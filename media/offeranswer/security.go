@@ -39,6 +39,9 @@ func (p Profile) String() string {
 	return "SRTP by " + string(p.Keying)
 }
 
+// OptionalSDES offers keys with RTP/AVP, which the answer may leave out (RFC 8643).
+var OptionalSDES = Profile{Keying: SDES, Transport: "RTP/AVP"}
+
 // transport is the word of the m= line.
 func (p Profile) transport() string {
 	return cmp.Or(p.Transport, map[Keying]string{Plain: "RTP/AVP", SDES: "RTP/SAVP", DTLS: "UDP/TLS/RTP/SAVP"}[p.Keying])

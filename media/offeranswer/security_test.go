@@ -113,3 +113,23 @@ func TestAnswersKeepToTheOffer(t *testing.T) {
 		}
 	}
 }
+
+func TestOptionalKeysMayBeLeftOut(t *testing.T) {
+	l := secured
+	l.Profile = OptionalSDES
+	sent, err := Offer(ours, l, SendRecv)
+	if err != nil || !strings.Contains(string(sent), " RTP/AVP ") || !strings.Contains(string(sent), "a=crypto:") {
+		t.Fatalf("%v:\n%s", err, sent)
+	}
+	for takes, want := range map[bool]Keying{true: SDES, false: Plain} {
+		peer := secured
+		peer.Opportunistic = takes
+		answer, _, err := Answer(sent, ours, peer)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if m, err := l.ReadAnswer(answer, ours, SendRecv); err != nil || m.Profile.Keying != want {
+			t.Errorf("%v, %v:\n%s", m.Profile, err, answer)
+		}
+	}
+}
