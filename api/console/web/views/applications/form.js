@@ -99,8 +99,12 @@ async function save({ id }, values) {
   const saved = id ? await edit(path('applications', id), { ...values, homeSite: values.homeSite || undefined, replaceVariables: true })
     : await post('/applications', filled(values));
   if (saved.secret && (saved.url || saved.statusUrl)) await showSecret(saved.secret);
-  toast(saved.warnings ? `Saved, with a warning about ${saved.warnings.join('; ')}.` : 'Saved.', Boolean(saved.warnings));
-  if (!id) location.hash = path('applications', saved.id);
+  const report = () => toast(saved.warnings ? `Saved, with a warning about ${saved.warnings.join('; ')}.` : 'Saved.', Boolean(saved.warnings));
+  if (id) report();
+  else {
+    window.addEventListener('hashchange', report, { once: true }); // a new page removes earlier warnings
+    location.hash = path('applications', saved.id);
+  }
   return false;
 }
 
