@@ -6,15 +6,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Recording is a file of what a phone has heard. There is a new one for each call.
-// It ends when the phone holds: baresip 1.0 does not go on with it after the resume,
-// although it plays.
+// Recording is a file of what a phone has heard. There is a new one for each call,
+// and for each provisional response with SDP. It ends when the phone holds: baresip 1.0
+// does not continue it after the resume, although it plays.
 type Recording struct {
 	tone.Sound
 	Path  string
@@ -27,7 +26,7 @@ func (r Recording) Began() time.Time { return r.Ended.Add(-r.Duration()) }
 // Recordings returns what the phone has heard, the oldest first, those of calls
 // that go on as far as they are.
 func (p *Phone) Recordings() ([]Recording, error) {
-	paths, err := filepath.Glob(filepath.Join(p.recordings, "*-dec.wav"))
+	paths, err := filepath.Glob(filepath.Join(p.recordings, "*-dec.wav")) // sorted by name, which is the time of the start
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +42,6 @@ func (p *Phone) Recordings() ([]Recording, error) {
 		}
 		all = append(all, Recording{Sound: sound, Path: path, Ended: info.ModTime()})
 	}
-	slices.SortFunc(all, func(a, b Recording) int { return a.Began().Compare(b.Began()) })
 	return all, nil
 }
 

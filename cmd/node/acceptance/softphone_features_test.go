@@ -286,6 +286,7 @@ func TestSoftphonePageOutlivesItsNode(t *testing.T) {
 	s := openSoftphone(t, ctx, "https://"+door+"/phone/")
 	s.signIn("ann", userPassword)
 	s.lists("bob", "Available")
+	hasPhones(t, ctx, a1, "ann", 1)
 	s.Evaluate(`window.losses = 0; new MutationObserver(() => { losses += document.querySelector('#status').textContent.includes('lost'); })
 		.observe(document.querySelector('#status'), { childList: true })`)
 	reconnected := func(times int) {

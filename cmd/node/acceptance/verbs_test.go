@@ -53,7 +53,7 @@ func TestVerbsShapeSIP(t *testing.T) {
 		{"carriers", "set", "Elsewhere", second.Address()}, {"routes", "add", "Elsewhere", "--number", "33"},
 		{"carriers", "set", "Premium", second.Address()}, {"routes", "add", "Premium", "--number", "49"},
 	} {
-		command(t, ctx, n, args...)
+		command(t, ctx, c.nodes["edge"], args...) // it chooses the route, and would see another node's change only after 2 s
 	}
 	ann := phone(t, 0, baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", n.SIP()))
