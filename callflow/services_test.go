@@ -49,7 +49,7 @@ func (h *handset) isTold(status int) {
 	})
 }
 
-// forwardedCall has ann call bob, whose call goes on to cat.
+// forwardedCall has ann call bob, who forwards the call to cat.
 func forwardedCall(when rules.Condition, prepare func(*firm)) func(*firm) (ann, cat *firmLine) {
 	return func(f *firm) (ann, cat *firmLine) {
 		f.must(f.dialer().Forwarding.Forward(f.room.CustomerID, f.user("bob"), when, "cat"))

@@ -268,7 +268,7 @@ func TestLegalOffersAndAnswersCarryAudioAndKeys(t *testing.T) {
 	}
 }
 
-// The far end refreshes the session with its answer as an offer, and sends the same codec as before.
+// The far end refreshes the session with its answer as an offer, and keeps its codec.
 func TestRefreshKeepsTheCodecInUse(t *testing.T) {
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

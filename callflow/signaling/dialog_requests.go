@@ -182,7 +182,7 @@ func (uas *dialogServer) acked(r *request) {
 	uas.resume()
 }
 
-// takeLateAnswer reads the answer in an ACK, and reports whether the call can go on. Some peers leave it out after a re-INVITE, and
+// takeLateAnswer reads the answer in an ACK, and reports whether the call can continue. Some peers leave it out after a re-INVITE, and
 // mean the session to stay as it was.
 func (uas *dialogServer) takeLateAnswer(ack *request, initial bool) bool {
 	d := uas.dialog

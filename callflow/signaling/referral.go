@@ -83,6 +83,6 @@ func (uas *dialogServer) refreshReferral(t *serverTx) bool {
 		return true
 	}
 	t.reject(200, "", Header{"Contact", contact}, Header{"Expires", strconv.Itoa(int(lasts / time.Second))})
-	d.endpoint.tasks.spawn(func() { _ = d.uac.notifyReferral(d.endpoint.tasks.calls, id, status, state) }) // the call goes on in any case
+	d.endpoint.tasks.spawn(func() { _ = d.uac.notifyReferral(d.endpoint.tasks.calls, id, status, state) }) // the call continues anyway
 	return true
 }
