@@ -40,37 +40,38 @@ type pair struct {
 	lastHeard atomic.Pointer[time.Time] // of the node that calls are taken from; nil: now
 	began     time.Time                 // of all nodes
 	testing.TB
-	store  *sqlstore.Store
-	asked  *asked
-	room   store.Room
-	focus  atomic.Pointer[store.Place] // where the room's conference runs
-	proofs *proofs
-	nodes  map[string]*testNode
-	site   *keeping
-	fails  chan error   // what asking for a seat fails with, one after the other
-	untold chan error   // and telling a standing
-	unsent chan error   // and giving a command
-	quiet  string       // when set: the only node for which that fails
-	seated atomic.Int64 // how often a seat was asked for
-	told   atomic.Int64
-	policy billing.Policy
-	old    bool           // the nodes are as the release before, and relay what their callers say
-	deaf   atomic.Bool    // no node answers a question about media
-	stands chan bool      // when set: a standing was told, and no answer to an INVITE is seen before
-	held   func()         // when set: before the call to the seat that was reserved
-	joined func()         // when set: after the focus has answered that call, and before the ingress learns of it
-	silent netip.AddrPort // when set: where calls between nodes go, and nobody answers
-	parted atomic.Bool    // a and b have lost each other, but for RTP
-	lost   atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP
-	hushed atomic.Bool    // what the conference at b decides reaches no other node
-	unled  atomic.Bool    // no node knows a leader of the site
-	full   atomic.Bool    // b refuses callers
-	healed atomic.Bool    // callers of local conferences may come home
-	mute   atomic.Bool    // the answer to who has a call rerouted gets lost
-	phone  address        // where calls to the outside go
-	second address        // where those to secondNumber do
-	spare  address        // the carrier that is tried after second; empty: none
-	dead   address        // where those of node a go; empty: to the phone, too
+	store    *sqlstore.Store
+	asked    *asked
+	room     store.Room
+	focus    atomic.Pointer[store.Place] // where the room's conference runs
+	proofs   *proofs
+	nodes    map[string]*testNode
+	site     *keeping
+	fails    chan error   // what asking for a seat fails with, one after the other
+	untold   chan error   // and telling a standing
+	unsent   chan error   // and giving a command
+	quiet    string       // when set: the only node for which that fails
+	seated   atomic.Int64 // how often a seat was asked for
+	told     atomic.Int64
+	policy   billing.Policy
+	old      bool           // the nodes are as the release before, and relay what their callers say
+	deaf     atomic.Bool    // no node answers a question about media
+	stands   chan bool      // when set: a standing was told, and no answer to an INVITE is seen before
+	held     func()         // when set: before the call to the seat that was reserved
+	joined   func()         // when set: after the focus has answered that call, and before the ingress learns of it
+	silent   netip.AddrPort // when set: where calls between nodes go, and nobody answers
+	parted   atomic.Bool    // a and b have lost each other, but for RTP
+	homeless atomic.Bool    // no conference can be located
+	lost     atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP
+	hushed   atomic.Bool    // what the conference at b decides reaches no other node
+	unled    atomic.Bool    // no node knows a leader of the site
+	full     atomic.Bool    // b refuses callers
+	healed   atomic.Bool    // callers of local conferences may come home
+	mute     atomic.Bool    // the answer to who has a call rerouted gets lost
+	phone    address        // where calls to the outside go
+	second   address        // where those to secondNumber do
+	spare    address        // the carrier that is tried after second; empty: none
+	dead     address        // where those of node a go; empty: to the phone, too
 }
 
 // address can be set while nodes run.
@@ -169,6 +170,9 @@ func (p *proofs) Verify(header, sipCallID string) (Handover, error) {
 
 // Locate: the room runs at the focus.
 func (p *pair) Locate(_ context.Context, _ store.Room, over sites.Assignment) (sites.Assignment, error) {
+	if p.homeless.Load() {
+		return sites.Assignment{}, errors.New("no node of the home site responds")
+	}
 	return sites.Assignment{Focus: *p.focus.Load(), Kind: store.KindMain, Epoch: max(7, over.Epoch+1)}, nil
 }
 

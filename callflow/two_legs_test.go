@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -229,4 +230,22 @@ func TestTransferOutlivesTheFocus(t *testing.T) {
 			ann.hangsUpOn(target)
 		})
 	}
+}
+
+func TestPartitionOutlastsACall(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	p, caller, callee := forwarding(t, nil, false)
+	answered := caller.earlyCall(t.Context(), accountNumber)
+	callee.lift()
+	p.must(<-answered)
+	caller.hears(tone.Caller(1), true)
+	p.homeless.Store(true)
+	p.leg("a").lose()
+	<-caller.ended
+	p.eventually("the cause is peer-lost", func() bool {
+		calls, err := p.store.ListCalls(t.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		p.must(err)
+		return len(calls) == 2 && calls[0].Cause == store.CausePeerLost && calls[1].Cause == store.CausePeerLost
+	})
 }

@@ -40,6 +40,10 @@ func (m *Member) Refuse(step string, err error) {
 		c.Step(step, call.Refused, err.Error())
 		c.Log().Info("caller not admitted", "step", step, "reason", err)
 		c.Release(r.Cause, r.Prompt)
+	case policy.TwoParty && m.HasJoined(): // a partition has outlasted the call
+		c.Step(step, call.Failed, "the other party cannot be reached")
+		c.Log().Warn("the other party cannot be reached", "step", step, "error", err)
+		c.Release(store.CausePeerLost, r.Prompt)
 	default:
 		c.Step(step, call.Failed, "technical problem")
 		c.Log().Error("admitting the caller failed", "step", step, "error", err)

@@ -24,6 +24,8 @@ const (
 	locateTimeout = 5 * time.Second
 	// pingTimeout exceeds the longest round trip between sites, and is short compared with gossip's failure detection.
 	pingTimeout = 600 * time.Millisecond
+	// logInterval is between the logged failures of one call, which tries five times a second during a partition.
+	logInterval = 10 * time.Second
 )
 
 var (
@@ -54,6 +56,7 @@ type router struct {
 	// voided is the stay of the attempt that has just failed, or nil.
 	voided    *billing.Stay
 	voidCause store.ReleaseCause
+	loggedAt  time.Time
 }
 
 func newRouter(m *Member) router {
@@ -94,7 +97,8 @@ func (r *router) attempt() {
 			step = r.journey.Failed(c.Now(), failure, err)
 			r.endVoided(step.Kind == journey.Wait && !c.Leg.HungUp())
 		case journey.Wait:
-			if step.Err != nil {
+			if step.Err != nil && c.Now().Sub(r.loggedAt) >= logInterval {
+				r.loggedAt = c.Now()
 				c.Log().Info("joining the conference failed; retrying", "step", reached, "error", step.Err)
 			}
 			if step.Slow && m.audio.mixed == nil && !m.Policy().AppControlled {
