@@ -1,11 +1,11 @@
 package serviceaddress
 
 import (
-	"slices"
 	"errors"
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/vishvananda/netlink"

@@ -168,7 +168,7 @@ func (c *coast) complete(stays int) []store.XDR {
 // who were in stay in; the node says how it is. Afterwards every stay has one record, in
 // the right length, and the money adds up.
 func TestAnHourWithoutTheStore(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.StorePatience = 10 * time.Second }) // a busy machine must not look like a second outage
+	c := startCoast(t, func(c *Config) { c.StorePatience = 5 * time.Second }) // a busy machine must not look like a second outage
 	before := c.join()
 	c.cut(c.proxy.Cut)
 	if status, body := c.ready(); status != http.StatusOK || !strings.Contains(body, "store away") {
