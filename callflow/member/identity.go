@@ -18,19 +18,23 @@ type Identity struct {
 	member     *Member
 	represents *roster.Party // see Represent
 	peer       roster.Party
+	withheld   bool // from before a failover; see withholds
 }
 
 // Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
 func (i *Identity) Own() store.CallerIdentity {
-	c := i.member.call
-	own := c.Identity()
+	own := i.member.call.Identity()
 	if p := i.represents; p != nil {
 		return p.Identity(own.Customer)
 	}
-	if d := c.Leg.Dialog(); d != nil && c.Outgoing() && d.State().PeerWithheld {
-		own.Withheld = true
-	}
+	own.Withheld = own.Withheld || i.withholds()
 	return own
+}
+
+// withholds reports whether a callee has asked for privacy in its answer.
+func (i *Identity) withholds() bool {
+	d := i.member.call.Leg.Dialog()
+	return i.withheld || d != nil && d.PeerWithholds()
 }
 
 // Peer returns the other party. It is the zero value unless the caller is one of two in a bridge.

@@ -28,13 +28,15 @@ type Saved struct {
 	// Shown is call.Party.Shown, and Redial the bridge's transfer while its target rings.
 	Shown  string              `json:"Shown,omitempty"`
 	Redial *conference.Attempt `json:"Redial,omitempty"`
+	// Withheld is set for a callee who has asked for privacy.
+	Withheld bool `json:"Withheld,omitempty"`
 	// CallAccount pays for the call, if that is not the room's account.
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 }
 
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, Standing: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
-	s.Shown, s.Redial = m.call.Party.Shown, m.transfer
+	s.Shown, s.Redial, s.Withheld = m.call.Party.Shown, m.transfer, m.Identity.withholds()
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
 	}
@@ -73,7 +75,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
 	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
-	c.Party.Shown, m.transfer = saved.Shown, saved.Redial
+	c.Party.Shown, m.transfer, m.Identity.withheld = saved.Shown, saved.Redial, saved.Withheld
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
 		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {

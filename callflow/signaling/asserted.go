@@ -66,6 +66,13 @@ func (in *Invite) PartyPrivacy() bool {
 	})
 }
 
+// PeerWithholds reports whether the callee has answered with Privacy: id (RFC 5876 section 4.2). A restored dialog does not know.
+func (d *Dialog) PeerWithholds() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.uac.withheld
+}
+
 // withholdsIdentity reports whether Privacy has the value id (RFC 3325 section 9.3).
 func (m *message) withholdsIdentity() bool {
 	values := strings.FieldsFunc(strings.ToLower(m.get("privacy")), func(r rune) bool { return r == ';' || r == ',' || r == ' ' })

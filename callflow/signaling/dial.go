@@ -394,7 +394,7 @@ func (d *Dialog) initAsClient(res *message) error {
 		}
 	}
 	d.state.PeerUpdates = res.hasToken("allow", "UPDATE")
-	d.state.PeerWithheld = res.withholdsIdentity()
+	d.uac.withheld = res.withholdsIdentity()
 	d.timer = takeSessionTimer(res, d.endpoint.config.Clock.Now())
 	return nil
 }

@@ -61,10 +61,9 @@ type DialogState struct {
 	Network        string         `json:"Network"`               // as in Via
 	Local          netip.AddrPort `json:"Local"`
 	Peer           netip.AddrPort `json:"Peer"`
-	BehindNAT      bool           `json:"BehindNAT,omitzero"`    // so the address in the peer's Contact is of no use
-	PeerUpdates    bool           `json:"PeerUpdates,omitzero"`  // the peer takes UPDATE
-	PeerWithheld   bool           `json:"PeerWithheld,omitzero"` // it has answered with Privacy: id (RFC 5876 section 4.2)
-	SessionExpires time.Duration  `json:"SessionExpires"`        // 0: no session timer
+	BehindNAT      bool           `json:"BehindNAT,omitzero"`   // so the address in the peer's Contact is of no use
+	PeerUpdates    bool           `json:"PeerUpdates,omitzero"` // the peer takes UPDATE
+	SessionExpires time.Duration  `json:"SessionExpires"`       // 0: no session timer
 	WeRefresh      bool           `json:"WeRefresh"`
 	Refreshed      time.Time      `json:"Refreshed"` // last refresh of the session
 	LocalSDP       []byte         `json:"LocalSDP"`  // our last offer or answer

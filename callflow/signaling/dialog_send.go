@@ -21,6 +21,7 @@ type dialogClient struct {
 	auth      *digestClient  // nil without credentials
 	minSE     time.Duration  // that the peer has asked for, or 0
 	asserted  []Header       // name the party that the peer talks to
+	withheld  bool           // see PeerWithholds
 	referrals map[string]int // the last status of each REFER that has a subscription, by its event id
 	pinned    *candidate     // the server of all requests until a 2xx names the remote target; nil afterwards
 	responded func()         // called for each response to a request outside a call; may be nil
