@@ -196,6 +196,7 @@ func (p *pair) Around(context.Context, store.Room, sites.Assignment) (sites.Assi
 
 func (p *pair) Current(store.RoomID) (sites.Assignment, bool) { return sites.Assignment{}, false }
 
+func (p *pair) MayReturn(store.Room) bool    { return false }
 func (p *pair) Healing(store.Room) bool      { return false }
 func (p *pair) Healed(store.Room, bool) bool { return p.healed.Load() }
 

@@ -72,6 +72,8 @@ const (
 	// remember is how long that is believed, without asking again, while the verdict
 	// on the site does not say so yet.
 	remember = 3 * time.Second
+	// recheck replaces remember for callers who wait for the main conference.
+	recheck = 300 * time.Millisecond
 	// maxReleases is how many ended conferences may wait to be released. When there
 	// are more, one is dropped: its room's next caller finds out that it is over.
 	maxReleases = 1024
@@ -86,7 +88,7 @@ type Cluster struct {
 
 	mu     sync.Mutex
 	epoch  uint64                     // of conferences without a registry
-	silent map[string]time.Time       // sites that did not answer: until when it is believed
+	silent map[string]time.Time       // sites that did not answer, and when
 	moved  map[store.RoomID]time.Time // rooms that Around has moved: when
 }
 
@@ -122,7 +124,15 @@ func (c *Cluster) Follow(ctx context.Context, room store.Room, from, over Assign
 // Main is Follow for a caller who must not be moved to a local conference. It fails while the main one cannot be reached, and
 // does not wait for the hold-down of its site.
 func (c *Cluster) Main(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
-	return c.main(ctx, room, over, func(string) bool { return true })
+	return c.main(ctx, room, over, func(site string) bool { return !c.isSilent(site, recheck) })
+}
+
+// MayReturn reports whether an interruption of a room's main conference may still be a short one: the probes have not given its
+// home site up, and this site has no local conference yet.
+func (c *Cluster) MayReturn(room store.Room) bool {
+	home := c.Home(room.HomeSite)
+	here, _ := c.Current(room.ID)
+	return home != c.config.Self.Site && c.config.Reachable(home) && here.Kind != store.KindLocal
 }
 
 // Healed reports whether a partition is over for a room, so that the callers of its local conference may join the main one. alone is
@@ -132,7 +142,7 @@ func (c *Cluster) Healed(room store.Room, alone bool) bool {
 	if home == c.config.Self.Site {
 		return alone && c.config.HasQuorum()
 	}
-	return c.config.Welcomes(home) && !c.isSilent(home)
+	return c.unlessSilent(c.config.Welcomes)(home)
 }
 
 // Healing reports whether a room's home site answers again after a partition. On a link that flaps, Healed follows much later.
@@ -140,7 +150,7 @@ func (c *Cluster) Healing(room store.Room) bool { return c.config.Returning(c.Ho
 
 // find is Locate, with another site asked only if it is usable.
 func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, usable func(site string) bool) (Assignment, error) {
-	a, err := c.main(ctx, room, over, usable)
+	a, err := c.main(ctx, room, over, c.unlessSilent(usable))
 	switch home := c.Home(room.HomeSite); {
 	case err == nil:
 		return a, nil
@@ -227,16 +237,22 @@ func lost(err error) bool {
 	return err != nil && (!errors.As(err, &refusal) || refusal == registry.Expired || refusal == registry.Unknown || refusal == registry.Draining)
 }
 
-func (c *Cluster) isSilent(site string) bool {
+// unlessSilent narrows a verdict of the probes by the result of the last lookup.
+func (c *Cluster) unlessSilent(usable func(site string) bool) func(site string) bool {
+	return func(site string) bool { return usable(site) && !c.isSilent(site, remember) }
+}
+
+// isSilent reports whether a lookup at a site has failed within a time.
+func (c *Cluster) isSilent(site string, within time.Duration) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.config.Clock.Now().Before(c.silent[site])
+	return c.config.Clock.Now().Before(c.silent[site].Add(within))
 }
 
 func (c *Cluster) setSilent(site string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.silent[site] = c.config.Clock.Now().Add(remember)
+	c.silent[site] = c.config.Clock.Now()
 }
 
 // alone is an assignment to this node that nobody else knows of. Its epoch is above all

@@ -228,6 +228,30 @@ func TestLocalConference(t *testing.T) {
 	})
 }
 
+func TestCallersWaitForTheMainConferenceDuringAShortCut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, b := two()
+		r, b1 := room("r", "a"), b.cluster("b1")
+		home := locate(t, b1, r, Assignment{})
+		b.setCut("a", true)
+		if _, err := b1.Main(t.Context(), r, Assignment{}); err == nil || !b1.MayReturn(r) {
+			t.Fatalf("during the cut: error %v, may return %v", err, b1.MayReturn(r))
+		}
+		b.setCut("a", false)
+		b.clock.Advance(recheck)
+		if got, err := b1.Main(t.Context(), r, Assignment{}); got != home {
+			t.Errorf("after the repair: %+v, %v", got, err)
+		}
+		if b.verdict["a"] = true; b1.MayReturn(r) {
+			t.Error("callers wait for a site that is down")
+		}
+		locate(t, b1, r, Assignment{})
+		if b.verdict["a"] = false; b1.MayReturn(r) {
+			t.Error("callers wait although their site has a local conference")
+		}
+	})
+}
+
 // After the heal new callers go home before the site is trusted with those who talk, and a local
 // conference goes on in its site: also when its node is lost, or another one takes it.
 func TestALocalConferenceGoesOnAfterTheHeal(t *testing.T) {

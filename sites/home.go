@@ -16,9 +16,6 @@ func (c *Cluster) askHome(ctx context.Context, site string, room store.Room, ove
 	if !usable(site) {
 		return Assignment{}, fmt.Errorf("site %s is not reachable", site)
 	}
-	if c.isSilent(site) {
-		return Assignment{}, fmt.Errorf("site %s failed to answer a moment ago", site)
-	}
 	nodes := first(of(c.config.Nodes(), site, room.ID), askNodes)
 	if len(nodes) == 0 {
 		return Assignment{}, fmt.Errorf("no node of site %s is known", site)

@@ -53,6 +53,9 @@ func (s *Single) Around(context.Context, store.Room, Assignment) (Assignment, er
 // Healed always returns false, because there are no other sites.
 func (s *Single) Healed(store.Room, bool) bool { return false }
 
+// MayReturn likewise.
+func (s *Single) MayReturn(store.Room) bool { return false }
+
 // Healing likewise.
 func (s *Single) Healing(store.Room) bool { return false }
 

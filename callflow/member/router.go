@@ -142,15 +142,29 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 		return locator.Locate(ctx, *m.room, over)
 	}
 	where, err := sites.Assignment{}, error(nil)
-	if r.hasPeer() {
+	switch {
+	case r.hasPeer():
 		where, err = r.locateBridge(ctx, over)
-	} else {
+	case r.awaitsMain():
+		where, err = locator.Main(ctx, *m.room, over)
+	default:
 		where, err = locator.Follow(ctx, *m.room, r.where, over)
 	}
 	if r.where.Kind == store.KindMain && where.Kind == store.KindLocal && r.displaced.IsZero() {
 		r.displaced = m.call.Now().Add(-r.journey.Took(m.call.Now()))
 	}
 	return where, err
+}
+
+// lingerTime bounds how long a caller waits for the main conference while the probes still reach its site.
+const lingerTime = 2 * time.Second
+
+// awaitsMain reports whether the caller sits an interruption out. It still hears the callers on its side, so a local conference
+// would gain nothing yet, and would separate it from the others when the link is back.
+func (r *router) awaitsMain() bool {
+	m := r.member
+	return m.audio.lingering != nil && r.where.Kind == store.KindMain && r.journey.Took(m.call.Now()) < lingerTime &&
+		m.service.config.Locator.MayReturn(*m.room)
 }
 
 // mergeTime is how long after the start of a merge a caller takes the home site for reachable.

@@ -27,6 +27,8 @@ type Locator interface {
 	Follow(ctx context.Context, room store.Room, from, over sites.Assignment) (sites.Assignment, error)
 	// Main is Follow without a local conference. It fails while the main one is unreachable.
 	Main(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error)
+	// MayReturn reports whether an interruption of the main conference may still be a short one.
+	MayReturn(room store.Room) bool
 	// Around returns another place for this node's callers if the focus is alive but unreachable from here.
 	Around(ctx context.Context, room store.Room, where sites.Assignment) (sites.Assignment, error)
 }

@@ -1,4 +1,4 @@
-shows: A link comes and goes faster than anybody can trust it. Callers end up in one conference for each site and stay there.
+shows: A link fails for 2.5 s in every 5 s. Callers hear their own site throughout, and the other one whenever the link is up.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:
