@@ -201,6 +201,8 @@ func (w *world) sameConference(a, b *call) spans {
 			switch {
 			case s.conference == t.conference:
 				one = append(one, both)
+			case s.local != t.local && a.site != b.site: // a cut parts them, however short it is
+				two = append(two, both)
 			case both.length() > settling: // who is moved a little later is still on its way
 				two = append(two, both)
 			}

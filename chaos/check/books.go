@@ -104,6 +104,7 @@ func (w *world) timeOf(c *call, record span) string {
 	if n := len(c.silent); n > 0 && !c.silent[n-1].to.Before(c.Ended.Add(-w.budgets.Record)) {
 		ended.from = c.silent[n-1].from
 	}
+	ended.from = earlier(ended.from, w.outageAtEnd(c))
 	if c.End == "released" {
 		early += lastWords
 	}
@@ -127,6 +128,18 @@ func (w *world) timeOf(c *call, record span) string {
 		return fmt.Sprintf("is charged until %s, %s longer than it stayed", clock(record.to), took(record.to.Sub(ended.to)))
 	}
 	return ""
+}
+
+// outageAtEnd returns the start of a cut in which a call has ended before it had another seat, or else the call's end. Such a call
+// is charged until the cut.
+func (w *world) outageAtEnd(c *call) time.Time {
+	for _, f := range w.faults {
+		if f.Kind == "cut" && f.between(c.site, w.home[c.room]) && f.from.Before(c.Ended) && c.Ended.Before(f.to) &&
+			len(c.seats) > 0 && c.seats[len(c.seats)-1].from.Before(f.from) && c.Ended.Sub(f.from) < w.budgets.Partly {
+			return f.from
+		}
+	}
+	return c.Ended
 }
 
 // letInAgain is how much later a call may be charged than it heard somebody: the node that let

@@ -56,6 +56,7 @@ type call struct {
 
 type seat struct {
 	conference string
+	local      bool
 	span
 }
 
@@ -194,7 +195,8 @@ func (w *world) addCalls() {
 func (c *call) sit(w *world) {
 	for _, stay := range c.stays {
 		for _, s := range stay.Seats {
-			known := seat{s.Conference, span{s.From, w.until(s.To)}}
+			local := slices.ContainsFunc(w.hosted[c.room], func(t tenure) bool { return t.ID == s.Conference && t.Kind == "local" })
+			known := seat{s.Conference, local, span{s.From, w.until(s.To)}}
 			if over, told := w.over[s.Conference]; told {
 				known.to = earlier(known.to, over)
 			}
@@ -202,10 +204,27 @@ func (c *call) sit(w *world) {
 		}
 	}
 	slices.SortFunc(c.seats, func(a, b seat) int { return a.from.Compare(b.from) })
+	c.resume()
 	for i := range c.seats {
 		if i+1 < len(c.seats) {
 			c.seats[i].to = earlier(c.seats[i].to, c.seats[i+1].from)
 		}
+	}
+}
+
+// oldSeatKept is how long a caller keeps its old seat after a merge.
+const oldSeatKept = 3 * time.Second
+
+// resume adds the return to a seat that the main conference has kept during a cut. It has no event, so the end of the local seat
+// dates it.
+func (c *call) resume() {
+	n := len(c.seats)
+	if n < 2 {
+		return
+	}
+	if main, local := c.seats[n-2], c.seats[n-1]; local.local && !main.local && earlier(main.to, c.Ended).Sub(local.to) > oldSeatKept {
+		main.from = later(local.from, local.to.Add(-oldSeatKept))
+		c.seats = append(c.seats, main)
 	}
 }
 
