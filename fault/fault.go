@@ -116,3 +116,25 @@ const (
 	// PanicEscapes: a panic in one call, conference or request ends the node.
 	PanicEscapes Fault = "panic-escapes"
 )
+
+// Mistakes with proxies, repeated access codes, price lists and edits.
+const (
+	// ForwardedLocal: a request that a proxy on this machine has forwarded needs no token on an open API.
+	ForwardedLocal Fault = "forwarded-local"
+	// PublicAPIOpen: conclave dev needs no token from loopback although it has a public address or trusted proxies.
+	PublicAPIOpen Fault = "public-api-open"
+	// HopSpoofed: a client chooses its address by sending X-Forwarded-For.
+	HopSpoofed Fault = "hop-spoofed"
+	// ProxyAsSource: SIP over a forwarded WebSocket comes from the proxy's address.
+	ProxyAsSource Fault = "proxy-as-source"
+	// RepeatCounted: an outdated access code counts against the lockout each time.
+	RepeatCounted Fault = "repeat-counted"
+	// RepeatAnyRoom: a wrong access code is tried at further rooms without being counted.
+	RepeatAnyRoom Fault = "repeat-any-room"
+	// AmountsUnread: a price list is imported without a column of amounts that is not understood.
+	AmountsUnread Fault = "amounts-unread"
+	// BatchPartial: the commands of a batch that come before a refused one take effect.
+	BatchPartial Fault = "batch-partial"
+	// OfficePartial: a refused change of several office records keeps those that had room.
+	OfficePartial Fault = "office-partial"
+)

@@ -11,7 +11,9 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-var all = []Fault{EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, NeverTrusted, FocusUnwatched, JournalUnsynced,
+var all = []Fault{
+	ForwardedLocal, PublicAPIOpen, HopSpoofed, ProxyAsSource, RepeatCounted, RepeatAnyRoom, AmountsUnread, BatchPartial, OfficePartial,
+	EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, NeverTrusted, FocusUnwatched, JournalUnsynced,
 	ChargedTwice, ReservationKept, BlockIgnored, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
 	ReplaySkipped, PrimaryUnfenced, VideoUnbilled, HiddenSeen, HiddenSees,
 	TranscriptionUnbilled, PrivateTranscribed, CaptionOverheard,

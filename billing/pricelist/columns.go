@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -52,7 +54,8 @@ var headings = map[Field][]string{
 		"charge", "cost", "current rate", "current price"},
 	Connect: {"connection fee", "connect fee", "connection charge", "connect charge", "setup fee", "setup charge", "setup", "call setup",
 		"price per call", "rate per call", "cost per call", "charge per call", "fee per call", "per call", "call fee", "flagfall",
-		"verbindungsgebühr"},
+		"verbindungsgebühr", "connection cost", "connect cost", "connection price", "connect price", "setup cost", "setup price",
+		"call setup fee", "call setup charge", "call setup cost", "call connection fee", "call connection charge"},
 	Intervals: {"billing increment", "billing increments", "increment", "increments", "billing interval", "billing intervals", "interval",
 		"intervals", "billing", "rounding", "taktung", "takt", "pulse"},
 	First: {"first interval", "first increment", "initial increment", "initial interval", "minimum duration", "min duration", "minimal time",
@@ -80,15 +83,30 @@ var unitWords = regexp.MustCompile(`\b(?:usd|eur|euros?|gbp|chf|cad|aud|nzd|jpy|
 var (
 	pricingWords = regexp.MustCompile(`\b(?:fees?|charges?|surcharges?|peak|offpeak|weekend|night|inter|intra|interstate|intrastate|` +
 		`minimum|increments?|intervals?|origin\w*|block\w*|status|effective|valid\w*|expir\w*|gebühr\w*|gültig|unit|units|` +
-		`initial|subsequent|duration|billing|rounding|pulse|setup|discounts?|time ?bands?|time of day)\b|^min(?: secs?)?$`)
+		`initial|subsequent|duration|billing|rounding|pulse|setup|discounts?|time ?bands?|time of day|grace|included)\b|` +
+		`^min(?: secs?)?$`)
 	brackets     = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]`)
-	historyWords = regexp.MustCompile(`\b(?:old|previous|prev|current|last)\b`)
+	historyWords = regexp.MustCompile(`\b(?:old|previous|prev|last)\b`)
+	currentWord  = regexp.MustCompile(`(?i)current`)
 )
 
-// mayChangePrices reports whether a list would be priced wrongly without a column of this heading.
-func mayChangePrices(heading string) bool {
-	words := plain(heading)
-	return pricingWords.MatchString(words) && !historyWords.MatchString(words)
+// isHistory reports whether a heading is that of values which the list replaces. Current ones are, if another column has the new ones.
+func (c columns) isHistory(heading string) bool {
+	if words := plain(heading); !mentions(words, []string{"current"}) {
+		return historyWords.MatchString(words)
+	}
+	return namesAny(currentWord.ReplaceAllString(heading, ""), maps.Keys(c.fields))
+}
+
+// namesAny reports whether a heading is a known one of any of the fields.
+func namesAny(heading string, fields iter.Seq[Field]) bool {
+	names := namesOf(fmt.Sprintf("%.100s", heading))
+	for f := range fields {
+		if slices.ContainsFunc(headings[f], func(known string) bool { return slices.Contains(names, joined(known)) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // columns is where the fields are.

@@ -203,11 +203,14 @@ func TestNamedColumns(t *testing.T) {
 	want := []Price{{Prefix: "49", PerMinute: money.MustParse("2")}}
 	for file, columns := range map[string]map[Field]string{
 		"Prefix,Rate USD,Rate EUR\n49,1,2\n": {PerMinute: "rate eur"},
-		"49,1,2\n":                           {Prefix: "1", PerMinute: "3"},
+		"49,Germany,2\n":                     {Prefix: "1", PerMinute: "3"},
 	} {
 		if got := read(t, []byte(file), Options{Columns: columns}); !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %+v", file, got)
 		}
+	}
+	if _, err := Read([]byte("49,1,2\n"), Options{Columns: map[Field]string{Prefix: "1", PerMinute: "3"}}); err == nil {
+		t.Error("numbers without a heading are passed over")
 	}
 	if _, err := Read([]byte("Prefix,Rate\n49,1\n"), Options{Columns: map[Field]string{PerMinute: "Price"}}); err == nil || !strings.Contains(err.Error(), `"Price"`) {
 		t.Errorf("a column that is not there: %v", err)

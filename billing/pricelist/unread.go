@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,17 +51,19 @@ var (
 // checkUnreadColumn refuses a column without a field whose heading or values show that it may change the prices.
 func (r *reader) checkUnreadColumn(at int) error {
 	heading, found := r.columns.head.Cell(at), ""
-	datesCount := !mentions(plain(heading), recordDates)
+	history := r.columns.isHistory(heading)
+	amountsCount := !history && !namesAny(heading, maps.Keys(r.options.Columns)) // the user has chosen another column instead
+	datesCount, isAmount := !mentions(plain(heading), recordDates), amountsUnder(heading)
 	for _, row := range r.table.Rows {
 		text := row.Cell(at)
 		isDate := datesCount && len(text) >= len("1/2/27") && hasDigit(text) && dateText.MatchString(text)
 		isCurrency := len(text) == len("EUR") && currencyNames[strings.ToLower(text)] == text && !r.isCurrency(text)
-		if (isDate || isCurrency) && !r.isNote(row) && r.table.CheckWidth(r.columns.head, row) == nil {
+		if (isDate || isCurrency || amountsCount && isAmount(text)) && !r.isNote(row) && r.table.CheckWidth(r.columns.head, row) == nil {
 			found = fmt.Sprintf(" (row %d has %.40q)", row.Number, text)
 			break
 		}
 	}
-	if found == "" && !mayChangePrices(heading) {
+	if found == "" && (history || !pricingWords.MatchString(plain(heading))) {
 		return nil
 	}
 	return fmt.Errorf("the column %q may change the prices%s, and is not understood; "+
