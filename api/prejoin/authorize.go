@@ -65,9 +65,9 @@ func (h Handler) authorize(r *http.Request, given credentials) (grant, error) {
 	}
 	switch {
 	case given.Link == "":
-		return h.checkCode(ctx, source.Addr(), room, given.Code, errWrongCode)
+		return h.checkCode(ctx, source.Addr(), id, room, given.Code, errWrongCode)
 	case joinlink.IsCode(given.Link):
-		return h.checkCode(ctx, source.Addr(), room, given.Link, errLinkInvalid)
+		return h.checkCode(ctx, source.Addr(), id, room, given.Link, errLinkInvalid)
 	}
 	link, err := h.LinkKeys.Verify(room, given.Link, h.Clock.Now())
 	if errors.Is(err, joinlink.ErrExpired) {
@@ -79,7 +79,8 @@ func (h Handler) authorize(r *http.Request, given credentials) (grant, error) {
 }
 
 // checkCode counts only wrong codes. Right ones would make up for them, and here they cost a guesser nothing.
-func (h Handler) checkCode(ctx context.Context, from netip.Addr, room store.Room, code string, ifWrong refusal) (grant, error) {
+// id is the room that was asked for, which may not exist.
+func (h Handler) checkCode(ctx context.Context, from netip.Addr, id string, room store.Room, code string, ifWrong refusal) (grant, error) {
 	guesser := screening.ByNetwork(h.Country.Read(pageUser), from).At(room.CodeSpace)
 	if h.Guard.Strained(guesser) {
 		select {
@@ -94,6 +95,6 @@ func (h Handler) checkCode(ctx context.Context, from netip.Addr, room store.Room
 	if (is(room.GuestCode) || is(room.HostCode)) && !h.Guard.Locked(guesser) {
 		return grant{room: room}, nil
 	}
-	h.Guard.Judge(guesser, false).Log(h.Logger, "access codes", "codeSpace", room.CodeSpace, "source", from)
+	h.Guard.JudgeCode(guesser, id, code, false).Log(h.Logger, "access codes", "codeSpace", room.CodeSpace, "source", from)
 	return grant{}, ifWrong
 }

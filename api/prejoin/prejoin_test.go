@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -116,13 +117,21 @@ func TestRefusalsRevealNothing(t *testing.T) {
 
 func TestGuestCannotGuessTheModeratorsCode(t *testing.T) {
 	f := newFixture(t)
-	for range screening.DefaultGuardConfig().Limits[screening.KindCaller].Free + 1 {
+	for i := range screening.DefaultGuardConfig().Limits[screening.KindCaller].Free + 1 {
 		f.expect(f.room.ID, credentials{Code: guestCode}, "Weekly")
-		f.expect(f.room.ID, credentials{Code: "1111"}, "wrong-code")
+		f.expect(f.room.ID, credentials{Code: strconv.Itoa(1111 + i)}, "wrong-code")
 	}
 	f.expect(f.room.ID, credentials{Code: hostCode}, "wrong-code")
 	f.clock.Advance(time.Minute)
 	f.expect(f.room.ID, credentials{Code: hostCode}, "Weekly")
+}
+
+func TestAnOutdatedCodeCountsOnce(t *testing.T) {
+	f := newFixture(t)
+	for range 20 {
+		f.expect(f.room.ID, credentials{Link: "111111"}, "link-invalid")
+	}
+	f.expect(f.room.ID, credentials{Link: guestCode}, "Weekly")
 }
 
 func TestSchedule(t *testing.T) {

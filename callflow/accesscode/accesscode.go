@@ -31,7 +31,7 @@ func (k Checker) Throttle(c *call.Call, codeSpace string) bool {
 }
 
 // Find looks a code up and counts the attempt. Every code of a caller who is locked out is wrong. If only is set, so are
-// the codes of other rooms.
+// the codes of other rooms, and a repeated wrong code counts once.
 func (k Checker) Find(c *call.Call, codeSpace, code string, only store.RoomID) (match store.CodeMatch, found bool, err error) {
 	guesser := c.Party.Guesser.At(codeSpace)
 	locked := k.Guard.Locked(guesser)
@@ -45,8 +45,12 @@ func (k Checker) Find(c *call.Call, codeSpace, code string, only store.RoomID) (
 		return match, false, err
 	}
 	ruling := screening.Ruling{Ignored: true}
-	if !locked {
-		ruling = k.Guard.Judge(guesser, err == nil && (only == "" || only == match.Room.ID))
+	switch {
+	case locked:
+	case only == "":
+		ruling = k.Guard.Judge(guesser, err == nil)
+	default:
+		ruling = k.Guard.JudgeCode(guesser, string(only), code, err == nil && only == match.Room.ID)
 	}
 	switch {
 	case ruling.Ignored:

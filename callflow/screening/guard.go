@@ -27,6 +27,7 @@ type Guard struct {
 	keys     map[Key]*list.Element // of *counter
 	order    *list.List            // by last wrong guess, the oldest first
 	deferred map[Key]int           // guesses that wait to be judged
+	repeats  repeats
 	news     news
 	wrong    uint64
 	evicted  uint64
@@ -60,7 +61,8 @@ func NewGuard(c GuardConfig, clock clockwork.Clock) (*Guard, error) {
 				l, maxLockout)
 		}
 	}
-	return &Guard{config: c, clock: clock, keys: map[Key]*list.Element{}, order: list.New(), deferred: map[Key]int{}, news: newNews()}, nil
+	return &Guard{config: c, clock: clock, keys: map[Key]*list.Element{}, order: list.New(), deferred: map[Key]int{},
+		repeats: repeats{known: map[string]bool{}}, news: newNews()}, nil
 }
 
 // Ruling is what comes of a guess.

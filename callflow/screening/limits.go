@@ -14,6 +14,9 @@ const (
 	kinds
 )
 
+// kindRepeat is a wrong code of one caller at one room. It has no counter, and nodes that do not know it ignore it.
+const kindRepeat Kind = 128
+
 // locks says whether a key of the kind is locked out after too many wrong guesses. The others are
 // strained: many have them in common, and all of these would be locked out by one.
 func (k Kind) locks() bool { return k == KindCaller || k == KindNetwork }

@@ -83,6 +83,9 @@ func (g *Guard) Hear(told []Count) {
 	defer g.mu.Unlock()
 	now := g.clock.Now()
 	for _, c := range told[:min(len(told), maxNews)] {
+		if c.Kind == kindRepeat && len(c.ID) == idLength {
+			g.repeats.add(c.ID, now)
+		}
 		if !c.valid() {
 			continue
 		}

@@ -94,8 +94,8 @@ func TestMeetingPageSharesTheLockout(t *testing.T) {
 	b.Shows("Demo room")
 	b.Click("main", "Probar micrófono")
 	b.Type("[name=name]", "Ann")
-	b.Evaluate(`Promise.all(Array.from({ length: 7 }, () => fetch(location.pathname + '/details',
-		{ method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"code":"1111"}' })))
+	b.Evaluate(`Promise.all(Array.from({ length: 7 }, (_, i) => fetch(location.pathname + '/details',
+		{ method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ code: '111' + i }) })))
 		.then(() => document.querySelector('#join').click())`)
 	b.Shows("Tras varios intentos hay que esperar.")
 }
