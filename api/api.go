@@ -114,8 +114,8 @@ type Config struct {
 	Mail  *mail.Mailer
 	// PortalURL is the portal's public address without a trailing slash; empty if it is not configured.
 	PortalURL string
-	// HTTPS is true if this node serves HTTPS itself.
-	HTTPS bool
+	// HTTPS is true if this node serves HTTPS itself, and Proxied if it has trusted proxies.
+	HTTPS, Proxied bool
 	// Provider is the OpenID Connect provider; nil if there is none.
 	Provider *openid.Provider
 	// Admitted is called for each authenticated request. It may be nil.

@@ -17,7 +17,7 @@ type checklist struct {
 }
 
 func registerSetup(s *server) {
-	h := checklist{s.Store, setup.Web{PortalURL: s.PortalURL, HTTPS: s.HTTPS, Demo: s.Open}}
+	h := checklist{s.Store, setup.Web{PortalURL: s.PortalURL, HTTPS: s.HTTPS, Proxied: s.Proxied, Demo: s.Open}}
 	register(s, endpoint{method: http.MethodGet, path: "/setup", id: "get-setup", tag: "Setup",
 		summary: "Show the first-run checklist", access: auth.Operator,
 		doc: "Each step is computed from the database, and from the settings of the node that serves the request. " +

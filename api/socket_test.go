@@ -310,3 +310,21 @@ func TestAsyncAPIDescribesTheSocket(t *testing.T) {
 		}
 	}
 }
+
+// On an open API, a socket that a proxy has forwarded does not become the operator's when its session ends.
+func TestForwardedSocketIsNeverLocal(t *testing.T) {
+	f := newFixture(t, true)
+	b := &tab{f: f}
+	b.signIn(f.one.person.Email, annsPassword)
+	header := http.Header{"X-Forwarded-For": {"192.0.2.7"}}
+	if _, err := f.dialSocket("", header); err == nil {
+		t.Error("it opens without a session")
+	}
+	header.Set("Cookie", b.cookies[0].Name+"="+b.cookies[0].Value)
+	conn, err := f.dialSocket("", header)
+	f.must(err)
+	c := socketClient{f, conn}
+	c.expect(http.StatusOK, `"command":"get-session"`)
+	b.is(http.StatusNoContent, http.MethodDelete, "/api/v1/session", "")
+	c.expect(http.StatusUnauthorized, `"command":"get-session"`)
+}

@@ -10,6 +10,7 @@
 //	cockroach  CockroachDB, if it is installed
 //	populate   fills a database with rooms, rates and usage records, for benchmarks
 //	freeradius a RADIUS server
+//	nginx      a reverse proxy, with the example of deploy/nginx
 //	node       the real executable, built once, started with ports of its own
 //	released   the programs of earlier releases, built from the history
 //	sipp       SIPp: callers by script, refusals, late offer, CANCEL, load

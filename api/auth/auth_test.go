@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,23 +21,25 @@ import (
 func TestOpenOnLoopbackOnly(t *testing.T) {
 	service := New(Config{Open: true, Clock: clockwork.NewFakeClock()})
 	for name, c := range map[string]struct {
-		remote, host, origin string
+		remote, host, header string
 		admitted             bool
 	}{
 		"local process":     {"127.0.0.1:4711", "127.0.0.1:8080", "", true},
 		"by name":           {"[::1]:4711", "localhost:8080", "", true},
 		"IPv4-mapped":       {"[::ffff:127.0.0.1]:4711", "[::1]:8080", "", true},
-		"same origin":       {"127.0.0.1:4711", "127.0.0.1:8080", "http://127.0.0.1:8080", true},
+		"same origin":       {"127.0.0.1:4711", "127.0.0.1:8080", "Origin: http://127.0.0.1:8080", true},
 		"another machine":   {"192.0.2.1:4711", "127.0.0.1:8080", "", false},
 		"DNS rebinding":     {"127.0.0.1:4711", "evil.example:8080", "", false},
 		"similar host name": {"127.0.0.1:4711", "localhost.evil.example", "", false},
-		"foreign origin":    {"127.0.0.1:4711", "127.0.0.1:8080", "https://evil.example", false},
-		"opaque origin":     {"127.0.0.1:4711", "127.0.0.1:8080", "null", false},
+		"foreign origin":    {"127.0.0.1:4711", "127.0.0.1:8080", "Origin: https://evil.example", false},
+		"forwarded":         {"127.0.0.1:4711", "127.0.0.1:8080", "X-Forwarded-For: 127.0.0.1", false},
+		"through a proxy":   {"127.0.0.1:4711", "127.0.0.1:8080", "Via: 1.1 proxy", false},
+		"opaque origin":     {"127.0.0.1:4711", "127.0.0.1:8080", "Origin: null", false},
 	} {
 		r := httptest.NewRequest(http.MethodGet, "/api/v1/rooms", nil)
 		r.RemoteAddr, r.Host = c.remote, c.host
-		if c.origin != "" {
-			r.Header.Set("Origin", c.origin)
+		if name, value, has := strings.Cut(c.header, ": "); has {
+			r.Header.Set(name, value)
 		}
 		ctx, _ := NewContext(t.Context(), r)
 		_, err := service.Authenticate(ctx, r)

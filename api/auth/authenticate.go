@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -70,7 +72,11 @@ func CheckOrigin(r *http.Request) error {
 
 // whyNotLocal is empty if a request comes from a process on this machine. A loopback address does not prove that, because any web
 // page can make a local browser send requests. Such a request has a foreign Origin or, after DNS rebinding, a foreign Host.
+// A proxy on this machine connects from loopback too.
 func whyNotLocal(r *http.Request) string {
+	if name := forwarded.Header(r.Header); name != "" && !fault.Planted(fault.ForwardedLocal) {
+		return "this request has passed a proxy, as its header " + problem.Excerpt(name) + " shows"
+	}
 	if remote, err := netip.ParseAddrPort(r.RemoteAddr); err != nil || !remote.Addr().Unmap().IsLoopback() {
 		return "this request came from " + r.RemoteAddr
 	}

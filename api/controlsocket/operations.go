@@ -13,6 +13,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 )
 
@@ -75,6 +76,9 @@ func (all Operations) request(ctx context.Context, handshake *http.Request, c Co
 	}
 	r.Host, r.RemoteAddr, r.TLS = handshake.Host, handshake.RemoteAddr, handshake.TLS
 	for _, name := range []string{"Authorization", "Cookie", "Origin", "User-Agent"} {
+		r.Header[name] = handshake.Header[name]
+	}
+	if name := forwarded.Header(handshake.Header); name != "" { // or the command would be local once its session has ended
 		r.Header[name] = handshake.Header[name]
 	}
 	if c.IdempotencyKey != "" {

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"sync"
 
+	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -43,9 +44,10 @@ func newConnections(limit int) *Connections {
 type connectionKey struct{}
 
 // watch installs the hooks by which a server reports its connections.
-func (s *Connections) watch(srv *http.Server) {
+func (s *Connections) watch(srv *http.Server, proxies forwarded.Proxies) {
 	srv.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
-		s.enter(c)
+		peer := addressOf(c.RemoteAddr().String())
+		s.enter(c, networkOf(peer), proxies.Contains(peer))
 		return context.WithValue(ctx, connectionKey{}, c)
 	}
 	srv.ConnState = func(c net.Conn, state http.ConnState) {
@@ -71,14 +73,16 @@ func (s *Connections) KeepAlive(request context.Context, customer store.Customer
 	return s.keepAlives.keep(request, customer)
 }
 
-func (s *Connections) enter(c net.Conn) {
+func (s *Connections) enter(c net.Conn, from netip.Prefix, proxy bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	from := networkOf(c)
 	if s.order.Len() >= s.limit {
-		victim := s.order.Front()
-		if s.from[from] > s.limit/8 { // a network with many connections evicts its own
-			for victim.Value.(anonymous).from != from {
+		victim, suspect := s.order.Front(), from
+		if proxy { // its client is not known before the first request
+			suspect = s.busiest()
+		}
+		if s.from[suspect] > s.limit/8 { // a network with many connections evicts its own
+			for victim.Value.(anonymous).from != suspect {
 				victim = victim.Next()
 			}
 		}
@@ -86,8 +90,34 @@ func (s *Connections) enter(c net.Conn) {
 		s.remove(conn)
 		abort(conn)
 	}
+	s.add(c, from)
+}
+
+// add tracks a connection. The caller holds mu.
+func (s *Connections) add(c net.Conn, from netip.Prefix) {
 	s.at[c] = s.order.PushBack(anonymous{c, from})
 	s.from[from]++
+}
+
+// busiest returns the network with the most connections. The caller holds mu.
+func (s *Connections) busiest() (busiest netip.Prefix) {
+	for network, n := range s.from {
+		if n > s.from[busiest] {
+			busiest = network
+		}
+	}
+	return busiest
+}
+
+// attribute counts a proxy's connection for the client of its current request.
+func (s *Connections) attribute(r *http.Request) {
+	c, _ := r.Context().Value(connectionKey{}).(net.Conn)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.at[c] != nil {
+		s.remove(c)
+		s.add(c, networkOf(addressOf(r.RemoteAddr)))
+	}
 }
 
 func (s *Connections) touch(c net.Conn) {
@@ -125,16 +155,14 @@ func abort(c net.Conn) {
 	c.Close()
 }
 
+// addressOf returns the address in HOST:PORT, or the zero value.
+func addressOf(hostPort string) netip.Addr {
+	at, _ := netip.ParseAddrPort(hostPort)
+	return at.Addr().Unmap().WithZone("")
+}
+
 // networkOf is the unit that connections are counted by: an IPv4 address or an IPv6 /64.
-func networkOf(c net.Conn) netip.Prefix {
-	at, err := netip.ParseAddrPort(c.RemoteAddr().String())
-	if err != nil {
-		return netip.Prefix{}
-	}
-	bits := 32
-	if !at.Addr().Unmap().Is4() {
-		bits = 64
-	}
-	network, _ := at.Addr().Unmap().WithZone("").Prefix(bits) // bits fits the family
+func networkOf(a netip.Addr) netip.Prefix {
+	network, _ := a.Prefix(min(a.BitLen(), 64)) // the length fits the family
 	return network
 }

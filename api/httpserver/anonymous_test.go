@@ -18,7 +18,7 @@ func TestIdleConnectionsLockNobodyOut(t *testing.T) {
 		}
 		_, _ = io.WriteString(w, r.RemoteAddr) // the client would see it
 	}))
-	s.watch(srv.Config)
+	s.watch(srv.Config, nil)
 	srv.Start()
 	defer srv.Close()
 	var idle []net.Conn

@@ -2,4 +2,6 @@
 //
 // [Connections] limits unauthenticated connections by evicting the one that has been idle longest, and gives each customer
 // a quota of keep-alive connections. [Recover] confines a panic to its request.
+//
+// Behind trusted proxies, [Server] gives each request the address and the scheme of its client (package forwarded).
 package httpserver

@@ -22,12 +22,14 @@ func Recover(h http.Handler, logger hclog.Logger) http.Handler {
 		if a.begun {
 			panic(http.ErrAbortHandler) // net/http then closes the connection
 		}
-		w.Header().Set("Content-Type", "application/problem+json")
-		w.WriteHeader(http.StatusInternalServerError)
-		_ = json.NewEncoder(w).Encode(huma.ErrorModel{Status: http.StatusInternalServerError,
-			Title:  http.StatusText(http.StatusInternalServerError),
-			Detail: "internal error; see the node's log"}) // the client may have gone
+		writeProblem(w, http.StatusInternalServerError, "internal error; see the node's log")
 	})
+}
+
+func writeProblem(w http.ResponseWriter, status int, detail string) {
+	w.Header().Set("Content-Type", "application/problem+json")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(huma.ErrorModel{Status: status, Title: http.StatusText(status), Detail: detail}) // the client may have gone
 }
 
 // response records whether anything has been sent.

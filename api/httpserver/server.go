@@ -10,6 +10,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/net/netutil"
+
+	"github.com/conclave-voice/conclave/api/forwarded"
 )
 
 const (
@@ -26,16 +28,17 @@ type Server struct {
 	Handler     http.Handler
 	Connections *Connections
 	TLS         *tls.Config // nil: plain HTTP
+	Proxies     forwarded.Proxies
 	Logger      hclog.Logger
 }
 
 // Run serves until ctx is done, and then shuts down gracefully.
 func (s Server) Run(ctx context.Context, listener net.Listener) error {
-	srv := &http.Server{Handler: Recover(s.Handler, s.Logger), TLSConfig: s.TLS,
+	srv := &http.Server{Handler: Recover(http.HandlerFunc(s.serve), s.Logger), TLSConfig: s.TLS,
 		ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: MaxHeaderBytes,
 		// Any client can cause what net/http logs, such as failed handshakes.
 		ErrorLog: s.Logger.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug})}
-	s.Connections.watch(srv)
+	s.Connections.watch(srv, s.Proxies)
 	serve := srv.Serve
 	if s.TLS != nil {
 		serve = func(l net.Listener) error { return srv.ServeTLS(l, "", "") }
@@ -51,4 +54,17 @@ func (s Server) Run(ctx context.Context, listener net.Listener) error {
 		return err
 	}
 	return <-stopped
+}
+
+// serve gives the handler a request with the address and the scheme of its client.
+func (s Server) serve(w http.ResponseWriter, r *http.Request) {
+	resolved, err := s.Proxies.Resolve(r)
+	if err != nil {
+		writeProblem(w, http.StatusBadRequest, err.Error())
+		return
+	}
+	if resolved.RemoteAddr != r.RemoteAddr {
+		s.Connections.attribute(resolved)
+	}
+	s.Handler.ServeHTTP(w, resolved)
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/api/forwarded"
 )
 
 // Pattern is the route of a Service.
@@ -60,7 +62,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	client, _ := netip.ParseAddrPort(r.RemoteAddr) // the zero address is refused
 	target := netip.AddrPortFrom(c.Address, c.Port)
-	if !client.Addr().IsLoopback() || !c.Address.IsLoopback() || !s.isMedia(target) {
+	if !client.Addr().IsLoopback() || forwarded.Header(r.Header) != "" || !c.Address.IsLoopback() || !s.isMedia(target) {
 		http.Error(w, "a relay leads only from this machine to the node's media ports on loopback", http.StatusForbidden)
 		return
 	}

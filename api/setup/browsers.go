@@ -12,7 +12,8 @@ import (
 // Web has the settings of a node that decide whether browsers can join.
 type Web struct {
 	PortalURL string
-	HTTPS     bool // the node has a certificate; without one, a proxy may still provide HTTPS
+	HTTPS     bool // the node has a certificate
+	Proxied   bool // it has trusted proxies, which may provide HTTPS
 	Demo      bool // conclave dev, which is for browsers on its own machine
 }
 
@@ -23,13 +24,13 @@ var (
 )
 
 func (w Web) requirements(rules []store.CallRule) []requirement {
-	transport := "ws"
-	if w.HTTPS {
-		transport = "wss"
-	}
 	portal, err := url.Parse(w.PortalURL)
 	if err != nil {
 		portal = &url.URL{}
+	}
+	transport := "ws"
+	if w.HTTPS || w.Proxied && portal.Scheme == "https" {
+		transport = "wss"
 	}
 	guest := anywhere
 	host, _ := netip.ParseAddr(portal.Hostname()) // a name is no loopback address
@@ -41,9 +42,12 @@ func (w Web) requirements(rules []store.CallRule) []requirement {
 	return []requirement{
 		{local || w.PortalURL != "", "portal-url", "Invitations have no link for browsers.",
 			"Set portal-url in each node's configuration to the public https address of the portal, and restart the nodes. " +
-				"HTTPS needs tls-cert and tls-key, or a proxy.", ""},
+				"HTTPS needs tls-cert and tls-key, or a proxy in trusted-proxies.", ""},
 		{local || portal.Scheme == "https", "https", "Browsers allow the microphone only on HTTPS pages.",
-			"Set tls-cert and tls-key in each node's configuration, change portal-url to https, and restart the nodes.", ""},
+			"Set tls-cert and tls-key in each node's configuration, or put a proxy in front and name it in trusted-proxies. " +
+				"Change portal-url to https, and restart the nodes.", ""},
+		{local || transport == "wss", "trusted-proxies", "Behind a proxy that is not trusted, all guests share one address and its lockout.",
+			"Set trusted-proxies in each node's configuration to the proxy's address, or set tls-cert and tls-key. Restart the nodes.", ""},
 		{admitsBrowsers(rules, transport, guest), "browser-rule", "Guests with a link are refused.",
 			"Add a call rule that asks for a password on the transport " + transport + ". A link or an access code replaces the password.",
 			"conclave rules add digest --position 110 --transport " + transport},

@@ -29,7 +29,7 @@ func TestChecklist(t *testing.T) {
 		return store.Inventory{Carrier: true, Route: true, Number: true, Tariff: true, Rate: true, Customer: true, Account: true, Room: true,
 			ConferencingRate: true, Call: true, Rules: rules}
 	}
-	https, proxy := Web{PortalURL: "https://meet.example.com", HTTPS: true}, Web{PortalURL: "https://meet.example.com"}
+	https, proxy := Web{PortalURL: "https://meet.example.com", HTTPS: true}, Web{PortalURL: "https://meet.example.com", Proxied: true}
 	inboundOnly := ready(gateway)
 	inboundOnly.Carrier, inboundOnly.Route, inboundOnly.Skipped = false, false, []string{"trunk", "browsers"}
 	outboundPrices, office := ready(gateway, wss), ready(gateway, wss)
@@ -52,7 +52,8 @@ func TestChecklist(t *testing.T) {
 		"rules behind a refusal":      {ready(refuseAll, gateway, wss), https, "call-rule browser-rule"},
 		"only the gateway is trusted": {ready(gateway), https, "browser-rule"},
 		"browsers of one network":     {ready(intranet), https, ""},
-		"a proxy connects by ws":      {ready(gateway, wss), proxy, "browser-rule"},
+		"a trusted proxy":             {ready(gateway, wss), proxy, ""},
+		"a proxy that is not trusted": {ready(gateway, wss), Web{PortalURL: "https://meet.example.com"}, "trusted-proxies"},
 		"plain HTTP":                  {ready(gateway, wss), Web{PortalURL: "http://meet.example.com"}, "https"},
 		"plain HTTP on this machine":  {ready(store.CallRule{Action: store.RuleDigest}), Web{PortalURL: "http://127.0.0.1:8080"}, ""},
 		"conclave dev":                {ready(store.CallRule{Action: store.RuleDigest}), Web{Demo: true}, ""},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"net/netip"
 	"sync"
@@ -61,6 +62,10 @@ func (c *connections) add(t *tcpConn, stranger bool) bool {
 	source := t.far.Addr()
 	if len(c.all) >= room(c.limits.MaxConnections, stranger) || c.bySource[source] >= c.limits.MaxConnectionsPerSource {
 		return false
+	}
+	// A forwarded WebSocket has the port of its proxy's connection, and two proxies may use the same one for a client.
+	for isWebSocket(t.kind) && c.byPeer[peerKey{addr: t.far}] != nil {
+		t.far = netip.AddrPortFrom(source, t.far.Port()%math.MaxUint16+1)
 	}
 	c.all[t] = struct{}{}
 	for _, key := range keysOf(t) {

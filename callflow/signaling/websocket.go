@@ -5,11 +5,14 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/gobwas/ws"
 	"github.com/gobwas/ws/wsutil"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // SIP over WebSocket (RFC 7118), as browsers speak it. Each WebSocket message is one of SIP.
@@ -17,7 +20,8 @@ import (
 const subprotocol = "sip"
 
 // ServeHTTP takes a WebSocket. It looks at no Origin and no cookie: who calls shows a password or a link, unless a call rule trusts
-// WebSockets by name (screening.Decide).
+// WebSockets by name (screening.Decide). The source and the transport are those of the request, which behind a trusted proxy are not
+// those of the connection.
 func (e *Endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !slices.Contains(split(r.Header.Get("Sec-WebSocket-Protocol"), ','), subprotocol) {
 		http.Error(w, "this is SIP over WebSocket (RFC 7118): connect with the subprotocol sip", http.StatusBadRequest)
@@ -40,7 +44,12 @@ func (e *Endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.TLS != nil {
 		kind = "WSS"
 	}
-	_, _ = e.transport.adopt(c, kind, true) // it is counted, and closed
+	t := newTCPConn(c, kind, e.config.Limits)
+	t.accepted = true
+	if client, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && !fault.Planted(fault.ProxyAsSource) {
+		t.far = unmap(client)
+	}
+	_ = e.transport.open(t, func() bool { return true }) // a refusal is counted, and closes it
 }
 
 func isWebSocket(network string) bool { return network == "WS" || network == "WSS" }

@@ -23,6 +23,7 @@ contents:
   - {src: "${FILES}/conclave", dst: /usr/bin/conclave, file_info: {mode: 0755}, expand: true}
   - {src: deploy/debian/conclave.service, dst: /lib/systemd/system/conclave.service, file_info: {mode: 0644}}
   - {src: deploy/debian/service-addresses.conf, dst: /usr/share/conclave/service-addresses.conf, file_info: {mode: 0644}}
+  - {src: deploy/nginx/conclave.conf, dst: /usr/share/conclave/nginx.conf, file_info: {mode: 0644}}
   - {src: deploy/hooks/service-hook-aws, dst: /usr/lib/conclave/service-hook-aws, file_info: {mode: 0755}}
   - {src: deploy/debian/sysctl.conf, dst: /usr/lib/sysctl.d/60-conclave.conf, file_info: {mode: 0644}}
   - {src: "${FILES}/node.yaml", dst: /etc/conclave/node.yaml, type: "config|noreplace", file_info: {mode: 0644}, expand: true}

@@ -39,6 +39,7 @@ var (
 	PgBouncer  = Tool{"/usr/sbin/pgbouncer", "pgbouncer"}
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}
 	Kamailio   = Tool{"/usr/sbin/kamailio", "kamailio"}
+	Nginx      = Tool{"/usr/sbin/nginx", "nginx-light"}
 )
 
 // Need skips the test if a tool is missing, or fails it in CI. Either way the

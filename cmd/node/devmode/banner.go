@@ -1,19 +1,51 @@
-package server
+package devmode
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"net/netip"
+	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
 )
 
-// banner tells how to call in.
-func banner(w io.Writer, c Config, sip []signaling.Address, http string) {
+// defaultAPI is where the commands look for a node.
+const defaultAPI = "http://127.0.0.1:8080"
+
+// Banner tells how to call a node and how to use its API.
+type Banner struct {
+	Number, User, Password string // of the demo data
+	SIP                    []signaling.Address
+	HTTP                   netip.AddrPort
+	HTTPS                  bool // the node has a certificate
+	Open                   bool // local processes need no token
+	PortalURL, DataDir     string
+}
+
+// Print writes the banner. If its commands need a token, it includes one from the store.
+func (b Banner) Print(ctx context.Context, w io.Writer, s store.Store, now time.Time) error {
+	api, flags := b.api(), ""
+	if api != defaultAPI {
+		flags = " --api " + api
+	}
+	access := `Token  This machine needs none. Before you put a proxy in front, set --portal-url or --trusted-proxies:
+         a proxy that adds no forwarding header would make every visitor an operator.`
+	if !b.Open || !isLoopback(api) {
+		secret, err := operatorToken(ctx, s, b.DataDir, now)
+		if err != nil {
+			return err
+		}
+		access = fmt.Sprintf(`Token  export CONCLAVE_TOKEN=%s
+         The commands need it. In the portal, choose "Use an API token". It is kept in %s`, secret, filepath.Join(b.DataDir, tokenFile))
+	}
 	ways := "UDP or TCP"
-	if i := slices.IndexFunc(sip, func(a signaling.Address) bool { return strings.EqualFold(a.Network, "tls") }); i >= 0 {
-		ways += fmt.Sprintf("; TLS at port %d", sip[i].Addr.Port())
+	if i := slices.IndexFunc(b.SIP, func(a signaling.Address) bool { return strings.EqualFold(a.Network, "tls") }); i >= 0 {
+		ways += fmt.Sprintf("; TLS at port %d", b.SIP[i].Addr.Port())
 	}
 	fmt.Fprintf(w, `
 Conclave is ready.
@@ -29,23 +61,32 @@ Conclave is ready.
 
   Phones Register as alice (101), bob (102) or carol (103), with the password %[4]s, and dial an extension.
          Unanswered calls to bob and carol go to voice mail: *97. All codes: conclave office show Demo%[7]s
-         Or sign in as one of them in a browser: http://%[5]s/phone/
+         Or sign in as one of them in a browser: %[5]s/phone/
 
   Join   conclave rooms link "Demo room"%[7]s     (prints a link: open it in a browser)
   Invite conclave rooms call "Demo room" "+49 89 1234560"%[7]s     (a test phone joins, and plays music)
 
-  See    http://%[5]s/ in a browser: the portal, with participants and active speakers
-  API    http://%[5]s/api/v1/openapi.json; from this machine without a token. Try: conclave rooms list%[7]s
-  Health http://%[5]s/readyz, Prometheus metrics http://%[5]s/metrics
+  See    %[5]s/ in a browser: the portal, with participants and active speakers
+  API    %[5]s/api/v1/openapi.json     Try: conclave rooms list%[7]s
+  %[9]s
+  Health %[5]s/readyz, Prometheus metrics %[5]s/metrics
   Data   %[6]s
   Stop   Ctrl-C
-`, demoNumber, sip[0].Addr, demoUser, demoPassword, http, c.DataDir, where(http), ways)
+`, b.Number, b.SIP[0].Addr, b.User, b.Password, api, b.DataDir, flags, ways, access)
+	return nil
 }
 
-// where is what the commands must be told to find this node.
-func where(http string) string {
-	if http == DevConfig().HTTP {
-		return ""
+// api returns the URL at which this machine reaches the node.
+func (b Banner) api() string {
+	at := b.HTTP
+	if at.Addr().IsUnspecified() {
+		at = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), at.Port())
 	}
-	return " --api http://" + http
+	switch {
+	case !b.HTTPS:
+		return "http://" + at.String()
+	case strings.HasPrefix(b.PortalURL, "https://"): // the certificate is for that name
+		return strings.TrimSuffix(b.PortalURL, "/")
+	}
+	return "https://" + at.String()
 }

@@ -24,7 +24,8 @@ func checklist(ctx context.Context, p *patient) {
 		p.add("setup", Warning, "run conclave status when the node is running", "the checklist cannot be read: %v", err)
 		return
 	}
-	list := setup.Checklist(have, setup.Web{PortalURL: p.config.PortalURL, HTTPS: p.places.HTTPS != nil, Demo: p.config.OpenHTTP})
+	list := setup.Checklist(have, setup.Web{PortalURL: p.config.PortalURL, HTTPS: p.places.HTTPS != nil,
+		Proxied: p.config.TrustedProxies != "", Demo: p.config.TrustsLoopback()})
 	if list.Complete {
 		p.add("setup", OK, "", "every step of the checklist is done or skipped")
 	}

@@ -65,6 +65,7 @@ func devCommand() *cobra.Command {
 		Long: `Runs one node with an embedded database. Its first start creates a demo customer, an account
 with 100.00 USD, the access number 18665552637, two rooms and three SIP users; later changes are
 kept. Calls to the rooms from this machine need no password, and the API needs no token.
+With a public --portal-url or --trusted-proxies it always needs one, which is printed.
 
 The address in --sip is advertised in SIP and SDP. To take calls from other machines, name an
 address that they can reach.`,
@@ -75,7 +76,7 @@ address that they can reach.`,
 	}
 	settings.Bind(cmd.Flags(), &config, &log, "data", "country", "sip", "sip-tls", "http", "tls-cert", "tls-key", "turn", "turn-secret-file",
 		"rtp", "max-speakers", "auto-gain", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent",
-		"hep-key-file",
+		"hep-key-file", "trusted-proxies",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
 		"max-video-rate", "recognizer", "recognizer-key-file", "log-level", "log-json")
 	return cmd

@@ -64,7 +64,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Webhooks: n.reach(),
 		Mail:     n.mail,
 
-		Open:     n.config.OpenHTTP,
+		Open:     n.config.TrustsLoopback(),
 		Guard:    n.guard,
 		Provider: n.provider,
 		LinkKeys: n.links,
@@ -80,6 +80,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Country:   n.country,
 		PortalURL: strings.TrimSuffix(n.config.PortalURL, "/"),
 		HTTPS:     n.https != nil,
+		Proxied:   len(n.proxies) > 0,
 		Clock:     n.clock,
 		Logger:    n.logger.Named("api"),
 	})

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/controlsocket"
+	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/billing"
@@ -27,6 +28,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/cmd/node/devmode"
 	"github.com/conclave-voice/conclave/cmd/node/speech"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/addresses"
@@ -57,6 +59,7 @@ type Config struct {
 	HTTP            string // HOST:PORT
 	TLSCert         string // file with the certificate and its chain, for HTTPS there; empty: plain HTTP
 	TLSKey          string // file with its key
+	TrustedProxies  string // addresses and networks of reverse proxies in front of HTTP, separated by commas
 	Monitoring      string // HOST:PORT of health and metrics; empty: that of HTTP
 	Profiling       string // HOST:PORT; empty: none
 	RTP             string // FROM-TO, on the hosts of SIP
@@ -75,7 +78,7 @@ type Config struct {
 	Failover   callfailover.Settings
 
 	Seed     bool // put the demo data in, once
-	OpenHTTP bool // the API needs no token from loopback
+	OpenHTTP bool // the API needs no token from loopback, unless TrustsLoopback says otherwise
 
 	PortalURL        string // that people reach the portal at; empty: not known
 	TURN             string // URLs of servers for browsers, separated by commas; empty: none
@@ -197,6 +200,11 @@ func RunConfig() Config {
 	return c
 }
 
+// TrustsLoopback reports whether local processes need no token.
+func (c Config) TrustsLoopback() bool {
+	return c.OpenHTTP && devmode.Open(c.PortalURL, c.TrustedProxies != "")
+}
+
 // SystemData is the data directory of a node that is a service of its machine.
 const SystemData = "/var/lib/conclave"
 
@@ -223,6 +231,7 @@ type settings struct {
 	country  telephone.Country
 	dsn      string
 	https    *certfile.Certificate // nil: plain HTTP
+	proxies  forwarded.Proxies
 	tls      sipTLS
 	turn     *turn.Servers
 	speech   sounds.Speech
@@ -260,6 +269,9 @@ func (c Config) check() (settings, error) {
 	}
 	if s.https, err = c.https(); err != nil {
 		return s, err
+	}
+	if s.proxies, err = forwarded.ParseProxies(c.TrustedProxies); err != nil {
+		return s, fmt.Errorf("--trusted-proxies %w", err)
 	}
 	if s.tls, err = c.sipTLS(s.https); err != nil {
 		return s, err

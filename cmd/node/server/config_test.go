@@ -56,6 +56,7 @@ func TestConfigErrorsNameFlagValueAndFix(t *testing.T) {
 		{func(c *Config) { c.OIDCIssuer = "https://login.example.com" }, []string{"--oidc-client-id", "missing"}},
 		{func(c *Config) { c.OIDCName = "Acme" }, []string{"--oidc-issuer", "missing"}},
 		{provided(func(c *Config) { c.OIDCClientSecretFile = "" }), []string{"--oidc-client-secret-file", "missing"}},
+		{func(c *Config) { c.TrustedProxies = "proxy.example" }, []string{"--trusted-proxies", "proxy.example", "10.0.1.0/24"}},
 		{provided(func(c *Config) { c.PortalURL = "" }), []string{"--portal-url", "missing"}},
 		{provided(func(c *Config) { c.OIDCIssuer = "http://login.example.com" }), []string{"--oidc-issuer", `"http://login.example.com"`, "https"}},
 		{provided(func(c *Config) { c.OIDCIssuer = "login.example.com" }), []string{"--oidc-issuer", "such as https://"}},

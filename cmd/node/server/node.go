@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/api/controlsocket"
+	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/api/webhook"
@@ -144,6 +145,7 @@ type Node struct {
 	own        ownAddresses
 	web        net.Listener
 	https      *certfile.Certificate // nil: the API is served by plain HTTP
+	proxies    forwarded.Proxies
 	tls        sipTLS
 	links      joinlink.Keys
 	monitoring net.Listener           // nil: health and metrics are at web
@@ -168,7 +170,7 @@ func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logg
 	if c, err = c.named(); err != nil {
 		return nil, err
 	}
-	n := &Node{config: c, clock: clock, logger: logger, country: s.country, https: s.https, tls: s.tls}
+	n := &Node{config: c, clock: clock, logger: logger, country: s.country, https: s.https, proxies: s.proxies, tls: s.tls}
 	n.draining.Store(&clustering.Drain{})
 	if err := n.own.look(); err != nil {
 		return nil, err

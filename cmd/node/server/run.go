@@ -3,6 +3,9 @@ package server
 import (
 	"context"
 	"io"
+	"net"
+
+	"github.com/conclave-voice/conclave/cmd/node/devmode"
 )
 
 // TakeProcessors helps audio to be on time. It is for the only node of a program, before Run.
@@ -15,7 +18,11 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	n.joined.Store(n.cluster == nil)
 	n.admit()
 	if n.config.Seed {
-		banner(out, n.config, n.sip.Addrs(), n.web.Addr().String())
+		banner := devmode.Banner{Number: demoNumber, User: demoUser, Password: demoPassword, SIP: n.sip.Addrs(), Open: n.config.TrustsLoopback(),
+			HTTP: n.web.Addr().(*net.TCPAddr).AddrPort(), HTTPS: n.https != nil, PortalURL: n.config.PortalURL, DataDir: n.config.DataDir}
+		if err := banner.Print(ctx, out, n.store, n.clock.Now()); err != nil {
+			return err
+		}
 	}
 	n.logger.Info("ready", "site", n.run.Site, "node", n.run.Node, "sip", n.sip.Addrs()[0].Addr.String(), "http", n.web.Addr().String())
 	parts := []part{

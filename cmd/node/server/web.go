@@ -22,7 +22,8 @@ func (n *Node) serveAPI(ctx context.Context) error {
 	defer n.sockets.Close()
 	connections, relays := httpserver.NewConnections(), localrelay.New(n.ports.Contains)
 	defer relays.Close()
-	server := httpserver.Server{Handler: n.routes(connections, relays), Connections: connections, Logger: n.logger.Named("http")}
+	server := httpserver.Server{Handler: n.routes(connections, relays), Connections: connections, Proxies: n.proxies,
+		Logger: n.logger.Named("http")}
 	if n.https != nil {
 		server.TLS = n.https.TLSConfig()
 	}

@@ -102,6 +102,9 @@ func keys() []key {
 			"while it runs. Empty: plain HTTP, which exposes tokens and access codes on the network",
 			func(c *server.Config) *string { return &c.TLSCert }),
 		text(sectionNetwork, "tls-key", "`FILE` with the key of tls-cert, in PEM", func(c *server.Config) *string { return &c.TLSKey }),
+		text(sectionNetwork, "trusted-proxies", "`NETWORK,...` or addresses of reverse proxies in front of http. Their X-Forwarded-For and "+
+			"X-Forwarded-Proto give a client's address and scheme. Empty: these headers are not believed",
+			func(c *server.Config) *string { return &c.TrustedProxies }),
 		text(sectionNetwork, "turn", "`URL,...` of TURN servers for browsers whose networks block UDP, such as "+
 			"turns:turn.example:443. Empty: none", func(c *server.Config) *string { return &c.TURN }),
 		text(sectionNetwork, "turn-secret-file", "`FILE` with the TURN servers' shared secret: static-auth-secret in coturn",

@@ -28,6 +28,7 @@ tls:
   hostname: "" # a name in the certificate that leads to the nodes, for commands run by kubectl exec
 
 # Any other keys of docs/operator/configuration.md, such as {max-calls: 500, country: DE}.
+# Behind an ingress controller, set trusted-proxies: docs/operator/proxy.md.
 settings:
   log-json: true
 
