@@ -6,11 +6,9 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
-	"github.com/conclave-voice/conclave/store"
 )
 
 func (s *server) breakoutRooms() {
@@ -45,24 +43,4 @@ func (s *server) commandBreakout(ctx context.Context, k conference.Command) (*em
 		return nil, err
 	}
 	return &empty{}, s.command(ctx, c.Focus, k)
-}
-
-// placementCommands returns the commands for the breakout room and the language in a participant's edit.
-func (s *server) placementCommands(p store.Participant, edit v1.ParticipantEdit) (list []conference.Command, err error) {
-	add := func(k conference.Command) {
-		k.Conference, k.Participant = p.ConferenceID, p.ID
-		list = append(list, k)
-	}
-	if v := edit.BreakoutRoom; v != nil {
-		add(conference.Command{Verb: conference.MoveTo, Group: roster.Group(*v)})
-	}
-	if v := edit.Broadcasting; v != nil {
-		add(conference.Command{Verb: conference.Broadcast, On: *v})
-	}
-	if v := edit.Language; v != nil {
-		add(conference.Command{Verb: conference.SetLanguage, Language: store.Language(*v), On: edit.Interpreter})
-	} else if edit.Interpreter {
-		return nil, problem.New(http.StatusUnprocessableEntity, "interpreter: also give the language of its channel")
-	}
-	return list, nil
 }

@@ -215,22 +215,19 @@ func (s *server) controlConference(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if v := in.Body.Locked; v != nil {
-		if err := s.command(ctx, c.Focus, conference.Command{Verb: conference.Lock, Conference: c.ID, On: *v}); err != nil {
-			return nil, err
+	var commands []conference.Command
+	add := func(verb conference.Verb, on *bool) {
+		if on != nil {
+			commands = append(commands, conference.Command{Verb: verb, On: *on})
 		}
 	}
-	if v := in.Body.Lobby; v != nil {
-		if err := s.command(ctx, c.Focus, conference.Command{Verb: conference.SetLobby, Conference: c.ID, On: *v}); err != nil {
-			return nil, err
-		}
+	add(conference.Lock, in.Body.Locked)
+	add(conference.SetLobby, in.Body.Lobby)
+	add(conference.MuteAll, in.Body.AllMuted)
+	if len(commands) == 0 {
+		return &empty{}, nil
 	}
-	if v := in.Body.AllMuted; v != nil {
-		if err := s.command(ctx, c.Focus, conference.Command{Verb: conference.MuteAll, Conference: c.ID, On: *v}); err != nil {
-			return nil, err
-		}
-	}
-	return &empty{}, nil
+	return &empty{}, s.command(ctx, c.Focus, conference.AllOrNothing(c.ID, commands...))
 }
 
 func (s *server) endConference(ctx context.Context, in *InConference) (*empty, error) {

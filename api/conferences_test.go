@@ -106,8 +106,8 @@ func TestControl(t *testing.T) {
 			t.Errorf("%s %s: %d %s", c.method, c.path, status, body)
 		}
 	}
-	want := []string{"lock api:customer", "mute-all api:customer", "role api:customer", "mute api:customer", "talk-aside b api:customer",
-		"open-breakout api:customer", "move-to api:customer", "broadcast api:customer", "language api:customer", "close-breakout api:customer",
+	want := []string{"lock + mute-all api:customer", "role + mute + talk-aside b api:customer",
+		"open-breakout api:customer", "move-to + broadcast + language api:customer", "close-breakout api:customer",
 		"eject api:customer", "record ogg api:customer", "stop-recording api:customer", "end api:customer"}
 	if !slices.Equal(f.focus.commands, want) {
 		t.Errorf("the focus was told %q", f.focus.commands)

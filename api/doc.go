@@ -16,13 +16,16 @@
 //  5. If the operation changes a new store type, add that to picture (differences.go) for the audit trail.
 //  6. If the handler uses only the methods of [store.Draft], wrap it in drafted (drafting.go), which saves round trips to the
 //     database. An import runs these handlers for all its rows on one draft.
+//  7. A refused PATCH changes nothing. Check all fields, and then write once: to the store, by [conference.AllOrNothing], or by an
+//     officestate.Batch.
 //
 // The tests read the OpenAPI document and try every operation, including a new one, with each role and as another customer.
 //
 // # Access control and limits
 //
 // One middleware (access.go) authenticates the request and checks the role; no handler does. An open API, as in conclave dev,
-// admits local processes without a token.
+// admits local processes without a token. A request with a proxy's headers is not local. Behind trusted proxies, a request's RemoteAddr
+// and TLS are those of its client (package forwarded).
 //
 // limits.go bounds the URL's length and the time for the body before authentication, and body.go bounds the body's size.
 // A body must be JSON in UTF-8 without duplicate names. Each customer has a share of the node's requests (shares.go). An upload

@@ -103,6 +103,15 @@ func (f *recordingFocus) Speakers(context.Context, store.ConferenceID) ([]confer
 }
 
 func (f *recordingFocus) Do(_ context.Context, k conference.Command) error {
+	var steps []string
+	for _, step := range k.Steps() {
+		steps = append(steps, describeCommand(step))
+	}
+	f.commands = append(f.commands, strings.Join(steps, " + ")+" "+k.By.String())
+	return nil
+}
+
+func describeCommand(k conference.Command) string {
 	what := string(k.Verb)
 	switch k.Verb {
 	case conference.Reschedule:
@@ -112,8 +121,7 @@ func (f *recordingFocus) Do(_ context.Context, k conference.Command) error {
 	case conference.Record:
 		what += " " + string(k.Recording.Format)
 	}
-	f.commands = append(f.commands, what+" "+k.By.String())
-	return nil
+	return what
 }
 
 // someMedia knows the media of those that it is told of.

@@ -88,15 +88,8 @@ func (h userSettings) editForwarding(ctx context.Context, in *struct {
 			}
 		}
 	}
-	for when, to := range checked {
-		if err := h.forwarding.Forward(customer, u, when, to); err != nil {
-			return nil, err
-		}
-	}
-	if b.DoNotDisturb != nil {
-		if err := h.forwarding.SetDoNotDisturb(customer, u, *b.DoNotDisturb); err != nil {
-			return nil, err
-		}
+	if err := h.forwarding.Edit(customer, u, checked, b.DoNotDisturb); err != nil {
+		return nil, err
 	}
 	after := h.forwardingView(customer, u)
 	changedOutsideStore(ctx, before, after)

@@ -25,7 +25,7 @@ func (s *server) participants() {
 	register(s, endpoint{method: http.MethodPatch, path: "/participants/{participant}", id: "control-participant", tag: "Participants",
 		summary: "Admit, mute or move a participant, or change its role or language", access: auth.Manager,
 		doc: "The changes are made in this order: role, muted, admit, breakoutRoom, broadcasting, language, talksTo. If one is refused, " +
-			"the earlier ones stay.",
+			"none is made.",
 		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlParticipant)
 	register(s, endpoint{method: http.MethodDelete, path: "/participants/{participant}", id: "eject-participant", tag: "Participants",
 		summary: "Eject a participant", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
@@ -173,44 +173,45 @@ func (s *server) controlParticipant(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	placing, err := s.placementCommands(p, in.Body)
-	if err != nil {
-		return nil, err
+	commands, err := participantCommands(p.ID, in.Body)
+	if err != nil || len(commands) == 0 {
+		return &empty{}, err
 	}
-	if v := in.Body.Role; v != nil {
-		if err := s.command(ctx, p.Focus,
-			conference.Command{Verb: conference.SetRole, Conference: p.ConferenceID, Participant: p.ID, Role: store.Role(*v)}); err != nil {
-			return nil, err
-		}
+	return &empty{}, s.command(ctx, p.Focus, conference.AllOrNothing(p.ConferenceID, commands...))
+}
+
+// participantCommands returns the commands for a participant's edit, in the documented order.
+func participantCommands(id store.ParticipantID, edit v1.ParticipantEdit) (list []conference.Command, err error) {
+	add := func(k conference.Command) {
+		k.Participant = id
+		list = append(list, k)
 	}
-	if v := in.Body.Muted; v != nil {
-		if err := s.command(ctx, p.Focus,
-			conference.Command{Verb: conference.Mute, Conference: p.ConferenceID, Participant: p.ID, On: *v}); err != nil {
-			return nil, err
-		}
+	if v := edit.Role; v != nil {
+		add(conference.Command{Verb: conference.SetRole, Role: store.Role(*v)})
 	}
-	if v := in.Body.Admit; v != nil { // after the role and the mute, so that a guest can be let in silently
-		k := conference.Command{Verb: conference.Deny, Conference: p.ConferenceID, Participant: p.ID}
-		if *v {
-			k.Verb = conference.Admit
-		}
-		if err := s.command(ctx, p.Focus, k); err != nil {
-			return nil, err
-		}
+	if v := edit.Muted; v != nil {
+		add(conference.Command{Verb: conference.Mute, On: *v})
 	}
-	for _, k := range placing {
-		if err := s.command(ctx, p.Focus, k); err != nil {
-			return nil, err
-		}
+	if v := edit.Admit; v != nil && *v { // after the role and the mute, so that a guest can be let in silently
+		add(conference.Command{Verb: conference.Admit})
+	} else if v != nil {
+		add(conference.Command{Verb: conference.Deny})
 	}
-	if v := in.Body.TalksTo; v != nil {
-		k := conference.Command{Verb: conference.TalkAside, Conference: p.ConferenceID, Participant: p.ID, To: store.ParticipantID(*v),
-			On: in.Body.Private}
-		if err := s.command(ctx, p.Focus, k); err != nil {
-			return nil, err
-		}
+	if v := edit.BreakoutRoom; v != nil {
+		add(conference.Command{Verb: conference.MoveTo, Group: roster.Group(*v)})
 	}
-	return &empty{}, nil
+	if v := edit.Broadcasting; v != nil {
+		add(conference.Command{Verb: conference.Broadcast, On: *v})
+	}
+	if v := edit.Language; v != nil {
+		add(conference.Command{Verb: conference.SetLanguage, Language: store.Language(*v), On: edit.Interpreter})
+	} else if edit.Interpreter {
+		return nil, problem.New(http.StatusUnprocessableEntity, "interpreter: also give the language of its channel")
+	}
+	if v := edit.TalksTo; v != nil {
+		add(conference.Command{Verb: conference.TalkAside, To: store.ParticipantID(*v), On: edit.Private})
+	}
+	return list, nil
 }
 
 func (s *server) ejectParticipant(ctx context.Context, in *InParticipant) (*empty, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -55,6 +56,7 @@ func statuses() []struct {
 		{roster.ErrForbidden, http.StatusForbidden},
 		{roster.ErrToItself, http.StatusUnprocessableEntity},
 		{conference.ErrOldNode, http.StatusConflict},
+		{officestate.ErrFull, http.StatusConflict},
 		{conference.ErrNoSuch, http.StatusConflict},
 		{roster.ErrNoRecording, http.StatusConflict},
 		{conference.ErrNoRecorder, http.StatusConflict},

@@ -43,6 +43,7 @@ const (
 	AskForHelp    Verb = "help"           // On
 	SetLanguage   Verb = "language"       // Participant, Language; On: as an interpreter
 	SetCaptions   Verb = "captions"       // On, Language
+	Batch         Verb = "batch"          // Commands: all take effect, or none
 )
 
 // Command is a request of a participant or of the API to a conference. It states the desired result rather than a change, so it
@@ -62,6 +63,7 @@ type Command struct {
 	Group       roster.Group        `json:"Group,omitempty"`
 	Language    string              `json:"Language,omitempty"`
 	Party       roster.Party        `json:"Party,omitzero"`
+	Commands    []Command           `json:"Commands,omitempty"`
 	By          By                  `json:"By"`
 	// Application is set if the command comes from the application that controls the call of By.Participant.
 	Application bool `json:"Application,omitempty"`
@@ -168,6 +170,8 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 		return r.SetHand(now, k.Participant, k.On), nil
 	case TalkAside:
 		return r.TalkAside(now, k.Participant, roster.Aside{To: k.To, Private: k.On && k.To != ""}, k.By)
+	case Batch:
+		return r.Atomically(func(r *roster.Roster) ([]roster.Event, error) { return k.decideSteps(r, now) })
 	case Leave:
 		return r.Leave(now, k.Participant, store.CauseLeft, k.By), nil
 	}

@@ -54,13 +54,25 @@ func (s *Settings) Destination(customer store.CustomerID, user store.SIPUser, c 
 
 // Forward turns a forwarding on, or off if the destination is empty.
 func (s *Settings) Forward(customer store.CustomerID, user store.SIPUser, c Condition, to string) error {
-	r := Rule{To: to, On: true}
-	if to == "" {
-		r = Rule{To: s.Rule(customer, user, c).To}
-	} else if err := store.ValidateDestination("destination of the forwarding", to); err != nil {
-		return err
+	return s.Edit(customer, user, map[Condition]string{c: to}, nil)
+}
+
+// Edit is Forward for several conditions, and SetDoNotDisturb unless that is nil. If one change is refused, none is made.
+func (s *Settings) Edit(customer store.CustomerID, user store.SIPUser, destinations map[Condition]string, doNotDisturb *bool) error {
+	var batch officestate.Batch
+	for c, to := range destinations {
+		r := Rule{To: to, On: true}
+		if to == "" {
+			r = Rule{To: s.Rule(customer, user, c).To}
+		} else if err := store.ValidateDestination("destination of the forwarding", to); err != nil {
+			return err
+		}
+		s.rules.PutIn(&batch, officestate.UserKey(customer, user, string(c)), r, time.Time{})
 	}
-	return s.rules.Put(officestate.UserKey(customer, user, string(c)), r, time.Time{})
+	if doNotDisturb != nil {
+		s.doNotDisturb.PutIn(&batch, officestate.UserKey(customer, user, ""), *doNotDisturb, time.Time{})
+	}
+	return batch.Write()
 }
 
 // DoNotDisturb reports whether a user's phones must not ring.
@@ -71,7 +83,7 @@ func (s *Settings) DoNotDisturb(customer store.CustomerID, user store.SIPUser) b
 
 // SetDoNotDisturb turns do not disturb on or off. Off is written too, so that it wins over an earlier change at a site that is cut off.
 func (s *Settings) SetDoNotDisturb(customer store.CustomerID, user store.SIPUser, on bool) error {
-	return s.doNotDisturb.Put(officestate.UserKey(customer, user, ""), on, time.Time{})
+	return s.Edit(customer, user, nil, &on)
 }
 
 // Watch has f called after a setting of a user has changed at any node. userKey is a store.SIPUser.Key. f must not block.

@@ -219,28 +219,48 @@ func (s *State) DeleteOwner(customer store.CustomerID, owner string) error {
 	return s.write(records...)
 }
 
-// write gives this node's changes their versions, and stores them.
+// write gives this node's changes their versions, and stores them. If it refuses one, it stores none.
 func (s *State) write(records ...Record) error {
 	s.mu.Lock()
-	var err error
+	if err := s.checkLimits(records); err != nil {
+		s.mu.Unlock()
+		return err
+	}
 	for i := range records {
-		if err = s.stamp(&records[i]); err != nil {
-			records = records[:i]
-			break
-		}
+		s.stamp(&records[i])
 		s.put(records[i])
 	}
 	s.mu.Unlock()
 	s.database.queue(records)
 	s.tell(records)
-	return cmp.Or(err, s.file.save(records))
+	return s.file.save(records)
 }
 
-// stamp checks a change of this node, and makes it win over the stored record. The lock is held.
-func (s *State) stamp(r *Record) error {
+// checkLimits refuses changes that are too large, or that together need more memory than is left. The lock is held.
+func (s *State) checkLimits(records []Record) error {
+	growth, total := map[budget]int{}, 0
+	for _, r := range records {
+		n := r.size() - s.stored(r.OfficeKey).size()
+		if r.deleted() {
+			n = min(n, 0)
+		} else if len(r.Owner)+len(r.ID)+len(r.Value) > MaxValue {
+			return ErrTooLarge
+		}
+		growth[r.budget()] += n
+		total += n
+	}
+	for b, n := range growth {
+		if n > 0 && (s.bytes[b]+n > MaxCustomerBytes || s.allBytes+total > s.maxBytes) {
+			return ErrFull
+		}
+	}
+	return nil
+}
+
+// stamp makes a change of this node win over the stored record. The lock is held.
+func (s *State) stamp(r *Record) {
 	now, old := s.clock.Now(), s.stored(r.OfficeKey)
 	r.Version, r.Source = max(now.UnixMicro(), old.Version+1), 0
-	growth := r.size() - old.size()
 	switch {
 	case r.deleted() && r.Reach == Durable:
 		r.Expires = now.Add(durableTombstone).UTC()
@@ -248,12 +268,7 @@ func (s *State) stamp(r *Record) error {
 		if r.Expires = now.Add(volatileTombstone).UTC(); !old.Expires.IsZero() && old.Expires.Before(r.Expires) {
 			r.Expires = old.Expires
 		}
-	case len(r.Owner)+len(r.ID)+len(r.Value) > MaxValue:
-		return ErrTooLarge
-	case growth > 0 && (s.bytes[r.budget()]+growth > MaxCustomerBytes || s.allBytes+growth > s.maxBytes):
-		return ErrFull
 	}
-	return nil
 }
 
 // Changes returns the records that have changed after a cursor, as feed.Log.Next does. They include those that this node has learned,

@@ -81,26 +81,33 @@ func (t Table[T]) decode(r Record, into *T) bool {
 // Put writes a record, which is deleted at a time unless that is zero. It waits for the local disk if the table is durable, and never
 // for the network. Its errors are ErrFull, ErrTooLarge and those of the disk.
 func (t Table[T]) Put(k Key, value T, expires time.Time) error {
+	var b Batch
+	t.PutIn(&b, k, value, expires)
+	return b.Write()
+}
+
+// PutIn adds a Put to a batch.
+func (t Table[T]) PutIn(b *Batch, k Key, value T, expires time.Time) {
 	text, err := json.Marshal(value)
-	if err == nil {
-		r := store.OfficeRecord{OfficeKey: t.key(k), Value: string(text), Expires: expires.UTC()}
-		err = t.state.write(Record{OfficeRecord: r, Reach: t.reach})
-	}
 	if err != nil {
-		return fmt.Errorf("save %s: %w", t.kind, err)
+		b.err = fmt.Errorf("save %s: %w", t.kind, err)
+		return
 	}
-	return nil
+	b.add(t.state, Record{OfficeRecord: store.OfficeRecord{OfficeKey: t.key(k), Value: string(text), Expires: expires.UTC()}, Reach: t.reach})
 }
 
 // Delete removes a record, if there is one.
 func (t Table[T]) Delete(k Key) error {
-	if _, found := t.state.get(t.key(k)); !found {
-		return nil
+	var b Batch
+	t.DeleteIn(&b, k)
+	return b.Write()
+}
+
+// DeleteIn adds a Delete to a batch.
+func (t Table[T]) DeleteIn(b *Batch, k Key) {
+	if _, found := t.state.get(t.key(k)); found {
+		b.add(t.state, Record{OfficeRecord: store.OfficeRecord{OfficeKey: t.key(k)}, Reach: t.reach})
 	}
-	if err := t.state.write(Record{OfficeRecord: store.OfficeRecord{OfficeKey: t.key(k)}, Reach: t.reach}); err != nil {
-		return fmt.Errorf("delete %s: %w", t.kind, err)
-	}
-	return nil
 }
 
 // Watch has f called after a record was written, deleted or has expired, at any node. It runs on the goroutine of the change, and must

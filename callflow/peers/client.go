@@ -35,6 +35,8 @@ type Client struct {
 	cluster string
 	rpc     *rpc.Client
 	Directory
+	// Batches reports whether all nodes know conference.Batch. If it is nil, they do.
+	Batches func() bool
 }
 
 var (

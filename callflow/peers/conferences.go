@@ -78,10 +78,18 @@ type remote struct {
 
 var _ Commands = remote{}
 
-// Do forwards a command.
+// Do forwards a command. Until all nodes know batches, it sends the steps of one singly, so those before a refused one stay.
 func (r remote) Do(ctx context.Context, k conference.Command) error {
-	_, err := rpc.Order[conference.Command, empty](ctx, r.client.rpc, r.client.identity(r.node), methodCommand, k)
-	return err
+	commands := []conference.Command{k}
+	if supported := r.client.Batches; k.Verb == conference.Batch && supported != nil && !supported() {
+		commands = k.Steps()
+	}
+	for _, k := range commands {
+		if _, err := rpc.Order[conference.Command, empty](ctx, r.client.rpc, r.client.identity(r.node), methodCommand, k); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Speakers lists the speakers of a conference.

@@ -46,7 +46,7 @@ func (l *Lists) All(customer store.CustomerID, user store.SIPUser) map[string]st
 	return all
 }
 
-// Edit sets the given speed dials, and removes those whose destination is empty. If one is invalid, none changes.
+// Edit sets the given speed dials, and removes those whose destination is empty. If one is refused, none changes.
 func (l *Lists) Edit(customer store.CustomerID, user store.SIPUser, changes map[string]string) error {
 	result, order := l.All(customer, user), slices.Sorted(maps.Keys(changes))
 	for _, digits := range order {
@@ -59,18 +59,15 @@ func (l *Lists) Edit(customer store.CustomerID, user store.SIPUser, changes map[
 	if len(result) > MaxEntries {
 		return fmt.Errorf("%w speed dials: a user has at most %d; put shared ones into the office's list", store.ErrInvalid, MaxEntries)
 	}
+	var batch officestate.Batch
 	for _, digits := range order {
-		var err error
 		if key := officestate.UserKey(customer, user, digits); changes[digits] == "" {
-			err = l.entries.Delete(key)
+			l.entries.DeleteIn(&batch, key)
 		} else {
-			err = l.entries.Put(key, changes[digits], time.Time{})
-		}
-		if err != nil {
-			return err
+			l.entries.PutIn(&batch, key, changes[digits], time.Time{})
 		}
 	}
-	return nil
+	return batch.Write()
 }
 
 // Last returns the destination that a user has dialled last, or "".

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"io/fs"
 	"maps"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -126,6 +127,12 @@ func TestUpgradeUnderCalls(t *testing.T) {
 		c.awaitVoters("a1", "a2", "a3")
 		talk(t, ctx, first, 4, second, 5)
 		talk(t, ctx, o.peter, 0, o.alice, 1)
+
+		meeting := show(t, ctx, c.nodes[name], func(shown) bool { return true }, "Weekly").ID
+		for _, n := range c.nodes { // an edit of several fields reaches a focus of either release
+			webClient{t, ctx, n.API(), "127.0.0.1", n.Token()}.expect(http.StatusNoContent, http.MethodPatch, "/api/v1/conferences/"+meeting,
+				`{"locked":false,"allMuted":false}`)
+		}
 
 		late := c.call(6, name) // a new caller at the upgraded node meets the others, whatever release they are at
 		talk(t, ctx, late, 6, first, 4)

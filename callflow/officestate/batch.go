@@ -1,0 +1,30 @@
+package officestate
+
+import (
+	"fmt"
+
+	"github.com/conclave-voice/conclave/fault"
+)
+
+// Batch collects changes to different records of one State, in any of its tables. The zero value is empty.
+type Batch struct {
+	state   *State
+	records []Record
+	err     error
+}
+
+func (b *Batch) add(s *State, r Record) { b.state, b.records = s, append(b.records, r) }
+
+// Write makes all changes, or none if one is refused. It waits and fails as Table.Put does. Other nodes learn of the records singly.
+func (b *Batch) Write() error {
+	if b.err != nil || len(b.records) == 0 {
+		return b.err
+	}
+	if fault.Planted(fault.OfficePartial) {
+		_ = b.state.write(b.records[0])
+	}
+	if err := b.state.write(b.records...); err != nil {
+		return fmt.Errorf("save %s: %w", b.records[0].Kind, err)
+	}
+	return nil
+}
