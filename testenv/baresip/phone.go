@@ -44,7 +44,7 @@ func Start(t testing.TB, o Options) *Phone {
 	t.Helper()
 	tools.Need(t, tools.Baresip)
 	if o.Camera != "" {
-		tools.NeedFile(t, "/usr/lib/baresip/modules/avformat.so", "baresip-ffmpeg")
+		tools.NeedFile(t, "/usr/lib/baresip/modules/avfilter.so", "baresip-ffmpeg")
 	}
 	o = o.withDefaults()
 	first := loopback.Ports(t, 4+rtpPorts)
@@ -68,6 +68,9 @@ func Start(t testing.TB, o Options) *Phone {
 		t.Fatalf("%s cannot be controlled: %v", o.Name, err)
 	}
 	t.Cleanup(p.control.close)
+	if err := p.paint(ctx); err != nil {
+		t.Fatalf("the camera of %s: %v", o.Name, err)
+	}
 	return p
 }
 
@@ -140,6 +143,9 @@ func (p *Phone) Answered(ctx context.Context) error {
 // baresip.
 func (p *Phone) Closed(ctx context.Context) (string, error) {
 	event, err := p.Await(ctx, Closed)
+	if err == nil {
+		err = p.paint(ctx)
+	}
 	return event.Param, err
 }
 

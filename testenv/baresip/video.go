@@ -42,16 +42,26 @@ func (o Options) videoConfiguration() string {
 	if o.Camera == "" {
 		return ""
 	}
-	rgb := strings.NewReplacer("0", "00", "1", "ff").Replace(string(o.Camera))
 	lines := []string{
-		"video_source\tavformat,lavfi,color=c=0x" + rgb + ":s=320x180:r=10", "video_display\tfakevideo,nil",
+		"video_source\tfakevideo,nil", "video_display\tfakevideo,nil",
 		"video_size\t320x180", "video_fps\t10", "video_bitrate\t200000",
-		"module\tavformat.so", "module\tfakevideo.so", "module\tsnapshot.so",
+		"module\tavfilter.so", "module\tfakevideo.so", "module\tsnapshot.so",
 	}
 	for _, c := range o.VideoCodecs {
 		lines = append(lines, "module\t"+string(c)+".so")
 	}
 	return strings.Join(lines, "\n")
+}
+
+// paint gives the camera's picture its colour, for one call. The source avformat could do that too, but hangs when a second
+// provisional response restarts it.
+func (p *Phone) paint(ctx context.Context) error {
+	if p.options.Camera == "" {
+		return nil
+	}
+	rgb := strings.NewReplacer("0", "00", "1", "ff").Replace(string(p.options.Camera))
+	_, err := p.control.command(ctx, "avfilter", "drawbox=color=0x"+rgb+":t=fill")
+	return err
 }
 
 // Picture waits for the next frame that the phone decodes, and returns the colour above its centre.
