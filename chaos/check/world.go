@@ -212,8 +212,8 @@ func (c *call) sit(w *world) {
 	}
 }
 
-// oldSeatKept is how long a caller keeps its old seat after a merge.
-const oldSeatKept = 3 * time.Second
+// oldSeatKept is how long a caller keeps its old seat after a merge: 3 s, less the time that it needs to get the new one.
+const oldSeatKept = 2800 * time.Millisecond
 
 // resume adds the return to a seat that the main conference has kept during a cut. It has no event, so the end of the local seat
 // dates it.
