@@ -1,9 +1,11 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -57,6 +59,7 @@ func accountView(a store.Account) v1.Account {
 	return v1.Account{ID: string(a.ID), CustomerID: string(a.CustomerID), Name: a.Name, Currency: a.Currency, TariffID: string(a.TariffID),
 		ProductID: string(a.ProductID), Balance: a.Balance, CreditLimit: a.CreditLimit, Reserved: a.Reserved, Leased: a.Leased,
 		Funds: a.Funds(), Blocked: a.Blocked, LowBalance: a.LowBalance, OfflineCredit: a.OfflineCredit, MaxParticipants: a.MaxParticipants,
+		BlockedBy: string(a.Blocker()), MaxCallSeconds: int(a.MaxCallTime / time.Second), MaxInbound: a.MaxInbound,
 		AdHoc: !a.AdHocOff, Video: !a.VideoOff, MaxVideo: a.MaxVideoParticipants, CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt,
 		Calls: v1.AccountCalls{To: append([]string{}, a.Calls.To...), PerMinute: a.Calls.Price,
 			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
@@ -148,6 +151,12 @@ func (s *server) addAccount(ctx context.Context, in *struct{ Body v1.NewAccount 
 	a := store.Account{ID: store.NewAccountID(), CustomerID: customer, Name: name, Currency: tariff.Currency,
 		TariffID: tariff.ID, ProductID: product, Balance: b.OpeningBalance, CreditLimit: b.CreditLimit, Blocked: b.Blocked,
 		MaxParticipants: b.MaxParticipants, Calls: store.SafeCallLimits(), CreatedAt: s.now()}
+	if a = auth.CallerOf(ctx).Ceiling.Lowered(a, s.Country.Code()); a.Blocked && blockerOf(ctx) == store.BlockedByReseller {
+		a.BlockedBy = store.BlockedByReseller
+	}
+	if err := checkCeiling(ctx, s.Country, store.Account{}, a); err != nil {
+		return nil, err
+	}
 	if err := s.Store.CreateAccount(ctx, a, authorOf(ctx).String()); err != nil {
 		return nil, problem.Reference(err, "customer "+b.CustomerID)
 	}
@@ -200,7 +209,17 @@ func (s *server) limitAccount(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkCallerID(ctx, s, a, edit.CallsFrom); err != nil {
+	after := edit.Applied(a)
+	if err := cmp.Or(checkCallerID(ctx, s, a, edit.CallsFrom), checkCeiling(ctx, s.Country, a, after)); err != nil {
+		return nil, err
+	}
+	if a.Blocked && !after.Blocked {
+		err = mayLift(ctx, a.Blocker())
+	}
+	if after.MaxCallTime != 0 && after.MaxCallTime != a.MaxCallTime || after.MaxInbound != 0 && after.MaxInbound != a.MaxInbound {
+		err = cmp.Or(err, needFraudLimits(s.Config))
+	}
+	if err != nil {
 		return nil, err
 	}
 	if edit.CreditLimit != nil && *edit.CreditLimit < a.CreditLimit {
@@ -226,7 +245,10 @@ func checkCallerID(ctx context.Context, s *server, a store.Account, from *string
 
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.
 func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.AccountEdit, err error) {
-	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked}
+	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked, BlockedBy: blockerOf(ctx)}
+	if e.MaxInbound = b.MaxInbound; b.MaxCallSeconds != nil {
+		e.MaxCallTime = new(time.Duration(*b.MaxCallSeconds) * time.Second)
+	}
 	if e.MaxVideoParticipants = b.MaxVideo; b.Video != nil {
 		e.VideoOff = new(!*b.Video)
 	}
@@ -278,18 +300,9 @@ func (s *server) callsEdit(e *store.AccountEdit, b v1.AccountCallsEdit) (err err
 	if b.To == nil {
 		return nil
 	}
-	to := []string{}
-	for _, text := range *b.To {
-		prefix := store.AnyNumber
-		if text != store.AnyNumber {
-			if prefix, err = s.Country.Prefix(text); err != nil {
-				return problem.New(http.StatusUnprocessableEntity, "calls.to: %s", err)
-			}
-		}
-		to = append(to, prefix)
-	}
+	to, err := readPrefixes(s.Country, "calls.to", *b.To)
 	e.CallsTo = &to
-	return nil
+	return err
 }
 
 // amountOrNone reads an amount that may be given, and that may be none: empty text.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -110,3 +111,6 @@ func (a *Alone) Trust() v1.Trust { return v1.Trust{Revoked: []v1.Revocation{}} }
 func (a *Alone) Revoke(context.Context, string) (v1.Revoked, error) {
 	return v1.Revoked{}, fmt.Errorf("%w: this node is not in a cluster, so there is no node to revoke", ErrNotNow)
 }
+
+// Supports knows no other node.
+func (a *Alone) Supports(membership.Feature) error { return nil }

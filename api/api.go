@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
@@ -73,8 +74,10 @@ type Config struct {
 	Inviter Inviter
 	// Switchboard has the live calls. Their commands read Copy, which works without the database.
 	Switchboard Switchboard
-	Copy        Copy
-	Events      *events.Hub
+	// BlockWait is how long the response to a block waits for the end of its calls.
+	BlockWait time.Duration
+	Copy      Copy
+	Events    *events.Hub
 	// Sockets owns the WebSockets with commands.
 	Sockets *controlsocket.Server
 	// Clients gives calls to the sockets that have asked for them.
@@ -141,6 +144,7 @@ type server struct {
 	rescheduled []store.Room
 	// limited are the accounts whose credit limits a draft has lowered.
 	limited []store.AccountID
+	renamed []renaming
 }
 
 // New returns the handler of all paths under /api/.

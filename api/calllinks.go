@@ -19,9 +19,13 @@ import (
 // usualCallLinkTime is long, because such a link is on a web site.
 const usualCallLinkTime = 365 * 24 * time.Hour
 
+// usualCallsPerAddress allows for a few colleagues behind one NAT.
+const usualCallsPerAddress = 3
+
 // callLinks has the handlers of the links by which visitors call a customer.
 type callLinks struct {
-	offices      store.Offices
+	links        store.CallLinks
+	supported    func() error // by all nodes
 	directory    directory.Directory
 	keys         joinlink.Keys
 	portalURL    string
@@ -32,7 +36,8 @@ type callLinks struct {
 
 func (s *server) callLinks() {
 	h := callLinks{
-		offices: s.Store, directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
+		links: s.Store, supported: func() error { return needFraudLimits(s.Config) },
+		directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
 		now: s.now, findCustomer: s.customer, findNumber: s.number,
 	}
 	const path = "/customers/{customer}/call-links"
@@ -43,6 +48,11 @@ func (s *server) callLinks() {
 		access:  auth.Manager, errors: refusals}, h.create)
 	register(s, endpoint{method: http.MethodDelete, path: path, id: "revoke-call-links", tag: "Office",
 		summary: "Revoke all call links of a customer", doc: "Active calls are not affected.", access: auth.Manager, errors: refusals}, h.revoke)
+	register(s, endpoint{method: http.MethodGet, path: path, id: "list-call-links", tag: "Office",
+		summary: "List a customer's valid call links", doc: "Links of earlier releases are not listed.", access: auth.Reader,
+		errors: []int{http.StatusNotFound}}, h.list)
+	register(s, endpoint{method: http.MethodDelete, path: path + "/{link}", id: "revoke-call-link", tag: "Office",
+		summary: "Revoke one call link", doc: "Active calls are not affected.", access: auth.Manager, errors: refusals}, h.revokeOne)
 }
 
 // customer finds the one whose links a request is about.
@@ -74,7 +84,10 @@ func (h callLinks) create(ctx context.Context, in *struct {
 	if link.Version, err = calllink.Version(ctx, h.directory, customer); err != nil {
 		return nil, err
 	}
-	view := v1.CallLink{To: link.To, Until: link.Until}
+	if link.ID, err = h.record(ctx, link, in.Body); err != nil {
+		return nil, err
+	}
+	view := v1.CallLink{ID: string(link.ID), To: link.To, Until: link.Until}
 	if view.Path, err = calllink.Sign(h.keys, link); err != nil {
 		return nil, err
 	}
@@ -82,6 +95,50 @@ func (h callLinks) create(ctx context.Context, in *struct {
 		view.URL = h.portalURL + view.Path
 	}
 	return &reply[v1.CallLink]{view}, nil
+}
+
+// record stores a link, and returns its id. Beside a node of the previous release, which would ignore the record, it has none.
+func (h callLinks) record(ctx context.Context, link calllink.Link, b v1.MakeCallLink) (store.CallLinkID, error) {
+	l := store.CallLink{ID: store.NewCallLinkID(), CustomerID: link.Customer, To: link.To, Name: link.Name, MaxCalls: b.MaxCalls,
+		MaxPerAddress: usualCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
+	set(&l.MaxPerAddress, b.MaxPerAddress)
+	if err := h.supported(); err == nil {
+		return l.ID, h.links.CreateCallLink(ctx, l)
+	} else if b.MaxCalls > 0 || b.MaxPerAddress != nil && *b.MaxPerAddress > 0 {
+		return "", err
+	}
+	return "", nil
+}
+
+func callLinkView(l store.CallLink) v1.ListedCallLink {
+	return v1.ListedCallLink{ID: string(l.ID), To: l.To, Name: l.Name, MaxCalls: l.MaxCalls, MaxPerAddress: l.MaxPerAddress,
+		CreatedAt: l.CreatedAt, Until: l.ExpiresAt}
+}
+
+func (h callLinks) list(ctx context.Context, in *struct {
+	InCustomer
+	Paging
+}) (*reply[v1.Page[v1.ListedCallLink]], error) {
+	customer, err := h.customer(ctx, in.Customer)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := h.links.ListCallLinks(ctx, customer, h.now(), in.page())
+	if err != nil {
+		return nil, err
+	}
+	return pageOf(in.page(), rows, func(l store.CallLink) string { return string(l.ID) }, callLinkView), nil
+}
+
+func (h callLinks) revokeOne(ctx context.Context, in *struct {
+	InCustomer
+	Link string `path:"link" maxLength:"64" doc:"Id"`
+}) (*empty, error) {
+	customer, err := h.customer(ctx, in.Customer)
+	if err != nil {
+		return nil, err
+	}
+	return &empty{}, h.links.DeleteCallLink(ctx, customer, store.CallLinkID(in.Link))
 }
 
 // linkTo does not tell the targets of other customers from those that do not exist.
@@ -108,9 +165,5 @@ func (h callLinks) revoke(ctx context.Context, in *InCustomer) (*struct{}, error
 	if err != nil {
 		return nil, err
 	}
-	_, err = h.offices.EditOffice(ctx, customer, func(o *store.Office) error {
-		o.CallLinkVersion++
-		return nil
-	})
-	return nil, err
+	return nil, h.links.RevokeCallLinks(ctx, customer)
 }

@@ -69,7 +69,8 @@ func (s *server) listCalls(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	f.From, f.To = in.From, in.To
+	reader := auth.CallerOf(ctx).Scope
+	f.From, f.To, f.ByOperator = in.From, in.To, reader.CustomerID == ""
 	if strings.TrimSpace(in.Number) != "" {
 		f.Number = s.Country.Sought(in.Number)
 	}
@@ -80,7 +81,7 @@ func (s *server) listCalls(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(page, rows, func(store.Call) string { return next }, callView)
+	out := pageOf(page, rows, func(store.Call) string { return next }, func(c store.Call) v1.Call { return callView(shownCall(reader, c)) })
 	out.Body.Next = next
 	return out, nil
 }
@@ -115,11 +116,12 @@ func (s *server) getCall(ctx context.Context, in *struct {
 		return nil, err
 	}
 	steps, messages, omitted := ladder.Split(steps)
-	trace := v1.CallTrace{Call: callView(c), Steps: make([]v1.CallStep, len(steps)),
-		Ladder: ladderView(messages, auth.CallerOf(ctx).Scope.CustomerID == "")}
+	reader := auth.CallerOf(ctx).Scope
+	trace := v1.CallTrace{Call: callView(shownCall(reader, c)), Steps: make([]v1.CallStep, len(steps)),
+		Ladder: ladderView(messages, reader.CustomerID == "", !hidesOrigin(reader, c))}
 	trace.Omitted = omitted
 	for i, step := range steps {
-		trace.Steps[i] = v1.CallStep{Seq: step.Seq, At: step.At, Step: step.Step, Outcome: step.Outcome, Detail: step.Detail}
+		trace.Steps[i] = v1.CallStep{Seq: step.Seq, At: step.At, Step: step.Step, Outcome: step.Outcome, Detail: shownDetail(reader, c, step)}
 	}
 	return &reply[v1.CallTrace]{trace}, nil
 }

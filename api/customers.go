@@ -29,6 +29,7 @@ func (s *server) customers() {
 	register(s, endpoint{method: http.MethodPost, path: "/customers/{customer}/restore", id: "restore-customer", tag: "Customers",
 		summary: "Restore a removed customer", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		s.restoreCustomer)
+	registerBlocks(s)
 }
 
 // InCustomer is a customer in a path.
@@ -42,7 +43,7 @@ type Gone struct {
 }
 
 func customerView(c store.Customer) v1.Customer {
-	return v1.Customer{ID: string(c.ID), Name: c.Name, CreatedAt: c.CreatedAt, RemovedAt: c.RemovedAt}
+	return v1.Customer{ID: string(c.ID), Name: c.Name, BlockedBy: string(c.BlockedBy), CreatedAt: c.CreatedAt, RemovedAt: c.RemovedAt}
 }
 
 func (s *server) listCustomers(ctx context.Context, in *struct {

@@ -93,10 +93,15 @@ func (o *order) picture(v any) picture {
 		return named("number", string(v.ID), v.Number, v.CustomerID, numberView(v))
 	case store.CallRule:
 		return named("call-rule", string(v.ID), "", "", ruleView(v))
-	case store.SIPUser:
-		p := named("sip-user", v.Username+"@"+v.Realm, v.Username, "", nil)
+	case store.CallLink:
+		return named("call-link", string(v.ID), v.To, v.CustomerID, callLinkView(v))
+	case store.OwnedUser:
+		if fault.Planted(fault.UserChangesHidden) {
+			v.CustomerID = ""
+		}
+		p := named("sip-user", v.Username+"@"+v.Realm, v.Username, v.CustomerID, nil)
 		p.fields = map[string]string{"accountId": string(v.AccountID), "password": v.HA1MD5, "callsOut": fmt.Sprint(v.CallsOut),
-			"name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
+			"username": v.Username, "name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
 			"voiceMail": string(v.VoiceMail), "email": v.Email}
 		return p
 	case store.Group:
@@ -120,7 +125,7 @@ func (o *order) picture(v any) picture {
 			return picture{object: store.Object{Kind: "person", ID: string(v.PersonID), Name: v.Name}, owner: v.CustomerID,
 				fields: map[string]string{"device": v.Device}}
 		}
-		return named("token", string(v.ID), v.Name, "", tokenView(v))
+		return named("token", string(v.ID), v.Name, v.CustomerID, tokenView(v))
 	case store.Room:
 		return named("room", string(v.ID), v.Name, v.CustomerID, wholeRoom(v))
 	case store.Webhook:

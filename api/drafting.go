@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -18,7 +19,8 @@ func drafted[I, O any](s *server, handle func(*server, context.Context, *I) (*O,
 	}
 }
 
-// draft is [store.Store.Draft] for a function that calls handlers. Conferences and leases learn of the changes after the save.
+// draft is [store.Store.Draft] for a function that calls handlers. Conferences, leases and the office state learn of the changes
+// after the save.
 func (s *server) draft(ctx context.Context, do func(context.Context, *server) error) error {
 	var inner *server
 	err := s.Store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
@@ -29,8 +31,12 @@ func (s *server) draft(ctx context.Context, do func(context.Context, *server) er
 	if err == nil && len(inner.rescheduled) > 0 {
 		s.reschedule(ctx, inner.rescheduled)
 	}
-	if err == nil {
-		s.recallLeases(ctx, inner.limited...)
+	if err != nil {
+		return err
+	}
+	s.recallLeases(ctx, inner.limited...)
+	for _, r := range inner.renamed {
+		err = errors.Join(err, r.follow(s.OfficeState))
 	}
 	return err
 }

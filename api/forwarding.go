@@ -60,6 +60,21 @@ func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser)
 	}
 }
 
+// listedForwarding returns a function that gives a user's forwarding, or nil if it has none.
+func listedForwarding(ctx context.Context, c Config) func(store.SIPUser) *v1.CallForwarding {
+	h, customers := userSettings{forwarding: forwarding.New(c.OfficeState)}, map[store.AccountID]store.CustomerID{}
+	return func(u store.SIPUser) *v1.CallForwarding {
+		if _, known := customers[u.AccountID]; !known {
+			account, _ := c.Copy.Account(ctx, store.Scope{}, u.AccountID) // without its customer nothing is found
+			customers[u.AccountID] = account.CustomerID
+		}
+		if v := h.forwardingView(customers[u.AccountID], u); v != (v1.CallForwarding{}) && u.Realm == c.Realm {
+			return &v
+		}
+		return nil
+	}
+}
+
 func (h userSettings) getForwarding(ctx context.Context, in *InUser) (*reply[v1.CallForwarding], error) {
 	u, customer, err := replicatedUser(ctx, h.replica, h.realm, in.Username)
 	if err != nil {

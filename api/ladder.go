@@ -9,11 +9,11 @@ import (
 )
 
 // ladderView is what is known of a call's SIP messages. Who may not see the cluster from within, or by whom it
-// calls, is told no addresses but the caller's.
-func ladderView(messages []ladder.Seen, whole bool) v1.Ladder {
+// calls, is told no addresses but the caller's, and that only with origin.
+func ladderView(messages []ladder.Seen, whole, origin bool) v1.Ladder {
 	var v v1.Ladder
 	party := func(kind, name, address string) int {
-		if !whole && kind != ladder.Caller {
+		if !whole && (kind != ladder.Caller || !origin) {
 			address = ""
 			if kind == ladder.Carrier {
 				name = ""

@@ -178,7 +178,7 @@ func verbCommand(v control.Verb, name string, properties map[string]any) (contro
 func asCaller(ctx context.Context, key Keyed, k control.Command, more ...any) control.Command {
 	who := auth.CallerOf(ctx)
 	k.Key = key.key(ctx, append(more, k)...)
-	k.Scope, k.By = who.Scope, authorOf(ctx).String()
+	k.Scope, k.By, k.Token = who.Scope, authorOf(ctx).String(), who.TokenHash()
 	return k
 }
 
@@ -301,7 +301,7 @@ func (h *liveCalls) newOrder(ctx context.Context, account, application string, t
 		return o, err
 	}
 	about(ctx, store.Object{Kind: "account", ID: string(o.Account.ID), Name: o.Account.Name}, o.Account.CustomerID)
-	if o.By, o.Tag = authorOf(ctx).String(), tag; tag != nil {
+	if o.By, o.Token, o.Tag = authorOf(ctx).String(), auth.CallerOf(ctx).TokenHash(), tag; tag != nil {
 		if _, err := verbCommand(control.Tag, "tag", map[string]any{"data": tag}); err != nil {
 			return o, err
 		}
@@ -374,5 +374,6 @@ func liveView(c control.Call) v1.LiveCall {
 	return v1.LiveCall{ID: string(c.ID), ParentID: string(c.Parent), CustomerID: string(c.Customer), AccountID: string(c.Account),
 		ApplicationID: string(c.Application), Direction: c.Direction, From: c.From, To: c.To, Status: string(c.Status), StartedAt: c.StartedAt,
 		AnsweredAt: c.AnsweredAt, Node: placeView(c.Node), ConferenceID: string(c.Conference), RoomName: c.RoomName,
-		ParticipantID: string(c.Participant), Muted: c.Muted, Held: c.Held, Queue: c.Queue, CallLine: lineView(c)}
+		ParticipantID: string(c.Participant), Muted: c.Muted, Held: c.Held, Queue: c.Queue, CallLine: lineView(c),
+		PayerID: string(c.Payer), Stream: c.Stream}
 }

@@ -33,14 +33,16 @@ func (s *server) numbers() {
 		drafted(s, (*server).editNumber))
 	register(s, endpoint{method: http.MethodDelete, path: "/numbers/{number}", id: "remove-number", tag: "Access numbers",
 		summary: "Remove an access number",
-		doc:     "The last number of a code space cannot be removed while it has rooms. Active calls are not affected.",
-		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeNumber)
+		doc: "The last number of a code space cannot be removed while it has rooms. " +
+			"Accounts no longer show it as their caller ID. Active calls are not affected.",
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeNumber)
 }
 
 func numberView(n store.AccessNumber) v1.AccessNumber {
 	return v1.AccessNumber{ID: string(n.ID), Number: n.Number, Application: string(n.Application), CodeSpace: n.CodeSpace,
 		RoomID: string(n.RoomID), CustomerID: string(n.CustomerID), Language: n.Language, Languages: n.Languages, EarlyMedia: n.EarlyMedia,
-		Callback: n.Application == store.ApplicationCallback, Forwarding: forwardingView(n.Forwarding), ApplicationID: string(n.ApplicationID)}
+		Callback: n.Application == store.ApplicationCallback, Forwarding: forwardingView(n.Forwarding), ApplicationID: string(n.ApplicationID),
+		ShowsWithheld: n.ShowsWithheld}
 }
 
 func numberLabels(n *v1.AccessNumber) []label {
@@ -216,6 +218,7 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 	set(&n.Languages, b.Languages)
 	n.Language, n.Languages = store.Language(n.Language), tidyLanguages(n.Languages)
 	set(&n.EarlyMedia, b.EarlyMedia)
+	set(&n.ShowsWithheld, b.ShowsWithheld)
 	if b.RoomID != nil {
 		if n.RoomID, err = s.roomIn(ctx, *b.RoomID); err != nil {
 			return nil, err
@@ -288,7 +291,7 @@ func (s *server) addNumber(ctx context.Context, in *struct{ Body v1.NewAccessNum
 		return nil, err
 	}
 	n := store.AccessNumber{ID: store.NewAccessNumberID(), Number: number, Application: store.ApplicationConference, CodeSpace: b.CodeSpace,
-		Language: store.Language(b.Language), Languages: tidyLanguages(b.Languages), EarlyMedia: b.EarlyMedia}
+		Language: store.Language(b.Language), Languages: tidyLanguages(b.Languages), EarlyMedia: b.EarlyMedia, ShowsWithheld: b.ShowsWithheld}
 	if n.RoomID, err = s.roomIn(ctx, b.RoomID); err != nil {
 		return nil, err
 	}

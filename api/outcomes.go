@@ -17,7 +17,7 @@ var (
 	failed = []store.ReleaseCause{store.CauseError, store.CauseLost, store.CauseNodeFailure, store.CauseMediaTimeout, store.CauseShutdown,
 		store.CauseRefused, store.CauseOutage, store.CausePeerLost,
 		store.CauseLimit, store.CauseFunds, store.CauseBadCode, store.CauseNoInput, store.CauseBusy, store.CauseNoAnswer, store.CauseDeclined,
-		store.CauseNoNumber, store.CauseProgramFailed}
+		store.CauseNoNumber, store.CauseProgramFailed, store.CauseBlocked, store.CauseTimeLimit}
 )
 
 // outcomeOf reads how calls are to have ended.

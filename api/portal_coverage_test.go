@@ -33,7 +33,8 @@ var portalModules = map[string]string{
 	"views/carriers*": `list-carriers get-carrier put-carrier edit-carrier remove-carrier list-carrier-usage list-routes add-route
 		remove-route make-test-call explain-destination list-ways`,
 
-	"views/customers":   "list-customers get-customer add-customer edit-customer remove-customer restore-customer restore-account",
+	"views/customers": `list-customers get-customer add-customer edit-customer remove-customer restore-customer restore-account
+		block-account block-customer unblock-customer`,
 	"views/accounts":    "list-accounts get-account add-account limit-account remove-account list-entries top-up adjust refund",
 	"views/numbers":     "list-numbers add-number edit-number remove-number",
 	"views/tariffs.js":  "list-tariffs get-tariff add-tariff edit-tariff remove-tariff restore-tariff set-tariff-waiting",
@@ -58,7 +59,7 @@ var portalModules = map[string]string{
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
 	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
-		revoke-call-links`,
+		list-call-links revoke-call-link revoke-call-links`,
 	"views/forwarding.js": "get-forwarding edit-forwarding",
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin`,

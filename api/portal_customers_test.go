@@ -60,7 +60,8 @@ func TestPortalManagesAnAccount(t *testing.T) {
 	b.Shows("+49, +43", "$0.125", "+4989123456")
 	f.exchanges([]exchange{
 		{"operator", address, "", 200, `"creditLimit":"0.00"`},
-		{"operator", address, "", 200, `"blocked":true,"lowBalance":"3.00","offlineCredit":"0.00","maxParticipants":7,"adHocConferences":false`},
+		{"operator", address, "", 200, `"blocked":true`},
+		{"operator", address, "", 200, `"lowBalance":"3.00","offlineCredit":"0.00","maxParticipants":7,"adHocConferences":false`},
 		{"operator", address, "", 200, `"perMinute":"0.125","atOnce":2,"aDay":"9.00","from":"4989123456"`},
 	})
 	b.Click("main", "Edit settings")

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/store"
@@ -22,6 +23,7 @@ type Store interface {
 	store.Callbacks
 	store.Applications
 	store.Offices
+	store.CallLinks
 	store.People
 	store.Prompts
 	store.Reports
@@ -160,6 +162,8 @@ type Cluster interface {
 	Revoke(ctx context.Context, lists string) (v1.Revoked, error)
 	// Force sets a site's mode: auto, up or down.
 	Force(ctx context.Context, site, mode string) error
+	// Supports is membership.View.Supports.
+	Supports(membership.Feature) error
 }
 
 // Journal is this node's queue of records for the store, with its dead letters. Errors

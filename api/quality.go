@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 
+	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/store"
@@ -22,6 +23,7 @@ func (s *server) viewWithMedia(ctx context.Context, list []store.Participant) fu
 		media = s.Media.Qualities(ctx, list)
 	}
 	return func(p store.Participant) v1.Participant {
+		p.Caller = auth.CallerOf(ctx).Scope.ShownNumber(p.Caller, p.Concealed)
 		view := participantView(p)
 		if q, known := media[p.ID]; known {
 			view.Media = mediaView(q)

@@ -51,9 +51,9 @@ func TestRoundTripsOfWrites(t *testing.T) {
 		{3, "customer", "PATCH /rooms/ID", `{"guestCode":"4712","hostCode":"random"}`},
 		{2, "operator", "POST /numbers", `{"number":"+49 89 1234567","roomId":"Sales"}`},
 		{3, "operator", "PATCH /numbers/ID", `{"language":"de"}`},
-		{3, "operator", "DELETE /numbers/ID", ""},
+		{4, "operator", "DELETE /numbers/ID", ""}, // with the accounts that show it
 		{3, "operator", "PUT /sip-users/ann", `{"account":"acme","password":"long enough"}`},
-		{2, "operator", "DELETE /sip-users/ann", ""},
+		{4, "operator", "DELETE /sip-users/ann", ""}, // with its customer's references to it
 		{2, "operator", "POST /tariffs", `{"name":"cheap","currency":"USD"}`},
 		{4, "operator", "PUT /tariffs/cheap/rates", fmt.Sprintf(rate, 1)},
 		{2, "operator", "POST /tariffs/cheap/rates", `{"rates":[` + strings.Join(rates, ",") + `]}`},

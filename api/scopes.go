@@ -28,7 +28,7 @@ var (
 // resellerOperations are the operator's operations that a reseller may use too. Their handlers keep to the caller's scope.
 var resellerOperations = []string{
 	"add-account", "limit-account", "remove-account", "restore-account", "top-up", "refund", "adjust",
-	"put-sip-user", "list-tokens", "add-token", "edit-token", "remove-token",
+	"block-account", "block-customer", "unblock-customer", "put-sip-user", "list-tokens", "add-token", "edit-token", "remove-token",
 }
 
 // allows reports whether a role may use the operation.

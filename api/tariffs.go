@@ -319,7 +319,7 @@ func (s *server) putRates(ctx context.Context, in *struct {
 
 func (s *server) deleteRate(ctx context.Context, in *struct {
 	InTariff
-	Service string    `query:"service" enum:"conferencing,incoming,outgoing,video,transcription" default:"conferencing"`
+	Service string    `query:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"conferencing"`
 	Prefix  string    `query:"prefix" maxLength:"64"`
 	From    time.Time `query:"from" doc:"Its start time, as the list of rates shows it"`
 }) (*struct{}, error) {

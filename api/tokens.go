@@ -21,14 +21,16 @@ func (s *server) tokens() {
 		summary: "Add an API token", doc: "Only this response contains its secret.",
 		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addToken)
 	register(s, endpoint{method: http.MethodPatch, path: "/tokens/{token}", id: "edit-token", tag: "Tokens",
-		summary: "Change an API token's name, expiry or customers", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.editToken)
+		summary: "Change an API token's name, expiry, customers or ceiling", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.editToken)
 	register(s, endpoint{method: http.MethodDelete, path: "/tokens/{token}", id: "remove-token", tag: "Tokens",
-		summary: "Remove an API token", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeToken)
+		summary: "Remove an API token", doc: "The audio streams that it has started end.", access: auth.Operator,
+		errors: []int{http.StatusNotFound}}, s.removeToken)
 }
 
 func tokenView(t store.APIToken) v1.Token {
 	return v1.Token{ID: string(t.ID), Name: t.Name, Role: string(t.Role), CustomerID: string(t.CustomerID),
-		AccountID: string(t.AccountID), CustomerIDs: customerIDs(t.Customers), CreatedAt: t.CreatedAt, ExpiresAt: t.ExpiresAt}
+		AccountID: string(t.AccountID), CustomerIDs: customerIDs(t.Customers), Ceiling: ceilingView(t.Ceiling), CreatedAt: t.CreatedAt,
+		ExpiresAt: t.ExpiresAt}
 }
 
 // customerIDs returns nil for the empty set.
@@ -67,7 +69,7 @@ func (s *server) addToken(ctx context.Context, in *struct{ Body v1.NewToken }) (
 	secret := auth.NewTokenSecret(store.TokenRole(b.Role))
 	t := store.APIToken{ID: store.NewTokenID(), Name: b.Name, Hash: auth.HashToken(secret), Role: store.TokenRole(b.Role),
 		CustomerID: store.CustomerID(b.CustomerID), CreatedAt: s.now(), ExpiresAt: b.ExpiresAt}
-	if err := limitToken(ctx, s, &t, b); err != nil {
+	if err := cmp.Or(limitToken(ctx, s, &t, b), setCeiling(s.Config, &t, b.Ceiling)); err != nil {
 		return nil, err
 	}
 	if err := s.Store.CreateToken(ctx, t); err != nil {
@@ -147,6 +149,9 @@ func (s *server) editToken(ctx context.Context, in *struct {
 		return nil, err
 	}
 	set(&t.Name, in.Body.Name)
+	if err := setCeiling(s.Config, &t, in.Body.Ceiling); err != nil {
+		return nil, err
+	}
 	if in.Body.Customers != nil {
 		if t.Customers, err = customerSet(ctx, s, *in.Body.Customers); err != nil {
 			return nil, err

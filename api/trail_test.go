@@ -59,6 +59,9 @@ func TestEachChangeIsEntered(t *testing.T) {
 		status, text := f.ask("operator", method, fillIn(path, f.two)+queries(f.two)[op.OperationID], bodies(f.two)[op.OperationID])
 		list := f.trail("operator", "limit=1000&operation="+op.OperationID)
 		want := before + 1
+		if strings.HasSuffix(op.OperationID, "block-customer") {
+			want++ // for its account
+		}
 		if reads = reads || op.OperationID == "check-script"; reads {
 			want = before
 		}

@@ -17,7 +17,7 @@ import (
 const (
 	historyPeriod = 30 * 24 * time.Hour
 	historyCalls  = 100
-	// historyLegs is how many call records are read for them: each ringing phone has one, and the search also finds similar names.
+	// historyLegs is how many call records are read for them: each ringing phone has one.
 	historyLegs = 1000
 	// forkSpread is the time within which the legs to the phones of one user start.
 	forkSpread = 2 * time.Second
@@ -43,15 +43,16 @@ func (h userCalls) list(ctx context.Context, in *InUser) (*reply[v1.Page[v1.User
 	if err != nil {
 		return nil, err
 	}
-	filter := store.CallFilter{Number: []string{u.Username}, Unasked: true, From: historyStart(u, h.now())}
+	filter := store.CallFilter{User: &u, Unasked: true, From: historyStart(u, h.now())}
 	legs, _, err := h.store.SearchCalls(ctx, store.Scope{CustomerID: customer}, filter, store.Page{Limit: historyLegs, Newest: true})
 	if err != nil {
 		return nil, err
 	}
-	return whole(callsOf(u.Username, legs), userCallView), nil
+	return whole(callsOf(u, legs), userCallView), nil
 }
 
-// historyStart leaves out the calls of an earlier user with the same name. A user's id, if it has one, tells when it was created.
+// historyStart leaves out the calls of an earlier user with the same name, whose records have no key. A user's id, if it
+// has one, tells when it was created.
 func historyStart(u store.SIPUser, now time.Time) time.Time {
 	start := now.Add(-historyPeriod)
 	if id, err := uuid.Parse(string(u.ID)); err == nil && id.Version() == 7 {
@@ -63,12 +64,12 @@ func historyStart(u store.SIPUser, now time.Time) time.Time {
 }
 
 // callsOf returns one leg for each call of a user: of those that rang several phones, the answered one. The newest leg is first.
-func callsOf(username string, legs []store.Call) (calls []store.Call) {
+func callsOf(u store.SIPUser, legs []store.Call) (calls []store.Call) {
 	for _, leg := range legs {
-		switch {
-		case leg.Direction == call.Inbound && leg.From == username:
+		switch own := leg.User == u.Key(); {
+		case leg.Direction == call.Inbound && (own || leg.From == u.Username):
 			calls = append(calls, leg)
-		case leg.Direction == call.Outbound && leg.To == username:
+		case leg.Direction == call.Outbound && (own || leg.To == u.Username):
 			sibling := slices.IndexFunc(calls, func(c store.Call) bool {
 				return c.Direction == call.Outbound && c.From == leg.From && c.StartedAt.Sub(leg.StartedAt) < forkSpread
 			})

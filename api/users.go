@@ -30,7 +30,8 @@ func (s *server) users() {
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		drafted(s, (*server).editUser))
 	register(s, endpoint{method: http.MethodDelete, path: "/sip-users/{username}", id: "remove-sip-user", tag: "Callers",
-		summary: "Remove a SIP user", doc: "Its phones no longer ring, and its settings and messages are deleted. Active calls are not affected.",
+		summary: "Remove a SIP user", doc: "Its phones no longer ring, and its settings and messages are deleted. " +
+			"Its numbers, groups and forwardings do not pass to a later user of that name. Active calls are not affected.",
 		access: auth.Manager, errors: []int{http.StatusNotFound}}, s.removeUser)
 }
 
@@ -55,14 +56,16 @@ type Phones interface {
 	Phones(ctx context.Context, users []store.SIPUser) map[string][]registrar.Binding
 }
 
-// withPhones is userView for some users, with their telephones.
+// withPhones is userView for some users, with their telephones and their forwarding.
 func (s *server) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
-	if s.Phones == nil {
-		return userView
+	var phones map[string][]registrar.Binding
+	if s.Phones != nil {
+		phones = s.Phones.Phones(ctx, users)
 	}
-	phones := s.Phones.Phones(ctx, users)
+	forwardingOf := listedForwarding(ctx, s.Config)
 	return func(u store.SIPUser) v1.SIPUser {
 		v := userView(u)
+		v.Forwarding = forwardingOf(u)
 		for _, b := range phones[u.Username] {
 			if u.Realm == s.Realm {
 				v.Phones = append(v.Phones, v1.Phone{Contact: b.URI, Agent: b.Agent, Source: b.Flow.Remote.String(),
@@ -157,6 +160,7 @@ func (s *server) putUser(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
+	old := u
 	a, err := s.accountIn(ctx, b.Account)
 	if err != nil {
 		return nil, err
@@ -172,6 +176,7 @@ func (s *server) putUser(ctx context.Context, in *struct {
 	if err := s.Store.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
+	noteRenamed(ctx, s, old, u)
 	return answerNamed(ctx, s, userView(u), userLabels)
 }
 
@@ -219,6 +224,7 @@ func (s *server) editUser(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
+	noteRenamed(ctx, s, old, u)
 	return answerNamed(ctx, s, userView(u), userLabels)
 }
 
@@ -243,5 +249,5 @@ func (s *server) removeUser(ctx context.Context, in *struct {
 	if err := s.Store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookup != nil || realm != s.Realm {
 		return &empty{}, err
 	}
-	return &empty{}, s.OfficeState.DeleteOwner(customer, u.Key())
+	return &empty{}, errors.Join(s.OfficeState.DeleteOwner(customer, u.Key()), renaming{customer, u.Username, ""}.follow(s.OfficeState))
 }

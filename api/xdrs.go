@@ -89,7 +89,7 @@ func xdrView(x store.XDR) v1.XDR {
 // xdrFor shows a record, to operators with what its carrier charges.
 func xdrFor(c auth.Caller) func(store.XDR) v1.XDR {
 	return func(x store.XDR) v1.XDR {
-		v := xdrView(x)
+		v := xdrView(x.ShownTo(c.Scope))
 		if auth.Operator.Allows(c.Role) {
 			if v.Carrier, v.CostCurrency = x.Carrier, x.CostCurrency; x.CostCurrency != "" {
 				v.Cost = &x.Cost

@@ -13,6 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/billing/rating"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // A call to the outside is a stay, too: first of the call alone, and then of the called person in a
@@ -55,10 +57,15 @@ func (s *Service) authorizeOutgoing(ctx context.Context, p store.Participant, ro
 		}
 	}
 	if err != nil {
-		s.alarm(ctx, account, withPlus(p.Caller), err)
+		s.alarm(ctx, account, calledNumber(p), err)
 		return nil, err
 	}
 	return stay, nil
+}
+
+// calledNumber is the number of an outbound call as its customer may read it.
+func calledNumber(p store.Participant) string {
+	return store.Scope{CustomerID: p.CustomerID}.ShownNumber(withPlus(p.Caller), p.Concealed)
 }
 
 // newCall returns the stay of a call that has not begun yet.
@@ -123,6 +130,15 @@ func (s *Service) priceCall(ctx context.Context, account store.Account, number s
 // outgoingRate checks a number against the tariff's blocked prefixes and the account's price limit. It returns store.ErrNotFound if the
 // tariff has no price. With external authorization the call is free here, so only the blocked prefixes apply.
 func (s *Service) outgoingRate(ctx context.Context, account store.Account, number string) (store.Rate, error) {
+	rate, err := s.unblockedRate(ctx, account, number)
+	if err != nil {
+		return rate, err
+	}
+	return rate, s.checkPrice(account, rate.Price)
+}
+
+// unblockedRate is outgoingRate without the price limit.
+func (s *Service) unblockedRate(ctx context.Context, account store.Account, number string) (store.Rate, error) {
 	rate, err := s.store.RateFor(ctx, account, store.ServiceOutgoing, number, s.clock.Now())
 	switch {
 	case errors.Is(err, store.ErrBlockedPrefix):
@@ -132,10 +148,22 @@ func (s *Service) outgoingRate(ctx context.Context, account store.Account, numbe
 	case err != nil:
 		return rate, fmt.Errorf("authorize a call: rate: %w", err)
 	}
-	if dearest := dearest(rate.Price); dearest > account.Calls.Price {
-		return rate, fmt.Errorf("%w: %s, and the limit is %s", ErrTooDear, dearest, account.Calls.Price)
-	}
 	return rate, nil
+}
+
+// checkPrice compares the account's limit with the dearest minute, and with the first one and its fees.
+func (s *Service) checkPrice(account store.Account, p store.Price) error {
+	p.PerMinute, p.Periods, p.Grace = dearest(p), nil, 0
+	_, first, err := rating.Charge(p, s.clock.Now(), time.Minute)
+	switch limit := account.Calls.Price; {
+	case p.PerMinute > limit:
+		return fmt.Errorf("%w: %s, and the limit is %s", ErrTooDear, p.PerMinute, limit)
+	case err != nil:
+		return fmt.Errorf("authorize a call: rate: %w", err)
+	case first > limit && !fault.Planted(fault.ConnectFeeIgnored):
+		return fmt.Errorf("%w: the first minute costs %s with its fees, and the limit is %s", ErrTooDear, first, limit)
+	}
+	return nil
 }
 
 // mayCall says whether the account's limits have a number.
@@ -198,7 +226,7 @@ func (s *Stay) become(ctx context.Context, p store.Participant) {
 func (s *Stay) Enter(ctx context.Context, p store.Participant) error {
 	call := s.Participant
 	p.ID, p.CalledOut, p.Currency, p.Carriage, p.IngressTerm, p.Leg = call.ID, true, call.Currency, call.Carriage, call.IngressTerm, store.Leg{}
-	p.Steady = store.Steady(p.JoinedAt)
+	p.Steady, p.Concealed = store.Steady(p.JoinedAt), call.Concealed
 	var g granted
 	var err error
 	leg := store.Leg{ID: store.NewParticipantID(), Since: call.JoinedAt, Rate: call.Rate}

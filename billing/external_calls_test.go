@@ -117,7 +117,7 @@ func TestRADIUSSessionsOfCalls(t *testing.T) {
 	w.settled()
 	expect(outgoingSession + " Start Stop 60")(w.service.AuthorizeCall(ctx, w.called(person), "", false)).Referred(w.clock.Now())
 	w.settled()
-	inside := expect("originate " + shown + ">4312345 0x01: Start Stop 30")(w.service.AuthorizeInside(ctx, w.called("4312345"), "", true))
+	inside := expect("originate " + shown + ">4312345 0x01: Start Stop 30")(w.service.AuthorizeInside(ctx, w.called("4312345"), "", true, AsOutgoing))
 	talk(answer(inside))
 
 	forked := expect("originate " + shown + ">bob 0x01: Start Stop 30")(w.service.AuthorizeFree(ctx, w.called("bob"), ""))

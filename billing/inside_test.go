@@ -26,12 +26,12 @@ func TestCallsInside(t *testing.T) {
 		t.Helper()
 		w.limit(usual)
 		w.limit(edit)
-		early := w.service.MayCallInside(t.Context(), w.state(w.account.ID), target)
+		early := w.service.MayCallInside(t.Context(), w.state(w.account.ID), target, AsOutgoing)
 		known := want == ErrBlocked || want == ErrTooDear || want == ErrNotCallable
 		if known && !errors.Is(early, want) || !known && early != nil {
 			t.Errorf("%s, before dialling: %v", target, early)
 		}
-		stay, err := w.service.AuthorizeInside(t.Context(), w.called(target), w.room.Name, true)
+		stay, err := w.service.AuthorizeInside(t.Context(), w.called(target), w.room.Name, true, AsOutgoing)
 		if !errors.Is(err, want) {
 			t.Fatalf("%s: %v, want %v", target, err, want)
 		}

@@ -68,7 +68,9 @@ func (s *Service) atStore(ctx context.Context, account store.AccountID, reserve 
 }
 
 // answered is store.Answered for the results of atStore and reserveFirst.
-func answered(err error) bool { return store.Answered(err) || errors.Is(err, ErrOutage) }
+func answered(err error) bool {
+	return store.Answered(err) || errors.Is(err, ErrOutage) || errors.Is(err, ErrBlocked)
+}
 
 // beginning is the store's method that begins a stay.
 type beginning func(context.Context, store.Participant, money.Amount) error

@@ -8,6 +8,8 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // extendTime bounds one attempt to reserve more. Tick takes no longer, and the pause
@@ -41,6 +43,9 @@ type Stay struct {
 // MaxDuration returns the duration that the current reservation pays for.
 func (s *Stay) MaxDuration() time.Duration { return s.meter.Covered() }
 
+// Unpaid reports whether the stay is one of Service.Unpaid.
+func (s *Stay) Unpaid() bool { return s.unpaid }
+
 // Reserved returns the stay's current reservation.
 func (s *Stay) Reserved() money.Amount { return s.meter.Reserved() }
 
@@ -65,7 +70,7 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
 			if s.countOffline(now); a.Kind == End && errors.Is(s.lack, store.ErrCallsADay) {
-				s.service.alarm(ctx, s.Account, withPlus(s.Participant.Caller), store.ErrCallsADay)
+				s.service.alarm(ctx, s.Account, calledNumber(s.Participant), store.ErrCallsADay)
 			}
 			return a
 		}
@@ -78,6 +83,9 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 		switch {
 		case err == nil:
 			s.extended(a.Total)
+		case errors.Is(err, ErrBlocked):
+			s.lack = err
+			s.meter.Refused(now)
 		case noMoney(err):
 			s.refusal, s.lack = err, err
 			s.meter.Refused(now)
@@ -95,7 +103,7 @@ func (s *Stay) Thawed(now time.Time) {
 	}
 }
 
-// Lack returns why Tick warns or ends the stay, unless it is for lack of funds: store.ErrCallsADay or ErrOutage.
+// Lack returns why Tick warns or ends the stay, unless it is for lack of funds: store.ErrCallsADay, ErrBlocked or ErrOutage.
 func (s *Stay) Lack() error {
 	if errors.Is(s.lack, store.ErrInsufficientFunds) {
 		return nil
@@ -178,7 +186,10 @@ func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
 
 // extend reserves total for the stay to go on as p, from a lease or at the store.
 func (s *Stay) extend(ctx context.Context, p store.Participant, total money.Amount) (err error) {
-	r := reservation{stay: s.holding(p, total), total: total, known: s.known}
+	r := reservation{stay: s.holding(p, total), total: total, known: s.known, account: s.currentAccount(ctx)}
+	if r.account.Blocked && total > s.known && !fault.Planted(fault.BlockRenewed) {
+		return ErrBlocked
+	}
 	r.spend = max(spendOf(p, total)-spendOf(s.Participant, s.known), 0)
 	if !s.fromLease(ctx, r) {
 		err = s.service.atStore(ctx, s.Account.ID, func() error {
@@ -209,9 +220,18 @@ func (s *Stay) fromLease(ctx context.Context, r reservation) bool {
 	if s.service.leases == nil || s.closed || s.unpaid || !s.service.leases.Wanted() {
 		return false
 	}
-	var err error
-	r.account, err = s.service.store.Account(ctx, store.Scope{}, s.Account.ID)
-	return err == nil && s.service.fromLease(ctx, r)
+	return r.account.ID != "" && s.service.fromLease(ctx, r)
+}
+
+// currentAccount returns the zero value if the account cannot be read.
+func (s *Stay) currentAccount(ctx context.Context) store.Account {
+	ctx, cancel := context.WithTimeout(ctx, extendTime)
+	defer cancel()
+	account, err := s.service.store.Account(ctx, store.Scope{}, s.Account.ID)
+	if err != nil {
+		return store.Account{}
+	}
+	return account
 }
 
 // countOffline counts a stay once that lives by the offline allowance.

@@ -17,6 +17,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
+
+	"github.com/conclave-voice/conclave/callflow/concurrency"
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // senderOf returns whose share of the node a new call uses under overload: the customer of its login or its number, or else its trunk.
@@ -162,16 +165,23 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 		return nil, err
 	}
 	e.Dialer.NoteDialled(r, target)
-	switch c.Party.Customer = r.Customer; {
-	case target.Kind == dialplan.SIPUser || target.Kind == dialplan.Group || target.Kind == dialplan.Carrier:
+	if c.Party.Customer = r.Customer; target.IsBridged() {
 		return nil, e.connect(ctx, c, r, target)
+	}
+	if r.User != nil && !fault.Planted(fault.BlockedUsesServices) {
+		if err := e.Node.Billing.MayCallFree(ctx, r.Account); err != nil {
+			c.Row.From, c.Row.CustomerID = c.Party.User, r.Customer
+			return nil, err
+		}
+	}
+	switch {
 	case target.Kind == dialplan.OwnRoom:
 		c.Row.To = target.Name
 	case target.Kind == dialplan.Service && target.AccessNumber.CustomerID != "":
 		c.Row.From, c.Row.To = c.Party.User, target.Name
-	case target.AccessNumber.Application == store.ApplicationConference: // a room passes no caller ID on
 	case target.Kind == dialplan.OwnNumber && r.User != nil && target.AccessNumber.CustomerID != r.Customer:
 		c.Party.Outside = e.callerIDOf(ctx, r)
+		call.ShowAsGuest(c, target.AccessNumber.CustomerID)
 	}
 	c.Number = target.AccessNumber
 	return nil, nil
@@ -227,8 +237,8 @@ func (e *Engine) needsPassword(ctx context.Context, claimed string, to dialplan.
 	return !errors.Is(err, dialplan.ErrUnknown)
 }
 
-// connect gives a SIP user's call to a colleague, a group or an outside number to the application that forwards calls. The second leg
-// is authorized when it is made. The check here lets the phone show a refusal before it has heard a ringback.
+// connect gives a SIP user's call to a colleague, a group, another customer or an outside number to the application that forwards
+// calls. The second leg is authorized when it is made. The check here lets the phone show a refusal before it has heard a ringback.
 func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, target dialplan.Target) error {
 	c.Row.From, c.Row.To, c.Row.CustomerID = c.Party.User, target.Name, r.Customer // whatever its From says
 	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account)
@@ -236,10 +246,16 @@ func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, 
 		return err
 	}
 	forwarding := store.ForwardingTo(r.Account, target.Name)
-	if target.Kind != dialplan.Carrier { // the callee's account pays, as for any call to its phones
+	if target.Dialled = true; !target.IsNumber() { // the callee's account pays, as for any call to its phones
 		payer := cmp.Or(target.User.AccountID, target.Group.AccountID)
 		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName())}
 	}
 	c.Number = store.AccessNumber{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
 	return e.Dialer.Gate.Check(ctx, account, target)
+}
+
+// limitInbound counts a call toward its payer's limit of inbound calls. An account that cannot be read is left to billing.
+func (e *Engine) limitInbound(ctx context.Context, c *call.Call) error {
+	account, _ := e.Directory.Account(ctx, store.Scope{}, c.Payer.Account)
+	return e.Limits.Admit(ctx, c, concurrency.Limit{Key: string(account.ID), Name: "the limit of inbound calls", Most: account.MaxInbound})
 }

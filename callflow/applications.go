@@ -137,7 +137,7 @@ func (e *Engine) restore(cp *call.Checkpoint) (*call.Call, error) {
 	if err := errors.Join(e.Members.Restore(c, cp), e.Registrar.Restore(c, cp), e.browsers.Restore(c, cp), e.hairpins.Restore(c, cp)); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(e.Transfers.Restore(c, cp), e.video.Restore(c, cp)); err != nil {
+	if err := errors.Join(e.Transfers.Restore(c, cp), e.Limits.Restore(c, cp), e.video.Restore(c, cp)); err != nil {
 		return nil, err
 	}
 	in, err := e.Dialer.Restore(c, cp)

@@ -22,14 +22,13 @@ func (o *office) expectShown(want string) {
 func TestCallerIDAtAnotherCustomer(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
+	o.cat.register(store.SIPUser{AccountID: o.room.AccountID, CallsOut: true})
 	o.cat.dials(o.ctx, "+"+theirNumber)
-	o.expectShown("cat via +" + theirNumber)
+	o.expectShown("+" + testNumber + " via +" + theirNumber) // the account's caller ID
 
-	o.editAccount(store.AccountEdit{CallsFrom: new(bobsNumber)})
-	o.cat.dials(o.ctx, "+"+theirNumber)
-	o.expectShown("+" + bobsNumber + " via +" + theirNumber)
-
-	eve := o.eve.register(store.SIPUser{AccountID: o.theirs, Name: "Eve", Number: theirNumber})
+	_, err := o.store.EditAccount(o.ctx, store.Scope{}, o.theirs, store.AccountEdit{CallsAtOnce: new(1)})
+	o.must(err)
+	eve := o.eve.register(store.SIPUser{AccountID: o.theirs, Name: "Eve", Number: theirNumber, CallsOut: true})
 	number := o.newNumber()
 	o.forward(number, o.room.CustomerID, store.ForwardingTo(o.room.AccountID, personNumber[1:]))
 	o.must(o.store.CreateCallRule(o.ctx, store.CallRule{ID: store.NewRuleID(), Position: -1, Called: number, Action: store.RuleDigest}))

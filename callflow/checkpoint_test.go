@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/voicemail"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -52,6 +53,7 @@ var checkpointParts = map[string]reflect.Type{
 	"snapshot":     reflect.TypeFor[call.Snapshot](),
 	"activity":     reflect.TypeFor[call.SavedActivity](),
 	"browser":      reflect.TypeFor[browser.Saved](),
+	"concurrency":  reflect.TypeFor[concurrency.Saved](),
 	"conferencing": reflect.TypeFor[conferencing.Saved](),
 	"hairpin":      reflect.TypeFor[hairpin.Saved](),
 	"member":       reflect.TypeFor[member.Saved](),

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/captions"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/focus"
@@ -146,6 +147,7 @@ type Foci interface {
 	outbound.Sites
 	transfer.Peers
 	earlymedia.Peers
+	concurrency.Peers
 }
 
 // Registrars makes the RPCs about registered phones.

@@ -303,8 +303,8 @@ func TestEveryOriginAndTarget(t *testing.T) {
 					priced := to.station == "theirs" || to.station == "carrier"
 					shown, rings := from.shown[to.station]
 					switch {
-					case name == "a phone" && to.station == "theirs": // it is an inbound call, as anybody can make
-						priced = false
+					case (name == "a phone" || name == "a transfer") && to.station == "theirs": // the tariff has no on-net rate
+						priced, rings = false, state == "fine" || state == "empty"
 					case state == "blocked", state == "empty" && priced, state == "at its limit" && (priced || from.counted):
 						rings = false
 					}

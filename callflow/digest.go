@@ -77,6 +77,7 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 		return c.StoreFailed("digest", err)
 	case d.accepted:
 		c.Party.User, c.Party.Name, c.Party.Outside = d.username, cmp.Or(d.user.Name, c.Party.Name), d.user.Number
+		call.SetLogin(c, d.user)
 		c.Step("digest", call.OK, d.username)
 		return nil
 	case d.malformed:

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/accesscode"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
@@ -45,10 +46,12 @@ type Engine struct {
 	Dialer    *outbound.Dialer
 	Transfers *transfer.Service
 	Registrar *registrar.Service
+	Limits    *concurrency.Counter
 	// TURN is as in Config.
 	TURN *turn.Servers
 
 	admission     Admission
+	blocks        call.Blocks
 	subscriptions *subscription.Service
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
@@ -73,7 +76,9 @@ func New(c Config) *Engine {
 		Directory: directory.Directory{Catalogue: c.Catalogue, Realm: c.Admission.Realm, Logins: c.Admission.Logins},
 		Codes:     accesscode.Checker{Catalogue: c.Catalogue, Guard: c.Admission.Guard},
 		TURN:      c.TURN,
+		Limits:    concurrency.New(c.Cluster.Foci),
 		admission: c.Admission,
+		blocks:    call.Blocks{Catalogue: c.Catalogue},
 		video:     phonevideo.Service{Pool: c.PhoneVideo},
 		methods:   map[string]UserRequestHandler{},
 	}
@@ -82,7 +87,8 @@ func New(c Config) *Engine {
 	e.Node = call.NewNode(call.Config{
 		Place: c.Place, Incarnation: c.Incarnation, Clock: c.Clock, Logger: c.Logger, Legs: c.Legs, Billing: c.Billing, Prompts: c.Prompts,
 		Tracing: c.Tracing, Replication: c.Cluster.Replication, MediaTimeout: c.MediaTimeout, StoreTimeout: c.StorePatience,
-		Country: c.Admission.Country, MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, RingTime: cmp.Or(c.RingTime, DefaultRingTime),
+		Country: c.Admission.Country, RingTime: cmp.Or(c.RingTime, DefaultRingTime), Carriers: c.Carriers,
+		Limits: call.Limits{MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, Inbound: e.limitInbound},
 		InDialog: call.Requests{
 			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
 			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
@@ -91,7 +97,6 @@ func New(c Config) *Engine {
 			},
 			Video: e.video.Offered,
 		},
-		Carriers: c.Carriers,
 	})
 	e.Focus = focus.New(e.Node, focus.Config{
 		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Handovers: c.Cluster.Handovers,
@@ -116,7 +121,7 @@ func New(c Config) *Engine {
 	e.subscriptions = subscription.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
-		Dialer: e.Dialer, Video: c.BrowserVideo, Captions: c.Captions,
+		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions,
 	})
 	return e
 }
@@ -148,6 +153,7 @@ func (e *Engine) poll(ctx context.Context) {
 		if e.Focus.MergeLocal(); n%int(pollInterval/mergeInterval) == 0 {
 			e.Focus.Supersede()
 			e.Node.Poll()
+			e.blocks.Poll(e.Node)
 			e.Dialer.Poll()
 			e.subscriptions.Poll()
 		}

@@ -59,7 +59,7 @@ func newFirm(t *testing.T) *firm {
 }
 
 func (f *firm) addUser(name string, account store.AccountID) {
-	u := store.SIPUser{Username: name, Realm: "test", AccountID: account, CallsOut: name == "bob"}
+	u := store.SIPUser{Username: name, Realm: "test", AccountID: account, CallsOut: name == "bob" || name == "eve"}
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(name, "test", firmPassword)
 	f.must(f.store.PutSIPUser(f.ctx, u))
 }

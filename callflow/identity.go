@@ -28,8 +28,8 @@ func (e *Engine) newCall(in *signaling.Invite) *call.Call {
 	return c
 }
 
-// identify records the caller ID. A withheld one is hidden from other callers and from the conference's history. The records of the
-// call and the stay still have it: carriers settle and trace calls by it, and the payer of a toll-free call may know who called.
+// identify records the caller ID. A withheld one is hidden from other callers and from the customer. The records still have it for the
+// operator, because carriers settle and trace calls by it.
 func (e *Engine) identify(c *call.Call, caller signaling.Party, in *signaling.Invite) {
 	c.Row.From = call.Readable(e.Node.Country.Read(caller.User).String())
 	c.Row.Withheld = withheld(in.Header("Privacy"), in.From()) || in.PartyPrivacy()
@@ -85,7 +85,7 @@ func (e *Engine) callingPhone(ctx context.Context, c *call.Call, in *signaling.I
 		ctx, cancel := e.Node.StoreContext(ctx)
 		defer cancel()
 		u, customer := e.Directory.User(ctx, in.From().User)
-		user = activity.Party{Customer: customer, Name: u.Username}
+		user, c.Row.User = activity.Party{Customer: customer, Name: u.Username}, u.Key()
 	}
 	return user, user.Name != "" && user.Customer != ""
 }

@@ -154,7 +154,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 		}},
 	})
 	n.register(p.store)
-	p.must(n.registerUserSettings())
+	p.must(n.registerUserSettings(p.store))
 	addr := loopback.Address(loopback.Ports(p, 2))
 	n.sip, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}, {Network: "tcp", Addr: addr}}, Observe: messages.Observe, Logger: logger, Clock: clock}, n.engine)
 	p.must(err)

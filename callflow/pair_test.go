@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -247,6 +248,10 @@ func (p from) Command(ctx context.Context, node store.Place, id store.Participan
 }
 func (p from) Say(_ context.Context, node store.Place, id store.ParticipantID, prompts []prompt.ID) error {
 	return p.at(node).Focus.Say(p.self, id, prompts)
+}
+
+func (p from) Count(_ context.Context, node store.Place, q concurrency.Question) ([]int, error) {
+	return p.at(node).Limits.Count(q), p.reach(node)
 }
 
 func (p from) Others() (list []store.Place) {

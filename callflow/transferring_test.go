@@ -99,14 +99,17 @@ func TestWhoMayTransfer(t *testing.T) {
 		f.must(f.store.CreateAccount(f.ctx, other, "test"))
 		f.addUser("eve", other.ID)
 		f.askForPasswords(catsNumber)
-		for _, c := range []struct{ caller, callee, number string }{{"", "bob", receptionNumber}, {"eve", "cat", catsNumber}} {
+		for _, c := range []struct {
+			caller, callee, number string
+			status                 int
+		}{{"", "bob", receptionNumber, 403}, {"eve", "cat", catsNumber, 404}} { // Eve has her own customer's dial plan
 			caller, callee := f.line(c.caller), f.line(c.callee)
 			callee.expect()
 			answered := caller.dial(c.number)
 			callee.awaitRing()
 			callee.lift()
 			f.must(<-answered)
-			caller.notified(caller.refer("ann@example.com"), 403)
+			caller.notified(caller.refer("ann@example.com"), c.status)
 			caller.hangsUpOn(callee)
 		}
 	})

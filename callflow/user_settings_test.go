@@ -21,11 +21,11 @@ import (
 )
 
 // registerUserSettings gives a node forwarding, speed dials, and a mailbox that can be told from a phone.
-func (n *testNode) registerUserSettings() error {
+func (n *testNode) registerUserSettings(trail forwardcodes.Trail) error {
 	e := n.engine
 	state, err := officestate.Open(officestate.Config{Clock: e.Node.Clock, Logger: e.Node.Logger})
 	e.Dialer.Forwarding, e.Dialer.SpeedDials = rules.New(state), speeddial.New(state)
-	e.Register(store.ApplicationForwarding, forwardcodes.New(e.Dialer.Forwarding, e.Dialer, e.Directory))
+	e.Register(store.ApplicationForwarding, forwardcodes.New(e.Dialer.Forwarding, e.Dialer, e.Directory, trail))
 	e.Dialer.Groups = groups.New(state, e.Node.Activity, e.Node.Clock)
 	e.Register(store.ApplicationVoiceMail, tracingMailbox{})
 	return err

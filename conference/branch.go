@@ -332,7 +332,7 @@ func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 		if b.views[i].homeward && !r.LobbyOn() && b.last().roster.LobbyOn() {
 			return roster.Mode{} // the main conference may yet send it to its lobby
 		}
-		m := r.Mode(id)
+		m := b.views[i].parties.Restrict(id, r.Mode(id))
 		if m.Group != 0 && m.Group.Round() != round {
 			return roster.Mode{} // the room with that number now has other members
 		}

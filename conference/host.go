@@ -182,6 +182,7 @@ type Admission struct {
 	Language    string              `json:"Language"`
 	// Identity is that of a bridge's party, for the target of a transfer.
 	Identity store.CallerIdentity `json:"Identity,omitzero"`
+	Leg      roster.Leg           `json:"Leg,omitzero"`
 	// Chosen is the language of the prompts that only this participant hears. If it is empty, the conference's language is used.
 	Chosen string               `json:"Chosen,omitempty"`
 	Kind   store.ConferenceKind `json:"Kind"`

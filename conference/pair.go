@@ -111,18 +111,21 @@ func (c *Conference) parties() (both roster.Parties) {
 	for i, m := range c.roster.Members() {
 		if s := c.seats[m.ID]; s != nil {
 			both[i] = roster.PartyOf(m.ID, s.ingress, s.identity)
+			both[i].Leg = s.leg
 		}
 	}
 	return both
 }
 
-// represent changes the identity of a bridge's party. The lock is held.
+// represent changes the identity or the leg of a bridge's party. The lock is held.
 func (c *Conference) represent(id store.ParticipantID, as roster.Party) error {
 	s := c.seats[id]
 	if s == nil {
 		return roster.ErrNotIn
 	}
-	s.identity = as.Identity(c.room.CustomerID)
+	if s.leg = as.Leg; as.Person() != roster.PartyOf(as.Participant, as.Node, s.identity) { // else the seat knows more of the same party
+		s.identity = as.Identity(c.room.CustomerID)
+	}
 	c.publish(nil)
 	return nil
 }

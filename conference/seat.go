@@ -29,6 +29,7 @@ type Seat struct {
 	caller     string
 	language   string // of the number that it has dialled, or its choice there
 	identity   store.CallerIdentity
+	leg        roster.Leg
 	ingress    store.Place // see Admission
 	transfer   *Attempt    // likewise
 	mixer      store.Place // that node; zero: this one does
@@ -59,7 +60,7 @@ type Release struct {
 
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, traits: a.Traits, muted: a.Muted,
-		identity: a.Identity, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: firstOf(a.Chosen, a.Language),
+		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: firstOf(a.Chosen, a.Language),
 		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)

@@ -41,6 +41,8 @@ type Attempt = roster.Attempt
 type TransferCall struct {
 	Attempt
 	Transferee store.CallerIdentity
+	// Unbilled is that of the transferee's roster.Leg.
+	Unbilled bool
 	// Recall calls the transferor's user instead of the target.
 	Recall bool
 	// Failed is called if the callee does not join. reason is empty unless the call was refused.
@@ -144,7 +146,7 @@ func (c *Conference) callTarget(r *roster.Roster, t *transfer, recall bool) {
 	want := &TransferCall{Attempt: t.Attempt, Recall: recall}
 	for _, m := range r.Members() {
 		if s := c.seats[m.ID]; s != nil && m.ID != t.Transferor {
-			want.Transferee = s.identity
+			want.Transferee, want.Unbilled = s.identity, s.leg.Unbilled
 		}
 	}
 	t.stopRinging()

@@ -65,6 +65,54 @@ const (
 	EarlyMediaFree Fault = "early-media-free"
 	// SIPCallsUnchecked: calls to SIP users are made for any account, and have no record.
 	SIPCallsUnchecked Fault = "sip-calls-unchecked"
+	// ReferralDialled: an application's referral makes one of our own phones dial a name, at the phone's cost.
+	ReferralDialled Fault = "referral-dialled"
+	// BlockRenewed: the calls of a blocked account get further reservations.
+	BlockRenewed Fault = "block-renewed"
+	// BlockKeepsCalls: a block that is to end an account's calls leaves them running.
+	BlockKeepsCalls Fault = "block-keeps-calls"
+	// BlockedUsesServices: a phone of a blocked account reaches mailboxes and rooms.
+	BlockedUsesServices Fault = "blocked-uses-services"
+	// BlockLifted: a reseller lifts the operator's block.
+	BlockLifted Fault = "block-lifted"
+	// CeilingIgnored: a reseller raises limits above its ceiling.
+	CeilingIgnored Fault = "ceiling-ignored"
+	// CallTimeUnlimited: a call outlasts its account's longest call.
+	CallTimeUnlimited Fault = "call-time-unlimited"
+	// InboundUnlimited: the limits of inbound calls and of call links are not applied.
+	InboundUnlimited Fault = "inbound-unlimited"
+	// OneLeg: a phone's call to another customer is only that customer's inbound call.
+	OneLeg Fault = "one-leg"
+	// GuestNamed: a room of another customer learns a phone's user name and address.
+	GuestNamed Fault = "guest-named"
+	// WithheldShown: customers read withheld numbers in the records.
+	WithheldShown Fault = "withheld-shown"
+	// CarrierTraced: customers read the operator's carriers in call traces.
+	CarrierTraced Fault = "carrier-traced"
+	// HeldRecorded: a recording has a caller whom nobody hears.
+	HeldRecorded Fault = "held-recorded"
+	// MailboxOverheard: streams and recordings get a mailbox's PIN and messages.
+	MailboxOverheard Fault = "mailbox-overheard"
+	// OldPasswordTransfers: a call transfers although its user's password has been changed.
+	OldPasswordTransfers Fault = "old-password-transfers"
+	// StreamOutlives: an audio stream goes on after its token is removed.
+	StreamOutlives Fault = "stream-outlives"
+	// PayerNotOwner: a forwarded call belongs to the account of the first call, and not to its payer.
+	PayerNotOwner Fault = "payer-not-owner"
+	// ForwardingMischarged: the account that has placed a call by the API pays for its callee's forwarding.
+	ForwardingMischarged Fault = "forwarding-mischarged"
+	// NameInherited: a user who gets another's name gets its numbers and groups.
+	NameInherited Fault = "name-inherited"
+	// UserChangesHidden: a customer's audit trail lacks the changes to its SIP users.
+	UserChangesHidden Fault = "user-changes-hidden"
+	// RemovedNumberShown: a removed number stays an account's caller ID.
+	RemovedNumberShown Fault = "removed-number-shown"
+	// LegUnrecorded: a call goes on without a usage record after the one that covered it has ended.
+	LegUnrecorded Fault = "leg-unrecorded"
+	// ConnectFeeIgnored: the price limit disregards connect fees.
+	ConnectFeeIgnored Fault = "connect-fee-ignored"
+	// ParkedVideoCharged: a party pays for video while it gets no picture.
+	ParkedVideoCharged Fault = "parked-video-charged"
 	// MuteLate: who may not speak is heard for some two seconds after a move.
 	MuteLate Fault = "mute-late"
 	// EchoHeard: who speaks hears itself.

@@ -21,7 +21,11 @@ var all = []Fault{
 	TLSUnpinned, StateUnsealed, GroupHeard, GroupSeen, GroupForgotten, InterpreterOnFloor,
 	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
 	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut,
-	OutageBilled, AddressTakenEarly}
+	OutageBilled, AddressTakenEarly,
+	ReferralDialled, BlockRenewed, BlockKeepsCalls, BlockedUsesServices, BlockLifted, CeilingIgnored,
+	CallTimeUnlimited, InboundUnlimited, OneLeg, GuestNamed, WithheldShown, CarrierTraced,
+	HeldRecorded, MailboxOverheard, OldPasswordTransfers, StreamOutlives, PayerNotOwner, ForwardingMischarged,
+	NameInherited, UserChangesHidden, RemovedNumberShown, LegUnrecorded, ConnectFeeIgnored, ParkedVideoCharged}
 
 // planted is the one that the environment names. A wrong name ends the program: who looks
 // for a mistake that is not there learns nothing.

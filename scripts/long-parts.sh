@@ -21,6 +21,7 @@ survival-2  ^cmd/node/acceptance/sites$     ^TestSurvival
 database    ^cmd/node/acceptance/sites$     Database|TimeToTheRoom
 partitions  ^cmd/node/acceptance/sites$     Cut|Bridged
 sites       ^cmd/node/acceptance/sites$     .
+calls-3     ^cmd/node/acceptance/tenants$   .
 lab         ^cmd/node/acceptance/           .
 lab         ^testenv/lab$                   .
 tools       ^(testenv|chaos)/               .

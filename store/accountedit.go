@@ -1,6 +1,11 @@
 package store
 
-import "github.com/conclave-voice/conclave/store/money"
+import (
+	"cmp"
+	"time"
+
+	"github.com/conclave-voice/conclave/store/money"
+)
 
 // AccountEdit is what is to be changed of an account. What is nil stays as it is, and as others
 // have set it meanwhile.
@@ -18,8 +23,14 @@ type AccountEdit struct {
 	CallsAtOnce *int
 	CallsADay   *money.Amount
 	CallsFrom   *string
-	Blocked     *bool
 	AdHocOff    *bool
+	MaxCallTime *time.Duration
+	MaxInbound  *int
+
+	Blocked *bool
+	// BlockedBy and EndsCalls belong to a block. An empty BlockedBy is the operator. A stronger block that the account has stays.
+	BlockedBy Blocker
+	EndsCalls bool
 
 	VideoOff             *bool
 	MaxVideoParticipants *int
@@ -43,6 +54,12 @@ func (e AccountEdit) Validate() error {
 	err := ValidateLimits(limit, participants)
 	if err == nil && e.MaxVideoParticipants != nil {
 		err = videoLimit(*e.MaxVideoParticipants)
+	}
+	if err == nil && e.MaxCallTime != nil {
+		err = validateCallTime(*e.MaxCallTime)
+	}
+	if err == nil && e.MaxInbound != nil && *e.MaxInbound < 0 {
+		err = invalid("limit of inbound calls", *e.MaxInbound, "it must be 0 (none) or more")
 	}
 	if err == nil && e.LowBalance != nil {
 		err = ValidateLowBalance(*e.LowBalance)
@@ -70,10 +87,21 @@ func (e AccountEdit) Applied(a Account) Account {
 	apply(&a.Calls.AtOnce, e.CallsAtOnce)
 	apply(&a.Calls.ADay, e.CallsADay)
 	apply(&a.Calls.From, e.CallsFrom)
-	apply(&a.Blocked, e.Blocked)
+	apply(&a.MaxCallTime, e.MaxCallTime)
+	apply(&a.MaxInbound, e.MaxInbound)
 	apply(&a.AdHocOff, e.AdHocOff)
 	apply(&a.VideoOff, e.VideoOff)
 	apply(&a.MaxVideoParticipants, e.MaxVideoParticipants)
+	switch {
+	case e.Blocked == nil:
+	case *e.Blocked:
+		by := a.Blocker().Stronger(cmp.Or(e.BlockedBy, BlockedByOperator))
+		if a.Blocked, a.BlockedBy, a.EndsCalls = true, by, a.EndsCalls || e.EndsCalls; by == BlockedByOperator {
+			a.BlockedBy = ""
+		}
+	default:
+		a.Blocked, a.BlockedBy, a.EndsCalls = false, "", false
+	}
 	if len(a.Calls.To) == 0 {
 		a.Calls.To = nil // as the store reads it
 	}

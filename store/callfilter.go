@@ -8,6 +8,10 @@ type CallFilter struct {
 	// and 089123456, all with the same end. If no call has a number that ends so, those are found that have
 	// it elsewhere in it.
 	Number []string
+	// ByOperator lets Number match withheld numbers, even in one customer's scope.
+	ByOperator bool
+	// User selects the calls of a SIP user's phones. Records without Call.User are found by its name.
+	User   *SIPUser
 	Room   RoomID // that the caller was in
 	Causes []ReleaseCause
 	Status StatusRange // of the final response to the INVITE

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store/money"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // Place is where something runs.
@@ -62,19 +64,21 @@ type Participant struct {
 	CallID       CallID        `json:"CallID"`
 	Role         Role          `json:"Role"`
 	Owner        bool          `json:"Owner"`
-	Caller       string        `json:"Caller"`      // the number or user that called
-	Called       string        `json:"Called"`      // the access number
-	Ingress      Place         `json:"Ingress"`     // where the caller's SIP dialog lives
-	IngressTerm  uint64        `json:"IngressTerm"` // how often the call has been taken over by another node
-	Focus        Place         `json:"Focus"`       // where the stay is mixed
-	Incarnation  int64         `json:"Incarnation"` // of the ingress node's run
-	Epoch        uint64        `json:"Epoch"`
-	JoinedAt     time.Time     `json:"JoinedAt"`
-	Steady       time.Duration `json:"Steady,omitzero"` // of JoinedAt, by the ingress's run; 0: not told
-	LeftAt       time.Time     `json:"LeftAt,omitzero"`
-	Cause        ReleaseCause  `json:"Cause"`
-	Rate         Rate          `json:"Rate"` // as it was when the stay was authorized; later changes do not touch it
-	Currency     string        `json:"Currency"`
+	Caller       string        `json:"Caller"` // the number or user that called
+	Called       string        `json:"Called"` // the access number
+	// Concealed is set if only operators may read Caller, because it is withheld.
+	Concealed   bool          `json:"Concealed,omitzero"`
+	Ingress     Place         `json:"Ingress"`     // where the caller's SIP dialog lives
+	IngressTerm uint64        `json:"IngressTerm"` // how often the call has been taken over by another node
+	Focus       Place         `json:"Focus"`       // where the stay is mixed
+	Incarnation int64         `json:"Incarnation"` // of the ingress node's run
+	Epoch       uint64        `json:"Epoch"`
+	JoinedAt    time.Time     `json:"JoinedAt"`
+	Steady      time.Duration `json:"Steady,omitzero"` // of JoinedAt, by the ingress's run; 0: not told
+	LeftAt      time.Time     `json:"LeftAt,omitzero"`
+	Cause       ReleaseCause  `json:"Cause"`
+	Rate        Rate          `json:"Rate"` // as it was when the stay was authorized; later changes do not touch it
+	Currency    string        `json:"Currency"`
 	// Waited is how long the participant has waited for the moderator from JoinedAt on, at no cost, in whole
 	// seconds. It pays Rate from then on.
 	Waited time.Duration `json:"Waited,omitzero"`
@@ -133,6 +137,8 @@ const (
 	CauseEjected       ReleaseCause = "ejected"       // by a moderator or the API
 	CauseEnded         ReleaseCause = "ended"         // the conference was ended, or its last moderator left
 	CauseFunds         ReleaseCause = "no-funds"      // the money was used up
+	CauseBlocked       ReleaseCause = "blocked"       // the account was blocked
+	CauseTimeLimit     ReleaseCause = "time-limit"    // the call has reached its account's longest call
 	CauseOutage        ReleaseCause = "outage"        // the funds could not be confirmed
 	CauseLost          ReleaseCause = "lost"          // the caller could no longer be reached
 	CausePeerLost      ReleaseCause = "peer-lost"     // the other party of a two-party call was lost
@@ -188,6 +194,26 @@ type Call struct {
 	SIPStatus  int          `json:"SIPStatus"` // of the final response to the INVITE; 0 until there is one
 	Cause      ReleaseCause `json:"Cause"`
 	Q850       Q850         `json:"Q850,omitzero"` // received with the end of the call, or passed on from its other leg
+	// Concealed is set if only operators may read the remote party's number, and where it has called from.
+	Concealed bool `json:"Concealed,omitzero"`
+	// Guest is set if a phone of another customer calls. From is then its caller ID, and only operators may read its login and address.
+	Guest bool `json:"Guest,omitzero"`
+	// User is the SIPUser.Key of the phone that calls or is called, or NoUser. Records of earlier releases have neither.
+	User string `json:"User,omitempty"`
+}
+
+// NoUser is the Call.User of a call without a SIP user's phone. No user has that name.
+const NoUser = "@"
+
+// Anonymous stands for a withheld number (RFC 3323 section 4.1.1.3).
+const Anonymous = "anonymous"
+
+// ShownNumber returns a number of a record as a reader may see it. It is the only place that decides on withheld numbers in records.
+func (s Scope) ShownNumber(number string, concealed bool) string {
+	if concealed && s.CustomerID != "" && !fault.Planted(fault.WithheldShown) {
+		return Anonymous
+	}
+	return number
 }
 
 // CallStep is one step of a call's trace: what was done, when, and its outcome.
@@ -214,6 +240,7 @@ type XDR struct {
 	Service      Service
 	Caller       string
 	Called       string
+	Concealed    bool `json:",omitzero"` // as in Participant: Called of an outgoing call, and otherwise Caller
 	Ingress      Place
 	IngressTerm  uint64 // of the participant, to tell the last node that had its call; not kept
 	Focus        Place
@@ -243,6 +270,16 @@ type XDR struct {
 	// Leg is that of the voice call, to be settled with the stay's. In what is read it is a
 	// record like all others, and this is nil.
 	Leg *XDR `json:",omitempty"`
+}
+
+// ShownTo returns the record with the numbers that a reader may see.
+func (x XDR) ShownTo(reader Scope) XDR {
+	remote := &x.Caller
+	if x.Service == ServiceOutgoing {
+		remote = &x.Called
+	}
+	*remote = reader.ShownNumber(*remote, x.Concealed)
+	return x
 }
 
 // Records are the stay's, and that of its voice call if there is one.

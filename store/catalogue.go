@@ -14,6 +14,8 @@ type Customer struct {
 	ID        CustomerID
 	Name      string // unique; as CleanName gives it
 	CreatedAt time.Time
+	// BlockedBy is empty unless the customer is blocked. Its accounts are then blocked too.
+	BlockedBy Blocker `json:",omitzero"`
 	// RemovedAt is when it was removed; zero: it is there. Its name is free for another one then.
 	RemovedAt time.Time `json:",omitzero"`
 }
@@ -33,7 +35,14 @@ type Account struct {
 	Reserved    money.Amount `json:"Reserved"`    // the sum of the account's open reservations
 	// Leased is the part of its funds that nodes hold for stays to come. They give it back when it is needed.
 	Leased  money.Amount `json:"-"`
-	Blocked bool         `json:"Blocked"` // no new call may be charged to it
+	Blocked bool         `json:"Blocked"` // it gets no new call, and no further reservation
+	// BlockedBy is empty for the operator's block; see Blocker. EndsCalls is set if the block ends the live calls too.
+	BlockedBy Blocker `json:"BlockedBy,omitzero"`
+	EndsCalls bool    `json:"EndsCalls,omitzero"`
+	// MaxCallTime ends each call that long after its answer, and MaxInbound limits the concurrent calls from outside the customer.
+	// 0 is no limit.
+	MaxCallTime time.Duration `json:"MaxCallTime,omitzero"`
+	MaxInbound  int           `json:"MaxInbound,omitzero"`
 	// LowBalance is what its owner is warned at, by webhooks, when the balance falls below
 	// it; nil: at nothing.
 	LowBalance *money.Amount `json:"LowBalance"`
@@ -65,7 +74,7 @@ type CallLimits struct {
 	// To is how numbers begin that may be called, with the code of their country; none: those of the
 	// node's country; AnyNumber: all.
 	To []string `json:"To"`
-	// Price is the highest of a minute.
+	// Price is the highest of a minute, and of the first one with its fees.
 	Price money.Amount `json:"Price"`
 	// AtOnce is how many there may be at a time, and ADay what those of a day (UTC) may cost together.
 	AtOnce int          `json:"AtOnce"`
@@ -155,6 +164,8 @@ type AccessNumber struct {
 	EarlyMedia    bool          `json:"EarlyMedia,omitzero"`
 	Forwarding    Forwarding    `json:"Forwarding,omitzero"`    // of ApplicationForward
 	ApplicationID ApplicationID `json:"ApplicationID,omitzero"` // of ApplicationProgram
+	// ShowsWithheld lets the customer read its callers' withheld numbers in the records, as the payer of a toll-free number may.
+	ShowsWithheld bool `json:"ShowsWithheld,omitzero"`
 	// Feature is set by the dial plan for a feature code, and is not stored. Forwarding.AccountID is then the dialling account.
 	Feature FeatureCall `json:"Feature,omitzero"`
 }
@@ -215,6 +226,12 @@ type SIPUser struct {
 // Key names the user's mailbox and other state within its customer.
 func (u SIPUser) Key() string { return cmp.Or(string(u.ID), u.Username) }
 
+// OwnedUser is a SIP user with its customer, as a Clerk gets it.
+type OwnedUser struct {
+	SIPUser
+	CustomerID CustomerID
+}
+
 // MaxDisplayName is the limit of SIPUser.Name in characters. It keeps an INVITE within a UDP datagram.
 const MaxDisplayName = 64
 
@@ -241,6 +258,7 @@ type APIToken struct {
 	CustomerID CustomerID  // empty for TokenOperator and TokenReseller
 	AccountID  AccountID   // of a TokenAccount
 	Customers  CustomerSet // of a TokenReseller
+	Ceiling    Ceiling     // likewise
 	CreatedAt  time.Time
 	ExpiresAt  time.Time // zero: never
 	// PersonID is who has signed in, if the token is a session.

@@ -18,6 +18,7 @@ type (
 	RuleID         string // a call-handling rule
 	EntryID        string // a ledger entry
 	TokenID        string // an API token
+	CallLinkID     string
 	RecordingID    string
 	SegmentID      string // a recording's segment
 	TranscriptID   string
@@ -58,5 +59,6 @@ func NewCarrierID() CarrierID           { return CarrierID(newID()) }
 func NewRouteID() RouteID               { return RouteID(newID()) }
 func NewPromptID() PromptID             { return PromptID(newID()) }
 func NewUserID() UserID                 { return UserID(newID()) }
+func NewCallLinkID() CallLinkID         { return CallLinkID(newID()) }
 func NewGroupID() GroupID               { return GroupID(newID()) }
 func NewPersonID() PersonID             { return PersonID(newID()) }

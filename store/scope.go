@@ -83,7 +83,9 @@ func (t APIToken) validateScope() error {
 	case t.Role == TokenReseller && t.CustomerID != "":
 		return invalid("customer of a reseller's token", t.CustomerID, "add it to the list of customers instead")
 	case t.Role == TokenReseller:
-		return nil
+		return t.Ceiling.Validate()
+	case !t.Ceiling.IsZero():
+		return invalid("role of a token", t.Role, "only a reseller's token has a ceiling")
 	case t.Role == TokenAccount:
 		return belongs("token", TokenCustomer, t.CustomerID)
 	}

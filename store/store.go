@@ -17,6 +17,7 @@ type Store interface {
 	Applications
 	Offices
 	OfficeRecords
+	CallLinks
 	People
 	Prompts
 	Brands
@@ -83,6 +84,8 @@ type Catalogue interface {
 	// removed ones that were called so.
 	CustomersNamed(ctx context.Context, s Scope, name string) ([]Customer, error)
 	RenameCustomer(ctx context.Context, id CustomerID, name string) (Customer, error)
+	// AccountsEndingCalls returns the blocked accounts that have EndsCalls set.
+	AccountsEndingCalls(ctx context.Context) ([]AccountID, error)
 	DeleteCustomer(ctx context.Context, id CustomerID, at time.Time) error
 	// RestoreCustomer undoes a removal. ErrConflict: another one has the name now.
 	RestoreCustomer(ctx context.Context, id CustomerID) (Customer, error)
@@ -168,7 +171,7 @@ type Catalogue interface {
 	// TokensOf is ListTokens within a scope. Only the operator's has the tokens of operators and resellers.
 	TokensOf(ctx context.Context, s Scope, p Page) ([]APIToken, error)
 	Token(ctx context.Context, id TokenID) (APIToken, error)
-	// UpdateToken changes the name and the end of a token, and the customers of a reseller's.
+	// UpdateToken changes the name and the end of a token, and the customers and the ceiling of a reseller's.
 	UpdateToken(ctx context.Context, t APIToken) error
 	DeleteToken(ctx context.Context, id TokenID) error
 }

@@ -24,9 +24,11 @@ type Tariff struct {
 type Service string
 
 const (
-	ServiceConferencing  Service = "conferencing"  // one participant's stay in a conference
-	ServiceIncoming      Service = "incoming"      // a call that comes in, as a voice call
-	ServiceOutgoing      Service = "outgoing"      // a call to another number
+	ServiceConferencing Service = "conferencing" // one participant's stay in a conference
+	ServiceIncoming     Service = "incoming"     // a call that comes in, as a voice call
+	ServiceOutgoing     Service = "outgoing"     // a call to another number
+	// ServiceOnNet prices a phone's call to a number of another customer. Its usage record is an outgoing one.
+	ServiceOnNet         Service = "on-net"
 	ServiceVideo         Service = "video"         // a period in which a participant sends or receives video
 	ServiceTranscription Service = "transcription" // a period in which a caller's speech is recognized
 )

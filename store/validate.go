@@ -265,10 +265,10 @@ func span(field string, d, least time.Duration) error {
 
 func (s Service) validate() error {
 	switch s {
-	case ServiceConferencing, ServiceIncoming, ServiceOutgoing, ServiceVideo, ServiceTranscription:
+	case ServiceConferencing, ServiceIncoming, ServiceOutgoing, ServiceOnNet, ServiceVideo, ServiceTranscription:
 		return nil
 	}
-	return invalid("service", s, "write conferencing, incoming, outgoing, video or transcription")
+	return invalid("service", s, "write conferencing, incoming, outgoing, on-net, video or transcription")
 }
 
 // digits checks the beginning of a number; empty is that of all.

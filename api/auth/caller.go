@@ -20,6 +20,8 @@ type Caller struct {
 	Role  store.TokenRole
 	// Scope must be passed to every store call, so that other customers' objects are not found.
 	Scope store.Scope
+	// Ceiling is that of a reseller.
+	Ceiling store.Ceiling
 	// Secret is forwarded to other nodes that execute the request. It is empty for a local caller.
 	Secret string
 	// Since and Until are the token's lifetime. Until is zero if it does not expire.
@@ -32,6 +34,14 @@ type Caller struct {
 // Administers reports whether the caller sets up accounts and SIP users within its scope: it is an operator or a reseller.
 func (c Caller) Administers() bool {
 	return c.Role == store.TokenOperator || c.Role == store.TokenReseller
+}
+
+// TokenHash returns the stored form of the caller's API token. It is empty for a session and for a local caller.
+func (c Caller) TokenHash() string {
+	if c.Secret == "" || c.Person != "" || c.Role == RoleUser {
+		return ""
+	}
+	return HashToken(c.Secret)
 }
 
 // maxUserAgent bounds the characters of a User-Agent that a session records.

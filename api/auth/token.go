@@ -88,7 +88,7 @@ func VerifyToken(ctx context.Context, tokens TokenFinder, now time.Time, secret 
 }
 
 func ownerOf(t store.APIToken, secret string) Caller {
-	c := Caller{Name: t.Name, Token: t.ID, Role: t.Role, Scope: t.Scope(), Secret: secret,
+	c := Caller{Name: t.Name, Token: t.ID, Role: t.Role, Scope: t.Scope(), Ceiling: t.Ceiling, Secret: secret,
 		Since: t.CreatedAt, Until: t.ExpiresAt}
 	if t.PersonID != "" {
 		c.Token, c.Person, c.Session = store.TokenID(t.PersonID), t.PersonID, t.ID

@@ -10,6 +10,7 @@ import (
 type Customer struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
+	BlockedBy string    `json:"blockedBy,omitempty" enum:"operator,reseller" doc:"Absent unless the customer is blocked"`
 	CreatedAt time.Time `json:"createdAt"`
 	RemovedAt time.Time `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
 }
@@ -40,7 +41,10 @@ type Account struct {
 	Reserved        money.Amount  `json:"reserved" doc:"Amount reserved for active stays" example:"0.15"`
 	Funds           money.Amount  `json:"funds" doc:"Available funds: balance + creditLimit - reserved" example:"99.85"`
 	Leased          money.Amount  `json:"leased,omitzero" doc:"Part of the funds that nodes have leased for future calls" example:"8.00"`
-	Blocked         bool          `json:"blocked" doc:"No new call may be charged to the account"`
+	Blocked         bool          `json:"blocked" doc:"It gets no new call, and its live calls get no further funds"`
+	BlockedBy       string        `json:"blockedBy,omitempty" enum:"operator,reseller,customer" doc:"Who has blocked it; customer: it is blocked with its customer"`
+	MaxCallSeconds  int           `json:"maxCallSeconds" doc:"A call is ended this long after its answer; 0 is no limit"`
+	MaxInbound      int           `json:"maxInboundCalls" doc:"Concurrent calls from outside the customer to its phones and applications; 0 is no limit"`
 	LowBalance      *money.Amount `json:"lowBalance,omitempty" doc:"Balance below which a webhook event is sent. Absent: no event" example:"10.00"`
 	OfflineCredit   *money.Amount `json:"offlineCredit,omitempty" doc:"Amount that it may spend per site while the database is unavailable. Absent: the nodes' default" example:"5.00"`
 	MaxParticipants int           `json:"maxParticipants" doc:"Limit across all conferences of the account; 0 is no limit"`
@@ -55,7 +59,7 @@ type Account struct {
 // AccountCalls are the limits of the calls to the outside that an account may have made.
 type AccountCalls struct {
 	To        []string     `json:"to" nullable:"false" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows the node's country"`
-	PerMinute money.Amount `json:"perMinute" doc:"Maximum price per minute" example:"0.50"`
+	PerMinute money.Amount `json:"perMinute" doc:"Maximum price of a minute, also of the first one with its fees" example:"0.50"`
 	AtOnce    int          `json:"atOnce" doc:"Maximum number of concurrent outbound calls"`
 	ADay      money.Amount `json:"aDay" doc:"Maximum cost of outbound calls per day (UTC)" example:"20.00"`
 	From      string       `json:"from,omitempty" doc:"Caller ID. Absent: an access number of the room"`
@@ -64,7 +68,7 @@ type AccountCalls struct {
 // AccountCallsEdit changes what is given and leaves the rest.
 type AccountCallsEdit struct {
 	To        *[]string     `json:"to,omitempty" maxItems:"300" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows the node's country" example:"[\"+49\",\"+43\"]"`
-	PerMinute *money.Amount `json:"perMinute,omitempty" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.50" doc:"Maximum price per minute" example:"0.50"`
+	PerMinute *money.Amount `json:"perMinute,omitempty" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.50" doc:"Maximum price of a minute, also of the first one with its fees" example:"0.50"`
 	AtOnce    *int          `json:"atOnce,omitempty" minimum:"0" maximum:"1000000000" doc:"Maximum number of concurrent outbound calls"`
 	ADay      *money.Amount `json:"aDay,omitempty" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 20.00" doc:"Maximum cost of outbound calls per day (UTC)" example:"20.00"`
 	From      *string       `json:"from,omitempty" maxLength:"64" doc:"Caller ID, which must belong to the account. Empty: an access number of the room" example:"+49 89 123456"`
@@ -91,7 +95,9 @@ type AccountLimits struct {
 	LowBalance      *string       `json:"lowBalance,omitempty" pattern:"^(-?[0-9]{1,12}(\\.[0-9]{1,6})?)?$" patternDescription:"a decimal such as 10.00, or empty" doc:"Balance below which a webhook event is sent. Empty: no event" example:"10.00"`
 	OfflineCredit   *string       `json:"offlineCredit,omitempty" pattern:"^([0-9]{1,12}(\\.[0-9]{1,6})?)?$" patternDescription:"a decimal such as 5.00, or empty" doc:"Amount that it may spend per site while the database is unavailable. 0: none. Empty: the nodes' default" example:"5.00"`
 	MaxParticipants *int          `json:"maxParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"0 is no limit"`
-	Blocked         *bool         `json:"blocked,omitempty"`
+	Blocked         *bool         `json:"blocked,omitempty" doc:"Live calls end when their reservation is used up. A reseller cannot lift the operator's block"`
+	MaxCallSeconds  *int          `json:"maxCallSeconds,omitempty" minimum:"0" maximum:"604800" doc:"For calls that begin afterwards; 0 is no limit"`
+	MaxInbound      *int          `json:"maxInboundCalls,omitempty" minimum:"0" maximum:"1000000000" doc:"0 is no limit"`
 	AdHoc           *bool         `json:"adHocConferences,omitempty" doc:"false refuses new ad-hoc conferences and participants"`
 	Video           *bool         `json:"video,omitempty" doc:"false turns video off, also in live calls within a minute"`
 	MaxVideo        *int          `json:"maxVideoParticipants,omitempty" minimum:"0" maximum:"1000000000" doc:"0 is no limit"`

@@ -15,6 +15,7 @@ type AccessNumber struct {
 	Language      string      `json:"language,omitempty" example:"en"`
 	Languages     []string    `json:"languages,omitempty" doc:"Languages that callers choose from with DTMF 1, 2 and so on"`
 	EarlyMedia    bool        `json:"earlyMedia,omitempty" doc:"Prompts and code entry use early media, before the call is answered"`
+	ShowsWithheld bool        `json:"showsWithheld,omitempty" doc:"The customer can read withheld numbers of its callers in the records"`
 	Callback      bool        `json:"callback,omitempty" doc:"With application callback: callers are called back"`
 	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"With application forward: the destination"`
 	ApplicationID string      `json:"applicationId,omitempty" doc:"With application program: the customer application"`
@@ -42,6 +43,7 @@ type NewAccessNumber struct {
 	Language      string      `json:"language,omitempty" maxLength:"35" doc:"BCP 47; selects the prompts" default:"en"`
 	Languages     []string    `json:"languages,omitempty" maxItems:"9" doc:"Languages that callers first choose from with DTMF 1, 2 and so on. Without a choice, language applies" example:"en,de"`
 	EarlyMedia    bool        `json:"earlyMedia,omitempty" doc:"The call is answered and charged only on entering the room. The carrier must pass early media and DTMF"`
+	ShowsWithheld bool        `json:"showsWithheld,omitempty" doc:"Lets the customer read withheld numbers of its callers in the records, as for a toll-free number"`
 	Callback      bool        `json:"callback,omitempty" doc:"Calls are not answered, and the caller is called back"`
 	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"Makes it an account's number whose calls are forwarded to a SIP URI"`
 	ApplicationID string      `json:"applicationId,omitempty" maxLength:"255" doc:"Routes its calls to this customer application: id or name"`
@@ -56,6 +58,7 @@ type AccessNumberEdit struct {
 	Language      *string     `json:"language,omitempty" maxLength:"35" doc:"BCP 47; selects the prompts"`
 	Languages     *[]string   `json:"languages,omitempty" maxItems:"9" doc:"Languages that callers choose from with DTMF 1, 2 and so on. An empty list removes the menu"`
 	EarlyMedia    *bool       `json:"earlyMedia,omitempty"`
+	ShowsWithheld *bool       `json:"showsWithheld,omitempty" doc:"For calls that begin afterwards"`
 	Forwarding    *Forwarding `json:"forwarding,omitempty" doc:"For a forwarded number; replaces all forwarding settings"`
 	ApplicationID *string     `json:"applicationId,omitempty" minLength:"1" maxLength:"255" doc:"Routes its calls to this customer application: id or name"`
 
@@ -92,18 +95,19 @@ type CallRuleEdit struct {
 
 // SIPUser may call with a password.
 type SIPUser struct {
-	Username    string  `json:"username"`
-	Realm       string  `json:"realm"`
-	AccountID   string  `json:"accountId"`
-	AccountName string  `json:"accountName,omitempty"`
-	CallsOut    bool    `json:"callsOut" doc:"It may dial outside numbers, within its account's limits"`
-	Name        string  `json:"name,omitempty" doc:"Display name that called phones show" example:"Alice Smith"`
-	Number      string  `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's" example:"4989123452"`
-	Extension   string  `json:"extension,omitempty" doc:"The digits that its colleagues dial" example:"101"`
-	PickupGroup string  `json:"pickupGroup,omitempty" doc:"Users with the same value pick up one another's calls by the group code"`
-	VoiceMail   string  `json:"voiceMail,omitempty" enum:"on,off" doc:"Unanswered calls go to its mailbox. Absent: as the customer's"`
-	Email       string  `json:"email,omitempty" doc:"Address of the person who uses the phone"`
-	Phones      []Phone `json:"phones,omitempty" doc:"Registered phones at all reachable sites"`
+	Username    string          `json:"username"`
+	Realm       string          `json:"realm"`
+	AccountID   string          `json:"accountId"`
+	AccountName string          `json:"accountName,omitempty"`
+	CallsOut    bool            `json:"callsOut" doc:"It may dial outside numbers, within its account's limits"`
+	Name        string          `json:"name,omitempty" doc:"Display name that called phones show" example:"Alice Smith"`
+	Number      string          `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's" example:"4989123452"`
+	Extension   string          `json:"extension,omitempty" doc:"The digits that its colleagues dial" example:"101"`
+	PickupGroup string          `json:"pickupGroup,omitempty" doc:"Users with the same value pick up one another's calls by the group code"`
+	VoiceMail   string          `json:"voiceMail,omitempty" enum:"on,off" doc:"Unanswered calls go to its mailbox. Absent: as the customer's"`
+	Email       string          `json:"email,omitempty" doc:"Address of the person who uses the phone"`
+	Forwarding  *CallForwarding `json:"forwarding,omitempty" doc:"In lists and in GET. Absent if nothing is set"`
+	Phones      []Phone         `json:"phones,omitempty" doc:"Registered phones at all reachable sites"`
 }
 
 // Phone is a registered telephone.
@@ -149,6 +153,7 @@ type Token struct {
 	AccountName   string    `json:"accountName,omitempty"`
 	CustomerIDs   *[]string `json:"customerIds,omitempty" doc:"A reseller's customers"`
 	CustomerNames *[]string `json:"customerNames,omitempty" doc:"In the order of customerIds"`
+	Ceiling       *Ceiling  `json:"ceiling,omitempty" doc:"Of a reseller"`
 	CreatedAt     time.Time `json:"createdAt"`
 	ExpiresAt     time.Time `json:"expiresAt,omitzero"`
 }
@@ -160,6 +165,7 @@ type NewToken struct {
 	CustomerID string    `json:"customerId,omitempty" maxLength:"64" doc:"Required for customer and readonly; not allowed for operator and reseller"`
 	Account    string    `json:"account,omitempty" maxLength:"255" doc:"Required for the role account: id or name"`
 	Customers  *[]string `json:"customers,omitempty" maxItems:"500" doc:"Required for the role reseller: ids or names"`
+	Ceiling    *Ceiling  `json:"ceiling,omitempty" doc:"The highest limits that a reseller may give its accounts"`
 	ExpiresAt  time.Time `json:"expiresAt,omitzero" doc:"Absent: never"`
 }
 
@@ -168,6 +174,7 @@ type TokenEdit struct {
 	Name      *string    `json:"name,omitempty" minLength:"1" maxLength:"100" pattern:"^[\\p{L}\\p{N}][\\p{L}\\p{N} ._@-]*$" patternDescription:"letters, digits, spaces and . _ @ -" doc:"New name"`
 	ExpiresAt *time.Time `json:"expiresAt,omitempty" doc:"Expiry time, in the future"`
 	Customers *[]string  `json:"customers,omitempty" minItems:"1" maxItems:"500" doc:"Replaces a reseller's customers: ids or names"`
+	Ceiling   *Ceiling   `json:"ceiling,omitempty" doc:"Replaces a reseller's ceiling; {} removes it"`
 }
 
 // TokenSecret is a token when it is made: the only time that its secret is told.

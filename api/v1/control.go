@@ -11,6 +11,7 @@ type LiveCall struct {
 	ParentID      string    `json:"parentId,omitempty" doc:"The call whose application placed this one"`
 	CustomerID    string    `json:"customerId,omitempty"`
 	AccountID     string    `json:"accountId,omitempty"`
+	PayerID       string    `json:"payerAccountId,omitempty" doc:"The account that pays for a forwarded call of another account's application. It may end the call"`
 	ApplicationID string    `json:"applicationId,omitempty"`
 	Direction     string    `json:"direction" enum:"in,out"`
 	From          string    `json:"from"`
@@ -25,6 +26,7 @@ type LiveCall struct {
 	Muted         bool      `json:"muted,omitempty"`
 	Held          bool      `json:"held,omitempty"`
 	Queue         string    `json:"queue,omitempty" doc:"The queue that it waits in"`
+	Stream        string    `json:"stream,omitempty" doc:"The host to which its audio is streamed"`
 	CallLine
 }
 

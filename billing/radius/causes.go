@@ -24,6 +24,8 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseMoved:         {rfc2866.AcctTerminateCause_Value_NASRequest, 16},
 	store.CauseClosed:        {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
 	store.CauseFunds:         {rfc2866.AcctTerminateCause_Value_SessionTimeout, 16},
+	store.CauseTimeLimit:     {rfc2866.AcctTerminateCause_Value_SessionTimeout, 16},
+	store.CauseBlocked:       {rfc2866.AcctTerminateCause_Value_AdminReset, 16},
 	store.CauseBadCode:       {rfc2866.AcctTerminateCause_Value_UserError, 21},          // call rejected
 	store.CauseRefused:       {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 21}, // call rejected
 	store.CauseNoInput:       {rfc2866.AcctTerminateCause_Value_IdleTimeout, 31},        // normal, unspecified

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/accesscode"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/captions"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/focus"
@@ -53,6 +54,7 @@ type Config struct {
 	// Calls takes over a call whose page reconnects at this node.
 	Calls    custody.Calls
 	Dialer   *outbound.Dialer
+	Limits   *concurrency.Counter
 	Captions *captions.Service
 }
 

@@ -1,12 +1,15 @@
 package browser
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"net/netip"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/calllink"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -23,9 +26,13 @@ func IsVisitor(in *signaling.Invite) bool {
 // caller whom nobody vouches for, so it can neither transfer the call nor be called back.
 func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.Invite) *call.Rejection {
 	link, err := calllink.Verify(s.config.LinkKeys, header(in, callLinkHeader), c.Now())
+	var record store.CallLink
 	if err == nil {
 		store.Confirm(ctx, func(ctx context.Context) (refused bool) {
-			c.Number, err = s.targetOf(ctx, link)
+			if record, err = s.recordOf(ctx, link); err == nil {
+				link.To = cmp.Or(record.To, link.To)
+				c.Number, err = s.targetOf(ctx, link)
+			}
 			return errors.Is(err, joinlink.ErrInvalid)
 		})
 	}
@@ -39,8 +46,32 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 	}
 	c.Party.Name = displayName(in.From().Display)
 	c.Row.CustomerID, c.Row.From, c.Row.To, c.Row.Withheld = link.Customer, c.Party.Name, link.To, false
+	if err := s.config.Limits.Admit(ctx, c, limitsOf(record, in.Source().Addr())...); err != nil {
+		return refusedUnavailable.addTo(&call.Rejection{Status: 486, Cause: store.CauseLimit, Step: "link", Detail: err.Error()})
+	}
 	c.Step("link", call.OK, "to "+link.To)
 	return nil
+}
+
+// recordOf returns the zero value for a link that has none, and joinlink.ErrInvalid if it has been revoked.
+func (s *Service) recordOf(ctx context.Context, link calllink.Link) (store.CallLink, error) {
+	if link.ID == "" {
+		return store.CallLink{}, nil
+	}
+	record, err := s.config.Directory.CallLink(ctx, link.ID)
+	if errors.Is(err, store.ErrNotFound) {
+		err = joinlink.ErrInvalid
+	}
+	return record, err
+}
+
+// limitsOf counts an IPv6 network as one address, because one machine has all of it.
+func limitsOf(l store.CallLink, from netip.Addr) []concurrency.Limit {
+	network, _ := from.Unmap().Prefix(min(from.Unmap().BitLen(), 64))
+	return []concurrency.Limit{
+		{Key: string(l.ID), Name: "the link's limit of calls", Most: l.MaxCalls},
+		{Key: string(l.ID) + " " + network.String(), Name: "the link's limit of calls from one address", Most: l.MaxPerAddress},
+	}
 }
 
 // targetOf returns joinlink.ErrInvalid if the link is revoked, or its target is no longer the customer's.

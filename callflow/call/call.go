@@ -25,14 +25,13 @@ var ErrEnded = errors.New("the call has ended")
 // Call is a call that this node has received or made.
 type Call struct {
 	Base
-	Party    Party
-	Number   store.AccessNumber // that was called; the zero value for an outbound call
-	Payer    Payer
-	Audio    Audio
-	Charge   Charge
-	Failover Failover
-	// Cancelled stops the ringing of an outbound call.
-	Cancelled Latch
+	Party     Party
+	Number    store.AccessNumber // that was called; the zero value for an outbound call
+	Payer     Payer
+	Audio     Audio
+	Charge    Charge
+	Failover  Failover
+	Cancelled Cancellation
 	// RejectStatus is the final response if the call is released before its answer; 0 picks one by the cause.
 	RejectStatus int
 

@@ -1,6 +1,7 @@
 package call
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,6 +34,7 @@ type Charge struct {
 
 	call   *Call
 	extras map[store.Service]*Extra
+	limit  timeLimit
 }
 
 // Participant returns the record of a stay that Call.Payer is to pay for.
@@ -41,7 +43,7 @@ func (ch *Charge) Participant(id store.ParticipantID) store.Participant {
 	remote, local := c.Numbers()
 	return store.Participant{
 		ID: id, RoomID: c.Payer.Service, CustomerID: c.Payer.Customer, AccountID: c.Payer.Account, CallID: c.Row.ID, Role: c.Payer.Role,
-		Caller: remote, Called: local, Ingress: c.Node.Place, Focus: c.Node.Place, Incarnation: c.Node.Incarnation,
+		Caller: remote, Called: local, Concealed: concealed(c), Ingress: c.Node.Place, Focus: c.Node.Place, Incarnation: c.Node.Incarnation,
 	}
 }
 
@@ -49,12 +51,33 @@ func (ch *Charge) Participant(id store.ParticipantID) store.Participant {
 // is not answered yet.
 func (ch *Charge) AuthorizeInbound(ctx context.Context, answerWithin time.Duration) (err error) {
 	c := ch.call
+	if limit := c.Node.Limits.Inbound; limit != nil && !c.Party.Local && c.Party.Customer != c.Payer.Customer {
+		if err := limit(ctx, c); err != nil {
+			c.RejectStatus = 486 // after a 503 a carrier would try the other nodes
+			return err
+		}
+	}
 	p := ch.Participant(store.NewParticipantID())
 	p.Called, p.JoinedAt = c.Number.Number, c.Now().Add(answerWithin)
 	if c.Answered() {
 		p.JoinedAt = c.answeredAt
 	}
 	ch.Stay, err = c.Node.Billing.AuthorizeForwarded(ctx, p, c.Payer.ServiceName)
+	return err
+}
+
+// Cover replaces a stay without a usage record by one of an inbound call, which began at since. caller is the other party, if any.
+func (ch *Charge) Cover(ctx context.Context, since time.Time, caller string) error {
+	c, old := ch.call, ch.Stay.Participant
+	p := ch.Participant(old.ID) // the conference knows it by that
+	p.JoinedAt, p.IngressTerm, p.Focus, p.Epoch = since, old.IngressTerm, old.Focus, old.Epoch
+	if c.Outgoing() {
+		p.Caller, p.Called = cmp.Or(caller, p.Called), p.Caller
+	}
+	stay, err := c.Node.Billing.AuthorizeForwarded(ctx, p, c.Payer.ServiceName)
+	if err == nil {
+		ch.Stay = stay
+	}
 	return err
 }
 
@@ -77,7 +100,7 @@ func (ch *Charge) due() (at time.Time) {
 	for stay := range ch.stays {
 		at = Earliest(at, stay.Deadline())
 	}
-	return at
+	return Earliest(at, ch.limit.end(ch.call))
 }
 
 // meter extends the reservations, and releases the call when the money for Stay or Conferencing runs out.
@@ -85,6 +108,7 @@ func (ch *Charge) meter(now time.Time) {
 	for stay := range ch.stays {
 		ch.meterStay(stay, now)
 	}
+	ch.limit.tick(ch.call, now)
 }
 
 func (ch *Charge) meterStay(stay *billing.Stay, now time.Time) {
@@ -101,7 +125,7 @@ func (ch *Charge) meterStay(stay *billing.Stay, now time.Time) {
 	switch a := stay.Tick(ctx, now); a.Kind {
 	case billing.Warn:
 		c.Step("funds", "low", a.Left.Round(time.Second).String()+" left")
-		c.Emit(FundsLow{Outage: errors.Is(stay.Lack(), billing.ErrOutage)})
+		c.Emit(FundsLow{Neutral: errors.Is(stay.Lack(), billing.ErrOutage) || errors.Is(stay.Lack(), billing.ErrBlocked)})
 	case billing.End:
 		ch.Exhausted(stay.Lack())
 	}
@@ -112,6 +136,11 @@ func (ch *Charge) Exhausted(reason error) {
 	c, detail := ch.call, ""
 	if reason != nil {
 		detail = reason.Error()
+	}
+	if errors.Is(reason, billing.ErrBlocked) {
+		c.Step("funds", Refused, detail)
+		c.Release(store.CauseBlocked)
+		return
 	}
 	if errors.Is(reason, billing.ErrOutage) {
 		c.Step("funds", Failed, detail)

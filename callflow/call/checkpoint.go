@@ -33,6 +33,7 @@ type Snapshot struct {
 	Leaving  store.ReleaseCause `json:"Leaving,omitempty"` // set while the call is being released
 	Asserted bool               `json:"Asserted,omitempty"`
 	User     string             `json:"User,omitempty"`
+	Login    Login              `json:"UserLogin,omitzero"`
 	// Conferencing is as in Charge.
 	Conferencing *billing.StayState `json:"Conferencing,omitempty"`
 	// Extras are the open periods of extra services.
@@ -134,7 +135,7 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 	n, now := c.Node, c.Now()
 	s := Snapshot{
 		State: st, Call: c.Row, Steps: c.trace.seq, Number: c.Number,
-		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User,
+		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User, Login: c.Party.Login,
 		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside,
 		Run: n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
 	}
@@ -187,6 +188,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	c := n.Continue(cp.Call, cp.Steps)
 	c.Number, c.Party = cp.Number, Party{
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
+		Login: cp.Login,
 	}
 	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, n.Replication.lastAlive(&cp.Snapshot, n.Clock.Now())
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {

@@ -34,7 +34,7 @@ func StatusOf(cause store.ReleaseCause) int { return statuses[cause] }
 
 var statuses = map[store.ReleaseCause]int{
 	store.CauseBusy: 486, store.CauseNoAnswer: 480, store.CauseNoNumber: 404, store.CauseFunds: 402, store.CauseDeclined: 603,
-	store.CauseProgram: 603, store.CauseProgramFailed: 480,
+	store.CauseProgram: 603, store.CauseProgramFailed: 480, store.CauseBlocked: 403,
 }
 
 // disconnect sends the BYE or, before the answer, the final response, and records what it says. Only our own failures get a 503,

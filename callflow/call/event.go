@@ -46,8 +46,8 @@ type (
 	Answered struct{ View control.Call }
 	// Delivered is emitted by a part when the call has reached its destination. It may come more than once.
 	Delivered struct{}
-	// FundsLow comes shortly before the stay's money runs out. Outage is set if the account is not the reason.
-	FundsLow struct{ Outage bool }
+	// FundsLow comes shortly before the stay's money or time runs out. Neutral is set if the funds are not the reason.
+	FundsLow struct{ Neutral bool }
 	// ExtraExhausted reports that the money for an extra service has run out. Its part must stop the service.
 	ExtraExhausted struct {
 		Service store.Service

@@ -7,6 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // Live returns the last published view of the call, or nil before the first. Any goroutine may call it.
@@ -14,6 +16,7 @@ func (c *Call) Live() *control.Call { return c.live.Load() }
 
 // Flush writes the trace so far and publishes the call. Call it at milestones, not after each step.
 func (c *Call) Flush() {
+	c.Row.Concealed, c.Row.User = concealed(c), cmp.Or(c.Row.User, store.NoUser)
 	c.trace.write(c.Node, c.Row)
 	c.Publish()
 }
@@ -53,6 +56,12 @@ func (c *Call) view() *control.Call {
 		Account:  cmp.Or(c.Payer.Account, c.Number.Forwarding.AccountID),
 		Status:   control.Ringing, SIPStatus: row.SIPStatus, StartedAt: row.StartedAt, AnsweredAt: row.AnsweredAt.UTC(), Node: row.Node,
 	}
+	if stay := c.Charge.Stay; stay != nil && stay.Participant.AccountID != v.Account && !fault.Planted(fault.PayerNotOwner) {
+		v.Payer = stay.Participant.AccountID
+	}
+	if v.Involved[0] = c.Party.Login.Account; c.Charge.Conferencing != nil {
+		v.Involved[1] = c.Charge.Conferencing.Participant.AccountID
+	}
 	if row.Withheld && c.Outgoing() {
 		v.To = Anonymous
 	} else if row.Withheld {
@@ -88,5 +97,7 @@ func (c *Call) announce(t store.EventType, v *control.Call) {
 
 // About returns the keys by which readers of the event stream filter a call's events.
 func About(v *control.Call) events.About {
-	return events.About{Customer: v.Customer, Account: v.Account, From: strings.TrimPrefix(v.From, "+"), To: strings.TrimPrefix(v.To, "+")}
+	return events.About{
+		Customer: v.Customer, Account: v.Account, Payer: v.Payer, From: strings.TrimPrefix(v.From, "+"), To: strings.TrimPrefix(v.To, "+"),
+	}
 }

@@ -38,10 +38,7 @@ type Config struct {
 	Tracing     Tracing
 	Replication Replication
 
-	// MaxCalls limits the calls in any state; 0 means no limit.
-	MaxCalls int
-	// Refuses returns why the node takes no new calls, or "". It may be nil.
-	Refuses func() (reason string)
+	Limits Limits
 	// MediaTimeout releases a call whose RTP has stopped for this long without hold.
 	MediaTimeout time.Duration
 	// RingTime is how long a caller may wait for the other party's answer.
@@ -50,6 +47,16 @@ type Config struct {
 	StoreTimeout time.Duration
 
 	InDialog Requests
+}
+
+// Limits decides whether the node takes a call. The zero value takes all.
+type Limits struct {
+	// MaxCalls limits the calls in any state; 0 means no limit.
+	MaxCalls int
+	// Refuses returns why the node takes no new calls, or "".
+	Refuses func() (reason string)
+	// Inbound counts a call from outside the customer toward its payer's limit, or returns store.ErrAccountFull.
+	Inbound func(context.Context, *Call) error
 }
 
 // Requests handles the requests in a call's dialog, on the call's turn.
@@ -96,7 +103,7 @@ type Node struct {
 func NewNode(c Config) *Node {
 	n := &Node{Config: c, Activity: activity.NewBoard(c.Place, c.Clock)}
 	n.Tasks.logger, n.Handovers.node, n.Outcomes.clock = c.Logger, n, c.Clock
-	n.Calls.calls, n.Calls.tasks, n.Calls.limit = map[store.CallID]*Call{}, &n.Tasks, c.MaxCalls
+	n.Calls.calls, n.Calls.tasks, n.Calls.limit = map[store.CallID]*Call{}, &n.Tasks, c.Limits.MaxCalls
 	n.traces.node, n.traces.outbox = n, outbox.New(maxPendingTraces, c.Logger)
 	return n
 }
@@ -151,10 +158,10 @@ func (n *Node) ReleaseAll() {
 
 // Refusal returns why the node takes no new calls, or "".
 func (n *Node) Refusal() string {
-	if n.Refuses == nil {
+	if n.Limits.Refuses == nil {
 		return ""
 	}
-	return n.Refuses()
+	return n.Limits.Refuses()
 }
 
 // MediaTimeoutOf returns the media timeout of a call, or 0. A caller need not send anything while it waits for the answer.

@@ -14,7 +14,7 @@ import (
 )
 
 // Anonymous is the name of a party that withholds its identity (RFC 3323 section 4.1.1.3).
-const Anonymous = "anonymous"
+const Anonymous = store.Anonymous
 
 // ErrNotAsserted refuses to call a caller back.
 var ErrNotAsserted = errors.New("the caller's number is only claimed: no trust rule that names a network has admitted the call")
@@ -29,6 +29,10 @@ type Party struct {
 	Asserted bool
 	// User is the SIP user that the caller has authenticated as, or whose phone was called, if any.
 	User string
+	// Login is the zero value unless the call is with that user's phone.
+	Login Login
+	// Local is set for a call that the called number's own customer has passed on inside the cluster.
+	Local bool
 	// Role is the role that the caller's credentials grant, if any.
 	Role store.Role
 	// Guesser is the identity for which wrong access codes count.

@@ -146,8 +146,10 @@ func passes(f control.Filter, c *control.Call) bool {
 		return false
 	}
 	about := About(c)
-	return f.Scope.Covers(c.Customer, c.Account) &&
-		(f.Account == "" || f.Account == c.Account) &&
+	has := func(a store.AccountID) bool {
+		return f.Scope.Covers(c.Customer, a) && (f.Account == "" || f.Account == a)
+	}
+	return (has(c.Account) || c.Payer != "" && has(c.Payer)) &&
 		(f.User == "" || f.User == c.User) && (f.Bridges == nil || f.Bridges[control.BridgeOf(*c)]) &&
 		(f.Room == "" || f.Room == c.Room) && (f.Invited == "" || f.Invited == c.Invited) &&
 		(len(f.Numbers) == 0 || slices.Contains(f.Numbers, about.From) || slices.Contains(f.Numbers, about.To)) &&

@@ -19,6 +19,8 @@ const pathPrefix = "/phone/#link="
 
 // Link is the content of a link. Its JSON is part of the token, which the page reads too.
 type Link struct {
+	// ID is that of its store.CallLink. A link that was made by, or beside, an earlier release has none.
+	ID       store.CallLinkID `json:"id,omitempty"`
 	Customer store.CustomerID `json:"customer"`
 	// Version is the customer's store.Office.CallLinkVersion at the time of signing.
 	Version int `json:"version,omitempty"`

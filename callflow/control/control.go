@@ -66,10 +66,25 @@ type Call struct {
 	Node        store.Place         `json:"Node"`
 	Tag         string              `json:"Tag,omitempty"`   // by which other calls in its conference address it
 	Queue       string              `json:"Queue,omitempty"` // in which it waits
+	Interests
 	Membership
 	Line
 	Payload  Payload  `json:"Payload,omitzero"`
 	Response Response `json:"Response,omitzero"` // of a call that an application has made
+}
+
+// Interests are those that others than Call.Account have in a call.
+type Interests struct {
+	// Payer pays for the call, if that is not Call.Account. It may see the call, and end it.
+	Payer store.AccountID `json:"Payer,omitempty"`
+	// Involved are the accounts of its phone and of its ad-hoc conference, if any.
+	Involved [2]store.AccountID `json:"Involved,omitzero"`
+	Stream   string             `json:"Stream,omitempty"` // the host that gets its audio
+}
+
+// Concerns reports whether a call ends with the block of an account.
+func Concerns(c *Call, blocked map[store.AccountID]bool) bool {
+	return blocked[c.Account] || blocked[c.Payer] || blocked[c.Involved[0]] || blocked[c.Involved[1]]
 }
 
 // Membership is a call's place in a conference. It is the zero value outside of one.
@@ -144,6 +159,8 @@ type Command struct {
 	By   string       `json:"By,omitempty"`
 	From store.CallID `json:"From,omitempty"`
 	Key  Key          `json:"Key,omitempty"`
+	// Token is the hash of that user's API token, if it has one. The audio streams that the command begins end with it.
+	Token string `json:"Token,omitempty"`
 
 	On         bool               `json:"On,omitempty"`
 	Text       string             `json:"Text,omitempty"`
@@ -176,6 +193,7 @@ type Order struct {
 	From    string // that is to be shown; empty: the account's number
 	By      string
 	Key     Key
+	Token   string        // as in Command
 	Rings   time.Duration // at most; 0: as long as telephones do
 	// Inviter is the SIP user who is shown as the caller, if any.
 	Inviter string

@@ -8,6 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // Refusals. ErrUnknown, ErrUntrusted and ErrNumberAtCarrier come together with store.ErrInvalid, as does a malformed destination.
@@ -172,10 +174,8 @@ func (p plan) uri(text string) (Target, error) {
 	if err != nil {
 		return Target{}, invalidURI(text, err)
 	}
-	if p.isOurs(a) {
-		if t, err := p.user(a.name()); err == nil {
-			return t, nil
-		}
+	if p.isOurs(a) { // the realm is no host, whatever a name server says of it
+		return p.user(a.name())
 	}
 	if p.Origin == FromForwarding {
 		return Target{Kind: SIPHost, Name: text, URI: text}, nil
@@ -232,7 +232,12 @@ func (p plan) ownNumber(n telephone.Number) (Target, error) {
 	if err != nil {
 		return Target{}, err
 	}
-	return Target{Kind: OwnNumber, Name: own.Number, AccessNumber: own}, nil
+	connects := own.Application == store.ApplicationForward || own.Application == store.ApplicationProgram
+	foreign := connects && own.CustomerID != "" && p.Customer != "" && own.CustomerID != p.Customer && !fault.Planted(fault.OneLeg)
+	if foreign && p.User != nil && !p.User.CallsOut {
+		return Target{}, ErrNotGranted
+	}
+	return Target{Kind: OwnNumber, Name: own.Number, AccessNumber: own, Foreign: foreign}, nil
 }
 
 // outside resolves a number that is not ours as it was read.

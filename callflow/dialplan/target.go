@@ -35,6 +35,10 @@ type Target struct {
 	// URI is that of a SIPHost. For a referral it is also set if the URI names a number.
 	URI    string
 	Routes []routing.Way // of a Carrier
+	// Foreign marks an OwnNumber that leads to the phones or the application of another customer. A call to it has two legs.
+	Foreign bool
+	// Dialled marks a call that a phone makes or transfers itself. The dial plan does not set it.
+	Dialled bool
 
 	// Shortcut and Notes add to the explanation: the speed dial or redial that was used, and the settings of a user.
 	Shortcut string
@@ -43,6 +47,11 @@ type Target struct {
 
 // IsNumber reports whether the target is a telephone number, ours or not.
 func (t Target) IsNumber() bool { return t.Kind == Carrier || t.Kind == OwnNumber }
+
+// IsBridged reports whether a phone's call to the target has a second leg.
+func (t Target) IsBridged() bool {
+	return t.Kind == SIPUser || t.Kind == Group || t.Kind == Carrier || t.Foreign
+}
 
 // AddressName returns the user part of the address of a SIP user or a group. A group's name may need escaping, so that is its id.
 func (t Target) AddressName() string {
@@ -81,6 +90,9 @@ func (t Target) describe() string {
 	case Group:
 		return "the call goes to the group " + t.Name
 	case OwnNumber:
+		if t.Foreign {
+			return t.Name + " is a number of another customer, and no carrier is used"
+		}
 		return fmt.Sprintf("%s is one of our own numbers (%s), and no carrier is used", t.Name, t.AccessNumber.Application)
 	case OwnRoom:
 		return "the call goes straight into the " + t.Name

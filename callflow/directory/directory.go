@@ -13,6 +13,8 @@ type Catalogue interface {
 	Offices
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
+	AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error)
+	CallLink(ctx context.Context, id store.CallLinkID) (store.CallLink, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)

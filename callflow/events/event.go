@@ -25,6 +25,7 @@ const noCustomer store.CustomerID = "none"
 type About struct {
 	Customer store.CustomerID `json:"Customer,omitempty"` // empty: operators alone
 	Account  store.AccountID  `json:"Account,omitempty"`
+	Payer    store.AccountID  `json:"Payer,omitempty"` // as in control.Call
 	// From and To are those of its call, without a plus sign.
 	From string `json:"From,omitempty"`
 	To   string `json:"To,omitempty"`
@@ -58,7 +59,7 @@ func (f Filter) passes(e *Event) bool {
 		return false
 	case e.Type == TypeLost: // without a customer it concerns everybody
 		return e.Customer == "" || f.scope().Covers(e.Customer, "")
-	case !f.scope().Covers(e.Customer, "") && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account:
+	case !f.scope().Covers(e.Customer, "") && !fault.Planted(fault.EventsShared), f.Account != "" && f.Account != e.Account && f.Account != e.Payer:
 		return false
 	case len(f.Numbers) > 0 && !slices.Contains(f.Numbers, e.From) && !slices.Contains(f.Numbers, e.To):
 		return false

@@ -1,6 +1,7 @@
 package forwarding
 
 import (
+	"errors"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/officestate"
@@ -73,6 +74,16 @@ func (s *Settings) Edit(customer store.CustomerID, user store.SIPUser, destinati
 		s.doNotDisturb.PutIn(&batch, officestate.UserKey(customer, user, ""), *doNotDisturb, time.Time{})
 	}
 	return batch.Write()
+}
+
+// FollowUser points a customer's forwardings to a user at its new name. An empty one removes them.
+func (s *Settings) FollowUser(customer store.CustomerID, old, name string) (err error) {
+	for _, e := range s.rules.List(customer, "") {
+		if to, found := store.Renamed(e.Value.To, old, name); found {
+			err = errors.Join(err, s.rules.Put(e.Key, Rule{To: to, On: e.Value.On && to != ""}, time.Time{}))
+		}
+	}
+	return err
 }
 
 // DoNotDisturb reports whether a user's phones must not ring.

@@ -55,7 +55,7 @@ func (g Gate) Authorize(ctx context.Context, r Request) (*Permit, error) {
 	case dialplan.Carrier:
 		p.stay, err = g.Billing.AuthorizeCall(ctx, r.Stay, r.Label, r.TwoParty)
 	case dialplan.OwnNumber, dialplan.OwnRoom:
-		p.stay, err = g.Billing.AuthorizeInside(ctx, r.Stay, r.Label, r.TwoParty)
+		p.stay, err = g.Billing.AuthorizeInside(ctx, r.Stay, r.Label, r.TwoParty, pricingOf(r.Target))
 	default:
 		if r.Covered {
 			err = g.Billing.MayCallFree(ctx, r.Stay.AccountID)
@@ -75,9 +75,20 @@ func (g Gate) Check(ctx context.Context, payer store.Account, t dialplan.Target)
 	case dialplan.Carrier:
 		return g.Billing.MayCall(ctx, payer, t.Name)
 	case dialplan.OwnNumber, dialplan.OwnRoom:
-		return g.Billing.MayCallInside(ctx, payer, t.Name)
+		return g.Billing.MayCallInside(ctx, payer, t.Name, pricingOf(t))
 	}
 	return g.Billing.MayCallFree(ctx, payer.ID)
+}
+
+// pricingOf returns how a call to one of our own numbers or rooms is priced.
+func pricingOf(t dialplan.Target) billing.Inside {
+	switch {
+	case !t.Dialled:
+		return billing.AsOutgoing
+	case t.Foreign:
+		return billing.AsOnNet
+	}
+	return billing.AsFree
 }
 
 // Delegated returns the permit for a call that another node has authorized, and asks this one to make. That node sends the stay along.

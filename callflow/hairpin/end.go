@@ -19,6 +19,7 @@ type end struct {
 	peer    store.CallID // empty while an outbound call rings
 
 	holdsOther bool
+	leftBridge bool         // the party that it has met there is gone, and Ready has yet to see that
 	peerParty  roster.Party // the last one that this call has met in a bridge
 
 	// The other end reads or sets the following fields.
@@ -26,6 +27,7 @@ type end struct {
 	hasDialog call.Latch // of an inbound call; it is not set while that is being restored
 	reinvited call.Latch // after a failover
 	held      atomic.Bool
+	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
 }
 
 func (s *Service) attach(c *call.Call) *end {
@@ -43,6 +45,17 @@ func Other(c *call.Call) *call.Call {
 	return nil
 }
 
+// Declare tells the caller's bridge what the service that an inbound call has reached does with the conversation. It does nothing
+// unless the call is a hairpin.
+func Declare(c *call.Call, use roster.Use) {
+	if e, found := call.Find[*end](c); found {
+		e.use.Store(&use)
+		if other := e.other(); other != nil {
+			other.call.Wake()
+		}
+	}
+}
+
 func (e *end) Describe(v *control.Call) { v.Hairpin = e.peer }
 
 // other returns the other end, or nil if this node does not have it.
@@ -57,11 +70,15 @@ func (e *end) other() *end {
 
 // Handle passes the other party of this call's bridge on to the other end, which then stands for that party.
 func (e *end) Handle(event call.Event) bool {
+	if _, reset := event.(member.Reset); reset {
+		e.leftBridge = true
+	}
 	changed, is := event.(member.Changed)
-	party, before := changed.State.Peer, e.peerParty
+	party, before := changed.State.Peer.Person(), e.peerParty
 	if !is || party.Participant == "" || party == before {
 		return false
 	}
+	e.leftBridge = before.Participant != "" && party.Participant != before.Participant
 	e.peerParty = party
 	other, customer := e.other(), member.Of(e.call).Room().CustomerID
 	// The INVITE has named the first caller, as its originator chose.
@@ -85,10 +102,28 @@ func (e *end) Ready() func() {
 		return func() { e.call.Leg.SetHeld(held) }
 	}
 	m := member.Of(e.call)
+	if e.leftBridge {
+		if e.leftBridge = false; m.Identity.Use() == roster.UseConfidential { // the PIN opens a mailbox for its caller alone
+			return func() { e.call.Release(store.CauseLeft) }
+		}
+	}
+	if use := e.declaredUse(); use != "" && use != m.Identity.Use() && e.call.Active() {
+		return func() { m.Identity.SetUse(use) }
+	}
 	if holds := m.HasJoined() && (m.State().PeerHolds || m.Options.Held); holds != e.holdsOther {
 		return func() { e.holdOther(holds) }
 	}
 	return nil
+}
+
+// declaredUse returns that of the inbound call, for the outbound one.
+func (e *end) declaredUse() roster.Use {
+	if other := e.other(); other != nil {
+		if use := other.use.Load(); use != nil {
+			return *use
+		}
+	}
+	return ""
 }
 
 func (e *end) holdOther(on bool) {

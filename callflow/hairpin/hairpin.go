@@ -28,11 +28,12 @@ type Service struct {
 
 // invitation is what an outbound call tells its inbound call, besides the SDP.
 type invitation struct {
-	from   store.CallID
-	payer  store.AccountID
-	to     dialplan.Target
-	caller store.CallerIdentity
-	hops   int
+	from     store.CallID
+	payer    store.AccountID
+	customer store.CustomerID
+	to       dialplan.Target
+	caller   store.CallerIdentity
+	hops     int
 
 	admitted store.CallID // guarded by Service.mu
 }
@@ -51,7 +52,7 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	}
 	c.Row.Transport = strings.ToLower(signaling.Internal)
 	e := s.attach(c)
-	in := &invitation{from: c.Row.ID, payer: c.Charge.Stay.Participant.AccountID, to: to, caller: caller, hops: hops}
+	in := &invitation{from: c.Row.ID, payer: c.Charge.Stay.Participant.AccountID, customer: c.Row.CustomerID, to: to, caller: caller, hops: hops}
 	s.mu.Lock()
 	s.ringing[r.CallID] = in
 	s.mu.Unlock()
@@ -99,7 +100,7 @@ func (s *Service) identify(c *call.Call, in *invitation) {
 	c.Row.From, c.Row.Withheld = cmp.Or(from, call.Anonymous), id.Withheld || from == ""
 	c.Party = call.Party{
 		Name: id.Name, Asserted: id.Asserted, User: id.User, Customer: id.Customer, Outside: id.Outside, Verstat: id.Verstat,
-		Diversions: id.Diversions, Headers: id.Headers, Hops: in.hops / 2,
+		Diversions: id.Diversions, Headers: id.Headers, Hops: in.hops / 2, Local: in.customer == in.to.AccessNumber.CustomerID,
 	}
 	switch number := c.Node.Country.Read(from); {
 	case id.User != "":

@@ -19,6 +19,7 @@ type Identity struct {
 	represents *roster.Party // see Represent
 	peer       roster.Party
 	withheld   bool // from before a failover; see withholds
+	use        roster.Use
 }
 
 // Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
@@ -42,15 +43,43 @@ func (i *Identity) Peer() roster.Party { return i.peer }
 
 // Represent makes one end of a hairpin appear as the party behind the other end.
 func (i *Identity) Represent(p roster.Party) {
-	if i.represents = &p; i.member.Joined() && i.member.Policy().TwoParty {
-		i.member.Do(conference.Command{Verb: conference.Represent, Party: p})
+	i.represents = &p
+	i.announce()
+}
+
+// SetUse says what the service behind a hairpin does with the conversation.
+func (i *Identity) SetUse(use roster.Use) {
+	i.use = use
+	i.announce()
+	i.member.call.Failover.Save()
+}
+
+// Use returns the last value of SetUse.
+func (i *Identity) Use() roster.Use { return i.use }
+
+// Confidential reports whether the call's audio and DTMF must reach the other party alone.
+func (i *Identity) Confidential() bool {
+	return i.use == roster.UseConfidential || i.peer.Leg.Use == roster.UseConfidential
+}
+
+func (i *Identity) leg() roster.Leg {
+	stay := i.member.call.Charge.Stay
+	return roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use}
+}
+
+// announce tells the bridge of a change. A caller who has not joined yet brings it along.
+func (i *Identity) announce() {
+	if m := i.member; m.Joined() && m.Policy().TwoParty {
+		p := roster.PartyOf(m.Participant(), m.call.Node.Place, i.Own())
+		p.Leg = i.leg()
+		m.Do(conference.Command{Verb: conference.Represent, Party: p})
 	}
 }
 
 // meet takes the other party from a new participant state, and shows it to the endpoint.
 func (i *Identity) meet(p roster.Party) {
 	m, c, before := i.member, i.member.call, i.peer
-	if i.peer = p; p == before || p.Participant == "" || !i.isTold() {
+	if i.peer = p; p.Person() == before.Person() || p.Participant == "" || !i.isTold() {
 		return
 	}
 	to, known := i.connected(p)

@@ -57,6 +57,7 @@ type Member struct {
 	audio   audioPath
 	peer    peerWait
 	outage  outage
+	cover   cover
 
 	seat       seat // nil unless joined
 	released   <-chan conference.Release
@@ -92,6 +93,7 @@ func (m *Member) Policy() conference.Policy { return conference.PolicyOf(*m.room
 // owner pays only for the time in it.
 func (m *Member) SetRoom(room *store.Room, role store.Role) {
 	m.room, m.role = room, role
+	call.ShowAsGuest(m.call, room.CustomerID)
 	account := room.AccountID
 	if m.Policy().SeparateStays {
 		account = cmp.Or(m.call.Payer.Account, account)

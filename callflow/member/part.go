@@ -30,13 +30,15 @@ type Saved struct {
 	Redial *conference.Attempt `json:"Redial,omitempty"`
 	// Withheld is set for a callee who has asked for privacy.
 	Withheld bool `json:"Withheld,omitempty"`
+	// Use is that of the service behind a hairpin.
+	Use roster.Use `json:"Use,omitempty"`
 	// CallAccount pays for the call, if that is not the room's account.
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 }
 
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, Standing: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
-	s.Shown, s.Redial, s.Withheld = m.call.Party.Shown, m.transfer, m.Identity.withholds()
+	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
 	}
@@ -75,7 +77,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
 	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
-	c.Party.Shown, m.transfer, m.Identity.withheld = saved.Shown, saved.Redial, saved.Withheld
+	c.Party.Shown, m.transfer, m.Identity.withheld, m.Identity.use = saved.Shown, saved.Redial, saved.Withheld, saved.Use
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
 		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {
@@ -133,7 +135,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 	case call.Held:
 		m.held()
 	case call.FundsLow:
-		if m.Joined() && e.Outage {
+		if m.Joined() && e.Neutral {
 			m.seat.Say(prompt.EndingSoon)
 		} else if m.Joined() {
 			m.seat.Say(prompt.FundsLow)
@@ -186,6 +188,9 @@ func (m part) tick(now time.Time) {
 		if !now.Before(m.route.leavePreviousAt) {
 			m.route.leavePrevious()
 		}
+	}
+	if m.call.Active() {
+		m.cover.tick(m.Member, now)
 	}
 	if m.call.Active() && m.Latest().Muted != m.savedMuted {
 		m.call.Failover.Save()

@@ -102,11 +102,17 @@ func (m *Member) AwaitPeer() {
 
 // giveUp takes the caller out of the bridge, after the call to the second party has failed.
 func (m *Member) giveUp() {
-	failure := m.peer.call.failed().ForCaller()
-	if m.peer = (peerWait{}); !m.Latest().Connected {
-		m.call.PassOn(failure)
-		m.seat.Leave(failure.Cause)
+	failure := *m.peer.call.failed()
+	if m.peer = (peerWait{}); m.Latest().Connected {
+		return
 	}
+	if failure.Cause == store.CauseHangup { // the callee has answered, and has hung up before it had joined
+		m.call.Answer()
+	} else {
+		failure = failure.ForCaller()
+	}
+	m.call.PassOn(failure)
+	m.seat.Leave(failure.Cause)
 }
 
 // cancelPeer stops the ringing, because the caller has gone.

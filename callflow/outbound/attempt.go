@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/routing"
@@ -45,6 +46,13 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 	a, err := d.prepare(c, permit, &in)
 	if err != nil {
 		return nil, err
+	}
+	if in.forked.phone != nil {
+		ctx, cancel := d.node.StoreContext(directory.Local(context.Background()))
+		defer cancel()
+		if user, customer := d.config.Directory.User(ctx, in.Contact); customer != "" {
+			call.SetLogin(c, user)
+		}
 	}
 	c.Step("invitation", call.OK, in.By)
 	if c.Charge.Stay = permit.Stay(); c.Charge.Stay == nil {
@@ -168,7 +176,7 @@ func (a *attempt) ring() (answered bool) {
 	case c.Failover.Superseded.IsSet(): // the site has given this node up, and another one has ended the call
 		c.Row.Cause = store.CauseNodeFailure
 	case c.Cancelled.IsSet():
-		c.Row.Cause = store.CauseProgram
+		c.Row.Cause = c.Cancelled.Cause()
 	case call.IsClosed(a.in.Over):
 		c.Row.Cause = store.CauseCancelled
 		if why := a.in.cancelReason(); why.Protocol == signaling.ProtocolQ850 {

@@ -64,7 +64,10 @@ func forward(in *Invitation, name string) {
 		in.Caller.Number = name
 	}
 	if len(in.Caller.Diversions) == 0 { // the first party has dialled the second itself
-		in.User = in.Caller.User
+		in.User, in.Waiting.dialled = in.Caller.User, in.Caller.User != ""
+	}
+	if number := in.Room.Calls; in.Waiting.dialled && len(number) == 1 && len(number[0]) <= store.MaxExtension {
+		in.To = dialplan.Any(number[0]) // an access number comes before an extension
 	}
 	if f.Contact != "" {
 		in.Origin, in.To = dialplan.FromForwarding, dialplan.URI(f.Contact)

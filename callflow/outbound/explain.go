@@ -53,9 +53,7 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 	if target.Kind == dialplan.Group {
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
 	}
-	bridged := target.Kind == dialplan.SIPUser || target.Kind == dialplan.Group || target.Kind == dialplan.Carrier
-	inbound := r.Origin == dialplan.FromPhone && !bridged
-	if err == nil && !inbound {
+	if target.Dialled = r.Origin == dialplan.FromPhone; err == nil {
 		err = d.Gate.Check(ctx, account, target)
 	}
 	return target, err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -44,6 +45,8 @@ type Ringing struct {
 	Parallel bool                   `json:"Parallel,omitempty"`
 	Agent    bool                   `json:"Agent,omitempty"`   // see DeliverToAgent
 	RingTime time.Duration          `json:"RingTime,omitzero"` // as in Waiting; the sender then wants the call's progress too
+	// Transfer is set if the caller is a transferee, who outlives the sender.
+	Transfer bool `json:"Transfer,omitempty"`
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -147,7 +150,15 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 		d.fork(permit, in, d.imsBranch())
 		return
 	}
-	d.fork(permit, in, d.branchesTo(d.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username]))
+	d.fork(permit, in, d.branchesTo(phonesOf(ctx, &d.config, user)[user.Username]))
+}
+
+// phonesOf leaves out the phones of accounts whose block would end the call.
+func phonesOf(ctx context.Context, c *Config, users ...store.SIPUser) map[string][]registrar.Binding {
+	return c.Registrar.Phones(ctx, slices.DeleteFunc(slices.Clone(users), func(u store.SIPUser) bool {
+		account, _ := c.Directory.Account(ctx, store.Scope{}, u.AccountID) // without it, the phone rings
+		return account.Blocked && account.EndsCalls
+	}))
 }
 
 func (d *Dialer) branchesTo(phones []registrar.Binding) (branches []branch) {
@@ -200,7 +211,7 @@ func (d *Dialer) ringBranches(
 	for i, b := range branches {
 		r := Ringing{
 			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
-			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime,
+			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
 		}
 		r.Room.Forward.Hops = in.hops()
 		r.Parallel = in.Parallel || len(branches) > 1
@@ -369,15 +380,23 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 
 // branchInvitation returns the invitation of a call that reports to a fork of the node from. amend adds to each report.
 func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)) Invitation {
-	var hasStay atomic.Bool
+	var hasStay, orphaned atomic.Bool
 	report := func(progress Rung) bool {
 		amend(&progress)
 		if progress.Call, progress.HasStay = r.Call, hasStay.Load(); from == d.node.Place {
 			return d.Rung(progress)
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
+		timeout, outlives := rpcTimeout, r.Transfer && progress.Answered
+		if outlives {
+			timeout /= 2 // the bridge's next focus would call the target again
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
 		wanted, err := d.config.Ringers.Rung(ctx, from, progress)
+		if err != nil && outlives { // the bridge decides instead: it takes one target
+			orphaned.Store(true)
+			return true
+		}
 		return wanted && err == nil
 	}
 	in := Invitation{
@@ -398,6 +417,9 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	}
 	if r.Stay != nil {
 		in.forked.takeStay = func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay {
+			if orphaned.Load() { // another node ends it, and the transferee's record covers the call
+				return nil
+			}
 			defer hasStay.Store(true)
 			return d.node.Billing.AnsweredHere(ctx, *r.Stay, by, at)
 		}

@@ -86,7 +86,7 @@ func (g groupCall) turns() (turns [][]branch, ringTime time.Duration) {
 		members = slices.DeleteFunc(d.config.Directory.Members(ctx, g.group), g.skips)
 		d.Groups.Sort(g.group, members)
 	}
-	registered := d.config.Registrar.Phones(ctx, members)
+	registered := phonesOf(ctx, &d.config, members...)
 	for _, u := range members {
 		switch phones := d.branchesTo(registered[u.Username]); {
 		case len(phones) == 0:
@@ -132,9 +132,7 @@ func (g groupCall) fallBack(e store.Ending) bool {
 	defer cancel()
 	when, _ := conditionOf(e.Cause, true)
 	next := g.in.redirected(dialplan.Any(to), g.group.Name, reasons[when])
-	if next.By = forwardedBy(g.in.By, g.group.Name, when); conference.PolicyOf(next.Room).TwoParty {
-		next.Room.AccountID = g.group.AccountID
-	}
+	next.By, next.passed.payer = forwardedBy(g.in.By, g.group.Name, when), g.group.AccountID
 	target, err := d.Check(ctx, next)
 	if err = cmp.Or(err, next.checkPath(target)); err == nil && target.IsFeature() && !(callee{in: g.in}).callerWaits() {
 		return false

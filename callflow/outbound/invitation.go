@@ -75,6 +75,9 @@ type Waiting struct {
 	Progress func(status int)
 
 	covered bool // as in gate.Request
+	dialled bool // as in dialplan.Target
+	// transferee is set if the caller is answered, and so outlives this node.
+	transferee bool
 }
 
 func (w Waiting) ringTime() time.Duration { return cmp.Or(w.RingTime, RingTimeout) }
@@ -99,15 +102,16 @@ const (
 
 // history is where a call has been before.
 type history struct {
-	users []string // and groups that have redirected or forwarded it
-	sites []string // that could not make it
+	users []string        // and groups that have redirected or forwarded it
+	sites []string        // that could not make it
+	payer store.AccountID // of the group that has forwarded it last, if any
 }
 
 // forkedCall is what one call of a fork has. It is the zero value for any other call.
 type forkedCall struct {
 	phone   *registrar.Binding // that is called for the user in Invitation.Contact
 	isFirst func() bool        // reports whether no other phone of that user has answered
-	// takeStay moves the stay of a fork to the call that has been answered. It may be nil.
+	// takeStay moves the stay of a fork to the call that has been answered. It may be nil, or return nil.
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
 	branch   *Branch         // for a pickup; nil unless a phone is called
 	claim    func() bool     // of the invitation that begins the fork; see Invitation.ClaimBy
@@ -117,8 +121,10 @@ type forkedCall struct {
 // beginStay begins the stay of a call that has been answered, or replaces it by that of the fork.
 func (f *forkedCall) beginStay(ctx context.Context, c *call.Call) {
 	if f.takeStay != nil {
-		c.Charge.Stay = f.takeStay(ctx, c.Charge.Stay.Participant, c.AnsweredAt())
-		return
+		if stay := f.takeStay(ctx, c.Charge.Stay.Participant, c.AnsweredAt()); stay != nil {
+			c.Charge.Stay = stay
+			return
+		}
 	}
 	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), store.Carriage{})
 }

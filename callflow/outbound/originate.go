@@ -10,6 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // Invite originates a call. It returns when the call is authorized; the call's trace has the rest. The errors are refusals, or the
@@ -34,13 +36,17 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	defer d.node.Tasks.Done()
 	in.id, in.Role = in.newCallID(), cmp.Or(in.Role, in.Room.GuestRole)
 	stay := d.Participant(in.Room, in.id, in.Role, in.shown.Number, target.Name)
-	stay.AccountID, stay.JoinedAt = payer.ID, d.node.Clock.Now().Add(in.Waiting.ringTime())
+	stay.AccountID, stay.Concealed, stay.JoinedAt = payer.ID, in.Withheld, d.node.Clock.Now().Add(in.Waiting.ringTime())
 	permit, err := d.Gate.Authorize(ctx, gate.Request{
 		Target: target, Stay: stay, Label: in.Room.Name, Hops: in.hops(), TwoParty: conference.PolicyOf(in.Room).TwoParty,
 		Counted: in.Origin == dialplan.FromAPI || in.Origin == dialplan.FromRoom, Covered: in.Waiting.covered,
 	})
 	if err != nil {
 		return "", err
+	}
+	// A call belongs to its payer. An application's stays with the application, or else its verbs would run at the payer's cost.
+	if permit.Stay() != nil && in.Steering == nil && !fault.Planted(fault.PayerNotOwner) {
+		in.Room.AccountID = payer.ID
 	}
 	if len(in.passed.users) > 0 {
 		in.Waiting.report(181)
@@ -63,13 +69,22 @@ func (d *Dialer) Check(ctx context.Context, in Invitation) (dialplan.Target, err
 // plan returns the paying account and the target of a call that this node can make.
 func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account, target dialplan.Target, err error) {
 	r := dialplan.Request{Origin: in.Origin, To: in.To, Customer: in.Room.CustomerID, Account: in.Room.AccountID, Trusted: in.Room.Forward.Trusted}
+	// A room's account pays for all its participants, because one stay covers the call and the conference.
+	policy := conference.PolicyOf(in.Room)
+	callerPays := policy.TwoParty || policy.AppControlled && !fault.Planted(fault.ForwardingMischarged)
+	asker := in.passed.payer
 	if r.IMS = in.Caller.IMS; in.User != "" {
 		user, customer := d.config.Directory.User(ctx, in.User)
 		if customer != r.Customer {
 			return payer, target, fmt.Errorf("%w SIP user %.64q: it is not a user of the customer", store.ErrInvalid, in.User)
 		}
-		if r.User = &user; conference.PolicyOf(in.Room).TwoParty { // a room's account pays for all its participants
-			r.Account = user.AccountID
+		r.User, asker = &user, user.AccountID
+	}
+	if asker != "" && callerPays {
+		r.Account = asker
+	} else if asker != "" {
+		if err := d.node.Billing.MayCallFree(ctx, asker); err != nil {
+			return payer, target, err
 		}
 	}
 	if target, err = d.Resolve(ctx, r); err == nil {
@@ -78,7 +93,7 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 	if err != nil {
 		return payer, target, err
 	}
-	if target.Kind == dialplan.Group && conference.PolicyOf(in.Room).TwoParty {
+	if target.Dialled = in.Waiting.dialled; target.Kind == dialplan.Group && policy.TwoParty {
 		r.Account = target.Group.AccountID
 	}
 	if payer, err = d.config.Directory.Account(ctx, store.Scope{}, r.Account); err != nil {
@@ -119,6 +134,10 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	in.shown.IMS = session
 	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom
 	if inside {
+		if owner := target.AccessNumber.CustomerID; in.Caller.User != "" && owner != account.CustomerID { // the phone may claim any name
+			user, _ := d.config.Directory.User(ctx, in.Caller.User)
+			in.Caller.Name = user.Name
+		}
 		in.Caller = identity.Inside(in.Caller, cmp.Or(target.AccessNumber.CustomerID, target.Room.CustomerID), payer)
 	}
 	in.customize(inside)

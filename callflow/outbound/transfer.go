@@ -15,6 +15,7 @@ import (
 func TransferInvitation(bridge store.Room, a conference.Attempt) Invitation {
 	in := Invitation{Room: bridge, Origin: dialplan.FromTransfer, To: dialplan.Any(a.To), By: "participant " + string(a.Transferor)}
 	in.Room.AccountID, in.Room.Forward.Trusted = a.Account, a.Trusted
+	in.Waiting.dialled, in.Waiting.transferee = a.User != "", true
 	if a.Into != "" {
 		in.To = dialplan.Admitted(a.Into, a.To)
 	}
@@ -42,6 +43,9 @@ func (d *Dialer) callTarget(want conference.CallOut) {
 	}
 	target, err := d.Check(ctx, in)
 	if err == nil {
+		if callee := cmp.Or(target.User.AccountID, target.Group.AccountID); callee != "" && t.Unbilled {
+			in.Room.AccountID, in.Waiting.covered = callee, true // it gets the stay of a dialled call when it has joined
+		}
 		in.Caller = d.transferee(ctx, t, target, in.Room.CustomerID)
 		_, err = d.Invite(ctx, in)
 	}

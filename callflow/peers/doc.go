@@ -8,6 +8,7 @@
 //	failover.go             hands calls, and SIP requests for them, to another node of the site; scout.go finds one that reaches a trunk
 //	registrations.go        replicates SIP registrations, and rings phones that are registered elsewhere
 //	lockouts.go             shares counts of wrong access codes and passwords
+//	counts.go               counts the calls that have a limit
 //	events.go               the event stream
 //	recordings*.go          reads and replicates recordings
 //

@@ -47,6 +47,7 @@ const (
 	methodCallResult  = "call.fate"
 	methodProgress    = "call.progress"
 	methodEarlyKey    = "call.early-key"
+	methodCount       = "calls.count"
 	methodMessage     = "call.message"
 	methodReplace     = "call.replace"
 	methodFile        = "recording.read"

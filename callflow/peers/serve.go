@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -24,6 +25,12 @@ type Hosting interface {
 	Ingress
 	Dialer
 	Transfers
+	Counter
+}
+
+// Counter has the calls that count toward a limit; a concurrency.Counter.
+type Counter interface {
+	Count(q concurrency.Question) []int
 }
 
 // HostingOf combines the services of an engine.
@@ -33,7 +40,8 @@ func HostingOf(e *callflow.Engine) Hosting {
 		Ingress
 		Dialer
 		Transfers
-	}{e.Focus, e.Members, e.Dialer, e.Transfers}
+		Counter
+	}{e.Focus, e.Members, e.Dialer, e.Transfers, e.Limits}
 }
 
 // Focus serves callers whom other nodes have answered; a focus.Service.
@@ -129,6 +137,7 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 		return h.Replace(ctx, r), nil
 	})
 	serveTwoParties(s, h)
+	serveCounts(s, h)
 	rpc.Handle(s, methodWhereIs, func(ctx context.Context, _ certs.Identity, r whereRequest) (sites.Assignment, error) {
 		return l.WhereIs(ctx, store.Room{ID: r.Room, HomeSite: r.Home}, r.Over, r.Mixers...)
 	})

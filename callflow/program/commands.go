@@ -21,6 +21,9 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 			return o, err
 		}
 	}
+	if k.By != "" && (k.Verb == control.Redirect || k.Verb == control.Stream) {
+		s.change(func(st *State) { st.Token = k.Token })
+	}
 	switch k.Verb {
 	case control.Answer:
 		return o, s.line.Answer()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
@@ -15,11 +16,12 @@ import (
 
 // core is what all parts of a session share: the call, the replicated state, the goroutines and the clock.
 type core struct {
-	config *Config
-	line   Line
-	ctx    context.Context // done when the call ends
-	end    context.CancelCauseFunc
-	tasks  sync.WaitGroup
+	config       *Config
+	line         Line
+	confidential atomic.Bool     // see Session.SetConfidential
+	ctx          context.Context // done when the call ends
+	end          context.CancelCauseFunc
+	tasks        sync.WaitGroup
 
 	mu    sync.Mutex // the session's only lock: it guards what follows, and the marked fields of the other parts
 	app   store.Program

@@ -3,18 +3,16 @@ package program
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// dialer implements the verbs dial and sip:refer. A dial is a two-party bridge: the caller enters first, and the first target
+// dialer implements the verbs dial and, in referring.go, sip:refer. A dial is a two-party bridge: the caller enters first, and the first target
 // that answers takes the other seat.
 type dialer struct {
 	*core
@@ -220,45 +218,4 @@ func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other c
 		}()
 	}
 	dl.conferences.remain(ctx, seat, until)
-}
-
-// referTimeout is how long a phone has to report the result of a transfer.
-const referTimeout = 30 * time.Second
-
-func (dl *dialer) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error) {
-	if err := dl.line.Answer(); err != nil {
-		return nil, err
-	}
-	outcome := object{"refer_status": 202}
-	dl.flow.consume(v.ActionHook, object{"refer_status": 202})
-	waiting, cancel := dl.withTimeout(ctx, referTimeout)
-	defer cancel()
-	statuses, over, err := dl.line.Refer(waiting, v.To, v.Headers.Allowed)
-	if refused := (*signaling.StatusError)(nil); errors.As(err, &refused) {
-		outcome["refer_status"] = refused.Status
-	} else if err != nil {
-		dl.client.reportIfFailed(fmt.Errorf("sip:refer: %w", err))
-		outcome["refer_status"] = 500
-	}
-	status := 0
-	for err == nil && status < 200 && waiting.Err() == nil {
-		select {
-		case status = <-statuses:
-			if status >= 200 {
-				outcome["final_referred_call_status"] = status
-			}
-			if v.EventHook.URL != "" {
-				event := object{"event": "transfer-status", "refer_status": status}
-				if speaksJambonz(dl.line.Call()) {
-					event["call_status"] = status
-				}
-				dl.client.notify(verbHook, v.EventHook, event)
-			}
-		case <-waiting.Done():
-		}
-	}
-	if err == nil {
-		over(status)
-	}
-	return dl.client.actionHook(ctx, v.ActionHook, outcome)
 }

@@ -22,7 +22,8 @@
 //
 //	ivr.go, dtmf.go  say, play, gather, dtmf, and the treatment of waiting callers
 //	speech.go        speech input for gather; transcription.go has transcribe
-//	dialing.go       dial, sip:refer; capture.go reports the callee's DTMF
+//	dialing.go       dial; capture.go reports the callee's DTMF
+//	referring.go     sip:refer
 //	split.go         the command that redirects both parties of a dial
 //	bridgehooks.go   referHook and onHoldHook
 //	sip.go           alert, sip:request

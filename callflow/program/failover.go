@@ -46,7 +46,10 @@ func (st State) Background() *State {
 	if st.Stream == nil && len(st.Tracks) == 0 && st.ForParent == nil && st.Voice.Language == "" && st.Voice.Name == nil {
 		return nil
 	}
-	return &State{Stream: st.Stream, Paused: st.Paused, Tracks: st.Tracks, Voice: st.Voice, ForParent: st.ForParent, SpeechLanguage: st.SpeechLanguage}
+	return &State{
+		Stream: st.Stream, Token: st.Token, Paused: st.Paused, Tracks: st.Tracks, Voice: st.Voice, ForParent: st.ForParent,
+		SpeechLanguage: st.SpeechLanguage,
+	}
 }
 
 // StartBackground starts what State.Background has returned at another node, or what a dial wants of its callee. It does not block.
@@ -54,6 +57,7 @@ func (s *Session) StartBackground(st State) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.state.Stream, s.state.Paused, s.state.Voice, s.state.SpeechLanguage = st.Stream, st.Paused, st.Voice, st.SpeechLanguage
+	s.state.Token = st.Token
 	s.dubs.restore(st.Tracks)
 	s.transcription.setForParent(st.ForParent)
 	s.spawn(func() { s.resumeStream(st) })

@@ -32,7 +32,7 @@ type Line interface {
 	// Decline ends the call as the application has asked. Only a redirect can fail, with the errors of Refer.
 	Decline(f Farewell) error
 	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, over must be
-	// called once, with the final status of that call; 0: the telephone has told none.
+	// called once, with the final status of that call; 0: the telephone has told none. The error may be a DialInstead.
 	Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error)
 	// Alert sends a 180 with Alert-Info, and Send a request in the call's dialog. They may return any error.
 	Alert(info string) error

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -180,9 +181,9 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 	case *verb.Tag:
 		s.change(func(st *State) { st.Tag = does.Data })
 	case *verb.Hangup:
-		return nil, s.hangUp(Farewell{Headers: does.Headers.Allowed})
+		return nil, s.hangUp(ctx, Farewell{Headers: does.Headers.Allowed})
 	case *verb.Decline:
-		return nil, s.hangUp(Farewell{does.Status, does.Phrase(), does.Target, does.Headers.Allowed})
+		return nil, s.hangUp(ctx, Farewell{does.Status, does.Phrase(), does.Target, does.Headers.Allowed})
 	default:
 		return nil, verbError{fmt.Errorf("%s: it is allowed only in a waitHook", v.Name)}
 	}
@@ -209,8 +210,15 @@ func NoteIgnored(note func(step, detail string), step string, ignored []string) 
 	note(step, detail)
 }
 
-func (s *Session) hangUp(f Farewell) error {
-	if err := s.line.Decline(f); err != nil && !errors.Is(err, ErrEnded) {
+func (s *Session) hangUp(ctx context.Context, f Farewell) error {
+	err := s.line.Decline(f)
+	if instead, is := errors.AsType[DialInstead](err); is {
+		if _, err = s.dialer.handOver(ctx, instead.Target, func() {}); err == nil {
+			s.line.End(store.CauseProgram, 0)
+		}
+		return cmp.Or(err, ErrEnded)
+	}
+	if err != nil && !errors.Is(err, ErrEnded) {
 		return verbError{fmt.Errorf("sip:decline: %w", err)}
 	}
 	return ErrEnded

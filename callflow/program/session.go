@@ -39,6 +39,9 @@ type Config struct {
 	// Recognizer may be nil.
 	Recognizer *recognizer.Service
 
+	// Revoked reports whether the API token with a hash has been removed. It may be nil.
+	Revoked func(ctx context.Context, hash string) bool
+
 	Board  *control.Board
 	Clock  clockwork.Clock
 	Logger hclog.Logger
@@ -62,6 +65,7 @@ type State struct {
 	Until    time.Time       `json:"Until,omitzero"`   // when the call leaves its conference
 	Place    *control.Place  `json:"Place,omitempty"`
 	Stream   *verb.Listen    `json:"Stream,omitempty"` // that runs beside the verbs
+	Token    string          `json:"Token,omitempty"`  // as in control.Command: of the last one that has brought verbs or a stream
 	Tracks   []verb.Dub      `json:"Tracks,omitempty"` // the sounds that loop; only Session.State fills it in
 	Refer    verb.Hook       `json:"Refer,omitzero"`   // the referHook of config
 	Tag      json.RawMessage `json:"Tag,omitempty"`
@@ -180,6 +184,24 @@ func (s *Session) End(elsewhere bool) (wait func()) {
 func (s *Session) Press(digit byte) {
 	s.ivr.buffer(digit)
 	s.streams.forward(digit)
+}
+
+// StreamHost returns the host that gets the call's audio, or "".
+func (s *Session) StreamHost() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.streams.active == nil {
+		return ""
+	}
+	return s.streams.active.host
+}
+
+// SetConfidential keeps the call's audio and speech from the application, or passes them on again. It does not block.
+func (s *Session) SetConfidential(on bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.confidential.Store(on)
+	s.streams.applyPause()
 }
 
 // Changed notifies the application of the status of a call: its own, or one that it has dialled. It does not block.

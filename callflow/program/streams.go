@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/media/prompt"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // streams sends the call's audio to a WebSocket, for the verb listen or in the background. A call has one stream at a time.
@@ -23,6 +27,7 @@ type stream struct {
 	stop  context.CancelFunc
 	over  chan struct{}
 	audio *audiostream.Stream // guarded by core.mu; nil while it is being opened, and for voice mail
+	host  string              // likewise
 }
 
 // takeWire stops the active stream, and reserves the wire until release is called.
@@ -39,6 +44,9 @@ func (ss *streams) takeWire(ctx context.Context) (_ context.Context, mine *strea
 	}
 	return ctx, mine, func() {
 		stop()
+		ss.mu.Lock()
+		mine.host = ""
+		ss.mu.Unlock()
 		_ = ss.line.Wire(nil) // a call that has ended has none
 		ss.change(func(st *State) {
 			st.Paused = false
@@ -66,14 +74,15 @@ func (ss *streams) open(ctx context.Context, want *verb.Listen) (run func() erro
 		return nil, notNow("listen: %s", err)
 	}
 	ss.mu.Lock()
-	mine.audio = audio
-	audio.Pause(ss.state.Paused) // it is set only if the stream continues after a failover
+	mine.audio, mine.host = audio, address.Host
+	token := ss.state.Token
+	ss.applyPause() // State.Paused is set only if the stream continues after a failover
 	ss.mu.Unlock()
 	run = func() error {
 		defer release()
 		ctx, cancel := ss.withTimeout(ctx, want.Longest.Duration())
 		defer cancel()
-		return audio.Run(ctx)
+		return ss.config.RunStream(ctx, audio, token)
 	}
 	if err := ss.line.Wire(audio); err != nil {
 		mine.stop()
@@ -126,10 +135,44 @@ func (ss *streams) pause(on bool) (err error) {
 			err = notNow("the call has no audio stream")
 			return
 		}
-		ss.active.audio.Pause(on)
 		st.Paused = on
+		ss.applyPause()
 	})
 	return err
+}
+
+// applyPause pauses or resumes the active stream, if there is one. The lock is held.
+func (ss *streams) applyPause() {
+	if ss.active != nil && ss.active.audio != nil {
+		ss.active.audio.Pause(ss.state.Paused || ss.confidential.Load())
+	}
+}
+
+// revocationInterval is how often a stream checks that its token still exists.
+const revocationInterval = 2 * time.Second
+
+// RunStream runs a stream until it ends, ctx is done, or the API token with a hash is removed. The hash may be empty.
+func (c *Config) RunStream(ctx context.Context, audio *audiostream.Stream, token string) error {
+	if token == "" || c.Revoked == nil || fault.Planted(fault.StreamOutlives) {
+		return audio.Run(ctx)
+	}
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	watcher.Go(func() {
+		defer stop()
+		tick := c.Clock.NewTicker(revocationInterval)
+		defer tick.Stop()
+		for !c.Revoked(ctx, token) {
+			select {
+			case <-tick.Chan():
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	return audio.Run(ctx)
 }
 
 // forward passes a DTMF digit to the active stream, if there is one.

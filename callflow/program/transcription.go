@@ -73,6 +73,7 @@ func (t *transcription) forward(
 				if pending--; e.err != nil {
 					t.client.reportIfFailed(fmt.Errorf("transcribe: %w", e.err))
 				}
+			case t.confidential.Load():
 			case e.result.Final || v.Recognizer.Interim && len(source.events) == 0:
 				hook.send(sending, source.payload(e.result))
 			}

@@ -1,6 +1,7 @@
 package speeddial
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -68,6 +69,20 @@ func (l *Lists) Edit(customer store.CustomerID, user store.SIPUser, changes map[
 		}
 	}
 	return batch.Write()
+}
+
+// FollowUser points a customer's speed dials for a user at its new name. An empty one removes them.
+func (l *Lists) FollowUser(customer store.CustomerID, old, name string) (err error) {
+	for _, e := range l.entries.List(customer, "") {
+		switch to, found := store.Renamed(e.Value, old, name); {
+		case !found:
+		case to == "":
+			err = errors.Join(err, l.entries.Delete(e.Key))
+		default:
+			err = errors.Join(err, l.entries.Put(e.Key, to, time.Time{}))
+		}
+	}
+	return err
 }
 
 // Last returns the destination that a user has dialled last, or "".

@@ -11,8 +11,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -23,6 +25,7 @@ var ErrReferNumbers = errors.New("the application may not refer calls to telepho
 
 // Referral is a customer application's request that the peer call somebody. A carrier charges us for that call, and we do not see it.
 // So a number needs the operator's permission, and is authorized like an outbound call. Every referral has a usage record.
+// Where the peer must not make the call, the error is a program.DialInstead.
 type Referral struct {
 	service *Service
 	app     store.Program
@@ -30,12 +33,16 @@ type Referral struct {
 	callID  store.CallID
 	local   string // the number by which the peer knows us
 	dialog  *signaling.Dialog
+	// inside is set if the peer is one of our own phones or calls. It would dial the target in its own dial plan, at its own cost.
+	inside bool
 }
 
 // NewReferral runs on the call's turn. Send does not.
 func (s *Service) NewReferral(c *call.Call, app store.Program) *Referral {
 	_, local := c.Numbers()
-	return &Referral{service: s, app: app, room: *member.Of(c).Room(), callID: c.Row.ID, local: local, dialog: c.Leg.Dialog()}
+	r := &Referral{service: s, app: app, room: *member.Of(c).Room(), callID: c.Row.ID, local: local, dialog: c.Leg.Dialog()}
+	r.inside = c.Peer().Internal || c.Party.User != "" && c.Party.IMS == nil
+	return r
 }
 
 // Send authorizes the referral to a number, SIP user or SIP URI, and sends the REFER. Its results are those of program.Line.Refer.
@@ -73,9 +80,6 @@ func (r *Referral) Send(ctx context.Context, to string, headers []store.Header) 
 // Redirect authorizes a referral by a 3xx response, and has send make that with the Contact. The peer reports nothing about its call,
 // so the referral is charged unless send fails.
 func (r *Referral) Redirect(to string, send func(contact store.Header) error) error {
-	if r.dialog.Flow().Internal() {
-		return errors.New("a call from one of the cluster's own numbers cannot be redirected; use dial")
-	}
 	permit, contact, err := r.authorize(to)
 	if err != nil {
 		return err
@@ -103,6 +107,9 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 	if (target.IsNumber() || errors.Is(err, dialplan.ErrNoRoute)) && !r.app.ReferNumbers && !unchecked {
 		err = ErrReferNumbers
 	}
+	if err == nil && r.staysInside(target) && !fault.Planted(fault.ReferralDialled) {
+		return nil, contact, program.DialInstead{Target: dialTarget(target)}
+	}
 	if err == nil {
 		contact, err = signaling.ReadContact(r.uriOf(target))
 	}
@@ -115,6 +122,22 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 	stay := s.dialer.Participant(r.room, r.callID, store.RoleSpeaker, r.local, target.Name)
 	permit, err = s.dialer.Gate.Authorize(ctx, gate.Request{Target: target, Stay: stay, Label: r.app.Name, Hops: 1})
 	return permit, contact, err
+}
+
+// staysInside reports whether the node must call the target itself. Any peer might dial a group's name, or a user name of digits, as
+// a telephone number.
+func (r *Referral) staysInside(t dialplan.Target) bool {
+	return r.inside || t.Kind == dialplan.Group || t.Kind == dialplan.SIPUser && dialplan.Address{User: t.Name}.Number() != ""
+}
+
+func dialTarget(t dialplan.Target) verb.Target {
+	switch {
+	case t.IsNumber():
+		return verb.Target{Type: "phone", Number: t.CallerID()}
+	case t.Kind == dialplan.SIPHost:
+		return verb.Target{Type: "sip", SIPURI: t.URI}
+	}
+	return verb.Target{Type: "user", Name: t.AddressName()}
 }
 
 // uriOf returns the URI that the peer is to call. Our own users and numbers are at this node, so that no carrier is needed for them.

@@ -12,6 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // Refusal is why a transfer does not begin. Its JSON is the format between nodes.
@@ -21,7 +23,7 @@ type Refusal struct {
 }
 
 var (
-	notOwn       = &Refusal{403, "only the customer's SIP users and the account's own phones may transfer"}
+	notOwn       = &Refusal{403, "only the customer's SIP users, with their current password, and the account's own phones may transfer"}
 	notConnected = &Refusal{403, "the call has no other party"}
 	noSuchCall   = &Refusal{481, "the call that Replaces names does not exist"}
 	busy         = &Refusal{491, "another transfer of the call is pending"}
@@ -74,7 +76,7 @@ func (s *Service) Refer(c *call.Call, to signaling.Contact) {
 }
 
 // authorize returns an attempt without a target if the call's endpoint may transfer at a customer's cost. That is a SIP user of the
-// customer, a SIP URI that we have called for it, or the first number of a click to call.
+// customer whose password is unchanged, a SIP URI that we have called for it, or the first number of a click to call.
 func (s *Service) authorize(ctx context.Context, c *call.Call, customer store.CustomerID) (a conference.Attempt, may bool) {
 	m := member.Of(c)
 	if c.Peer().Internal { // its REFER comes from the application of a number, which may be another customer's
@@ -87,7 +89,7 @@ func (s *Service) authorize(ctx context.Context, c *call.Call, customer store.Cu
 	if a.User != "" {
 		user, of := s.directory.User(ctx, a.User)
 		a.Account = user.AccountID
-		return a, of == customer
+		return a, of == customer && (c.Party.Login.Holds(user) || fault.Planted(fault.OldPasswordTransfers))
 	}
 	calledFirst := c.Outgoing() && m.Role() == store.RoleModerator && m.Policy().Dial == conference.DialPeer
 	return a, m.Room().CustomerID == customer && (c.Party.ByAddress || calledFirst)

@@ -32,6 +32,9 @@ type meter struct {
 	suspended sfu.Notice
 	retryAt   time.Time
 	checkAt   time.Time
+	// peer is the other party of a bridge, and received the number of packets that the call had got before it.
+	peer     store.ParticipantID
+	received uint64
 }
 
 // Attach gives a call its meter, unless it has one. Call it before the first member.VideoChanged.
@@ -74,13 +77,20 @@ func (m *meter) tick(now time.Time) {
 	stats := m.totals.sum()
 	flowed := stats.Active - m.sampled
 	m.sampled = stats.Active
+	if peer := m.member.Identity.Peer().Participant; peer != m.peer && peer != "" {
+		if m.peer != "" && !fault.Planted(fault.ParkedVideoCharged) {
+			m.received = stats.PacketsOut
+		}
+		m.peer = peer
+	}
 	switch period := m.period(); {
 	case m.suspended != "":
 		if stats.Demand && !now.Before(m.retryAt) {
 			m.begin(now)
 		}
 		return
-	case period == nil && stats.PacketsOut == 0 && m.member.Policy().TwoParty: // the other party may have no video at all
+	case m.member.Policy().TwoParty && m.peerShowsNothing(stats.PacketsOut, period):
+		return
 	case period == nil && flowed > 0:
 		m.begin(now.Add(-flowed))
 	case period != nil && !now.Before(m.checkAt):
@@ -90,6 +100,12 @@ func (m *meter) tick(now time.Time) {
 	if period := m.period(); period != nil && (flowed > 0 || stats.Demand && m.member.Video().Status().Notice == "") {
 		period.Use(now, m.member.Conference())
 	}
+}
+
+// peerShowsNothing reports whether the other party of a bridge holds, or has sent no picture yet. It may have no video at all.
+func (m *meter) peerShowsNothing(received uint64, period *call.Extra) bool {
+	resumed := period != nil && m.received == 0 // after a failover the count begins anew
+	return received == m.received && !resumed || m.member.State().PeerHolds && !fault.Planted(fault.ParkedVideoCharged)
 }
 
 // period returns the open period, or nil. It ends one that began in another room, because another account may pay now.

@@ -26,12 +26,15 @@ const TentativeFailover Feature = "tentative failover"
 // ServiceAddresses has nodes keep the leases of service addresses in their site's Raft log.
 const ServiceAddresses Feature = "service addresses"
 
+// FraudLimits are an account's longest call and limit of inbound calls, a reseller's ceiling, and the records of call links.
+const FraudLimits Feature = "fraud limits"
+
 // CommandBatches lets a focus execute several conference commands as one.
 const CommandBatches Feature = "batches of conference commands"
 
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
-var featureLevels = map[Feature]uint64{Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, CommandBatches: 13}
+var featureLevels = map[Feature]uint64{Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13}
 
 // Supports returns an error that names a live node without the feature, if there is one.
 func (v *View) Supports(feature Feature) error {

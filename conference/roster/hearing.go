@@ -30,7 +30,7 @@ func (r *Roster) Mode(id store.ParticipantID) Mode {
 		return Mode{Music: r.settings.Music}
 	}
 	mode := Mode{
-		Speaks: m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold,
+		Speaks: m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold && !r.unheard(m),
 		Hears:  !m.OnHold,
 		Music:  r.settings.Music && r.Present() == 1,
 		Aside:  m.Aside,

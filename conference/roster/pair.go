@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // A bridge ends when either party hangs up. It waits for a party whose node has failed or is cut off, because that one may rejoin.
@@ -15,6 +17,7 @@ const peerTime = 45 * time.Second
 // pair notes since when one of two is alone. While the other is still being called, or another one in its place,
 // it is not.
 func (r *Roster) pair(e Event) {
+	r.leftBehind = len(r.members) == 1 && (r.leftBehind || e.Kind == Left && e.Cause == store.CauseLeft)
 	switch {
 	case !r.rules().twoParty || len(r.members) > 1:
 		r.alone, r.peerLost = time.Time{}, false
@@ -40,6 +43,16 @@ func (r *Roster) leftOnHold(m *Member) bool {
 		}
 	}
 	return true
+}
+
+// unheard reports whether nobody listens to a party of a bridge: the others hold, or the transferor has gone. It is then silent, so
+// that no recording has what it says.
+func (r *Roster) unheard(m *Member) bool {
+	if !r.rules().twoParty || fault.Planted(fault.HeldRecorded) {
+		return false
+	}
+	listens := func(other *Member) bool { return other.ID != m.ID && !other.OnHold }
+	return r.leftBehind || len(r.members) > 1 && !slices.ContainsFunc(r.members, listens)
 }
 
 // transferTime is how long one of two waits for somebody in the place of the other: a telephone rings less long.

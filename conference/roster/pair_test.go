@@ -99,3 +99,26 @@ func TestOnlyAPhonesHoldGivesTheOtherPartyMusic(t *testing.T) {
 		want("at last", "")
 	}
 }
+
+// The mode decides what a recording gets.
+func TestAPartyWhomNobodyHearsIsSilent(t *testing.T) {
+	for _, bridge := range []bool{true, false} {
+		r, _ := Start(t0, Settings{Pair: bridge})
+		join(t, r, t0, "a", store.RoleSpeaker)
+		join(t, r, t0, "b", store.RoleSpeaker)
+		want := func(when string, heard bool) {
+			t.Helper()
+			if got := r.Mode("b").Speaks; got != (heard || !bridge) {
+				t.Errorf("%s, b speaks: %v (in a bridge: %v)", when, got, bridge)
+			}
+		}
+		r.SetHold(t0, "a", true)
+		want("while a holds", false)
+		r.SetHold(t0, "a", false)
+		want("afterwards", true)
+		r.Leave(t0, "a", store.CauseLeft, By{})
+		want("while a transfer rings", false)
+		join(t, r, t0, "c", store.RoleSpeaker)
+		want("with the target", true)
+	}
+}

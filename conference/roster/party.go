@@ -1,6 +1,10 @@
 package roster
 
-import "github.com/conclave-voice/conclave/store"
+import (
+	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
+)
 
 // Party is one of the two parties of a bridge, as the other one knows it. It is in no event, because those are stored. Its JSON is the
 // format between nodes.
@@ -12,6 +16,31 @@ type Party struct {
 	Number   string `json:"number,omitempty"`
 	User     string `json:"user,omitempty"`
 	Withheld bool   `json:"withheld,omitempty"`
+
+	Leg Leg `json:"leg,omitzero"`
+}
+
+// Leg is the state of a party's call, as far as it matters to the bridge and to the other party. Its JSON is the format between nodes.
+type Leg struct {
+	// Unbilled is set if the call has no usage record, because that of the other party covers it.
+	Unbilled bool `json:"unbilled,omitempty"`
+	Use      Use  `json:"use,omitempty"`
+}
+
+// Use is what a service behind a party does with the conversation. It is empty for a person.
+type Use string
+
+const (
+	// UseWaiting is a park slot or a queue. Nobody hears the other party there.
+	UseWaiting Use = "waiting"
+	// UseConfidential is a mailbox that asks for its PIN, or is open. Nothing but the other party may get its audio.
+	UseConfidential Use = "confidential"
+)
+
+// Person returns the party without the state of its call.
+func (p Party) Person() Party {
+	p.Leg = Leg{}
+	return p
 }
 
 // PartyOf returns a participant as the other party may know it.
@@ -43,4 +72,16 @@ func (p Parties) Other(id store.ParticipantID) Party {
 		return p[0]
 	}
 	return Party{}
+}
+
+// Restrict returns a party's mode with the effects of Leg.Use. A whisper is in no recording and no caption.
+func (p Parties) Restrict(id store.ParticipantID, m Mode) Mode {
+	switch peer := p.Other(id); {
+	case peer.Participant == "":
+	case p[0].Leg.Use == UseConfidential || p[1].Leg.Use == UseConfidential:
+		m.Aside = Aside{To: peer.Participant}
+	case peer.Leg.Use == UseWaiting && !fault.Planted(fault.HeldRecorded):
+		m.Speaks = false
+	}
+	return m
 }

@@ -87,6 +87,7 @@ type Roster struct {
 	parted      time.Time // when the first came back from a lost conference, before a moderator did
 	alone       time.Time // since when one of two is, who talked to the other before; zero: not so
 	peerLost    bool      // the other one was lost, and may rejoin
+	leftBehind  bool      // the transferor of its only party has gone
 	transfer    transfer  // of a bridge
 	deserted    bool      // the last caller to leave an ad-hoc conference has hung up
 	ended       bool

@@ -96,6 +96,10 @@ func (c *cache) Account(ctx context.Context, sc store.Scope, id store.AccountID)
 	return cached(c, query{"account", sc, [3]string{string(id)}}, func() (store.Account, error) { return c.Store.Account(ctx, sc, id) })
 }
 
+func (c *cache) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error) {
+	return cached(c, query{kind: "ending"}, func() ([]store.AccountID, error) { return c.Store.AccountsEndingCalls(ctx) })
+}
+
 // rateSpan is an answer of RateFor, with the time for which it holds.
 type rateSpan struct {
 	rate        store.Rate

@@ -24,6 +24,8 @@ type Reads interface {
 	Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error)
 	FindGroups(ctx context.Context, s store.Scope, key string) ([]store.Group, error)
 	ListGroups(ctx context.Context, s store.Scope, p store.Page) ([]store.Group, error)
+	CallLink(ctx context.Context, id store.CallLinkID) (store.CallLink, error)
+	AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
 	OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error)
@@ -90,6 +92,7 @@ var (
 	rooms        = source[store.Room]{[]string{"room"}, func(r store.Room) string { return string(r.ID) }, true}
 	codes        = source[store.CodeMatch]{[]string{"room"}, func(m store.CodeMatch) string { return string(m.Room.ID) }, true}
 	tokens       = source[store.APIToken]{[]string{"api_token"}, func(t store.APIToken) string { return string(t.ID) }, true}
+	callLinks    = source[store.CallLink]{[]string{"call_link"}, func(l store.CallLink) string { return string(l.ID) }, true}
 	tariffs      = source[store.Tariff]{[]string{"tariff"}, nil, true}
 	sounds       = source[[]byte]{expected: true}
 )
@@ -194,6 +197,12 @@ func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (sto
 
 func (r *Reader) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
 	return read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
+}
+
+func (r *Reader) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error) {
+	return read(ctx, r, anyOf[[]store.AccountID]("account"), func(ctx context.Context, s Reads) ([]store.AccountID, error) {
+		return s.AccountsEndingCalls(ctx)
+	})
 }
 
 func (r *Reader) RateFor(ctx context.Context, a store.Account, sv store.Service, number string, at time.Time) (store.Rate, error) {

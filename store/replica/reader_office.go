@@ -45,3 +45,7 @@ func (r *Reader) ListGroups(ctx context.Context, sc store.Scope, p store.Page) (
 		return s.ListGroups(ctx, sc, p)
 	})
 }
+
+func (r *Reader) CallLink(ctx context.Context, id store.CallLinkID) (store.CallLink, error) {
+	return read(ctx, r, callLinks, func(ctx context.Context, s Reads) (store.CallLink, error) { return s.CallLink(ctx, id) })
+}

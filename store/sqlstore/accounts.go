@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -10,15 +11,19 @@ import (
 
 const accountColumns = `id, customer_id, name, currency, tariff_id, balance, credit_limit, reserved, blocked,
 	max_participants, created_at, product_id, low_balance, offline_credit,
-	calls_to, calls_price, calls_at_once, calls_a_day, calls_from, ad_hoc_off, video_off, max_video_participants, leased` + removalColumns
+	calls_to, calls_price, calls_at_once, calls_a_day, calls_from, ad_hoc_off, video_off, max_video_participants,
+	blocked_by, ends_calls, max_call_s, max_inbound, leased` + removalColumns
 
 func scanAccount(r scanner) (a store.Account, err error) {
 	err = r.Scan(append([]any{&a.ID, &a.CustomerID, &a.Name, &a.Currency, &a.TariffID, &a.Balance, &a.CreditLimit, &a.Reserved, &a.Blocked,
 		&a.MaxParticipants, instant{&a.CreatedAt}, reference[store.ProductID]{&a.ProductID}, &a.LowBalance, &a.OfflineCredit,
 		words{&a.Calls.To}, &a.Calls.Price, &a.Calls.AtOnce, &a.Calls.ADay, &a.Calls.From, &a.AdHocOff,
-		&a.VideoOff, &a.MaxVideoParticipants, &a.Leased},
+		&a.VideoOff, &a.MaxVideoParticipants, &a.BlockedBy, &a.EndsCalls, span{&a.MaxCallTime, time.Second}, &a.MaxInbound, &a.Leased},
 		removal(&a.Name, &a.RemovedAt)...)...)
 	a.Reserved -= a.Leased // the column has both
+	if !a.Blocked {        // the previous release unblocks without clearing them
+		a.BlockedBy, a.EndsCalls = "", false
+	}
 	a.Blocked = a.Blocked || !a.RemovedAt.IsZero()
 	return a, err
 }
@@ -50,6 +55,13 @@ func (s *Store) Account(ctx context.Context, sc store.Scope, id store.AccountID)
 	var w where
 	w.and("id = ?", id).accountScope(sc, isAccount)
 	return find(ctx, s, fmt.Sprintf("account %q", id), scanAccount, "SELECT "+accountColumns+" FROM account"+w.text(), w.args...)
+}
+
+func (s *Store) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error) {
+	return all(ctx, s, "list the accounts whose calls are to end", func(r scanner) (id store.AccountID, err error) {
+		err = r.Scan(&id)
+		return id, err
+	}, "SELECT id FROM account WHERE ends_calls = 1 AND blocked = 1 AND removed_at = 0")
 }
 
 func (s *Store) AccountByName(ctx context.Context, sc store.Scope, name string) (found store.Account, err error) {

@@ -8,11 +8,11 @@ import (
 )
 
 const callColumns = `id, sip_call_id, customer_id, direction, from_user, to_user, source, transport, site, node,
-	started_at, answered_at, ended_at, sip_status, cause, q850`
+	started_at, answered_at, ended_at, sip_status, cause, q850, concealed, guest, user_key`
 
 func scanCall(r scanner) (c store.Call, err error) {
 	err = r.Scan(&c.ID, &c.SIPCallID, &c.CustomerID, &c.Direction, &c.From, &c.To, &c.Source, &c.Transport, &c.Node.Site, &c.Node.Node,
-		instant{&c.StartedAt}, instant{&c.AnsweredAt}, instant{&c.EndedAt}, &c.SIPStatus, &c.Cause, &c.Q850)
+		instant{&c.StartedAt}, instant{&c.AnsweredAt}, instant{&c.EndedAt}, &c.SIPStatus, &c.Cause, &c.Q850, &c.Concealed, &c.Guest, &c.User)
 	return c, err
 }
 
@@ -42,13 +42,14 @@ func putCalls(p *pipeline, calls []store.Call) {
 	var all [][]any
 	for _, c := range latest(calls) {
 		all = append(all, []any{c.ID, c.SIPCallID, c.CustomerID, c.Direction, c.From, c.To, c.Source, c.Transport, c.Node.Site, c.Node.Node,
-			micros(c.StartedAt), micros(c.AnsweredAt), micros(c.EndedAt), c.SIPStatus, c.Cause, int(c.Q850)})
+			micros(c.StartedAt), micros(c.AnsweredAt), micros(c.EndedAt), c.SIPStatus, c.Cause, int(c.Q850), flag(c.Concealed), flag(c.Guest), c.User})
 	}
 	p.insert("call", callColumns, `ON CONFLICT (id) DO UPDATE SET sip_call_id = excluded.sip_call_id,
 		customer_id = excluded.customer_id, direction = excluded.direction, from_user = excluded.from_user, to_user = excluded.to_user,
 		source = excluded.source, transport = excluded.transport, site = excluded.site, node = excluded.node,
 		started_at = excluded.started_at, answered_at = excluded.answered_at, ended_at = excluded.ended_at,
-		sip_status = excluded.sip_status, cause = excluded.cause, q850 = excluded.q850
+		sip_status = excluded.sip_status, cause = excluded.cause, q850 = excluded.q850,
+		concealed = excluded.concealed, guest = excluded.guest, user_key = excluded.user_key
 		WHERE call.ended_at = 0 OR excluded.ended_at <> 0`, all)
 }
 

@@ -104,7 +104,7 @@ func (c *callSearch) byNumberEnd() {
 func (c *callSearch) byRest() {
 	if len(c.filter.Number) > 0 {
 		var either test
-		for _, column := range []string{"from_user", "to_user"} {
+		for _, column := range c.numberColumns() {
 			if name := strings.ToLower(c.filter.Number[0]); name != strings.ToUpper(name) {
 				either.or("LOWER("+column+")", "%", []string{name}, "%")
 			} else {
@@ -125,6 +125,15 @@ func (c *callSearch) byRest() {
 		c.ways = []test{{}}
 	}
 	c.test(len(c.filter.Causes) > 0 && !byCause)
+}
+
+// numberColumns returns expressions for the numbers that the reader may see, so that a search tells it no withheld one.
+func (c *callSearch) numberColumns() []string {
+	if c.filter.ByOperator || c.scope.ShownNumber("", true) == "" {
+		return []string{"from_user", "to_user"}
+	}
+	const shown = "CASE WHEN concealed = 1 AND direction = '%s' THEN '" + store.Anonymous + "' ELSE %s END"
+	return []string{fmt.Sprintf(shown, "in", "from_user"), fmt.Sprintf(shown, "out", "to_user")}
 }
 
 // or adds that a column is like one of some texts. What LIKE takes for a sign of its own stands for any character.
@@ -149,6 +158,9 @@ func (c *callSearch) test(causes bool) {
 	}
 	if s := c.filter.Status; s != (store.StatusRange{}) {
 		c.tests = append(c.tests, test{"sip_status BETWEEN ? AND ?", []any{s.First, s.Last}})
+	}
+	if u := c.filter.User; u != nil {
+		c.tests = append(c.tests, test{"user_key = ? OR user_key = '' AND ? IN (from_user, to_user)", []any{u.Key(), u.Username}})
 	}
 	if c.filter.Unasked {
 		c.tests = append(c.tests, test{text: "sip_status <> 401"})

@@ -10,10 +10,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const customerColumns = "id, name, created_at" + removalColumns
+const customerColumns = "id, name, created_at, blocked_by" + removalColumns
 
 func scanCustomer(r scanner) (c store.Customer, err error) {
-	err = r.Scan(append([]any{&c.ID, &c.Name, instant{&c.CreatedAt}}, removal(&c.Name, &c.RemovedAt)...)...)
+	err = r.Scan(append([]any{&c.ID, &c.Name, instant{&c.CreatedAt}, &c.BlockedBy}, removal(&c.Name, &c.RemovedAt)...)...)
 	return c, err
 }
 
@@ -75,13 +75,14 @@ func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string)
 	return found, err
 }
 
-const numberColumns = "id, number, application, code_space, room_id, customer_id, language, early_media, account_id, contact, trusted, elsewhere, languages, application_id"
+const numberColumns = `id, number, application, code_space, room_id, customer_id, language, early_media, account_id, contact, trusted,
+	elsewhere, languages, application_id, shows_withheld`
 
 func scanNumber(r scanner) (n store.AccessNumber, err error) {
 	var room, customer, account sql.NullString
 	f := &n.Forwarding
 	err = r.Scan(&n.ID, &n.Number, &n.Application, &n.CodeSpace, &room, &customer, &n.Language, &n.EarlyMedia, &account, &f.Contact, words{&f.Trusted}, &f.Elsewhere, words{&n.Languages},
-		reference[store.ApplicationID]{&n.ApplicationID})
+		reference[store.ApplicationID]{&n.ApplicationID}, &n.ShowsWithheld)
 	n.RoomID, n.CustomerID, f.AccountID = store.RoomID(room.String), store.CustomerID(customer.String), store.AccountID(account.String)
 	return n, err
 }
@@ -93,7 +94,7 @@ func (s *Store) CreateAccessNumber(ctx context.Context, n store.AccessNumber) er
 func numberRow(n store.AccessNumber) []any {
 	return []any{n.ID, n.Number, n.Application, n.CodeSpace, optional(n.RoomID), optional(n.CustomerID), n.Language, flag(n.EarlyMedia),
 		optional(n.Forwarding.AccountID), n.Forwarding.Contact, strings.Join(n.Forwarding.Trusted, ","), flag(n.Forwarding.Elsewhere), strings.Join(n.Languages, ","),
-		optional(n.ApplicationID)}
+		optional(n.ApplicationID), flag(n.ShowsWithheld)}
 }
 
 func (s *Store) UpdateAccessNumber(ctx context.Context, n store.AccessNumber) error {
@@ -277,24 +278,15 @@ func (s *Store) RenameSIPUser(ctx context.Context, username string, u store.SIPU
 }
 
 func (s *Store) DeleteSIPUser(ctx context.Context, realm, username string) error {
-	return s.transact(ctx, fmt.Sprintf("remove SIP user %q", username), func(q tx) error {
-		old, err := scanUser(queryRow(ctx, q, "DELETE FROM sip_user WHERE realm = $1 AND username = $2 RETURNING "+userColumns, realm, username))
-		if err != nil {
-			return q.gone(err)
-		}
-		if err := enter(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, sipUsers, username)
-	})
+	return s.draftOne(ctx, fmt.Sprintf("remove SIP user %q", username), func(d *draft) error { return d.deleteSIPUser(ctx, realm, username) })
 }
 
-const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers"
+const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers, ceiling"
 
 func scanToken(r scanner) (t store.APIToken, err error) {
 	var customer sql.NullString
 	err = r.Scan(&t.ID, &t.Name, &t.Hash, &t.Role, &customer, instant{&t.CreatedAt}, instant{&t.ExpiresAt}, &t.PersonID, &t.Device,
-		&t.AccountID, &t.Customers)
+		&t.AccountID, &t.Customers, asJSON{&t.Ceiling})
 	switch t.CustomerID = store.CustomerID(customer.String); {
 	case t.AccountID != "":
 		t.Role = store.TokenAccount
@@ -314,8 +306,10 @@ func (s *Store) CreateToken(ctx context.Context, t store.APIToken) error {
 func tokenValues(t store.APIToken) []any {
 	role, customer := storedRole(t)
 	return []any{t.ID, t.Name, t.Hash, role, optional(customer), micros(t.CreatedAt), micros(t.ExpiresAt), t.PersonID, t.Device,
-		t.AccountID, t.Customers}
+		t.AccountID, t.Customers, ceilingOf(t)}
 }
+
+func ceilingOf(t store.APIToken) any { return field{target: asJSON{&t.Ceiling}}.argument() }
 
 // storedRole returns a token's role and customer as the table's checks allow them, which know neither accounts nor resellers.
 func storedRole(t store.APIToken) (store.TokenRole, store.CustomerID) {
@@ -360,12 +354,12 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		}
 		is := old
 		if is.Role == store.TokenReseller && t.Role == is.Role {
-			is.Customers = t.Customers
+			is.Customers, is.Ceiling = t.Customers, t.Ceiling
 		}
 		_, customer := storedRole(is)
 		is, err = scanToken(queryRow(ctx, q,
-			"UPDATE api_token SET name = $1, expires_at = $2, customer_id = $3, customers = $4 WHERE id = $5 RETURNING "+tokenColumns,
-			t.Name, micros(t.ExpiresAt), optional(customer), is.Customers, t.ID))
+			"UPDATE api_token SET name = $1, expires_at = $2, customer_id = $3, customers = $4, ceiling = $5 WHERE id = $6 RETURNING "+tokenColumns,
+			t.Name, micros(t.ExpiresAt), optional(customer), is.Customers, ceilingOf(is), t.ID))
 		if err != nil {
 			return err
 		}

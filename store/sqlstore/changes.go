@@ -26,6 +26,7 @@ const (
 	applications  entity = "application"
 	offices       entity = "office" // of a customer
 	groups        entity = "call_group"
+	callLinks     entity = "call_link"
 	callRules     entity = "call_rule"
 	apiTokens     entity = "api_token"
 	prompts       entity = "customer_prompt"

@@ -76,6 +76,7 @@ var parts = []part{
 	{accessNumbers, "access_number", numberColumns, []string{"id"}},
 	{offices, "office", officeColumns, []string{"customer_id"}},
 	{groups, "call_group", groupColumns, []string{"id"}},
+	{callLinks, "call_link", callLinkColumns, []string{"id"}},
 	{callRules, "call_rule", ruleColumns, []string{"id"}},
 	{apiTokens, "api_token", tokenColumns, []string{"id"}},
 	{carriers, "carrier", carrierColumns, []string{"id"}},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,9 +13,10 @@ import (
 
 // accountDraft is the part of a draft for accounts.
 type accountDraft struct {
-	d            *draft
-	accounts     *table[store.Account]
-	accountNames nameIndex[store.Account]
+	d                  *draft
+	accounts           *table[store.Account]
+	accountNames       nameIndex[store.Account]
+	accountsByCustomer *index[store.Account]
 }
 
 func newAccountDraft(d *draft) *accountDraft {
@@ -22,7 +24,8 @@ func newAccountDraft(d *draft) *accountDraft {
 	t.values = accountRow
 	t.compared = []string{"removed_at"} // calls change the money all the time, and no edit depends on it
 	names := newNameIndex(t, func(a store.Account) string { return a.Name }, func(a store.Account) time.Time { return a.RemovedAt })
-	return &accountDraft{d, t, names}
+	byCustomer := t.index("customer_id", "", func(a store.Account) key { return keyOf(a.CustomerID) })
+	return &accountDraft{d, t, names, byCustomer}
 }
 
 // openingBalance is the reason of an account's first ledger entry.
@@ -32,7 +35,7 @@ func accountRow(a store.Account) []any {
 	return []any{a.ID, a.CustomerID, a.Name, a.Currency, a.TariffID, a.Balance, a.CreditLimit, 0, flag(a.Blocked), a.MaxParticipants,
 		micros(a.CreatedAt), optional(a.ProductID), perhaps(a.LowBalance), perhaps(a.OfflineCredit),
 		strings.Join(a.Calls.To, ","), a.Calls.Price, a.Calls.AtOnce, a.Calls.ADay, a.Calls.From, flag(a.AdHocOff),
-		flag(a.VideoOff), a.MaxVideoParticipants, 0, 0, ""}
+		flag(a.VideoOff), a.MaxVideoParticipants, a.BlockedBy, flag(a.EndsCalls), seconds(a.MaxCallTime), a.MaxInbound, 0, 0, ""}
 }
 
 func (p *accountDraft) Account(_ context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
@@ -67,6 +70,9 @@ func (p *accountDraft) CreateAccount(ctx context.Context, a store.Account, autho
 		p.accountNames.free(keyOf(a.ID), a.Name))
 	if err != nil || again {
 		return failed(err, "create account %q", a.Name)
+	}
+	if c, _ := p.d.customers.get(keyOf(a.CustomerID)); c.BlockedBy != "" {
+		return fmt.Errorf("create account %q: %w", a.Name, errCustomerBlocked(c))
 	}
 	p.d.record(ctx, nil, a, accounts, string(a.ID))
 	a.CreatedAt, a.RemovedAt, a.Reserved, a.Leased = kept(a.CreatedAt), time.Time{}, 0, 0
@@ -108,9 +114,29 @@ func (p *accountDraft) edit(ctx context.Context, sc store.Scope, id store.Accoun
 		return store.Account{}, err
 	}
 	a := e.Applied(old)
+	if old.Blocked && !a.Blocked {
+		if c, _ := p.d.customers.get(keyOf(a.CustomerID)); c.BlockedBy != "" {
+			return store.Account{}, errCustomerBlocked(c)
+		}
+	}
 	p.accounts.put(a)
 	p.d.record(ctx, old, a, accounts, string(id))
 	return a, nil
+}
+
+func errCustomerBlocked(c store.Customer) error {
+	return fmt.Errorf("%w: the customer %s is blocked; unblock it first", store.ErrInvalid, c.Name)
+}
+
+// blockWithCustomer blocks or unblocks the accounts of a customer.
+func (p *accountDraft) blockWithCustomer(ctx context.Context, id store.CustomerID, blocked bool) {
+	for _, old := range slices.Collect(p.accountsByCustomer.rows(keyOf(id))) {
+		if old.RemovedAt.IsZero() && (blocked || old.BlockedBy == store.BlockedWithCustomer) {
+			a := store.AccountEdit{Blocked: &blocked, BlockedBy: store.BlockedWithCustomer, EndsCalls: true}.Applied(old)
+			p.accounts.put(a)
+			p.d.record(ctx, old, a, accounts, string(a.ID))
+		}
+	}
 }
 
 func (p *accountDraft) needTariff(id store.TariffID, currency string) error {

@@ -65,9 +65,13 @@ type customerDraft struct {
 
 func newCustomerDraft(d *draft) *customerDraft {
 	t := newTable(d, customers, customerColumns, scanCustomer, "id", func(c store.Customer) key { return keyOf(c.ID) })
-	t.values = func(c store.Customer) []any { return []any{c.ID, c.Name, micros(c.CreatedAt), 0, ""} }
+	t.values = customerRow
 	names := newNameIndex(t, func(c store.Customer) string { return c.Name }, func(c store.Customer) time.Time { return c.RemovedAt })
 	return &customerDraft{d, t, names}
+}
+
+func customerRow(c store.Customer) []any {
+	return []any{c.ID, c.Name, micros(c.CreatedAt), c.BlockedBy, 0, ""}
 }
 
 func (p *customerDraft) Customer(_ context.Context, sc store.Scope, id store.CustomerID) (store.Customer, error) {
@@ -119,6 +123,21 @@ func (p *customerDraft) RenameCustomer(ctx context.Context, id store.CustomerID,
 	}
 	c := old
 	c.Name = name
+	p.customers.put(c)
+	p.d.record(ctx, old, c, customers, string(id))
+	return c, nil
+}
+
+func (p *customerDraft) BlockCustomer(ctx context.Context, id store.CustomerID, by store.Blocker) (store.Customer, error) {
+	p.d.blockWithCustomer(ctx, id, by != "")
+	old, found := p.customers.get(keyOf(id))
+	if !found || !old.RemovedAt.IsZero() {
+		return store.Customer{}, failed(store.ErrNotFound, "block customer %s", id)
+	}
+	c := old
+	if c.BlockedBy = ""; by != "" {
+		c.BlockedBy = old.BlockedBy.Stronger(by)
+	}
 	p.customers.put(c)
 	p.d.record(ctx, old, c, customers, string(id))
 	return c, nil

@@ -86,6 +86,9 @@ func (p *numberDraft) UpdateAccessNumber(ctx context.Context, n store.AccessNumb
 	if err := cmp.Or(p.d.needCustomer(n.CustomerID), needed, p.free(n), p.needTargets(n)); err != nil {
 		return failed(err, "change access number %s", n.Number)
 	}
+	if old.Number != n.Number {
+		p.d.references.releaseNumber(ctx, old.Number)
+	}
 	p.numbers.put(n)
 	p.d.record(ctx, old, n, accessNumbers, string(n.ID))
 	return nil
@@ -101,6 +104,7 @@ func (p *numberDraft) deleteAccessNumber(ctx context.Context, id store.AccessNum
 	if err != nil {
 		return failed(err, "remove access number")
 	}
+	p.d.references.releaseNumber(ctx, old.Number)
 	p.numbers.set(keyOf(id), nil)
 	p.d.record(ctx, old, nil, accessNumbers, string(id))
 	return nil

@@ -86,6 +86,10 @@ func (d *draft) plan() (*pipeline, error) {
 	d.numbers.remove(p)
 	d.users.write(p)
 	d.users.remove(p)
+	d.references.groups.write(p)
+	d.references.offices.write(p)
+	d.references.links.write(p)
+	d.references.links.remove(p)
 	// After the writes: their foreign keys have locked these rows against removal ([kind.remove]).
 	for _, e := range []entity{customers, tariffs, accounts} {
 		for part := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(d.referred[e]))), p.parameters) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/store"
@@ -16,6 +17,7 @@ type userDraft struct {
 	byExtension       *index[store.SIPUser]
 	groupsByExtension *index[store.Group]
 	groupsByName      *index[store.Group]
+	references        *referenceDraft
 }
 
 func newUserDraft(d *draft) *userDraft {
@@ -32,7 +34,7 @@ func newUserDraft(d *draft) *userDraft {
 	const filter = "extension <> ''"
 	g := newTable(d, groups, groupColumns, scanGroup, "id", func(g store.Group) key { return keyOf(g.ID) })
 	return &userDraft{
-		d: d, users: t,
+		d: d, users: t, references: newReferenceDraft(d, g),
 		byExtension:       t.index("extension_owner, extension", filter, func(u store.SIPUser) key { return key{string(u.ExtensionOwner), u.Extension} }),
 		groupsByExtension: g.index("customer_id, extension", filter, func(g store.Group) key { return key{string(g.CustomerID), g.Extension} }),
 		groupsByName: g.index("customer_id, folded_name", "", func(g store.Group) key {
@@ -53,16 +55,12 @@ func (p *userDraft) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 	if err := u.Validate(); err != nil {
 		return failed(err, "put SIP user")
 	}
-	var before any
-	old, found := p.users.get(key{u.Realm, u.Username})
-	if found {
-		before = old
-	}
+	old, _ := p.users.get(key{u.Realm, u.Username})
 	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u)); err != nil {
 		return failed(err, "put SIP user %q", u.Username)
 	}
 	p.users.put(u)
-	p.d.record(ctx, before, u, sipUsers, u.Username)
+	p.changed(ctx, old, u)
 	return nil
 }
 
@@ -85,8 +83,47 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	}
 	p.users.set(key{u.Realm, username}, nil)
 	p.users.put(u)
-	p.d.record(ctx, old, u, sipUsers, username, u.Username)
+	p.changed(ctx, old, u)
 	return nil
+}
+
+// deleteSIPUser is not part of store.Draft: only the Store uses it.
+func (p *userDraft) deleteSIPUser(ctx context.Context, realm, username string) error {
+	old, found := p.users.get(key{realm, username})
+	if !found {
+		return failed(store.ErrNotFound, "remove SIP user %q", username)
+	}
+	p.users.set(key{realm, username}, nil)
+	p.changed(ctx, old, store.SIPUser{})
+	return nil
+}
+
+// changed records a change, and has the references to the user follow it. Either user is the zero value if there is none. To the
+// customers, a user who goes from one to another is removed and added.
+func (p *userDraft) changed(ctx context.Context, before, after store.SIPUser) {
+	was, is := p.owned(before), p.owned(after)
+	if was.CustomerID == is.CustomerID {
+		p.d.record(ctx, was, is, sipUsers, slices.Compact([]string{was.Username, is.Username})...)
+		if was.Username != is.Username {
+			p.references.followUser(ctx, was.CustomerID, before, after.Username)
+		}
+		return
+	}
+	if was.Username != "" {
+		p.d.record(ctx, was, nil, sipUsers, was.Username)
+		p.references.followUser(ctx, was.CustomerID, before, "")
+	}
+	if is.Username != "" {
+		p.d.record(ctx, nil, is, sipUsers, is.Username)
+	}
+}
+
+func (p *userDraft) owned(u store.SIPUser) store.OwnedUser {
+	if u.AccountID == "" {
+		return store.OwnedUser{}
+	}
+	account, _ := p.d.accounts.get(keyOf(u.AccountID))
+	return store.OwnedUser{SIPUser: u, CustomerID: account.CustomerID}
 }
 
 // claimExtension sets the owner of a user's extension, unless another user or a group of that customer has it.

@@ -15,15 +15,16 @@ func scanGroup(r scanner) (g store.Group, err error) {
 	return g, err
 }
 
+func groupRow(g store.Group) []any {
+	settings := field{target: asJSON{&g.GroupSettings}}.argument()
+	return []any{g.ID, g.CustomerID, g.AccountID, g.Name, strings.ToLower(g.Name), g.Extension, settings, micros(g.CreatedAt)}
+}
+
 func (s *Store) PutGroup(ctx context.Context, g store.Group) error {
 	if err := g.Validate(); err != nil {
 		return fmt.Errorf("put group: %w", err)
 	}
-	settings, err := jsonOf(g.GroupSettings, false)
-	if err != nil {
-		return fmt.Errorf("put group: %w", err)
-	}
-	row := []any{g.ID, g.CustomerID, g.AccountID, g.Name, strings.ToLower(g.Name), g.Extension, settings, micros(g.CreatedAt)}
+	row := groupRow(g)
 	return s.transact(ctx, "put group "+g.Name, func(q tx) error {
 		if err := there(ctx, q, accounts, g.AccountID); err != nil {
 			return err

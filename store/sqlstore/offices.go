@@ -23,7 +23,11 @@ func (s *Store) Office(ctx context.Context, c store.CustomerID) (store.Office, e
 	return find(ctx, s, "office of customer "+string(c), scanOffice, officeQuery, c)
 }
 
-func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*store.Office) error) (o store.Office, err error) {
+func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*store.Office) error) (store.Office, error) {
+	return s.editOffice(ctx, c, func(_ tx, o *store.Office) error { return edit(o) })
+}
+
+func (s *Store) editOffice(ctx context.Context, c store.CustomerID, edit func(tx, *store.Office) error) (o store.Office, err error) {
 	err = s.transact(ctx, "edit the office settings", func(q tx) error {
 		if err := there(ctx, q, customers, c); err != nil {
 			return err
@@ -34,7 +38,7 @@ func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*s
 		}
 		old := append(stored, store.Office{CustomerID: c})[0]
 		o = old.Clone()
-		if err := edit(&o); err != nil {
+		if err := edit(q, &o); err != nil {
 			return err
 		}
 		if err := o.Validate(); err != nil {

@@ -234,6 +234,9 @@ func (s *Store) DeleteAccount(ctx context.Context, id store.AccountID, at time.T
 
 func (s *Store) RestoreAccount(ctx context.Context, id store.AccountID) (store.Account, error) {
 	return accountKind.restore(ctx, s, string(id), func(q tx, a store.Account) error {
+		if c, err := customerKind.read(ctx, q, string(a.CustomerID), false); err == nil && c.BlockedBy != "" {
+			return errCustomerBlocked(c)
+		}
 		for _, of := range []struct {
 			table entity
 			id    string

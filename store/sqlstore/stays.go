@@ -171,8 +171,11 @@ func (b *stayBook) raise(r store.RaisedReservation) {
 // create adds the stay of a usage record, unless it is there. It is in no conference if the database has lost that too.
 func (b *stayBook) create(x store.XDR, conferences openings) {
 	p := store.Participant{ID: x.ID, RoomID: x.RoomID, CustomerID: x.CustomerID, AccountID: x.AccountID, CallID: x.CallID, Role: store.RoleSpeaker,
-		Caller: x.Caller, Called: x.Called, Ingress: x.Ingress, IngressTerm: x.IngressTerm, Focus: x.Focus, Epoch: x.Epoch,
+		Caller: x.Caller, Called: x.Called, Concealed: x.Concealed, Ingress: x.Ingress, IngressTerm: x.IngressTerm, Focus: x.Focus, Epoch: x.Epoch,
 		JoinedAt: x.StartedAt, Rate: x.Rate, Currency: x.Currency, Waited: x.Waited}
+	if x.Service == store.ServiceOutgoing { // the participant is the one who was called
+		p.Caller, p.Called = x.Called, x.Caller
+	}
 	if _, known := conferences.known[x.ConferenceID]; known {
 		p.ConferenceID = x.ConferenceID
 	}

@@ -18,7 +18,7 @@ func participantRow(p store.Participant, reserved money.Amount) []any {
 		p.Currency, int64(p.IngressTerm), p.Rate.TariffID, p.Rate.Prefix}
 	return append(append(row, priceOf(p.Rate.Price, p.Rate.From)...), legOf(p.Leg), p.Steady.Microseconds(),
 		flag(p.CalledOut), cmp.Or(p.Rate.Service, store.ServiceConferencing), carriageOf(p.Carriage), seconds(p.Waited),
-		p.ReservedConferencing, reserved)
+		p.ReservedConferencing, flag(p.Concealed), reserved)
 }
 
 func (s *Store) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
@@ -44,7 +44,8 @@ const xdrColumns = `id, conference_id, room_id, room_name, customer_id, account_
 	ingress_site, ingress_node, focus_site, focus_node, epoch, started_at, ended_at, duration_s, billed_s,
 	amount, currency, cause, quality, recorded_at,
 	inbound_mos, inbound_mos_worst, inbound_loss, outbound_mos, outbound_mos_worst, outbound_loss,
-	rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, provisional, arrived_at, carrier, cost, cost_currency, waited_s`
+	rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, provisional, arrived_at,
+	carrier, cost, cost_currency, waited_s, concealed`
 
 // correctionColumns are read with xdrColumns, and written later.
 const correctionColumns = "corrected_at, corrected_ended_at, corrected_duration_s, corrected_billed_s, corrected_amount, corrected_cause"
@@ -58,7 +59,8 @@ func scanXDR(r scanner) (x store.XDR, err error) {
 		&x.Rate.TariffID, &x.Rate.Prefix}, priceTo(&x.Rate.Price, &x.Rate.From)...)
 	c := &x.Correction
 	var arrived int64
-	err = r.Scan(append(to, &x.Provisional, &arrived, &x.Carrier, &x.Cost, &x.CostCurrency, span{&x.Waited, time.Second}, instant{&c.At}, instant{&c.EndedAt}, span{&c.Duration, time.Second}, span{&c.Billed, time.Second}, &c.Amount, &c.Cause)...)
+	err = r.Scan(append(to, &x.Provisional, &arrived, &x.Carrier, &x.Cost, &x.CostCurrency, span{&x.Waited, time.Second}, &x.Concealed,
+		instant{&c.At}, instant{&c.EndedAt}, span{&c.Duration, time.Second}, span{&c.Billed, time.Second}, &c.Amount, &c.Cause)...)
 	x.Rate.Service, x.Quality = x.Service, object(quality)
 	return x, err
 }
@@ -69,7 +71,7 @@ func xdrRow(x store.XDR) []any {
 		micros(x.StartedAt), micros(x.EndedAt), seconds(x.Duration), seconds(x.Billed), x.Amount, x.Currency, x.Cause, string(x.Quality), micros(x.RecordedAt),
 		x.Inbound.MOS, x.Inbound.WorstMOS, x.Inbound.Loss, x.Outbound.MOS, x.Outbound.WorstMOS, x.Outbound.Loss,
 		x.Rate.TariffID, x.Rate.Prefix}, priceOf(x.Rate.Price, x.Rate.From)...)
-	return append(row, flag(x.Provisional), micros(fault.Clock().Now()), x.Carrier, x.Cost, x.CostCurrency, seconds(x.Waited))
+	return append(row, flag(x.Provisional), micros(fault.Clock().Now()), x.Carrier, x.Cost, x.CostCurrency, seconds(x.Waited), flag(x.Concealed))
 }
 
 // chargesOf are the ledger entries of a stay's records, which are of the account that the
@@ -77,6 +79,7 @@ func xdrRow(x store.XDR) []any {
 // again.
 func chargesOf(x store.XDR) (charges []store.LedgerEntry) {
 	for _, r := range x.Records() {
+		r = r.ShownTo(store.Scope{CustomerID: r.CustomerID}) // the customer reads the ledger
 		reason := fmt.Sprintf("%s in %s", r.Caller, r.RoomName)
 		if r.Service.Extra() {
 			reason = fmt.Sprintf("%s of %s", r.Service, reason)

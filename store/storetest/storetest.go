@@ -22,7 +22,7 @@ type test struct {
 func Run(t *testing.T, open func(t *testing.T) store.Store) {
 	for _, group := range [][]test{catalogueTests, removalTests, tariffTests, carrierTests, callbackTests, applicationTests, promptTests, peopleTests, scopeTests, roomTests, codeTests, conferenceTests, callTests, correctionTests,
 		brandTests, officeTests, accountTests, listTests, stayTests, xdrTests, newsTests, batchTests, openingTests, leaseTests, reportTests,
-		nodeTests, recordingTests, transcriptTests, webhookTests, trailTests, officeRecordTests, limitedScopeTests, generalTests} {
+		nodeTests, recordingTests, transcriptTests, webhookTests, trailTests, officeRecordTests, limitedScopeTests, blockTests, generalTests} {
 		for _, c := range group {
 			t.Run(c.name, func(t *testing.T) {
 				t.Parallel()

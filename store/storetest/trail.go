@@ -58,6 +58,7 @@ func testChangesAreEntered(f *fixture) {
 	empty := product
 	empty.Services = nil
 	user := store.SIPUser{Realm: "r", Username: "u", AccountID: a.ID, HA1MD5: strings.Repeat("1", 32), HA1SHA256: strings.Repeat("2", 64)}
+	owned := func(u store.SIPUser) store.OwnedUser { return store.OwnedUser{SIPUser: u, CustomerID: a.CustomerID} }
 	other := user
 	other.HA1MD5 = strings.Repeat("3", 32)
 	rule := store.CallRule{ID: store.NewRuleID(), Position: 1, Action: store.RuleTrust}
@@ -85,8 +86,8 @@ func testChangesAreEntered(f *fixture) {
 		{func() (err error) { entry, err = f.s.PostEntry(ctx, entry); return err }, func() note { return note{nil, entry} }},
 		{func() error { return f.s.PutProduct(ctx, product) }, func() note { return note{nil, product} }},
 		{func() error { return f.s.PutProduct(ctx, empty) }, func() note { return note{product, empty} }},
-		{func() error { return f.s.PutSIPUser(ctx, user) }, func() note { return note{nil, user} }},
-		{func() error { return f.s.PutSIPUser(ctx, other) }, func() note { return note{user, other} }},
+		{func() error { return f.s.PutSIPUser(ctx, user) }, func() note { return note{nil, owned(user)} }},
+		{func() error { return f.s.PutSIPUser(ctx, other) }, func() note { return note{owned(user), owned(other)} }},
 		{func() error { return f.s.CreateCallRule(ctx, rule) }, func() note { return note{nil, rule} }},
 		{func() error { return f.s.DeleteCallRule(ctx, rule.ID) }, func() note { return note{rule, nil} }},
 		{func() error { return f.s.CreateToken(ctx, token) }, func() note { return note{nil, token} }},

@@ -25,6 +25,8 @@ type Dial struct {
 	Apart bool
 	// VideoPort makes the call offer VP8 at a port that somebody else serves; 0: no video.
 	VideoPort int
+	// Headers are added to the first INVITE, such as "Privacy: id".
+	Headers []string
 
 	User, Password string // for a node that asks for them (RFC 8760, RFC 7616)
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -71,6 +72,11 @@ func (c *Call) cancel(invite *sip.Request, to netip.AddrPort) {
 // invite is an INVITE with an offer. mu is held.
 func (c *Call) invite(direction string) *sip.Request {
 	r := c.newRequest(sip.INVITE)
+	for _, h := range c.dial.Headers {
+		if name, value, _ := strings.Cut(h, ": "); c.answered.IsZero() {
+			r.AppendHeader(sip.NewHeader(name, value))
+		}
+	}
 	r.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
 	r.SetBody([]byte(c.describe(direction)))
 	return r

@@ -44,6 +44,9 @@ func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote, talks 
 // Peer is the user part of the other party's address: the dialled number, or the caller's.
 func (c *Call) Peer() string { return c.dial.Number }
 
+// Invite is the text of the INVITE that began a call from Line.Ringing.
+func (c *Call) Invite() string { return c.incoming.invite.String() }
+
 // Called is the user part of the first INVITE's Request-URI.
 func (c *Call) Called() string {
 	if c.incoming == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"net/url"
 	"strings"
 	"time"
 
@@ -12,14 +13,24 @@ import (
 
 // Transfer makes a blind transfer to a number (RFC 5589 section 6), and hangs up when the node reports success. After a [*Refused],
 // whether of the REFER or by the target, the call continues.
-func (c *Call) Transfer(ctx context.Context, number string) error {
+func (c *Call) Transfer(ctx context.Context, number string) error { return c.refer(ctx, number, "") }
+
+// TransferTo is Transfer with consultation (RFC 5589 section 7): the other parties of both calls are connected.
+func (c *Call) TransferTo(ctx context.Context, other *Call) error {
+	other.mu.Lock()
+	replaces := fmt.Sprintf("%s;to-tag=%s;from-tag=%s", other.id, other.remoteTag, other.tag)
+	other.mu.Unlock()
+	return c.refer(ctx, other.Peer(), "?Replaces="+url.QueryEscape(replaces))
+}
+
+func (c *Call) refer(ctx context.Context, number, headers string) error {
 	outcome := make(chan int, 1)
 	_, err := c.phone.authorized(ctx, c.dial.User, c.dial.Password, func() (*sip.Request, netip.AddrPort) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.transfer = outcome
 		r, target := c.newRequest(sip.REFER), uri(number, c.next)
-		r.AppendHeader(sip.NewHeader("Refer-To", "<"+target.String()+">"))
+		r.AppendHeader(sip.NewHeader("Refer-To", "<"+target.String()+headers+">"))
 		return r, c.next
 	})
 	if err != nil {

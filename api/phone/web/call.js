@@ -24,7 +24,8 @@ const refusals = {
 
 /** @type {Record<string, string>} by the text in the Reason of a BYE */
 const endings = { 'no-funds': refusals[402], 'error': 'The phone service has failed.', 'outage': 'The phone service has failed.',
-  'media-timeout': 'The connection was lost.', 'peer-lost': 'The connection to the other party was lost.' };
+  'media-timeout': 'The connection was lost.', 'peer-lost': 'The connection to the other party was lost.',
+  'blocked': 'The account was blocked.', 'time-limit': 'The call has reached its time limit.' };
 
 /** @param {number} status */
 const explain = status => refusals[status] ?? `The call has failed (SIP ${status}).`;

@@ -147,7 +147,7 @@ func (d *dialIn) lookUp(code string) {
 	case !found:
 		d.Do(d.code.NotFound(c.Now()))
 	default:
-		if c.Row.CustomerID = match.Room.CustomerID; d.open(&match.Room, match.Role) {
+		if d.open(&match.Room, match.Role) {
 			d.Do(d.code.Found(c.Now(), match.Room.EntrySound == store.SoundName))
 		}
 	}
@@ -172,6 +172,7 @@ func (d *dialIn) joinRoomOfNumber() {
 // releases the call.
 func (d *dialIn) open(room *store.Room, role store.Role) bool {
 	c := d.call
+	c.Row.CustomerID = room.CustomerID
 	d.member.SetRoom(room, role)
 	c.Audio.Fetch(room.CustomerID)
 	now := c.Now()

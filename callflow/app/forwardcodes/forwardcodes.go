@@ -30,11 +30,12 @@ type Application struct {
 	settings  *forwarding.Settings
 	dialer    *outbound.Dialer
 	directory directory.Directory
+	trail     Trail
 }
 
 // New returns the application.
-func New(settings *forwarding.Settings, dialer *outbound.Dialer, directory directory.Directory) *Application {
-	return &Application{settings, dialer, directory}
+func New(settings *forwarding.Settings, dialer *outbound.Dialer, directory directory.Directory, trail Trail) *Application {
+	return &Application{settings, dialer, directory, trail}
 }
 
 // Accept takes every call, because the dial plan sends only those of SIP users here.
@@ -60,6 +61,7 @@ type session struct {
 	app    *Application
 	call   *call.Call
 	user   store.SIPUser
+	before map[string]string // the settings, for the audit trail
 	script dialogue.Destination
 }
 
@@ -73,6 +75,7 @@ func (s *session) Start() {
 		c.Release(store.CauseError, prompt.ServiceError)
 		return
 	}
+	s.before = s.fields()
 	dialled := c.Number.Feature
 	rule, to := switches[dialled.Feature], strings.TrimSuffix(dialled.Argument, "#")
 	switch {
@@ -138,5 +141,6 @@ func (s *session) finish(err error, change string, confirmation ...prompt.ID) {
 		return
 	}
 	c.Step("forwarding", call.OK, change)
+	s.audit()
 	c.Release(store.CauseLeft, confirmation...)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,6 +50,7 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 		return &retriever{app: a, call: c}, err
 	}
 	setPayer(c)
+	hairpin.Declare(c, roster.UseWaiting)
 	a.attach(c, *s.Parked).publish()
 	return call.Music{Call: c}, nil
 }
@@ -78,6 +80,7 @@ func (a *Application) park(ctx context.Context, c *call.Call) (call.Acceptance, 
 	if !a.reserve(p) || a.cluster.occupies(ctx, slotOf(c)) {
 		return call.Acceptance{}, reject(486, "the slot is occupied")
 	}
+	hairpin.Declare(c, roster.UseWaiting)
 	c.Step("park", call.OK, strings.TrimSpace("slot "+c.Number.Feature.Argument+" "+p.state.Parker))
 	return call.Acceptance{App: call.Music{Call: c}}, nil
 }

@@ -2,6 +2,7 @@ package program
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -18,6 +19,7 @@ import (
 type Catalogue interface {
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
 	OldestApplication(ctx context.Context, account store.AccountID) (store.Program, error)
+	TokenByHash(ctx context.Context, hash string) (store.APIToken, error)
 }
 
 // Config is what an Application depends on.
@@ -49,6 +51,10 @@ type Application struct {
 
 // New returns the application.
 func New(node *call.Node, c Config) *Application {
+	c.Sessions.Revoked = func(ctx context.Context, hash string) bool {
+		_, err := c.Catalogue.TokenByHash(ctx, hash)
+		return errors.Is(err, store.ErrNotFound)
+	}
 	a := &Application{node: node, config: c}
 	a.config.Sessions.Board = control.NewBoard(a, c.Cluster, node.Clock)
 	a.queues.places, a.queues.absentees = map[store.AccountID]map[store.CallID]control.Place{}, map[store.CallID]*Absentee{}

@@ -79,6 +79,9 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	if k.By == "" && !mayCommand(k, live) {
 		return o, notNow("the requesting call did not create this call")
 	}
+	if owns := k.Scope.Covers(live.Customer, live.Account) && (k.Account == "" || k.Account == live.Account); !owns && k.Verb != control.End {
+		return o, notNow("another account's application controls this call; its payer may only end it")
+	}
 	if o, handled, err := (officeCommand{a, c, *live, k}).execute(ctx); handled {
 		return o, err
 	}

@@ -78,6 +78,7 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 	if !found {
 		ctl = &controller{app: a, call: c, member: member.Of(c), playing: map[int]chan struct{}{}, overlays: map[int]chan struct{}{}}
 		ctl.session = interp.New(&a.config.Sessions, line{ctl})
+		ctl.session.SetConfidential(ctl.member.Identity.Confidential())
 		c.Attach(ctl)
 	}
 	return ctl
@@ -183,7 +184,7 @@ func (ctl *controller) SaveCompact() any {
 
 func (ctl *controller) Describe(v *control.Call) {
 	s := &ctl.state
-	v.Payload, v.Response = s.Payload, s.Response
+	v.Payload, v.Response, v.Stream = s.Payload, s.Response, ctl.session.StreamHost()
 	if v.Known, v.Parent, v.Application, v.Tag = cmp.Or(s.Known, v.ID), s.Parent, s.Application, s.Member; ctl.waits() {
 		v.Queue = ctl.place.Queue
 	}
@@ -219,6 +220,7 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 			closeIf(true, ctl.seat.In)
 		}
 	case member.Changed:
+		ctl.session.SetConfidential(ctl.member.Identity.Confidential())
 		if ctl.changed(e.State); e.State.Connected {
 			ctl.startBackground()
 		}
@@ -230,6 +232,7 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 	case member.Detached:
 		ctl.hush()
 	case member.Reset:
+		ctl.session.SetConfidential(ctl.member.Identity.Confidential())
 		ctl.opened, ctl.recording, ctl.state.Hooks = nil, false, interp.DialHooks{}
 		ctl.session.PeerHolds(false, ctl.state.Hooks)
 	case member.Left:
@@ -271,6 +274,9 @@ func (ctl *controller) press(digit byte) (consumed bool) {
 		if ctl.earlyDigits++; !isFree(ctl.earlyDigits, c.Now().Sub(c.Row.StartedAt)) && !c.Answer() {
 			return true
 		}
+	}
+	if ctl.member.Identity.Confidential() { // it may be a PIN
+		return false
 	}
 	if ctl.session.Press(digit); ctl.state.Capture != nil {
 		ctl.session.CaptureDigit(ctl.state.Capture, digit)

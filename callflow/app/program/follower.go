@@ -37,6 +37,7 @@ type SavedStream struct {
 	Conference  store.ConferenceID  `json:"Conference"` // that it is in, or was in last
 	Participant store.ParticipantID `json:"Participant"`
 	Standing    *roster.Standing    `json:"Standing,omitempty"` // nil for a new stream
+	Token       string              `json:"Token,omitempty"`    // as in control.Command
 }
 
 // follower takes a conference's stream along when the conference moves. It has a checkpoint, like a call. If its node is lost, the
@@ -96,7 +97,7 @@ func (f *follower) accompany(ctx context.Context, seat *conference.Seat, stream 
 	streamed := make(chan struct{})
 	f.app.node.Tasks.Go("audio stream", func() {
 		defer close(streamed)
-		if err := stream.Run(ctx); err != nil {
+		if err := f.app.config.Sessions.RunStream(ctx, stream, f.saved.Token); err != nil {
 			f.app.node.Logger.Info("a conference's audio stream failed", "conference", f.saved.Conference, "error", err)
 		}
 	})

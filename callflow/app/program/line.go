@@ -175,7 +175,7 @@ func (l line) Press(digit byte) error {
 
 func (l line) Wire(w mixer.Wire) error {
 	if w == nil {
-		return l.inTurn(func() error { l.member.Tap(nil); return nil })
+		return l.inTurn(func() error { l.member.Tap(nil); l.call.Publish(); return nil })
 	}
 	return l.ifAudible(func() error {
 		if !fault.Planted(fault.EarlyMediaFree) { // the caller's audio is not free
@@ -184,6 +184,7 @@ func (l line) Wire(w mixer.Wire) error {
 			}
 		}
 		l.member.Tap(w)
+		l.call.Publish()
 		return nil
 	})
 }

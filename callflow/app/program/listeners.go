@@ -98,7 +98,7 @@ func (a *Application) listen(ctx context.Context, conf *conference.Conference, k
 		a.listeners.stop(conf.ID())
 		return o, nil
 	}
-	return a.connect(ctx, conf, SavedStream{Verb: k.Verbs[0], Participant: store.NewParticipantID()})
+	return a.connect(ctx, conf, SavedStream{Verb: k.Verbs[0], Participant: store.NewParticipantID(), Token: k.Token})
 }
 
 // relisten returns the work of a Reattend command, or nil if the stream's conference does not continue at this node.

@@ -101,6 +101,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 	if o.Room == nil {
 		o.Room = a.lobby(o.Account.CustomerID, o.Account.ID, app.Name)
 		state.Program = &interp.State{Hook: o.Hook, StatusHook: o.StatusHook, Refer: o.ReferHook, Verbs: o.Verbs, Tag: o.Tag, Voice: o.Voice}
+		state.Program.Token = o.Token
 	}
 	wanted, giveUp := context.WithCancel(context.Background())
 	timeout := a.node.Clock.AfterFunc(cmp.Or(o.Rings, outbound.RingTimeout+outbound.JoinTimeout), giveUp)

@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
+	"github.com/conclave-voice/conclave/conference/roster"
 )
 
 // Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
@@ -38,6 +39,7 @@ type waiting struct {
 }
 
 func (a *Application) enqueue(c *call.Call, s state) {
+	hairpin.Declare(c, roster.UseWaiting)
 	w := &waiting{app: a, call: c, state: s, missed: map[string]time.Time{}}
 	c.Attach(w)
 	if s.Overflow == nil {

@@ -2,14 +2,19 @@ package voicemail
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/mailbox/menu"
 	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
+
+	"github.com/conclave-voice/conclave/fault"
 )
 
 // step names the application's entries in a call's trace.
@@ -43,6 +48,7 @@ func (s *session) Start() {
 	s.call.Audio.Fetch(s.visit.Customer)
 	switch {
 	case s.visit.Caller == nil || s.visit.Open:
+		s.confide()
 		s.do(s.menu.Listen(!s.visit.Open))
 	case s.recorder.delivered():
 		s.call.Release(store.CauseLeft, prompt.MailSaved, prompt.Goodbye)
@@ -86,6 +92,9 @@ func (s *session) do(effects []menu.Effect) {
 		case menu.Stop:
 			s.player.stop()
 		case menu.Say:
+			if slices.Contains(e.Prompts, prompt.MailEnterPIN) {
+				s.confide()
+			}
 			s.player.say(e.Prompts)
 		case menu.SayCounts:
 			s.player.sayCounts()
@@ -116,6 +125,13 @@ func (s *session) do(effects []menu.Effect) {
 		case menu.Release:
 			s.call.Release(e.Cause, e.Prompts...)
 		}
+	}
+}
+
+// confide keeps the rest of the call from the streams and recordings of the account that has passed it on.
+func (s *session) confide() {
+	if !fault.Planted(fault.MailboxOverheard) {
+		hairpin.Declare(s.call, roster.UseConfidential)
 	}
 }
 

@@ -260,3 +260,45 @@ func TestNodeIsLostInEachKindOfCall(t *testing.T) {
 	x.nodes[registrar].Kill9()
 	x.ended("a1", toUsers, "480")
 }
+
+// The focus, which rings the target of a transfer, is killed just before the target answers.
+func TestTransferTargetAnswersAsItsFocusDies(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 4*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
+	a1 := c.nodes["a1"]
+	var phones []*baresip.Phone
+	for i, name := range []string{"ann", "bob", "cat"} {
+		addUser(t, ctx, a1, name, "acme-1")
+		phones = append(phones, deskPhone(t, ctx, i, name, a1.SIP(), baresip.Options{Answers: name == "bob"}))
+		for _, n := range c.nodes {
+			hasPhones(t, ctx, n, name, 1)
+		}
+	}
+	ann, bob, cat := phones[0], phones[1], phones[2]
+	focus := await(t, ctx, "a bridge is at another node than its phones", func() (string, bool) {
+		must(t, ann.Call(ctx, "bob", a1.SIP()))
+		must(t, ann.Hears(ctx, tone.Caller(1), 300*time.Millisecond))
+		if open := c.open("a1"); len(open) == 1 && open[0].Focus.Node != "a1" {
+			return open[0].Focus.Node, true
+		}
+		must(t, ann.Hangup(ctx))
+		for _, p := range []*baresip.Phone{ann, bob} {
+			_, err := p.Closed(ctx)
+			must(t, err)
+		}
+		return "a1", false
+	})
+	must(t, bob.Transfer(ctx, "sip:cat@"+a1.SIP()))
+	rings(t, ctx, cat)
+	c.nodes[focus].Kill9()
+	must(t, cat.Accept(ctx))
+	must(t, ann.Hears(ctx, tone.Caller(2), 3*time.Second))
+	must(t, cat.Hears(ctx, tone.Caller(0), time.Second))
+	if n := len(slices.DeleteFunc(cat.Events(), func(e baresip.Event) bool { return e.Type != baresip.Incoming })); n != 1 {
+		t.Errorf("the target has rung %d times", n)
+	}
+	must(t, ann.Hangup(ctx))
+	c.balanced()
+}

@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"context"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
@@ -98,5 +100,37 @@ func portalShowsVideo(t *testing.T, ctx context.Context, n *node.Node) {
 	a.confirm("Save")
 	if must(t, n.Read(ctx, &account, "accounts", "show", "acme-1")); account.Video || account.MaxVideo != 7 {
 		t.Errorf("after the edit in the portal: %+v", account)
+	}
+}
+
+func TestVideoIsNotChargedInAParkSlot(t *testing.T) {
+	testenv.Long(t)
+	ctx, o := within(t, 3*time.Minute), videoPorts
+	o.Faulty = os.Getenv("CONCLAVE_FAULT") != ""
+	n := node.Start(t, o)
+	must(t, n.WaitReady(ctx))
+	command(t, ctx, n, "tariffs", "set-rate", "Demo conferencing", "0.06", "--service", "video", "--first", "1", "--next", "1")
+	addUser(t, ctx, n, "ann", "conf1234")
+	addUser(t, ctx, n, "bob", "conf1234")
+	ann := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{Camera: baresip.Red})
+	bob := deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{Camera: baresip.Blue, Answers: true})
+	must(t, ann.Call(ctx, "bob", n.SIP()))
+	seeEachOther(t, ctx, ann, bob)
+	must(t, bob.Transfer(ctx, "sip:*701@"+n.SIP()))
+	_, err := bob.Closed(ctx)
+	must(t, err)
+	must(t, ann.HearsNone(ctx, 8*time.Second, tone.Caller(1)))
+	hungUp := time.Now()
+	must(t, ann.Hangup(ctx))
+	noCalls(t, ctx, n)
+	records := await(t, ctx, "both have their video records", func() (records []v1.XDR, ok bool) {
+		must(t, n.Read(ctx, &records, "xdrs", "list"))
+		records = slices.DeleteFunc(records, func(x v1.XDR) bool { return x.Service != "video" })
+		return records, len(records) >= 2
+	})
+	for _, x := range records {
+		if hungUp.Sub(x.EndedAt) < 4*time.Second {
+			t.Errorf("video is charged until %v before the hang-up: %+v", hungUp.Sub(x.EndedAt), x)
+		}
 	}
 }

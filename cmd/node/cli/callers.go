@@ -3,14 +3,12 @@ package cli
 import (
 	"bufio"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -101,9 +99,10 @@ func usersCommand() *cobra.Command {
 			list := &cobra.Command{Use: "list", Short: "List SIP users, and where their phones are registered", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
 					return table(t.printer, client.List[v1.SIPUser](t, t.node, "/sip-users", longPages()),
-						"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION",
+						"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION FORWARDING",
 						func(v v1.SIPUser) []any {
-							return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension}
+							return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension,
+								forwardingOf(v)}
 						})
 				})}
 			one := thing[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
@@ -119,6 +118,19 @@ func phonesOf(v v1.SIPUser) string {
 	var list []string
 	for _, p := range v.Phones {
 		list = append(list, fmt.Sprintf("%s %s at %s", p.Transport, p.Source, p.Node.Node))
+	}
+	return strings.Join(list, ", ")
+}
+
+// forwardingOf lists a user's forwardings in one line.
+func forwardingOf(v v1.SIPUser) string {
+	var list []string
+	if f := v.Forwarding; f != nil {
+		for _, to := range [][2]string{{"always", f.Always}, {"busy", f.Busy}, {"no answer", f.NoAnswer}, {"unregistered", f.Unregistered}} {
+			if to[1] != "" {
+				list = append(list, to[0]+": "+to[1])
+			}
+		}
 	}
 	return strings.Join(list, ", ")
 }
@@ -258,99 +270,4 @@ func readSecret(in io.Reader, prompt io.Writer, name string) (string, error) {
 		return "", fmt.Errorf("read the %s: %w", name, err)
 	}
 	return strings.TrimRight(line, "\r\n"), nil
-}
-
-func tokensCommand() *cobra.Command {
-	return group("tokens", "Manage API tokens", `API clients authenticate with a token. An operator token may do everything, a customer token
-everything for one customer, and a read-only token may read one customer's data. A reseller token manages several
-customers with their accounts and SIP users. An account token controls the calls and conferences of one account.`,
-		func(c *connection) []*cobra.Command {
-			one := thing[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
-			list := &cobra.Command{Use: "list", Short: "List API tokens", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
-						func(v v1.Token) []any {
-							customer := cmp.Or(v.CustomerName, v.CustomerID)
-							if v.CustomerNames != nil {
-								customer = strings.Join(*v.CustomerNames, ", ")
-							}
-							return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
-						})
-				})}
-			return []*cobra.Command{list, addToken(c), editToken(c, one), one.removeForGood(c, "Name the token by id or name. Clients "+
-				"that use it are refused at once.")}
-		})
-}
-
-// tokenNamed is the id of a token that is given by name.
-func tokenNamed(t task, name string) (string, error) {
-	if isID(name) {
-		return name, nil
-	}
-	return pick(client.List[v1.Token](t, t.node, "/tokens", longPages()), "token", name,
-		func(v v1.Token) string { return v.ID }, func(v v1.Token) string { return v.Name })
-}
-
-func editToken(c *connection, one thing[v1.Token]) *cobra.Command {
-	var name string
-	var customers []string
-	var expires time.Duration
-	cmd := &cobra.Command{Use: "edit TOKEN", Short: "Change the name, expiry or customers of an API token, given by id or name",
-		Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			path, err := one.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
-			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: given(t, "customer", &customers)}
-			if t.cmd.Flags().Changed("expires") {
-				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
-			}
-			var v v1.Token
-			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
-		})}
-	cmd.Flags().StringVar(&name, "name", "", "new name")
-	cmd.Flags().StringArrayVar(&customers, "customer", nil, "a reseller's `CUSTOMER`, by id or name; repeat it to list all of them")
-	cmd.Flags().DurationVar(&expires, "expires", 0, "lifetime from now, such as 720h")
-	return cmd
-}
-
-func addToken(c *connection) *cobra.Command {
-	var in v1.NewToken
-	var customers []string
-	var expires time.Duration
-	cmd := &cobra.Command{Use: "add NAME", Short: "Add an API token and print its secret, once", Args: cobra.ExactArgs(1),
-		Example: "  conclave tokens add billing-export --role readonly --customer Demo --expires 8760h\n" +
-			"  conclave tokens add reception --role account --account acme-1\n" +
-			"  conclave tokens add partner --role reseller --customer Acme --customer Demo",
-		RunE: c.run(func(t task) (err error) {
-			in.Name = t.args[0]
-			switch {
-			case in.Role == "reseller":
-				in.Customers = given(t, "customer", &customers)
-			case len(customers) > 1:
-				return errors.New("only a token with --role reseller can have several customers")
-			case len(customers) == 1:
-				if in.CustomerID, err = t.customer(customers[0]); err != nil {
-					return err
-				}
-			}
-			if expires > 0 {
-				in.ExpiresAt = time.Now().Add(expires).UTC()
-			}
-			var v v1.TokenSecret
-			if err := client.Send(t, t.node, http.MethodPost, "/tokens", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
-		})}
-	f := cmd.Flags()
-	f.StringVar(&in.Role, "role", "operator", "operator, reseller, customer, readonly or account")
-	f.StringArrayVar(&customers, "customer", nil, "`CUSTOMER` of a customer's or read-only token: id or name; repeat it for a reseller")
-	f.StringVar(&in.Account, "account", "", "`ACCOUNT` of an account token: id or name")
-	f.DurationVar(&expires, "expires", 0, "lifetime, such as 720h; 0: it never expires")
-	return cmd
 }

@@ -13,7 +13,7 @@ import (
 
 func makeCallLink(c *connection) *cobra.Command {
 	var in v1.MakeCallLink
-	until := ""
+	until, perAddress := "", 0
 	cmd := &cobra.Command{Use: "link CUSTOMER TARGET", Short: "Create a link by which visitors call a number, a user or a group from a browser",
 		Long: "TARGET is one of the customer's access numbers, users or groups. Anyone who has the link can call it,\n" +
 			"at the customer's cost, until the link expires or is revoked.",
@@ -21,7 +21,7 @@ func makeCallLink(c *connection) *cobra.Command {
   conclave office link Acme bob --until 2027-01-31`,
 		Args: cobra.ExactArgs(2),
 		RunE: c.run(func(t task) (err error) {
-			in.To = t.args[1]
+			in.To, in.MaxPerAddress = t.args[1], given(t, "max-calls-per-address", &perAddress)
 			if in.Until, err = instant("until", until, ""); err != nil {
 				return err
 			}
@@ -37,7 +37,32 @@ func makeCallLink(c *connection) *cobra.Command {
 		})}
 	cmd.Flags().StringVar(&in.Name, "name", "", "the callee's name on the page; default: the number or name")
 	cmd.Flags().StringVar(&until, "until", "", "`TIME` in UTC at which the link expires, within a year; default: in a year")
+	cmd.Flags().IntVar(&in.MaxCalls, "max-calls", 0, "limit of concurrent calls by the link; 0: no limit")
+	cmd.Flags().IntVar(&perAddress, "max-calls-per-address", 3, "limit of concurrent calls from one IP address; 0: no limit")
 	return cmd
+}
+
+func listCallLinks(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "links CUSTOMER", Short: "List a customer's valid call links", Args: cobra.ExactArgs(1),
+		Long: "Their addresses are not stored. Links of earlier releases are not listed.",
+		RunE: c.run(func(t task) error {
+			links := client.List[v1.ListedCallLink](t, t.node, client.Path("customers", t.args[0], "call-links"), longPages())
+			return table(t.printer, links, "ID TO NAME MAX-CALLS PER-ADDRESS CREATED UNTIL", func(l v1.ListedCallLink) []any {
+				return []any{l.ID, l.To, l.Name, l.MaxCalls, l.MaxPerAddress, l.CreatedAt, l.Until}
+			})
+		})}
+}
+
+func revokeCallLink(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "revoke-link CUSTOMER ID", Short: "Revoke one call link", Args: cobra.ExactArgs(2),
+		Long: "conclave office links lists the ids. Active calls are not affected.",
+		RunE: c.run(func(t task) error {
+			if err := client.Send(t, t.node, http.MethodDelete, client.Path("customers", t.args[0], "call-links", t.args[1]), nil, nil); err != nil {
+				return err
+			}
+			t.done("The call link is revoked.")
+			return nil
+		})}
 }
 
 func revokeCallLinks(c *connection) *cobra.Command {

@@ -17,8 +17,8 @@ func customersCommand() *cobra.Command {
 			removed := false
 			list := &cobra.Command{Use: "list", Short: "List customers", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Customer](t, t.node, "/customers", pages(removed)), "ID NAME CREATED REMOVED",
-						func(v v1.Customer) []any { return []any{v.ID, v.Name, v.CreatedAt, v.RemovedAt} })
+					return table(t.printer, client.List[v1.Customer](t, t.node, "/customers", pages(removed)), "ID NAME CREATED REMOVED BLOCKED-BY",
+						func(v v1.Customer) []any { return []any{v.ID, v.Name, v.CreatedAt, v.RemovedAt, v.BlockedBy} })
 				})}
 			addRemoved(list, &removed)
 			add := &cobra.Command{Use: "add NAME", Short: "Add a customer", Args: cobra.ExactArgs(1),
@@ -31,7 +31,8 @@ func customersCommand() *cobra.Command {
 				})}
 			one := thing[v1.Customer]{group: "customers", one: "customer"}
 			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c), add, one.edit(c), one.remove(c, `A customer cannot be removed while it has accounts, access numbers, people, tokens or webhooks: remove
-these first. Usage records, ledgers and history are kept, with their names.`), one.restore(c))
+these first. Usage records, ledgers and history are kept, with their names.`), one.restore(c),
+				one.block(c, "conclave customers unblock %q"), one.unblock(c, "Accounts that are blocked on their own stay so."))
 		})
 }
 
@@ -56,6 +57,8 @@ the same access codes.`,
 cannot be removed: add another one with its code space first, or remove the rooms.`))
 		})
 }
+
+const showsWithheldUsage = "let its customer read withheld numbers in the records, as for a toll-free number"
 
 func addNumber(c *connection) *cobra.Command {
 	var in v1.NewAccessNumber
@@ -89,6 +92,7 @@ func addNumber(c *connection) *cobra.Command {
 	f.StringSliceVar(&in.Languages, "languages", nil, "`LANGUAGES` that callers choose from with the keys 1, 2 and so on, such as en,de,es")
 	f.BoolVar(&in.EarlyMedia, "early-media", false, "play prompts and collect the code as early media; the call is answered, and "+
 		"callers pay, from the room on")
+	f.BoolVar(&in.ShowsWithheld, "shows-withheld", false, showsWithheldUsage)
 	f.BoolVar(&in.Callback, "callback", false, "do not answer calls, but call the callers back: see conclave callbacks")
 	f.StringVar(&in.ApplicationID, "application", "", "route its calls to this `APPLICATION`, by id or name: see conclave applications")
 	forwardingFlags(cmd, &forward)
@@ -108,14 +112,15 @@ func editNumber(c *connection) *cobra.Command {
 	var number, space, room, customer, language, application, leadsTo string
 	var languages []string
 	var forward v1.Forwarding
-	var early bool
+	var early, withheld bool
 	cmd := &cobra.Command{Use: "edit NUMBER", Short: "Change an access number", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. Active calls are not affected.",
 		Example: "  conclave numbers edit \"+49 89 12345678\" --language de\n  conclave numbers edit 498912345679 --room \"\"",
 		RunE: c.run(func(t task) error {
 			edit := v1.AccessNumberEdit{Number: given(t, "number", &number), CodeSpace: given(t, "code-space", &space), RoomID: given(t, "room", &room),
 				CustomerID: given(t, "customer", &customer), Language: given(t, "language", &language), Languages: given(t, "languages", &languages), EarlyMedia: given(t, "early-media", &early),
-				ApplicationID: given(t, "application", &application), Application: given(t, "leads-to", &leadsTo)}
+				ApplicationID: given(t, "application", &application), Application: given(t, "leads-to", &leadsTo),
+				ShowsWithheld: given(t, "shows-withheld", &withheld)}
 			switch {
 			case given(t, "forward", &forward) != nil:
 				edit.Forwarding = &forward
@@ -137,6 +142,7 @@ func editNumber(c *connection) *cobra.Command {
 	f.StringVar(&application, "application", "", "route its calls to this `APPLICATION`, by id or name")
 	f.StringSliceVar(&languages, "languages", nil, "`LANGUAGES` that callers choose from, such as en,de; \"\": no language menu")
 	f.BoolVar(&early, "early-media", false, "use early media until the room: the call is answered, and callers pay, from then on")
+	f.BoolVar(&withheld, "shows-withheld", false, showsWithheldUsage)
 	f.StringVar(&leadsTo, "leads-to", "", "new `KIND` of destination: conference, callback, forward (--forward) or program (--application)")
 	forwardingFlags(cmd, &forward)
 	return cmd

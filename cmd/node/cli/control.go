@@ -66,8 +66,9 @@ func liveCalls(c *connection) *cobra.Command {
 			q := query{longPages()}
 			q.add("number", number)
 			q.add("account", account)
-			return table(t.printer, client.List[v1.LiveCall](t, t.node, "/live-calls", q.Values), "ID FROM TO STATUS STARTED NODE WITH QUEUE", func(v v1.LiveCall) []any {
-				return []any{v.ID, v.From, v.To, v.Status, v.StartedAt, v.Node.Node, v.RoomName, v.Queue}
+			const columns = "ID FROM TO STATUS STARTED NODE WITH QUEUE STREAM"
+			return table(t.printer, client.List[v1.LiveCall](t, t.node, "/live-calls", q.Values), columns, func(v v1.LiveCall) []any {
+				return []any{v.ID, v.From, v.To, v.Status, v.StartedAt, v.Node.Node, v.RoomName, v.Queue, v.Stream}
 			})
 		})}
 	cmd.Flags().StringVar(&number, "number", "", "only calls from or to this `NUMBER` or SIP user")

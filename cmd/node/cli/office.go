@@ -21,7 +21,7 @@ func officeCommand() *cobra.Command {
 	return group("office", "Manage a customer's phone system",
 		"The SIP users of a customer form an office, which has feature codes, voice mail and shared speed dials.",
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{showOffice(c), setOffice(c), makeCallLink(c), revokeCallLinks(c)}
+			return []*cobra.Command{showOffice(c), setOffice(c), makeCallLink(c), listCallLinks(c), revokeCallLink(c), revokeCallLinks(c)}
 		})
 }
 

@@ -51,7 +51,7 @@ func fields(w io.Writer, of string, v reflect.Value) {
 		switch value := reflect.Indirect(v.Field(i)); {
 		case f.Anonymous:
 			fields(w, of, value)
-		case !value.IsValid(), value.IsZero() && strings.Contains(f.Tag.Get("json"), "omit"):
+		case !value.IsValid(), v.Field(i).IsZero() && strings.Contains(f.Tag.Get("json"), "omit"):
 		case value.Type() == reflect.TypeFor[[]string]():
 			fmt.Fprintf(w, "%s\t%s\n", name, plain(strings.Join(value.Interface().([]string), ", ")))
 		case value.Kind() == reflect.Slice:

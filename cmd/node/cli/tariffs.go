@@ -171,7 +171,7 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 			return t.one(v)
 		})}
 	if state != v1.RateBlocked {
-		cmd.Flags().StringVar(&in.Service, "service", in.Service, "conferencing, incoming, outgoing, video or transcription")
+		cmd.Flags().StringVar(&in.Service, "service", in.Service, "conferencing, incoming, outgoing, on-net, video or transcription")
 	}
 	cmd.Flags().StringVar(&from, "from", "", "`TIME` from which it applies, such as 2027-01-01; default: now")
 	cmd.Flags().StringVar(&zone, "zone", "", "time `ZONE` of --from; default: UTC")
@@ -181,7 +181,7 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 // addRateKey adds the flags that say which rate is meant.
 func addRateKey(cmd *cobra.Command, key *v1.RateKey, from *string) {
 	f := cmd.Flags()
-	f.StringVar(&key.Service, "service", "conferencing", "conferencing, incoming, outgoing, video or transcription")
+	f.StringVar(&key.Service, "service", "conferencing", "conferencing, incoming, outgoing, on-net, video or transcription")
 	f.StringVar(&key.Prefix, "number", "", "only for this `NUMBER` or prefix; for conferencing, that is the access number")
 	f.StringVar(from, "from", "", "`TIME` when the rate takes effect, such as 2027-01-01 or 2027-01-01T00:00:00+01:00; default: now")
 }

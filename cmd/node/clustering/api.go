@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/trust"
 	"github.com/conclave-voice/conclave/sites/admin"
 	"github.com/conclave-voice/conclave/store"
@@ -18,7 +19,11 @@ type API struct {
 	Admin       *admin.Admin
 	Credentials *trust.Manager
 	bundle      *certs.Bundle
+	view        *membership.View
 }
+
+// Supports returns an error that names a live node without a feature, if there is one.
+func (a API) Supports(feature membership.Feature) error { return a.view.Supports(feature) }
 
 // Drain drains a node or ends its drain.
 func (a API) Drain(ctx context.Context, node string, draining bool) error {

@@ -54,7 +54,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
 		Placement: callflow.PlacementOf, Serves: config.Service.Has, Tentative: c.supports(membership.TentativeFailover),
 		Clock: clock, Logger: logger.Named("custody")})
-	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle}
+	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle, view: c.View}
 	c.Credentials = b.newTrust()
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
 		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Mixers: c.mixers, Learn: c.Admin.Poll,

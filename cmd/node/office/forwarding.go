@@ -12,5 +12,5 @@ func (s *System) addForwarding() {
 	core := s.config.Core
 	s.Forwarding = forwarding.New(s.State)
 	core.Dialer.Forwarding, core.Dialer.SpeedDials = s.Forwarding, speeddial.New(s.State)
-	core.Register(store.ApplicationForwarding, forwardcodes.New(s.Forwarding, core.Dialer, core.Directory))
+	core.Register(store.ApplicationForwarding, forwardcodes.New(s.Forwarding, core.Dialer, core.Directory, s.config.Trail))
 }

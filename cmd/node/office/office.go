@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/callflow/app/forwardcodes"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
@@ -25,6 +26,7 @@ const stateFile = "office.db"
 
 // Config is the parts of a node that the features use.
 type Config struct {
+	Trail   forwardcodes.Trail
 	Core    *callflow.Engine
 	Reader  *replica.Reader
 	Store   *sqlstore.Store

@@ -41,11 +41,11 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 
 		Inviter:     n.calls.Dialer,
 		Phones:      n.calls.Registrar,
-		Switchboard: n.control,
-		TestCalls:   n.tests,
-		Trunks:      n.trunks,
-		Carriers:    n.desk,
-		Codecs:      api.Codecs(n.codecs),
+		Switchboard: n.control, BlockWait: api.BlockWait,
+		TestCalls: n.tests,
+		Trunks:    n.trunks,
+		Carriers:  n.desk,
+		Codecs:    api.Codecs(n.codecs),
 
 		Cluster:     n.apiCluster(),
 		OfficeState: n.office.State,

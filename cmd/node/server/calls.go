@@ -74,9 +74,9 @@ func (n *Node) registerApplications(s settings) {
 
 // openOffice gives the call core the office phone system.
 func (n *Node) openOffice() (err error) {
-	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, DataDir: n.config.DataDir, StateBytes: n.config.OfficeMemory << 20}
+	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, Trail: n.journal, DataDir: n.config.DataDir}
 	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.RecordingMinFree) << 20, Recognizer: n.stt.VoiceMail}
-	if n.mail.Sends() {
+	if c.StateBytes = n.config.OfficeMemory << 20; n.mail.Sends() {
 		c.VoiceMail.Email = n.emailMessage
 	}
 	if n.cluster != nil {

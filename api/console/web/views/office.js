@@ -1,13 +1,13 @@
 // A customer's office settings, feature codes, shared speed dials and call links. An operator's address is #/office/of/CUSTOMER.
 
-import { edit, get, me, path } from '../api.js';
+import { all, edit, get, me, path } from '../api.js';
 import { button, h, table } from '../dom.js';
 import { facts, head, panel } from '../parts.js';
 import { choice, field, tick } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
 import { count } from '../words.js';
 import { changeSpeedDials, speedDialTable } from './forwarding.js';
-import { createCallLink, revokeCallLinks } from './office/calllinks.js';
+import { callLinkTable, createCallLink, revokeCallLinks } from './office/calllinks.js';
 import { chooseCustomer, emptyList, isOperator, mayChange, officeTabs, tabs } from './office/frame.js';
 
 /**
@@ -29,6 +29,7 @@ import { chooseCustomer, emptyList, isOperator, mayChange, officeTabs, tabs } fr
  * @property {number} parkSeconds
  * @property {Code[]} codes
  * @property {Record<string, string>} speedDials
+ * @property {import('./office/calllinks.js').CallLink[]} callLinks
  */
 
 export const every = 0;
@@ -42,7 +43,9 @@ const address = customer => path('customers', customer, 'office');
  */
 export async function load(...rest) {
   const customer = rest.at(-1) || me.customerId || (await get('/session')).customerId; // the first page loads before me is complete
-  return customer && get(address(customer));
+  if (!customer) return undefined;
+  const [office, callLinks] = await Promise.all([get(address(customer)), all(path('customers', customer, 'call-links'))]);
+  return { ...office, callLinks };
 }
 
 /** @param {Office} office */
@@ -101,6 +104,7 @@ export function draw(office) {
     ])),
     edits && panel('Call links',
       h('p', { class: 'soft' }, 'With a call link, the visitors of your web site call a user, a group or a number from their browser.'),
+      callLinkTable(customerId, office.callLinks),
       actions(button('New call link', () => createCallLink(office)), button('Revoke all links', () => revokeCallLinks(customerId)))),
     panel('Shared speed dials', speedDialTable(office.speedDials),
       actions(button('Edit speed dials', () => changeSpeedDials('Shared speed dials', address(customerId))))),

@@ -4,7 +4,7 @@ import { edit, path, post } from '../api.js';
 import { multiPicker, variants } from '../choices.js';
 import { toast } from '../dialogs.js';
 import { button, h, time, word } from '../dom.js';
-import { editObject, picker, removeObject, text } from '../editor.js';
+import { amount, editObject, filled, list, picker, removeObject, text } from '../editor.js';
 import { changed } from '../forms.js';
 import { Listing } from '../listing.js';
 import { head, link } from '../parts.js';
@@ -46,6 +46,7 @@ export const draw = page => [
     ['Created', t => time(t.createdAt)],
     ['Expires', expiry],
     ['', t => h('div', { class: 'actions end' }, button('Edit', () => change(t)),
+      t.role === 'reseller' && button('Ceiling', () => changeCeiling(t)),
       button('Remove', () => removeObject(t.name, path('tokens', t.id), 'Programs that use it lose access. This cannot be undone.')))],
   ], ['A token lets a program use the API. ', link('/tokens/new', 'Add the first token'), '.']),
 ];
@@ -100,4 +101,20 @@ async function change(t) {
     return edit(path('tokens', t.id), { ...rest, expiresAt: endOfDay(lastDay) });
   });
   if (saved) toast('Saved.');
+}
+
+/** @param {Values} t a reseller's token */
+async function changeCeiling(t) {
+  const says = 'Empty: not bounded.', digits = { pattern: '[0-9]{1,9}', inputmode: 'numeric', says };
+  const fields = [
+    list('Destinations', 'to', { says: `Prefixes with the country code, such as +49, one per line. ${says}` }),
+    amount('Price per minute', 'perMinute', { says }), text('Concurrent calls', 'atOnce', digits),
+    amount('Daily spending limit', 'aDay', { says }), amount('Credit limit', 'creditLimit', { says }),
+    text('Longest call in seconds', 'maxCallSeconds', digits),
+  ];
+  const old = { ...t.ceiling, to: t.ceiling?.to?.map((/** @type {string} */ prefix) => prefix === '*' ? prefix : '+' + prefix) ?? [] };
+  const whole = (/** @type {string} */ typed) => typed === '' ? undefined : Number(typed); // 0 is a ceiling too
+  const save = (/** @type {Values} */ { atOnce, maxCallSeconds, ...values }) =>
+    edit(path('tokens', t.id), { ceiling: { ...filled(values), atOnce: whole(atOnce), maxCallSeconds: whole(maxCallSeconds) } });
+  if (await editObject(`Highest limits that ${t.name} may set`, fields, old, save)) toast('Saved.');
 }

@@ -46,6 +46,11 @@ export const draw = data => 'user' in data ? drawUser(data) : drawList(data);
 /** @param {User} user */
 const registration = user => user.phones?.length ? word('Online', 'on') : word('Offline', 'soft');
 
+/** @param {User} user */
+function forwardedTo({ forwarding: f }) {
+  return f && [...new Set([f.always, f.busy, f.noAnswer, f.unregistered].filter(Boolean))].join(', ');
+}
+
 /** @type {import('../listing.js').Column<User>[]} */
 const columns = [
   ['Name', user => link(userPage(user), user.name ?? user.username)],
@@ -53,6 +58,7 @@ const columns = [
   ['Username', user => h('code', { class: 'username' }, user.username)],
   ['Phone', registration],
   ['Outside calls', user => user.callsOut ? 'Allowed' : 'Not allowed'],
+  ['Forwarded to', forwardedTo],
   ['Account', user => user.accountName],
 ];
 

@@ -4,7 +4,8 @@ import { get, path } from '../../api.js';
 import { button, h, table, time } from '../../dom.js';
 import { Listing } from '../../listing.js';
 import { facts, head, link, panel } from '../../parts.js';
-import { day, exact, money, number, telephone } from '../../words.js';
+import { day, exact, money, number, span, telephone } from '../../words.js';
+import { blockButton } from '../customers/blocks.js';
 import { actionPanel, breadcrumbs, isOperator, removeRestorable, restore } from '../customers/common.js';
 import { status } from './columns.js';
 import { editCallLimits, editSettings } from './forms.js';
@@ -42,6 +43,7 @@ function actions(a) {
   const condition = 'It must have a balance of zero, no live calls, and no rooms, SIP users, numbers, callbacks or tokens.';
   return [
     button('Top up', () => topUp(a), { class: 'main' }), button('Adjust', () => adjust(a)), button('Refund', () => refund(a)),
+    a.blockedBy !== 'customer' && blockButton('accounts', a),
     button('Remove', () => removeRestorable('accounts', a, condition), { class: 'danger' }),
   ];
 }
@@ -53,7 +55,7 @@ function balance(a) {
     ['Balance', figure(a.balance)],
     ['Available funds', figure(a.funds)],
     ['Reserved for calls', figure(a.reserved)],
-    ['Status', [status(a), a.removedAt && [' ', time(a.removedAt)]]],
+    ['Status', [status(a), a.blockedBy === 'customer' && ' with its customer', a.removedAt && [' ', time(a.removedAt)]]],
   ]);
 }
 
@@ -65,6 +67,8 @@ const settings = a => facts([
   ['Low balance alert', a.lowBalance ? `Below ${money(a.lowBalance, a.currency)}` : 'Off'],
   ['Offline credit', a.offlineCredit ? money(a.offlineCredit, a.currency) : 'Default'],
   ['Participant limit', a.maxParticipants ? number(a.maxParticipants) : 'No limit'],
+  ['Inbound call limit', a.maxInboundCalls ? number(a.maxInboundCalls) : 'No limit'],
+  ['Longest call', a.maxCallSeconds ? span(a.maxCallSeconds) : 'No limit'],
   ['Ad-hoc conferences', a.adHocConferences ? 'Allowed' : 'Not allowed'],
   ['Video', a.video ? 'Allowed' : 'Not allowed'],
   ['Video participant limit', a.maxVideoParticipants ? number(a.maxVideoParticipants) : 'No limit'],

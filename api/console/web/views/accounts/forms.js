@@ -14,7 +14,7 @@ const tariff = (/** @type {string} */ says) => picker('Tariff', 'tariffId', { pa
 const product = picker('Product', 'productId', { path: '/products' }, { says: 'Optional. Its tariffs take precedence.' });
 const creditLimit = amount('Credit limit', 'creditLimit', { says: 'How far below zero the balance may go. Empty: prepaid.' });
 const participants = integer('Participant limit', 'maxParticipants', { says: 'At once, in all its conferences. Empty: no limit.' });
-const blocked = checkbox('Blocked', 'blocked', { says: 'New calls are refused.' });
+const blocked = checkbox('Blocked', 'blocked', { says: 'New calls are refused, and live calls get no further funds.' });
 
 /** addAccount opens the new account's page, unless the form was opened for one customer. */
 export async function addAccount(customerName = '') {
@@ -34,6 +34,8 @@ export async function addAccount(customerName = '') {
 export async function editSettings(a) {
   const fields = [
     name, tariff(`It must be in ${a.currency}. Live calls keep their prices.`), product, creditLimit, participants,
+    integer('Inbound call limit', 'maxInboundCalls', { says: 'Calls at once from outside the customer. Empty: no limit.' }),
+    integer('Longest call in seconds', 'maxCallSeconds', { says: 'A call is then ended. Empty: no limit.' }),
     checkbox('Allow video', 'video', { says: 'In its rooms and two-party calls.' }),
     integer('Video participant limit', 'maxVideoParticipants', { says: 'Those who send or receive video at once. Empty: no limit.' }),
     checkbox('Allow ad-hoc conferences', 'adHocConferences', { says: 'Conferences without a room, made from live calls.' }), blocked,

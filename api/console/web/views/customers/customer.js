@@ -12,6 +12,7 @@ import { accountColumns } from '../accounts/columns.js';
 import { addAccount } from '../accounts/forms.js';
 import { numberColumns } from '../numbers/columns.js';
 import { addNumber } from '../numbers/form.js';
+import { blockButton } from './blocks.js';
 import { actionPanel, breadcrumbs, removeRestorable, restore } from './common.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
@@ -41,9 +42,9 @@ export function draw({ customer, accountPage, numberPage }) {
   const condition = 'It must have no accounts, access numbers, people, tokens or webhooks.';
   return [
     trail,
-    head(customer.name, button('Rename', () => rename(customer)),
+    head(customer.name, button('Rename', () => rename(customer)), blockButton('customers', customer),
       button('Remove', () => removeRestorable('customers', customer, condition), { class: 'danger' })),
-    h('p', { class: 'soft' }, `Customer since ${day(customer.createdAt)}`),
+    h('p', { class: 'soft' }, customer.blockedBy && [word('Blocked', 'bad'), ' '], `Customer since ${day(customer.createdAt)}`),
     links(customer, related, link(path('office', customer.id), 'Office settings', { class: 'button' })),
     actionPanel('Accounts', button('New account', () => addAccount(customer.name)),
       accounts.draw(accountPage, accountColumns(false), 'An account holds the balance that pays for rooms and calls. Add one first.')),

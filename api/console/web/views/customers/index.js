@@ -2,7 +2,7 @@
 
 import { path, post } from '../../api.js';
 import { toast } from '../../dialogs.js';
-import { button, h, time } from '../../dom.js';
+import { button, h, time, word } from '../../dom.js';
 import { editObject } from '../../editor.js';
 import { Listing } from '../../listing.js';
 import { head, link } from '../../parts.js';
@@ -42,7 +42,7 @@ export function draw(data, id = '') {
     head('Customers', link('/customers/removed', 'Removed', { class: 'button' }),
       link('/spreadsheets/customers', 'Spreadsheet', { class: 'button' }), button('New customer', add, { class: 'main' })),
     tabs('customers'),
-    listing.draw(data, [nameColumn, ['Created', c => day(c.createdAt)]],
+    listing.draw(data, [nameColumn, ['Created', c => day(c.createdAt)], ['Status', c => c.blockedBy ? word('Blocked', 'bad') : 'Active']],
       ['A customer is an organization with its own accounts, rooms and phones. ', link('/customers/new', 'Add the first customer'), '.']),
   ];
 }

@@ -3,7 +3,7 @@
 import { edit, path, post } from '../../api.js';
 import { variants } from '../../choices.js';
 import { toast } from '../../dialogs.js';
-import { editObject, filled, text } from '../../editor.js';
+import { checkbox, editObject, filled, text } from '../../editor.js';
 import { changed } from '../../forms.js';
 import { telephone } from '../../words.js';
 import { customerID, customerPicker } from '../customers/common.js';
@@ -27,10 +27,12 @@ function show(title, old, save, verb) {
     customerPicker({ says: 'Empty: all customers share the number, unless its destination belongs to one.', onchange }),
     text('Language', 'language', { required: true, maxlength: 35, says: 'Of the prompts, such as en or de.' }),
     variants('Leads to', 'leadsTo', kinds),
+    checkbox('Show withheld numbers', 'showsWithheld', { says: 'The customer can read them in its records, as for a toll-free number.' }),
   ];
-  return editObject(title, fields, formValues(old), async values => {
+  return editObject(title, fields, { showsWithheld: old.showsWithheld, ...formValues(old) }, async values => {
     const customerId = await customerID(values.customer), kind = kinds.find(k => k.value === values.leadsTo);
-    return save({ number: values.number, language: values.language, customerId, ...await kind?.body({ ...values, customerId }, old) });
+    const { number, language, showsWithheld } = values;
+    return save({ number, language, showsWithheld, customerId, ...await kind?.body({ ...values, customerId }, old) });
   }, verb);
 }
 

@@ -125,8 +125,9 @@ export async function removeRate(t, r) {
     return toast('Withdrew the scheduled change.');
   }
   const [question, verb] = r.state === 'blocked' ? [`Unblock ${what}?`, 'Unblock'] : [`Remove the rate for ${what}?`, 'Remove'];
-  const without = { incoming: 'the calls are free', video: 'video is free', transcription: 'transcription is free' }[r.service]
-    ?? 'the calls are refused';
+  const without = {
+    incoming: 'the calls are free', 'on-net': 'the calls are free', video: 'video is free', transcription: 'transcription is free',
+  }[r.service] ?? 'the calls are refused';
   const consequence = `From now on, the longest other prefix that matches applies. Without one, ${without}.`;
   if (!await ask(question, consequence, verb, true)) return false;
   await put(ratesOf(t), { ...keyOf(r), ...noPrice, name: r.name, state: 'removed' });

@@ -1,0 +1,121 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// BlockWait is the usual Config.BlockWait. A node needs about two seconds to see a block.
+	BlockWait = 6 * time.Second
+	// endingInterval is how often a block looks for calls that have not ended.
+	endingInterval = 200 * time.Millisecond
+)
+
+// blocks has the handlers that stop an account or a customer at once.
+type blocks struct{ server *server }
+
+func registerBlocks(s *server) {
+	h, refusals := blocks{s}, []int{http.StatusNotFound, http.StatusConflict}
+	const ending = "The response is sent when the calls have ended at all sites, or after six seconds."
+	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/block", id: "block-account", tag: "Accounts",
+		summary: "Block an account and end its calls", doc: ending + " To lift the block, set the account's blocked to false.",
+		access: auth.Operator, errors: refusals}, h.blockAccount)
+	register(s, endpoint{method: http.MethodPost, path: "/customers/{customer}/block", id: "block-customer", tag: "Customers",
+		summary: "Block all accounts of a customer and end their calls", doc: ending + " The customer gets no new account meanwhile.",
+		access: auth.Operator, errors: refusals}, h.blockCustomer)
+	register(s, endpoint{method: http.MethodPost, path: "/customers/{customer}/unblock", id: "unblock-customer", tag: "Customers",
+		summary: "Lift a customer's block", doc: "Accounts that are blocked on their own stay so.", access: auth.Operator, errors: refusals},
+		h.unblockCustomer)
+}
+
+// blockerOf returns the authority of the caller's blocks.
+func blockerOf(ctx context.Context) store.Blocker {
+	if auth.CallerOf(ctx).Role == store.TokenReseller {
+		return store.BlockedByReseller
+	}
+	return store.BlockedByOperator
+}
+
+// mayLift refuses a reseller who would lift the operator's block.
+func mayLift(ctx context.Context, block store.Blocker) error {
+	if own := blockerOf(ctx); own.Stronger(block) != own && !fault.Planted(fault.BlockLifted) {
+		return problem.New(http.StatusForbidden, "the operator has set this block, so only an operator can lift it")
+	}
+	return nil
+}
+
+func (h blocks) blockAccount(ctx context.Context, in *Named) (*reply[v1.Blocked], error) {
+	var a store.Account
+	err := h.server.draft(ctx, func(ctx context.Context, s *server) (err error) {
+		if a, err = s.account(ctx, in.Account); err == nil {
+			block := store.AccountEdit{Blocked: new(true), BlockedBy: blockerOf(ctx), EndsCalls: true}
+			a, err = s.Store.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, block)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	blocked := map[store.AccountID]bool{a.ID: true}
+	return h.awaitEnd(ctx, a.CustomerID, func(c control.Call) bool { return !control.Concerns(&c, blocked) }), nil
+}
+
+func (h blocks) blockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Blocked], error) {
+	c, err := h.setBlock(ctx, in.Customer, blockerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
+	return h.awaitEnd(ctx, c.ID, func(control.Call) bool { return false }), nil
+}
+
+func (h blocks) unblockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
+	c, err := h.setBlock(ctx, in.Customer, "")
+	if err != nil {
+		return nil, err
+	}
+	return &reply[v1.Customer]{customerView(c)}, nil
+}
+
+// setBlock lifts a customer's block if by is empty.
+func (h blocks) setBlock(ctx context.Context, idOrName string, by store.Blocker) (store.Customer, error) {
+	c, err := h.server.customer(ctx, idOrName)
+	if err != nil {
+		return c, err
+	}
+	id := c.ID
+	err = h.server.Store.Draft(ctx, func(ctx context.Context, d store.Draft) (err error) {
+		if c, err = d.Customer(ctx, store.Scope{}, id); err == nil && by == "" {
+			err = mayLift(ctx, c.BlockedBy)
+		}
+		if err == nil {
+			c, err = d.BlockCustomer(ctx, id, by)
+		}
+		return err
+	})
+	return c, err
+}
+
+// awaitEnd waits for the end of a customer's calls, except those that are spared.
+func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, spared func(control.Call) bool) *reply[v1.Blocked] {
+	clock := h.server.Clock
+	for end := clock.Now().Add(h.server.BlockWait); ; {
+		calls, whole := h.server.Switchboard.Board().Live(ctx, control.Filter{Scope: store.Scope{CustomerID: customer}})
+		if calls = slices.DeleteFunc(calls, spared); len(calls) == 0 || !clock.Now().Before(end) || ctx.Err() != nil {
+			return &reply[v1.Blocked]{v1.Blocked{LiveCalls: len(calls), Partial: !whole}}
+		}
+		select {
+		case <-clock.After(endingInterval):
+		case <-ctx.Done():
+		}
+	}
+}

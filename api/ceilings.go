@@ -1,0 +1,68 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+// ceilingView returns nil for a token without a ceiling.
+func ceilingView(c store.Ceiling) *v1.Ceiling {
+	if c.IsZero() {
+		return nil
+	}
+	return &v1.Ceiling{To: c.To, PerMinute: c.Price, AtOnce: c.AtOnce, ADay: c.ADay, CreditLimit: c.CreditLimit,
+		MaxCallSeconds: int(c.MaxCallTime / time.Second)}
+}
+
+// setCeiling replaces a token's ceiling, unless none is given.
+func setCeiling(c Config, t *store.APIToken, given *v1.Ceiling) error {
+	if given == nil {
+		return nil
+	}
+	to, err := readPrefixes(c.Country, "ceiling.to", given.To)
+	t.Ceiling = store.Ceiling{To: to, Price: given.PerMinute, AtOnce: given.AtOnce, ADay: given.ADay, CreditLimit: given.CreditLimit,
+		MaxCallTime: time.Duration(given.MaxCallSeconds) * time.Second}
+	if err != nil || t.Ceiling.IsZero() {
+		return err
+	}
+	return needFraudLimits(c)
+}
+
+// checkCeiling refuses a change of an account that raises a limit above the caller's ceiling.
+func checkCeiling(ctx context.Context, country telephone.Country, before, after store.Account) error {
+	if limit := auth.CallerOf(ctx).Ceiling.Exceeded(before, after, country.Code()); limit != "" && !fault.Planted(fault.CeilingIgnored) {
+		return problem.New(http.StatusForbidden, "this exceeds the reseller's ceiling (%s); only an operator can raise it", limit)
+	}
+	return nil
+}
+
+// needFraudLimits refuses a limit that a node of the previous release would ignore.
+func needFraudLimits(c Config) error {
+	if err := c.Cluster.Supports(membership.FraudLimits); err != nil {
+		return problem.New(http.StatusConflict, "%s", err)
+	}
+	return nil
+}
+
+// readPrefixes reads allowed destinations as people type them.
+func readPrefixes(country telephone.Country, field string, typed []string) (prefixes []string, err error) {
+	for _, text := range typed {
+		prefix := store.AnyNumber
+		if text != store.AnyNumber {
+			if prefix, err = country.Prefix(text); err != nil {
+				return nil, problem.New(http.StatusUnprocessableEntity, "%s: %s", field, err)
+			}
+		}
+		prefixes = append(prefixes, prefix)
+	}
+	return prefixes, nil
+}

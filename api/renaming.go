@@ -1,0 +1,36 @@
+package api
+
+import (
+	"context"
+	"errors"
+
+	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// renaming is a SIP user's new name within a customer. The name is empty if the user has left the customer.
+type renaming struct {
+	customer  store.CustomerID
+	old, name string
+}
+
+// noteRenamed has the office state follow a user once the draft is saved. The store sees to its own references.
+func noteRenamed(ctx context.Context, s *server, before, after store.SIPUser) {
+	if before.AccountID == "" || before.Realm != s.Realm || before.Username == after.Username && before.AccountID == after.AccountID {
+		return
+	}
+	was, _ := s.Store.Account(ctx, store.Scope{}, before.AccountID) // the draft has read both
+	is, _ := s.Store.Account(ctx, store.Scope{}, after.AccountID)
+	if was.CustomerID != is.CustomerID {
+		s.renamed = append(s.renamed, renaming{was.CustomerID, before.Username, ""})
+	} else if before.Username != after.Username {
+		s.renamed = append(s.renamed, renaming{was.CustomerID, before.Username, after.Username})
+	}
+}
+
+// follow rewrites the colleagues' forwardings and speed dials.
+func (r renaming) follow(state *officestate.State) error {
+	return errors.Join(forwarding.New(state).FollowUser(r.customer, r.old, r.name), speeddial.New(state).FollowUser(r.customer, r.old, r.name))
+}

@@ -1,0 +1,70 @@
+package call
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Blocks ends the calls of blocked accounts. Each node reads the blocks itself, so one also reaches a site that was cut off, and a
+// call that was failing over.
+type Blocks struct {
+	Catalogue interface {
+		AccountsEndingCalls(context.Context) ([]store.AccountID, error)
+	}
+	reading atomic.Bool
+}
+
+// Poll does not wait. Call it about once a second.
+func (b *Blocks) Poll(n *Node) {
+	if n.Calls.Len() == 0 || fault.Planted(fault.BlockKeepsCalls) || b.reading.Swap(true) {
+		return
+	}
+	n.Tasks.Notify(func(ctx context.Context) {
+		defer b.reading.Store(false)
+		asked := n.Clock.Now()
+		accounts, err := b.Catalogue.AccountsEndingCalls(ctx)
+		if err != nil {
+			n.Logger.Debug("reading the blocked accounts failed", "error", err)
+		} else if len(accounts) > 0 {
+			endCalls(n, accounts, asked)
+		}
+	})
+}
+
+// endCalls spares the calls that have begun since the accounts were read, because a block may have been lifted meanwhile.
+func endCalls(n *Node, accounts []store.AccountID, asked time.Time) {
+	blocked := map[store.AccountID]bool{}
+	for _, id := range accounts {
+		blocked[id] = true
+	}
+	for _, c := range n.Calls.all() {
+		v := c.Live()
+		switch {
+		case v == nil || v.StartedAt.After(asked) || !control.Concerns(v, blocked):
+		case v.Direction == Outbound && v.Status == control.Ringing:
+			c.Cancelled.byBlock.Store(true)
+			c.Cancelled.Set()
+		default:
+			c.Do(func() { c.Release(store.CauseBlocked) })
+		}
+	}
+}
+
+// Cancellation stops the ringing of an outbound call. Any goroutine may use it.
+type Cancellation struct {
+	Latch
+	byBlock atomic.Bool
+}
+
+// Cause returns that of a call which it has stopped.
+func (c *Cancellation) Cause() store.ReleaseCause {
+	if c.byBlock.Load() {
+		return store.CauseBlocked
+	}
+	return store.CauseProgram
+}

@@ -1,0 +1,26 @@
+package call
+
+import (
+	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// ShowAsGuest gives a phone that calls a service of another customer the identity that a carrier would pass on. It does nothing to
+// any other call.
+func ShowAsGuest(c *Call, of store.CustomerID) {
+	p := &c.Party
+	if c.Outgoing() || of == "" || p.Customer == "" || p.Customer == of || c.Row.Guest || fault.Planted(fault.GuestNamed) {
+		return
+	}
+	c.Row.Guest, c.Row.From, p.Name = true, "+"+p.Outside, ""
+	if p.Outside == "" {
+		c.Row.From, c.Row.Withheld = Anonymous, true
+	}
+}
+
+// concealed reports whether the records must hide the remote party from the customer. Its own users are never hidden from it.
+func concealed(c *Call) bool {
+	own := !c.Outgoing() && c.Party.Customer != "" && !c.Row.Guest
+	// A customer must not unmask its callers by passing them on to a number that shows them.
+	return c.Row.Withheld && !own && (!c.Number.ShowsWithheld || c.Peer().Internal)
+}

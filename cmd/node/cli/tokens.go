@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+func tokensCommand() *cobra.Command {
+	return group("tokens", "Manage API tokens", `API clients authenticate with a token. An operator token may do everything, a customer token
+everything for one customer, and a read-only token may read one customer's data. A reseller token manages several
+customers with their accounts and SIP users. An account token controls the calls and conferences of one account.`,
+		func(c *connection) []*cobra.Command {
+			one := thing[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
+			list := &cobra.Command{Use: "list", Short: "List API tokens", Args: cobra.NoArgs,
+				RunE: c.run(func(t task) error {
+					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
+						func(v v1.Token) []any {
+							customer := cmp.Or(v.CustomerName, v.CustomerID)
+							if v.CustomerNames != nil {
+								customer = strings.Join(*v.CustomerNames, ", ")
+							}
+							return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
+						})
+				})}
+			return []*cobra.Command{list, addToken(c), editToken(c, one), tokenCeiling(c, one),
+				one.removeForGood(c, "Name the token by id or name. Clients that use it are refused at once, and its audio streams end.")}
+		})
+}
+
+// tokenNamed is the id of a token that is given by name.
+func tokenNamed(t task, name string) (string, error) {
+	if isID(name) {
+		return name, nil
+	}
+	return pick(client.List[v1.Token](t, t.node, "/tokens", longPages()), "token", name,
+		func(v v1.Token) string { return v.ID }, func(v v1.Token) string { return v.Name })
+}
+
+func editToken(c *connection, one thing[v1.Token]) *cobra.Command {
+	var name string
+	var customers []string
+	var expires time.Duration
+	cmd := &cobra.Command{Use: "edit TOKEN", Short: "Change the name, expiry or customers of an API token, given by id or name",
+		Args: cobra.ExactArgs(1),
+		RunE: c.run(func(t task) error {
+			path, err := one.path(t, t.args[0])
+			if err != nil {
+				return err
+			}
+			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: given(t, "customer", &customers)}
+			if t.cmd.Flags().Changed("expires") {
+				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
+			}
+			var v v1.Token
+			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	cmd.Flags().StringVar(&name, "name", "", "new name")
+	cmd.Flags().StringArrayVar(&customers, "customer", nil, "a reseller's `CUSTOMER`, by id or name; repeat it to list all of them")
+	cmd.Flags().DurationVar(&expires, "expires", 0, "lifetime from now, such as 720h")
+	return cmd
+}
+
+func addToken(c *connection) *cobra.Command {
+	var in v1.NewToken
+	var customers []string
+	var expires time.Duration
+	cmd := &cobra.Command{Use: "add NAME", Short: "Add an API token and print its secret, once", Args: cobra.ExactArgs(1),
+		Example: "  conclave tokens add billing-export --role readonly --customer Demo --expires 8760h\n" +
+			"  conclave tokens add reception --role account --account acme-1\n" +
+			"  conclave tokens add partner --role reseller --customer Acme --customer Demo",
+		RunE: c.run(func(t task) (err error) {
+			in.Name = t.args[0]
+			switch {
+			case in.Role == "reseller":
+				in.Customers = given(t, "customer", &customers)
+			case len(customers) > 1:
+				return errors.New("only a token with --role reseller can have several customers")
+			case len(customers) == 1:
+				if in.CustomerID, err = t.customer(customers[0]); err != nil {
+					return err
+				}
+			}
+			if expires > 0 {
+				in.ExpiresAt = time.Now().Add(expires).UTC()
+			}
+			var v v1.TokenSecret
+			if err := client.Send(t, t.node, http.MethodPost, "/tokens", in, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	f := cmd.Flags()
+	f.StringVar(&in.Role, "role", "operator", "operator, reseller, customer, readonly or account")
+	f.StringArrayVar(&customers, "customer", nil, "`CUSTOMER` of a customer's or read-only token: id or name; repeat it for a reseller")
+	f.StringVar(&in.Account, "account", "", "`ACCOUNT` of an account token: id or name")
+	f.DurationVar(&expires, "expires", 0, "lifetime, such as 720h; 0: it never expires")
+	return cmd
+}
+
+func tokenCeiling(c *connection, one thing[v1.Token]) *cobra.Command {
+	var to []string
+	var price, perDay, credit money.Amount
+	var atOnce int
+	var callTime time.Duration
+	cmd := &cobra.Command{Use: "ceiling TOKEN", Short: "Set the highest limits that a reseller may give its accounts", Args: cobra.ExactArgs(1),
+		Long:    "Replaces the whole ceiling: a limit without a flag is not bounded. Existing accounts keep their limits.",
+		Example: "  conclave tokens ceiling partner --calls-to 49,43 --calls-a-day 50.00 --credit-limit 0",
+		RunE: c.run(func(t task) error {
+			path, err := one.path(t, t.args[0])
+			if err != nil {
+				return err
+			}
+			ceiling := v1.Ceiling{To: to, PerMinute: given(t, "calls-price", &price), AtOnce: given(t, "calls-at-once", &atOnce),
+				ADay: given(t, "calls-a-day", &perDay), CreditLimit: given(t, "credit-limit", &credit)}
+			if seconds, err := givenSeconds(t, "max-call-time", callTime, store.LongestCallLimit); err != nil {
+				return err
+			} else if seconds != nil {
+				ceiling.MaxCallSeconds = *seconds
+			}
+			if t.cmd.Flags().Changed("calls-to") && len(to) == 0 {
+				return errors.New("--calls-to is empty: list prefixes, or leave the flag out to allow all")
+			}
+			var v v1.Token
+			if err := client.Send(t, t.node, http.MethodPatch, path, v1.TokenEdit{Ceiling: &ceiling}, &v); err != nil {
+				return err
+			}
+			return t.one(v)
+		})}
+	f := cmd.Flags()
+	f.StringSliceVar(&to, "calls-to", nil, "prefixes within which its accounts' destinations must stay, such as 49,43")
+	addAmount(cmd, &price, "calls-price", "highest limit of the price per minute")
+	f.IntVar(&atOnce, "calls-at-once", 0, "highest limit of concurrent outbound calls")
+	addAmount(cmd, &perDay, "calls-a-day", "highest daily spending limit")
+	addAmount(cmd, &credit, "credit-limit", "highest credit limit")
+	f.DurationVar(&callTime, "max-call-time", 0, "highest limit of a call's length, such as 4h")
+	f.Bool("none", false, "remove the ceiling")
+	limits := []string{"calls-to", "calls-price", "calls-at-once", "calls-a-day", "credit-limit", "max-call-time"}
+	cmd.MarkFlagsOneRequired(append(limits, "none")...)
+	for _, limit := range limits {
+		cmd.MarkFlagsMutuallyExclusive(limit, "none")
+	}
+	return cmd
+}
