@@ -51,6 +51,10 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	callers := []one{w.callRoom("beta-1", small), w.callRoom("gamma-1", small)}
 	w.awaitStays(2)
 	w.until("beta has a lease", func() bool { return w.leased("beta-1", "small") > 0 })
+	// If the cut took the response to its report, beta would have to keep that stay's share leased too.
+	w.until("beta knows that its stay is stored", func() bool {
+		return w.count("SELECT count(*) FROM call_step WHERE step = 'authorize'") == 2 && w.metrics("beta-1")["conclave_journal_records"] == 0
+	})
 	w.cut("beta", "db")
 	for range 6 {
 		callers = append(callers, w.callRoom("alpha-1", small))
