@@ -106,7 +106,7 @@ func NewCluster(c Config) *Cluster {
 // home site is unreachable the conference is local, and while this site has no quorum this node hosts it. over is an assignment
 // that has ended, or zero; a new one of the same kind replaces it.
 func (c *Cluster) Locate(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
-	return c.find(ctx, room, over, c.config.Welcomes)
+	return c.find(ctx, room, over, lookup{usable: c.unlessSilent(c.config.Welcomes), patient: true})
 }
 
 // Follow is Locate for a caller who is in, or has just lost, the conference of the assignment from. The callers of a local
@@ -118,13 +118,13 @@ func (c *Cluster) Follow(ctx context.Context, room store.Room, from, over Assign
 			return a, nil
 		}
 	}
-	return c.find(ctx, room, over, c.config.Reachable)
+	return c.find(ctx, room, over, lookup{usable: c.unlessSilent(c.config.Reachable)})
 }
 
 // Main is Follow for a caller who must not be moved to a local conference. It fails while the main one cannot be reached, and
 // does not wait for the hold-down of its site.
 func (c *Cluster) Main(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
-	return c.main(ctx, room, over, func(site string) bool { return !c.isSilent(site, recheck) })
+	return c.main(ctx, room, over, lookup{usable: func(site string) bool { return !c.isSilent(site, recheck) }})
 }
 
 // MayReturn reports whether an interruption of a room's main conference may still be a short one: the probes have not given its
@@ -149,8 +149,8 @@ func (c *Cluster) Healed(room store.Room, alone bool) bool {
 func (c *Cluster) Healing(room store.Room) bool { return c.config.Returning(c.Home(room.HomeSite)) }
 
 // find is Locate, with another site asked only if it is usable.
-func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, usable func(site string) bool) (Assignment, error) {
-	a, err := c.main(ctx, room, over, c.unlessSilent(usable))
+func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, l lookup) (Assignment, error) {
+	a, err := c.main(ctx, room, over, l)
 	switch home := c.Home(room.HomeSite); {
 	case err == nil:
 		return a, nil
@@ -165,14 +165,14 @@ func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, us
 }
 
 // main asks the room's home site for its main conference.
-func (c *Cluster) main(ctx context.Context, room store.Room, over Assignment, usable func(site string) bool) (Assignment, error) {
+func (c *Cluster) main(ctx context.Context, room store.Room, over Assignment, l lookup) (Assignment, error) {
 	home := c.Home(room.HomeSite)
 	if home == c.config.Self.Site {
 		return c.here(ctx, room.ID, store.KindMain, over.of(store.KindMain))
 	}
-	a, err := c.askHome(ctx, home, room, over.of(store.KindMain), usable)
+	a, err := c.askHome(ctx, home, room, over.of(store.KindMain), l)
 	if errors.Is(err, ErrNotHome) && home != room.HomeSite { // its drain is over
-		return c.askHome(ctx, room.HomeSite, room, over.of(store.KindMain), usable)
+		return c.askHome(ctx, room.HomeSite, room, over.of(store.KindMain), l)
 	}
 	return a, err
 }

@@ -52,7 +52,7 @@ func (c *Cluster) WhereIs(ctx context.Context, room store.Room, over uint64, mix
 	case home:
 		return c.here(ctx, room.ID, store.KindMain, over, mixers...)
 	case room.HomeSite:
-		return c.askHome(ctx, home, room, over, c.unlessSilent(c.config.Welcomes), mixers...) // who asks has decided whom to trust
+		return c.askHome(ctx, home, room, over, lookup{usable: c.unlessSilent(c.config.Welcomes)}, mixers...)
 	}
 	return Assignment{}, fmt.Errorf("room %s of site %s: %w", room.ID, room.HomeSite, ErrNotHome)
 }
@@ -69,5 +69,5 @@ func (c *Cluster) MoveAway(ctx context.Context, room store.Room, kind store.Conf
 	if c.Stays(room, kind) {
 		return c.here(ctx, room.ID, kind, epoch)
 	}
-	return c.askHome(ctx, c.Home(room.HomeSite), room, epoch, c.unlessSilent(c.config.Reachable))
+	return c.askHome(ctx, c.Home(room.HomeSite), room, epoch, lookup{usable: c.unlessSilent(c.config.Reachable)})
 }

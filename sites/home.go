@@ -9,11 +9,18 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// askHome asks the room's home site, or the one that stands in for it: a few of its nodes at once, of which the first
-// answer holds. A site without a sign of life is not waited for; one that lives and is
-// electing is. Nor is one asked that may not be used.
-func (c *Cluster) askHome(ctx context.Context, site string, room store.Room, over uint64, usable func(site string) bool, given ...store.Place) (Assignment, error) {
-	if !usable(site) {
+// lookup is the policy for asking another site.
+type lookup struct {
+	usable func(site string) bool
+	// patient waits for a silent site for as long as it is usable. A local conference that a new caller opens stays separate from the
+	// main one, which a delay of a second must not cause.
+	patient bool
+}
+
+// askHome asks the room's home site, or the one that stands in for it: a few of its nodes at once, of which the first answer holds.
+// It waits for a site that answers a ping, because that may be electing a leader.
+func (c *Cluster) askHome(ctx context.Context, site string, room store.Room, over uint64, l lookup, given ...store.Place) (Assignment, error) {
+	if !l.usable(site) {
 		return Assignment{}, fmt.Errorf("site %s is not reachable", site)
 	}
 	nodes := first(of(c.config.Nodes(), site, room.ID), askNodes)
@@ -29,13 +36,21 @@ func (c *Cluster) askHome(ctx context.Context, site string, room store.Room, ove
 			a, err := c.config.Peers.WhereIs(ctx, node.Place, room, over, mixers...)
 			answers <- answer{a, err}
 		}()
-		go func() {
-			ctx, cancel := context.WithTimeout(ctx, pingTime)
-			defer cancel()
-			signs <- c.config.Peers.Ping(ctx, node.Place)
-		}()
+		go func() { signs <- c.ping(ctx, node.Place, l) }()
 	}
 	return c.firstAnswer(site, len(nodes), answers, signs)
+}
+
+func (c *Cluster) ping(ctx context.Context, node store.Place, l lookup) error {
+	for {
+		within, cancel := context.WithTimeout(ctx, pingTime)
+		err := c.config.Peers.Ping(within, node)
+		timedOut := within.Err() != nil && ctx.Err() == nil
+		cancel()
+		if err == nil || !timedOut || !l.patient || !l.usable(node.Site) {
+			return err
+		}
+	}
 }
 
 type answer struct {

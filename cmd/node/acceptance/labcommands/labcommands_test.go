@@ -34,6 +34,8 @@ func TestALabFromUpToDown(t *testing.T) {
 	u.isTold("there is a lab in "+u.dir+" already", "up")
 	u.sees(`a +123456 +a-1 ready, a-2 ready +b up\nb +234567 +b-1 ready, b-2 ready +a up`, "status")
 
+	// A machine that stalls for seconds while b joins gives it a local conference, which must not last.
+	u.sees("bridge", "exec", "a", "--", u.program, "rooms", "edit", "Room 123456", "--after-cut", "bridge", "-o", "json")
 	a := u.opens("call", "--site", "A", "--code", "123456", "--tone", "420")
 	b := u.opens("call", "--site", "b", "--code", "123456", "--tone", "700")
 	a.shows("hears 700 Hz")

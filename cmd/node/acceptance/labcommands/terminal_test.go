@@ -154,6 +154,9 @@ func (u *user) opens(args ...string) *terminal {
 	u.Cleanup(func() {
 		_ = t.cmd.Process.Kill() // it may have ended
 		<-t.ended
+		if all, _ := t.read(); u.Failed() {
+			u.Logf("%s:\n%s", t.name, all)
+		}
 	})
 	return t
 }
