@@ -48,10 +48,6 @@ type Group struct {
 	waiting sync.WaitGroup // for futures of Raft; Add under mu, and not once closed
 }
 
-// The pre-vote extension is off, without a word in the log that anyone reads, when
-// the transport does not have it.
-var _ raft.WithPreVote = (*raft.NetworkTransport)(nil)
-
 // Start opens the log and takes part in the group until Close. The group may not have a leader yet when Start returns. If Start
 // fails, it closes the listener.
 func Start(cfg Config) (*Group, error) {
@@ -84,10 +80,10 @@ func Start(cfg Config) (*Group, error) {
 }
 
 func (g *Group) startRaft(streams *streams) (*raft.Raft, error) {
-	transport := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+	transport := &transport{ctx: g.ctx, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: streams, ServerAddressProvider: g.addresses, MaxPool: connections, MaxRPCsInFlight: inFlight,
 		Timeout: g.cfg.Timing.Election, Logger: g.logger,
-	})
+	})}
 	store := &terms{onDisk: g.disk.store, logger: g.logger}
 	if err := g.beginAnew(store, transport); err != nil {
 		return nil, errors.Join(err, transport.Close())
@@ -100,6 +96,7 @@ func (g *Group) startRaft(streams *streams) (*raft.Raft, error) {
 	if err != nil {
 		return nil, errors.Join(err, transport.Close())
 	}
+	transport.raft.Store(r)
 	r.RegisterObserver(g.leadership.observer())
 	return r, nil
 }
