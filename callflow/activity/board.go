@@ -40,6 +40,9 @@ type source struct {
 	heard   time.Time
 	stale   map[store.CallID]bool // from before a snapshot that is still being read
 	route   route
+	log     uint64 // of its run, if it is followed directly
+	// inherited are the answered dialogs of its last run. They are about to fail over, and are kept as long as those of a silent node.
+	inherited map[store.CallID]time.Time
 }
 
 // route is the way by which a node's changes arrive. A new one must begin with a snapshot.
@@ -140,11 +143,22 @@ func (b *Board) Learn(node store.Place, page feed.Page[Dialog]) (applied bool) {
 	b.change(func(c *changes) {
 		if applied = page.Restart || b.nodes[node] != nil && b.nodes[node].route == direct; applied {
 			s := b.sourceOf(node)
-			s.heard, s.route = b.clock.Now(), direct
+			if s.route == direct && s.log != page.Next.Log {
+				s.inherit()
+			}
+			s.heard, s.route, s.log = b.clock.Now(), direct, page.Next.Log
 			b.apply(node, page, c)
 		}
 	})
 	return applied
+}
+
+func (s *source) inherit() {
+	for id, d := range s.dialogs {
+		if d.Answered {
+			s.inherited[id] = cmp.Or(s.inherited[id], s.heard.Add(Lease))
+		}
+	}
 }
 
 func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
@@ -152,11 +166,14 @@ func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
 	if page.Restart {
 		s.stale = map[store.CallID]bool{}
 		for id := range s.dialogs {
-			s.stale[id] = true
+			if _, kept := s.inherited[id]; !kept {
+				s.stale[id] = true
+			}
 		}
 	}
 	for _, d := range page.Items {
 		delete(s.stale, d.Call)
+		delete(s.inherited, d.Call)
 		if d.Node = node; d.Party == (Party{}) {
 			b.drop(s, d.Call, c)
 		} else {
@@ -175,6 +192,12 @@ func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
 func (b *Board) Expire() {
 	b.change(func(c *changes) {
 		for node, s := range b.nodes {
+			for id, until := range s.inherited {
+				if !b.clock.Now().Before(until) || b.calls[id].Node != node {
+					delete(s.inherited, id)
+					b.drop(s, id, c)
+				}
+			}
 			if node == b.place || b.clock.Since(s.heard) < Lease {
 				continue
 			}
@@ -205,7 +228,7 @@ func (b *Board) change(f func(*changes)) {
 
 func (b *Board) sourceOf(node store.Place) *source {
 	if b.nodes[node] == nil {
-		b.nodes[node] = &source{dialogs: map[store.CallID]Dialog{}}
+		b.nodes[node] = &source{dialogs: map[store.CallID]Dialog{}, inherited: map[store.CallID]time.Time{}}
 	}
 	return b.nodes[node]
 }
@@ -238,7 +261,7 @@ func (b *Board) drop(s *source, id store.CallID, c *changes) {
 	}
 	b.hide(id, c)
 	for node, other := range b.nodes {
-		if d, has := other.dialogs[id]; has && (node == b.place || b.clock.Since(other.heard) < 2*feed.Wait) {
+		if d, has := other.dialogs[id]; has && other.inherited[id].IsZero() && (node == b.place || b.clock.Since(other.heard) < 2*feed.Wait) {
 			b.put(other, d, c)
 		}
 	}

@@ -134,3 +134,27 @@ func TestRestartedNodeLosesItsDialogs(t *testing.T) {
 		t.Errorf("the watcher has %d dialogs", got)
 	}
 }
+
+func TestLampsDoNotFlickerWhenANodeIsBackBeforeItsCalls(t *testing.T) {
+	clock := clockwork.NewFakeClock()
+	a, b, watcher := boards(clock)
+	a.Set(Dialog{Party: bob, Call: "moves", Answered: true})
+	a.Set(Dialog{Party: bob, Call: "is lost", Answered: true})
+	f := &follower{from: a, to: watcher}
+	f.catchUp()
+	clock.Advance(time.Second)
+	f.from = NewBoard(a.place, clock)
+	f.catchUp()
+	expectNodes(t, watcher, bob, "a", "a")
+
+	b.Set(Dialog{Party: bob, Call: "moves", Answered: true})
+	heir := &follower{from: b, to: watcher}
+	heir.catchUp()
+	b.Remove("moves")
+	heir.catchUp()
+	expectNodes(t, watcher, bob, "a")
+	clock.Advance(Lease - time.Second)
+	f.catchUp()
+	watcher.Expire()
+	expectNodes(t, watcher, bob)
+}

@@ -30,5 +30,6 @@
 //	sending.go       NOTIFY
 //	replication.go   the records, and changes of the owner
 //	reroute.go       finds a phone by its registration
+//	resolve.go       follows renamed users and moved extensions
 //	revoke.go        ends the subscriptions of removed users and old passwords
 package notifier

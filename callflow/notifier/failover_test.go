@@ -117,6 +117,23 @@ func TestSubscriptionFollowsTheRegistration(t *testing.T) {
 	}
 }
 
+func TestSubscriptionReturnsToTheConnectionAfterEveryStall(t *testing.T) {
+	s := newSite(t)
+	a, b := s.start("a"), s.start("b")
+	ann := s.phone("ann", "tcp", b)
+	ann.register("")
+	k := ann.watch("bob")
+	for _, text := range []string{"after the first", "after the second"} {
+		a.learnsOf("b")
+		s.change(func() { s.dead["b"] = true })
+		s.owns("a:1 b:0")
+		s.change(func() { s.dead["b"] = false })
+		s.write("bob", text)
+		k.shows(text)
+		s.owns("a:0 b:1")
+	}
+}
+
 // Each side of a partition takes the other for dead, and both reach the phone.
 func TestNodeWithALeaderWinsAPartition(t *testing.T) {
 	s := newSite(t)

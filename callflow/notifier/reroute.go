@@ -57,8 +57,10 @@ func (s *Service) reroute(p *phone) {
 // registrationOf returns a registration of a phone with another flow. Each is tried once, so that two dead flows do not take turns.
 func (s *Service) registrationOf(p *phone, r *record) (_ registrar.Binding, found bool) {
 	for _, b := range s.config.Registrar.Bindings.Of(r.User, s.node.Clock.Now()) {
+		// After a stall, the node that has the connection may be alive again.
+		untried := b.Changed.After(r.Rerouted) || b.Node != s.node.Place && b.Flow == p.flow
 		switch {
-		case b.Proof != r.Proof || !b.Changed.After(r.Rerouted) || p.flow.Encrypted() && !b.Flow.Encrypted():
+		case b.Proof != r.Proof || !untried || p.flow.Encrypted() && !b.Flow.Encrypted():
 		case !p.hasRegistered(b, r.Instance) || s.config.Registrar.NodeOf(b) != b.Node:
 		case b.Node != s.node.Place || b.Flow != p.flow:
 			return b, true

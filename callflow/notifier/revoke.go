@@ -14,7 +14,8 @@ import (
 // A subscriber is looked up again after checkInterval. With more than 500 it takes longer, to spare the database.
 const checkInterval, checksPerSecond = 10 * time.Second, 50
 
-// checkUsers ends the subscriptions of users who were removed, or have another password or account, until ctx is done.
+// checkUsers ends the subscriptions of users who were removed, or have another password or account, until ctx is done. Those of
+// the others follow their resources.
 func (s *Service) checkUsers(ctx context.Context) {
 	tick := s.node.Clock.NewTicker(time.Second)
 	defer tick.Stop()
@@ -28,6 +29,8 @@ func (s *Service) checkUsers(ctx context.Context) {
 			for _, c := range s.dueForCheck() {
 				if s.isRevoked(ctx, c) {
 					s.revoke(c)
+				} else {
+					s.resolveAgain(ctx, c)
 				}
 			}
 			return nil

@@ -216,6 +216,20 @@ func TestRemovedUsersAndOldPasswordsLoseTheirSubscriptions(t *testing.T) {
 	cat.ends("noresource")
 }
 
+func TestALampFollowsItsExtensionToARenamedUser(t *testing.T) {
+	s := newSite(t)
+	s.users["bob"] = store.SIPUser{Username: "bob", AccountID: "acme", Extension: "102"}
+	k := s.phone("ann", "udp", s.start("a")).watch("102")
+	s.change(func() {
+		delete(s.users, "bob")
+		s.users["robert"] = store.SIPUser{Username: "robert", AccountID: "acme", Extension: "102"}
+	})
+	s.write("robert", "talks")
+	k.shows("talks")
+	s.write("robert", "has hung up")
+	k.shows("has hung up")
+}
+
 func TestLastNodeTellsPhonesToSubscribeAgain(t *testing.T) {
 	s := newSite(t)
 	a := s.start("a")

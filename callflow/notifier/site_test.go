@@ -172,6 +172,13 @@ func (s *site) Event() string       { return "note" }
 func (s *site) ContentType() string { return "text/plain" }
 
 func (s *site) Resolve(ctx context.Context, _ store.SIPUser, customer store.CustomerID, target string) (string, bool) {
+	s.change(func() {
+		for name, user := range s.users {
+			if user.Extension == target {
+				target = name
+			}
+		}
+	})
 	user, err := s.SIPUser(ctx, "", target)
 	return target, err == nil && store.CustomerID(user.AccountID) == customer
 }
