@@ -175,3 +175,21 @@ func TestPartyPrivacy(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnsentProvisionalResponseIsOnlyLost(t *testing.T) {
+	accepted := make(chan error, 1)
+	e := serve(t, Config{}, handlerFunc(func(ctx context.Context, in *Invite) {
+		socket := in.way.flow.(*udpFlow).socket.conn
+		_ = socket.SetWriteDeadline(time.Unix(1, 0))
+		_ = in.Ringing()
+		_ = socket.SetWriteDeadline(time.Time{})
+		_, _, err := in.Accept(ctx, []byte(testAnswer), newRecorder())
+		accepted <- err
+	}))
+	p := newPeer(t, address0(e, "udp"))
+	p.call()
+	if err := wait(t, accepted, "the end of Accept"); err != nil {
+		t.Fatal(err)
+	}
+	p.bye()
+}

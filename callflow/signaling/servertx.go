@@ -52,7 +52,11 @@ func (t texts) WriteMsg(m sip.Message) error {
 	if len(m.Body()) == 0 {
 		return nil // sipgo's own 100, for which ours was sent, or what is only for the state machine
 	}
-	return t.send(m.Body())
+	// A datagram that cannot be sent, as while a service address is away, is only lost. An error would end the transaction.
+	if err := t.send(m.Body()); t.network() != "UDP" {
+		return err
+	}
+	return nil
 }
 
 // respond sends a response. After a final one it is an error.
