@@ -397,6 +397,9 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 			orphaned.Store(true)
 			return true
 		}
+		if err != nil && !progress.Answered {
+			lostReport{Rung: progress, to: from}.repeat(d)
+		}
 		return wanted && err == nil
 	}
 	in := Invitation{

@@ -1,6 +1,7 @@
 package outbound
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -51,5 +52,26 @@ func (d *Dialer) Poll() {
 			d.node.Tasks.Go("call out", w.then)
 		}
 		return due || now.After(w.until)
+	})
+}
+
+// maxRepeats is how often a final report is sent again. With their timeouts, the attempts outlast a short partition.
+const maxRepeats = 10
+
+// lostReport is a final report that may not have arrived. Without it, the fork keeps its stay open until its ring time is over.
+type lostReport struct {
+	Rung
+	to      store.Place
+	repeats int
+}
+
+// repeat sends it again at the next poll.
+func (r lostReport) repeat(d *Dialer) {
+	d.when(func() bool { return r.repeats == maxRepeats }, func() bool { return true }, func() {
+		ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
+		defer cancel()
+		if _, err := d.config.Ringers.Rung(ctx, r.to, r.Rung); err != nil {
+			lostReport{r.Rung, r.to, r.repeats + 1}.repeat(d)
+		}
 	})
 }

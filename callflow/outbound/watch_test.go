@@ -1,0 +1,49 @@
+package outbound
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// lossyLink loses the first reports to a fork's node.
+type lossyLink struct {
+	Ringers
+	loses   int
+	arrived []Rung
+}
+
+func (l *lossyLink) Rung(_ context.Context, _ store.Place, r Rung) (bool, error) {
+	if l.loses--; l.loses >= 0 {
+		return false, context.DeadlineExceeded
+	}
+	l.arrived = append(l.arrived, r)
+	return true, nil
+}
+
+func TestALostFinalReportIsRepeated(t *testing.T) {
+	for loses, want := range map[int]int{1: 1, 2 + maxRepeats/2: 1, 2 + maxRepeats: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			link := &lossyLink{loses: loses}
+			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
+			in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c"}, func(*Rung) {})
+			if in.forked.isFirst() {
+				t.Error("an answer counts although its report was lost")
+			}
+			in.Told(store.Ending{Cause: store.CauseCancelled})
+			for range 2 * maxRepeats {
+				d.Poll()
+				synctest.Wait()
+			}
+			if len(link.arrived) != want || want > 0 && link.arrived[0].Cause != store.CauseCancelled || len(d.watches.list) > 0 {
+				t.Errorf("after %d losses: %+v arrived, %d are still due", loses, link.arrived, len(d.watches.list))
+			}
+		})
+	}
+}
