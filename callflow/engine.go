@@ -30,7 +30,7 @@ import (
 )
 
 const (
-	// mergeInterval is how often local conferences are checked for the end of a partition.
+	// mergeInterval is how often conferences are checked for the end of a partition, and for a newer assignment.
 	mergeInterval = 100 * time.Millisecond
 	// pollInterval is that of all other periodic work.
 	pollInterval = time.Second
@@ -150,8 +150,8 @@ func (e *Engine) poll(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if e.Focus.MergeLocal(); n%int(pollInterval/mergeInterval) == 0 {
-			e.Focus.Supersede()
+		e.Focus.MergeLocal()
+		if e.Focus.Supersede(); n%int(pollInterval/mergeInterval) == 0 {
 			e.Node.Poll()
 			e.blocks.Poll(e.Node)
 			e.Dialer.Poll()

@@ -35,6 +35,17 @@ func (c *Conference) GoHome() {
 	c.leave(store.EndMoved)
 }
 
+// StayLocal calls a merge off, because the partition is back. Otherwise its callers would be released, and lose each other.
+func (c *Conference) StayLocal() {
+	_ = c.command(func(*roster.Roster, time.Time) ([]roster.Event, error) {
+		if c.homeward {
+			c.homeward, c.leaveBy, c.why = false, time.Time{}, ""
+			c.publish(nil)
+		}
+		return nil, nil
+	})
+}
+
 // displacement is the partition that has taken callers of a local conference out of the main one.
 type displacement struct {
 	since   time.Time   // zero if there is none
@@ -78,6 +89,8 @@ func (c *Conference) leave(reason string) {
 		if c.leaveBy.IsZero() {
 			c.leaveBy, c.why = c.host.config.Clock.Now().Add(leaveTime), reason
 			c.publish(nil)
+		} else if reason == store.EndDrain { // the poll for newer assignments was faster
+			c.why = reason
 		}
 		return nil, nil // who is in is told its standing
 	})

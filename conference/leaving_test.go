@@ -61,3 +61,29 @@ func TestShortPartitionIsRemembered(t *testing.T) {
 		}
 	}
 }
+
+func TestAMergeIsCalledOff(t *testing.T) {
+	h := newHall(t, func(*Config, *store.Room) {})
+	one := h.join(store.RoleSpeaker)
+	c := one.seat.Conference()
+	awaitLeaving := func(want bool) {
+		for st := range one.seat.Standing() {
+			if st.Leaving == want && st.Homeward == want {
+				return
+			}
+		}
+		t.Fatal("the caller was released")
+	}
+	c.GoHome()
+	awaitLeaving(true)
+	c.StayLocal()
+	awaitLeaving(false)
+	h.clock.Advance(leaveTime)
+	if h.join(store.RoleSpeaker).seat.Conference() != c || h.member(one) == nil {
+		t.Fatal("the conference has not gone on")
+	}
+	h.host.Supersede(h.room.ID, store.KindMain, 100)
+	if c.StayLocal(); !c.Leaving() {
+		t.Error("a superseded conference stays")
+	}
+}
