@@ -38,6 +38,8 @@ func (b *Branch) connect() {
 	speakers, known := 0, map[store.ParticipantID]bool{}
 	for i := len(b.views) - 1; i >= 0; i-- { // the latest first
 		v := b.views[i]
+		// Not their sum: a conference whose focus has failed keeps the callers who have left since.
+		speakers = max(speakers, b.speakersIn(v))
 		for _, m := range v.roster.Members() {
 			if known[m.ID] {
 				continue
@@ -46,9 +48,7 @@ func (b *Branch) connect() {
 			at := cmp.Or(m.Node, v.focus)
 			mode := b.mode(m.ID)
 			f, line := far{at: at, to: mode.Aside.To, part: audienceOf(mode)}, b.reach(hub, lines, at)
-			if f.into, _ = b.routing.buses(mode); mode.Speaks && f.to == "" && f.part == "" {
-				speakers++
-			}
+			f.into, _ = b.routing.buses(mode)
 			b.routing.addLine(mode.Group, line)
 			b.routing.addLine(mode.Group, lines[v.focus]) // it reports the active speakers, and relays for a broken link
 			speaks := mode.Speaks && b.callers[m.ID] == nil && (mode.Aside.To == "" || b.callers[mode.Aside.To] != nil)
@@ -62,6 +62,16 @@ func (b *Branch) connect() {
 	}
 	b.mixer.SetSpeakers(speakers)
 	b.sendTo(slices.Collect(maps.Values(lines)))
+}
+
+// speakersIn counts the members of a conference who may speak into the main mix. The lock is held.
+func (b *Branch) speakersIn(v *view) (n int) {
+	for _, m := range v.roster.Members() {
+		if mode := b.mode(m.ID); mode.Speaks && mode.Aside.To == "" && audienceOf(mode) == "" {
+			n++
+		}
+	}
+	return n
 }
 
 // isConversation reports whether two parties talk as in a plain call. They have no gain control, because the level must not jump

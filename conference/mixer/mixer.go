@@ -225,7 +225,13 @@ func (m *Mixer) process(now time.Duration, by *session.Traffic) {
 
 // selectSpeakers selects the speakers of one mix. all counts those of other nodes too, if they are known.
 func (m *Mixer) selectSpeakers(may []*Port, all int) {
-	choose(may, m.config.MaxSpeakers, max(len(may), all))
+	speakers := len(may)
+	for _, p := range may {
+		if all > 0 && p.far != nil && !p.turn.sound { // it is in all, unless it has left
+			speakers--
+		}
+	}
+	choose(may, m.config.MaxSpeakers, max(speakers, all))
 	for _, p := range may {
 		m.settleTalk(p, p.turn.placed && p.input.activity.Voice)
 	}
