@@ -17,6 +17,8 @@ type LostParty struct {
 	Room        store.RoomID        `json:"Room"`
 	Epoch       uint64              `json:"Epoch"` // of the room's assignment to the node that gets the report
 	Participant store.ParticipantID `json:"Participant"`
+	// Outage is as in Parting. The link between the parties' nodes may be back before this report.
+	Outage time.Duration `json:"Outage,omitzero"`
 }
 
 // lostBridges has the rooms of such bridges. The host's lock guards it.
@@ -49,7 +51,9 @@ func (h *Host) LoseParty(p LostParty) error {
 		over = c.policy.TwoParty
 		_ = c.command(func(r *roster.Roster, now time.Time) (events []roster.Event, _ error) { // fails if it has ended
 			if c.policy.TwoParty {
-				events = r.LoseParty(now)
+				if events = r.LoseParty(now); len(events) > 0 {
+					c.parting.Outage = p.Outage
+				}
 				over = r.Ended() || len(events) > 0
 			}
 			return events, nil

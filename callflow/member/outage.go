@@ -96,16 +96,23 @@ func (o *outage) left(cause store.ReleaseCause) {
 	o.leftAt = m.call.Now()
 	transferred := cause == store.CauseMoved || cause == store.CauseLeft
 	if o.lasts() && o.hadPeer() && !o.told && !transferred && m.route.where.Kind == store.KindMain {
-		room, id := *m.room, m.route.participant
-		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(room, id) })
+		party := lostParty{*m.room, m.route.participant, o.since}
+		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
 }
 
+// lostParty is one whose call has ended in an outage.
+type lostParty struct {
+	room  store.Room
+	id    store.ParticipantID
+	since time.Time
+}
+
 // reportLostParty tells the focus at which the other party is, or will rejoin.
-func (s *Service) reportLostParty(room store.Room, id store.ParticipantID) {
+func (s *Service) reportLostParty(party lostParty) {
 	var over sites.Assignment
 	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
-		where, err := s.loseParty(room, id, over)
+		where, err := s.loseParty(party, over)
 		if err == nil {
 			return
 		}
@@ -120,11 +127,11 @@ func (s *Service) reportLostParty(room store.Room, id store.ParticipantID) {
 	}
 }
 
-func (s *Service) loseParty(room store.Room, id store.ParticipantID, over sites.Assignment) (sites.Assignment, error) {
+func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
-	where, err := s.config.Locator.Main(ctx, room, over)
-	report := conference.LostParty{Room: room.ID, Epoch: where.Epoch, Participant: id}
+	where, err := s.config.Locator.Main(ctx, party.room, over)
+	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
 	switch {
 	case err != nil:
 		return where, err

@@ -46,6 +46,8 @@ type router struct {
 	mergeBegan time.Time
 	// localOnly is set if the caller has been in local conferences only.
 	localOnly bool
+	// seeksMain is set for a callee who has not found its caller in a local conference.
+	seeksMain bool
 	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
 	displaced time.Time
 	// unheard is as in conference.Admission.
@@ -92,7 +94,7 @@ func (r *router) attempt() {
 			}
 			failure := failureOf(reached, err)
 			if errors.Is(err, conference.ErrGone) && m.peer.awaitsCaller(m) {
-				failure = journey.Passing
+				failure, r.seeksMain = journey.Passing, step.Where.Kind == store.KindLocal
 			}
 			step = r.journey.Failed(c.Now(), failure, err)
 			r.endVoided(step.Kind == journey.Wait && !c.Leg.HungUp())
@@ -133,7 +135,8 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
 	locator := m.service.config.Locator
-	if m.call.Now().Sub(r.mergeBegan) < mergeTime { // the local focus has seen the repair, and this node may be a moment behind
+	// The local focus has seen the repair, and this node may be a moment behind. Or the call has come from a site in its hold-down.
+	if m.call.Now().Sub(r.mergeBegan) < mergeTime || r.seeksMain && !m.HasJoined() {
 		if where, err := locator.Main(ctx, *m.room, over); err == nil {
 			return where, nil
 		}

@@ -32,7 +32,7 @@ func (r *Roster) Mode(id store.ParticipantID) Mode {
 	mode := Mode{
 		Speaks: m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold && !r.unheard(m),
 		Hears:  !m.OnHold,
-		Music:  r.settings.Music && r.Present() == 1,
+		Music:  r.settings.Music && r.Present() == 1 && !r.peerLost, // a mailbox would record the ringback tone
 		Aside:  m.Aside,
 
 		LeftOnHold: r.leftOnHold(m),

@@ -122,3 +122,15 @@ func TestAPartyWhomNobodyHearsIsSilent(t *testing.T) {
 		want("with the target", true)
 	}
 }
+
+func TestNoRingbackWhileThePeerIsLost(t *testing.T) {
+	r, _ := Start(t0, Settings{Pair: true, Music: true})
+	join(t, r, t0, "a", store.RoleSpeaker)
+	if !r.Mode("a").Music {
+		t.Error("the caller hears no ringback tone")
+	}
+	join(t, r, t0, "b", store.RoleSpeaker)
+	if r.Leave(t0, "a", store.CauseNodeFailure, By{}); r.Ended() || r.Mode("b").Music {
+		t.Errorf("the bridge has ended: %v; b's mode is %+v", r.Ended(), r.Mode("b"))
+	}
+}
