@@ -69,7 +69,7 @@ func (c *Call) answerOffer(r *sip.Request) *sip.Response {
 	body := ""
 	switch {
 	case len(r.Body()) > 0:
-		offer, err := understand(r.Body())
+		offer, err := understand(r.Body(), c.Codec())
 		if err != nil {
 			c.ear.event(time.Now(), fmt.Sprintf("%s refused: %v", r.Method, err))
 			return response(r, 488, "Not Acceptable Here", c.tag)
@@ -97,7 +97,7 @@ func (c *Call) takeACK(r *sip.Request) {
 		return
 	}
 	c.offered = false
-	answer, err := understand(r.Body())
+	answer, err := understand(r.Body(), c.Codec())
 	if err != nil {
 		c.ear.event(time.Now(), fmt.Sprintf("ACK not understood: %v", err))
 		return

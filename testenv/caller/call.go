@@ -52,9 +52,10 @@ type Call struct {
 	version   int       // of our session description
 	direction string    // that our last one had
 	held      bool
-	hadVideo  bool // so our descriptions keep its m= line
-	inviting  bool // a re-INVITE of ours is under way
-	offered   bool // the next ACK answers our offer
+	hadVideo  bool         // so our descriptions keep its m= line
+	inviting  bool         // a re-INVITE of ours is under way
+	offered   bool         // the next ACK answers our offer
+	cancelled *sip.Request // the first INVITE, if we have given it up
 	acks      []acknowledgement
 	kept      responses // answers to the node's last requests
 	over      time.Time
@@ -76,11 +77,15 @@ func (p *Phone) Call(ctx context.Context, d Dial) (*Call, error) {
 		c.finish(err.Error())
 		return nil, err
 	}
+	if p.options.SessionRefresh > 0 {
+		p.background(c.refreshSession)
+	}
 	return c, nil
 }
 
 func (p *Phone) newCall(d Dial) (*Call, error) {
 	voice := NewVoice(steady(d.Tone))
+	voice.Use(p.options.Codec)
 	if err := voice.Press(d.Keys); err != nil {
 		return nil, err
 	}
@@ -215,7 +220,7 @@ func (c *Call) wanted() bool {
 // closes when the call ends, and which has the kernel note when packets arrive.
 func (c *Call) Media() *net.UDPConn { return c.media }
 
-// Wants says whether the node wants audio now, in µ-law; where to; and the payload type of
+// Wants says whether the node wants audio now; where to; and the payload type of
 // telephone events.
 func (c *Call) Wants() (to netip.AddrPort, event uint8, now bool) {
 	c.mu.Lock()

@@ -57,9 +57,11 @@ func (c *Call) open(ctx context.Context) error {
 	}
 }
 
-// cancel gives an INVITE up (RFC 3261 section 9.1). It is sent once: a node that misses
-// it, and answers, hears no ACK and ends the call.
+// cancel gives an INVITE up (RFC 3261 section 9.1). It is sent once: a node that misses it, and answers, gets a BYE.
 func (c *Call) cancel(invite *sip.Request, to netip.AddrPort) {
+	c.mu.Lock()
+	c.cancelled = invite
+	c.mu.Unlock()
 	r := sip.NewRequest(sip.CANCEL, invite.Recipient)
 	for _, name := range []string{"Via", "From", "To", "Call-ID", "Max-Forwards", "Route"} {
 		sip.CopyHeaders(name, invite, r)
@@ -69,7 +71,7 @@ func (c *Call) cancel(invite *sip.Request, to netip.AddrPort) {
 	c.phone.send(to, r.String())
 }
 
-// invite is an INVITE with an offer. mu is held.
+// invite is an INVITE, with an offer unless that is late. mu is held.
 func (c *Call) invite(direction string) *sip.Request {
 	r := c.newRequest(sip.INVITE)
 	for _, h := range c.dial.Headers {
@@ -77,9 +79,17 @@ func (c *Call) invite(direction string) *sip.Request {
 			r.AppendHeader(sip.NewHeader(name, value))
 		}
 	}
+	c.addSessionTimer(r)
+	if !c.phone.options.LateOffer || !c.answered.IsZero() {
+		c.addDescription(r, direction)
+	}
+	return r
+}
+
+// addDescription makes our session description the body of a request. mu is held.
+func (c *Call) addDescription(r *sip.Request, direction string) {
 	r.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
 	r.SetBody([]byte(c.describe(direction)))
-	return r
 }
 
 // describe is our session description; its version grows when it differs from the last
@@ -90,7 +100,7 @@ func (c *Call) describe(direction string) string {
 		c.direction = direction
 	}
 	local := netip.AddrPortFrom(c.phone.local.Addr(), uint16(udpPort(c.media)))
-	description := describe(local, c.version, direction, c.remoteEvent())
+	description := describe(local, c.version, direction, c.Codec(), c.ownEvent())
 	if c.hadVideo = c.hadVideo || c.dial.VideoPort != 0; c.hadVideo {
 		description += describeVideo(c.dial.VideoPort)
 	}
@@ -99,9 +109,14 @@ func (c *Call) describe(direction string) string {
 
 // accept takes the 2xx to an INVITE: the dialog is as it says.
 func (c *Call) accept(invite *sip.Request, res *sip.Response) error {
-	r, err := understand(res.Body())
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return c.confirm(invite, res)
+}
+
+// confirm is accept with mu held.
+func (c *Call) confirm(invite *sip.Request, res *sip.Response) error {
+	r, err := understand(res.Body(), c.Codec())
 	if c.remoteTag == "" {
 		c.recordRoute(res)
 	}
@@ -109,11 +124,16 @@ func (c *Call) accept(invite *sip.Request, res *sip.Response) error {
 	c.follow(res.Contact())
 	ack := c.newRequest(sip.ACK) // of the dialog, to its target (RFC 3261 section 13.2.2.4)
 	ack.CSeq().SeqNo = invite.CSeq().SeqNo
+	if err == nil {
+		c.remote = r
+	}
+	if len(invite.Body()) == 0 {
+		c.addDescription(ack, r.answering(false))
+	}
 	c.acknowledge(acknowledgement{invite.CSeq().SeqNo, c.next, ack.String()})
 	if err != nil {
 		return err
 	}
-	c.remote = r
 	if c.answered.IsZero() {
 		c.answered = time.Now()
 	}
@@ -141,11 +161,20 @@ func (c *Call) acknowledge(a acknowledgement) {
 	c.phone.send(a.to, a.text)
 }
 
-func (c *Call) acknowledgeAgain(cseq uint32) {
+// acknowledgeLate takes a final response to an INVITE for which nobody waits: a retransmission, or one that follows our CANCEL.
+func (c *Call) acknowledgeLate(res *sip.Response) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if i := slices.IndexFunc(c.acks, func(a acknowledgement) bool { return a.cseq == cseq }); i >= 0 {
+	cseq := res.CSeq().SeqNo
+	switch i := slices.IndexFunc(c.acks, func(a acknowledgement) bool { return a.cseq == cseq }); {
+	case i >= 0:
 		c.phone.send(c.acks[i].to, c.acks[i].text)
+	case c.cancelled == nil || c.cancelled.CSeq().SeqNo != cseq:
+	case res.StatusCode >= 300:
+		c.refuseACK(c.cancelled, res)
+	default: // the answer has crossed the CANCEL (RFC 3261 section 15)
+		_ = c.confirm(c.cancelled, res) // its description is of no use any more
+		c.phone.send(c.next, c.newRequest(sip.BYE).String())
 	}
 }
 

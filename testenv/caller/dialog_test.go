@@ -115,7 +115,7 @@ func (p *peer) request(from *net.UDPConn, method string, cseq int, body string) 
 }
 
 func (p *peer) describe(direction string) string {
-	return describe(addressOf(p.audio), 1, direction, 97)
+	return describe(addressOf(p.audio), 1, direction, pcap.PCMU, 97)
 }
 
 func newPhone(t *testing.T) *Phone {
@@ -192,7 +192,7 @@ func TestReinviteMovesTheAudio(t *testing.T) {
 	if first.StatusCode != 200 || first.String() != again.String() {
 		t.Errorf("answered %v, and again %v", first, again)
 	}
-	if _, err := understand(first.Body()); err != nil {
+	if _, err := understand(first.Body(), pcap.PCMU); err != nil {
 		t.Error(err)
 	}
 	_, err := other.audio.Read(make([]byte, maxAudio))

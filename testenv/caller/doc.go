@@ -7,8 +7,8 @@
 // sipgo parses and prints the messages. The transactions do what a UAC over UDP must do by RFC 3261: they retransmit
 // requests until there is a response, and keep responses for retransmitted requests. Like a strict phone, it checks its
 // address, its tags and the CSeq. It accepts in-dialog requests from any address, because the dialog may fail over to
-// another node. It follows Record-Route, and can use an outbound proxy. Audio is G.711 µ-law, and DTMF is sent as
-// telephone events.
+// another node. It follows Record-Route, and can use an outbound proxy. Audio is G.711, and DTMF is sent as
+// telephone events. [Habits] vary the offer, the payload types and the session timer.
 //
 // With TCP or TLS a phone opens connections and never listens, as if it were behind a NAT. A call outlives its
 // connection: its requests may arrive on any other one, and the phone connects again when it has something to send.
@@ -24,7 +24,7 @@
 //	err = call.Transfer(ctx, "*701")
 //	err = lamp.Await(ctx, caller.Lit)
 //
-// Unless its account has Reconnect, a line never refreshes its registration or a subscription by itself, so whatever works after a
+// Unless its account has Reconnect or Refresh, a line never refreshes its registration or a subscription by itself, so whatever works after a
 // failover is the cluster's doing. [Phone.Gateway] takes calls without a registration.
 //
 // # Queues

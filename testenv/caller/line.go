@@ -19,6 +19,8 @@ type Account struct {
 	Server         netip.AddrPort
 	User, Password string
 	Tone           int // that the user sends in every call, in Hz
+	// Apart is as in Dial, for all its calls.
+	Apart bool
 	// Talks lets the node answer a call that rings, by a NOTIFY of the event talk.
 	Talks bool
 
@@ -29,6 +31,8 @@ type Account struct {
 	Backups []netip.AddrPort
 	// Reconnect registers a flow at the next server of the list that works, when its TCP or TLS connection closes.
 	Reconnect bool
+	// Refresh registers a flow again before the granted time is over: at its server, or else at the next of the list that works.
+	Refresh bool
 }
 
 // Line is a phone's registration for one user.
@@ -38,6 +42,7 @@ type Line struct {
 	inbox    inbox
 	instance string  // the URN of +sip.instance; empty for a plain registration
 	flows    []*flow // by reg-id, from 1
+	abandon  context.CancelFunc
 
 	mu      sync.Mutex
 	account Account
@@ -46,7 +51,7 @@ type Line struct {
 // Gateway takes the calls for any number that no registered line has, as a carrier's gateway does. It does not register. The account
 // is for the tone and for outgoing calls.
 func (p *Phone) Gateway(a Account) *Line {
-	l := &Line{phone: p, account: a, ringing: make(chan *Call, maxRinging)}
+	l := &Line{phone: p, account: a, ringing: make(chan *Call, maxRinging), abandon: func() {}}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.gateway = l
@@ -59,6 +64,9 @@ func (l *Line) Account() Account {
 	defer l.mu.Unlock()
 	return l.account
 }
+
+// Abandon stops refreshing and recovering the registration, whose credentials are no longer valid.
+func (l *Line) Abandon() { l.abandon() }
 
 // Use sends new calls and subscriptions to another node, as a phone does with its next SRV record. It does not register there.
 func (l *Line) Use(server netip.AddrPort) {
@@ -74,7 +82,7 @@ func (l *Line) Call(ctx context.Context, number string) (*Call, error) {
 }
 
 func (a Account) dial(to netip.AddrPort, number string) Dial {
-	return Dial{To: to, Number: number, From: a.User, Tone: a.Tone, User: a.User, Password: a.Password, outbound: a.Flows > 0}
+	return Dial{To: to, Number: number, From: a.User, Tone: a.Tone, Apart: a.Apart, User: a.User, Password: a.Password, outbound: a.Flows > 0}
 }
 
 // Ringing waits for the next incoming call that has not been cancelled.
@@ -93,7 +101,7 @@ func (l *Line) Ringing(ctx context.Context) (*Call, error) {
 
 // ring takes a new INVITE. Only [Phone.take] calls it.
 func (l *Line) ring(r *sip.Request, from netip.AddrPort) {
-	offer, err := understand(r.Body())
+	offer, err := understand(r.Body(), l.phone.options.Codec)
 	if err != nil {
 		l.phone.send(from, response(r, 488, "Not Acceptable Here", "").String())
 		return

@@ -9,7 +9,6 @@ import (
 	"github.com/pion/rtp"
 
 	"github.com/conclave-voice/conclave/testenv/arrival"
-	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
 // openMedia opens a socket whose packets come with the kernel's time of their arrival,
@@ -49,12 +48,12 @@ func (c *Call) listen() error {
 // hear takes a packet.
 func (c *Call) hear(b []byte, at time.Time, from netip.AddrPort) {
 	var packet rtp.Packet
-	if packet.Unmarshal(b) != nil || packet.PayloadType != uint8(pcap.PCMU) {
+	if packet.Unmarshal(b) != nil || packet.PayloadType != uint8(c.Codec()) {
 		return
 	}
 	audio := make([]int16, len(packet.Payload))
 	for i, b := range packet.Payload {
-		audio[i] = pcap.PCMU.Decode(b)
+		audio[i] = c.Codec().Decode(b)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

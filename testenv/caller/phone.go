@@ -27,6 +27,8 @@ type Options struct {
 	Tones   []int      // that are listened for, in Hz; nil: the nine of [tone.Caller]
 	Log     hclog.Logger
 
+	Habits
+
 	Transport Transport // of SIP; empty: UDP
 	// Dial opens a TCP connection. nil: in this program's namespace.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -162,6 +164,15 @@ func (p *Phone) add(c *Call) error {
 		}
 	}
 	return nil
+}
+
+// background runs a task until the phone is closed at the latest.
+func (p *Phone) background(task func() error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.closed {
+		p.parts.Go(task)
+	}
 }
 
 func (p *Phone) find(id string) *Call {

@@ -23,6 +23,7 @@ type flow struct {
 	dialog dialog         // of the last REGISTER; the next keeps its Call-ID (RFC 3261 section 10.2)
 	server netip.AddrPort // zero before the first registration
 	conn   *stream        // nil with UDP
+	expiry time.Duration  // as granted
 	moved  chan struct{}  // signals a new registration
 }
 
@@ -36,7 +37,8 @@ func (p *Phone) Register(ctx context.Context, a Account) (*Line, error) {
 		return nil, fmt.Errorf("register %s: Reconnect needs TCP or TLS", a.User)
 	}
 	l := &Line{phone: p, account: a, ringing: make(chan *Call, maxRinging)}
-	if a.Flows > 0 {
+	wanted, abandon := context.WithCancel(p.running)
+	if l.abandon = abandon; a.Flows > 0 {
 		l.instance = uuid.New().URN()
 	}
 	for range max(1, a.Flows) {
@@ -50,11 +52,9 @@ func (p *Phone) Register(ctx context.Context, a Account) (*Line, error) {
 			return nil, err
 		}
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if a.Reconnect && !p.closed {
-		for i := range l.flows {
-			p.parts.Go(func() error { return l.maintain(p.running, i+1, servers) })
+	for i := range l.flows {
+		if a.Reconnect || a.Refresh {
+			p.background(func() error { return l.maintain(wanted, i+1, servers) })
 		}
 	}
 	return l, nil
@@ -67,7 +67,7 @@ func (l *Line) RegisterAt(ctx context.Context, regID int, server netip.AddrPort)
 	if regID < 1 || regID > len(l.flows) {
 		return fmt.Errorf("register flow %d of %s: the line has %d flows", regID, a.User, len(l.flows))
 	}
-	_, err := l.phone.authorized(ctx, a.User, a.Password, func() (*sip.Request, netip.AddrPort) {
+	res, err := l.phone.authorized(ctx, a.User, a.Password, func() (*sip.Request, netip.AddrPort) {
 		return l.newRegister(regID, server), l.phone.firstHop(server)
 	})
 	if err != nil {
@@ -76,7 +76,7 @@ func (l *Line) RegisterAt(ctx context.Context, regID int, server netip.AddrPort)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	f := l.flows[regID-1]
-	f.server = server
+	f.server, f.expiry = server, granted(res, f.dialog.contact)
 	if l.phone.streams != nil {
 		f.conn = l.phone.streams.find(l.phone.firstHop(server))
 	}
@@ -88,6 +88,21 @@ func (l *Line) RegisterAt(ctx context.Context, regID int, server netip.AddrPort)
 	default:
 	}
 	return nil
+}
+
+// granted returns the lifetime of a contact's registration.
+func granted(res *sip.Response, ours sip.Uri) time.Duration {
+	seconds := expiry
+	for _, h := range res.GetHeaders("Contact") {
+		if c, is := h.(*sip.ContactHeader); is && c.Address.Host == ours.Host && c.Address.Port == ours.Port {
+			seconds = c.Params.GetOr("expires", seconds)
+		}
+	}
+	d, err := time.ParseDuration(seconds + "s")
+	if err != nil {
+		return time.Hour
+	}
+	return d
 }
 
 func (l *Line) newRegister(regID int, server netip.AddrPort) *sip.Request {
@@ -136,22 +151,33 @@ func (l *Line) AwaitRegistrar(ctx context.Context, server netip.AddrPort) error 
 	return nil
 }
 
-// maintain recovers a flow whenever its connection closes (RFC 5626 section 4.5), until ctx ends.
+// maintain refreshes a flow, and recovers it whenever its connection closes (RFC 5626 section 4.5), until ctx ends.
 func (l *Line) maintain(ctx context.Context, regID int, servers []netip.AddrPort) error {
-	f := l.flows[regID-1]
-	for ctx.Err() == nil {
+	f, a := l.flows[regID-1], l.Account()
+	for failed := false; ctx.Err() == nil; {
 		l.mu.Lock()
-		conn, server := f.conn, f.server
+		conn, first, lifetime := f.conn, slices.Index(servers, f.server), f.expiry
 		l.mu.Unlock()
-		if conn == nil { // the phone is closing
-			break
+		var closed <-chan struct{}
+		var due <-chan time.Time
+		if a.Reconnect && conn != nil {
+			closed = conn.open.Done()
 		}
-		select {
-		case <-f.moved:
-			continue
-		case <-conn.open.Done():
+		if a.Refresh {
+			due = time.After(max(lifetime*4/5, time.Second))
 		}
-		if len(f.moved) > 0 || l.reconnect(ctx, regID, servers, slices.Index(servers, server)+1) {
+		if !failed {
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-f.moved:
+				continue
+			case <-due:
+			case <-closed:
+				first++
+			}
+		}
+		if failed = len(f.moved) == 0 && !l.reconnect(ctx, regID, servers, max(first, 0)); !failed {
 			continue
 		}
 		select {
@@ -166,7 +192,7 @@ func (l *Line) maintain(ctx context.Context, regID int, servers []netip.AddrPort
 func (l *Line) reconnect(ctx context.Context, regID int, servers []netip.AddrPort, first int) bool {
 	for i := range servers {
 		server := servers[(first+i)%len(servers)]
-		if slices.Contains(l.Registrars(), server) {
+		if at := slices.Index(l.Registrars(), server); at >= 0 && at != regID-1 {
 			continue
 		}
 		attempt, cancel := context.WithTimeout(ctx, registerTimeout)

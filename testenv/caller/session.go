@@ -21,11 +21,14 @@ const (
 )
 
 // describe is our session description. version grows with each that differs.
-func describe(local netip.AddrPort, version int, direction string, event uint8) string {
+func describe(local netip.AddrPort, version int, direction string, codec pcap.Codec, event uint8) string {
 	return fmt.Sprintf("v=0\r\no=- 1 %d IN IP4 %[2]s\r\ns=-\r\nc=IN IP4 %[2]s\r\nt=0 0\r\n"+
-		"m=audio %d RTP/AVP 0 %[4]d\r\na=rtpmap:0 PCMU/8000\r\na=rtpmap:%[4]d telephone-event/8000\r\na=fmtp:%[4]d 0-15\r\na=ptime:20\r\na=%[5]s\r\n",
-		version, local.Addr(), local.Port(), event, direction)
+		"m=audio %d RTP/AVP %[6]d %[4]d\r\na=rtpmap:%[6]d %[7]s/8000\r\n"+
+		"a=rtpmap:%[4]d telephone-event/8000\r\na=fmtp:%[4]d 0-15\r\na=ptime:20\r\na=%[5]s\r\n",
+		version, local.Addr(), local.Port(), event, direction, uint8(codec), codecNames[codec])
 }
+
+var codecNames = map[pcap.Codec]string{pcap.PCMU: "PCMU", pcap.PCMA: "PCMA"}
 
 // remote is what the other side wants.
 type remote struct {
@@ -35,8 +38,8 @@ type remote struct {
 	event     uint8  // payload type of telephone events
 }
 
-// understand reads the other side's description. One without µ-law is refused.
-func understand(body []byte) (remote, error) {
+// understand reads the other side's description. One without the codec is refused.
+func understand(body []byte, codec pcap.Codec) (remote, error) {
 	r := remote{direction: sendRecv, event: pcap.EventType}
 	var d sdp.SessionDescription
 	if err := d.Unmarshal(body); err != nil {
@@ -50,8 +53,8 @@ func understand(body []byte) (remote, error) {
 	if slices.Contains(m.MediaName.Protos, "SAVP") || slices.Contains(m.MediaName.Protos, "SAVPF") {
 		return r, fmt.Errorf("the session description wants SRTP")
 	}
-	if !slices.Contains(m.MediaName.Formats, "0") {
-		return r, fmt.Errorf("the session description has no PCMU, only %v", m.MediaName.Formats)
+	if !slices.Contains(m.MediaName.Formats, strconv.Itoa(int(codec))) {
+		return r, fmt.Errorf("the session description has no %s, only %v", codecNames[codec], m.MediaName.Formats)
 	}
 	c := m.ConnectionInformation
 	if c == nil {

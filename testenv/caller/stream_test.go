@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+
+	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
 // tcpServer is the far end of one of a phone's connections.
@@ -96,7 +98,7 @@ func TestCallFollowsItsPhoneToAnotherConnection(t *testing.T) {
 		return err
 	})
 	before, _ := first.answer("")
-	offer := describe(netip.MustParseAddrPort("127.0.0.1:0"), 1, inactive, 101)
+	offer := describe(netip.MustParseAddrPort("127.0.0.1:0"), 1, inactive, pcap.PCMU, 101)
 	invite, _ := first.answer(offer, &sip.ContactHeader{Address: uri("", first.address())})
 	first.must(<-done)
 	if contact := invite.Contact().Value(); !strings.Contains(contact, ";transport=tcp;ob") {
@@ -144,7 +146,7 @@ func TestRouteSetIsReversedForTheCaller(t *testing.T) {
 		return err
 	})
 	far, near := "<sip:"+node.address().String()+";lr>", "<sip:"+proxy.address().String()+";lr>"
-	node.answer(describe(netip.MustParseAddrPort("127.0.0.1:0"), 1, inactive, 101),
+	node.answer(describe(netip.MustParseAddrPort("127.0.0.1:0"), 1, inactive, pcap.PCMU, 101),
 		&sip.ContactHeader{Address: uri("focus", node.address())}, sip.NewHeader("Record-Route", far+", "+near))
 	node.must(<-done)
 	ack := proxy.read().(*sip.Request)

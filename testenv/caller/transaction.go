@@ -91,7 +91,7 @@ func (p *Phone) takeResponse(r *sip.Response) {
 	default: // nobody waits, or enough wait already
 	}
 	if c := p.find(r.CallID().Value()); c != nil && r.CSeq().MethodName == sip.INVITE && r.StatusCode >= 200 {
-		c.acknowledgeAgain(r.CSeq().SeqNo)
+		c.acknowledgeLate(r)
 	}
 }
 

@@ -32,7 +32,8 @@ type Voice struct {
 	timestamp uint32
 	ssrc      uint32
 	silent    bool
-	sound     []byte // in µ-law
+	codec     pcap.Codec
+	sound     []byte // in that codec
 	at        int    // in sound
 
 	keys  string
@@ -44,6 +45,18 @@ type Voice struct {
 // NewVoice makes one of a sound in µ-law, which goes on with its beginning where it ends.
 func NewVoice(sound []byte) *Voice {
 	return &Voice{sequence: uint16(rand.Uint32()), timestamp: rand.Uint32(), ssrc: rand.Uint32(), sound: sound, pause: keyDelay}
+}
+
+// Use changes the codec.
+func (v *Voice) Use(codec pcap.Codec) {
+	if codec == v.codec {
+		return
+	}
+	sound := make([]byte, len(v.sound))
+	for i, b := range v.sound {
+		sound[i] = codec.Encode(v.codec.Decode(b))
+	}
+	v.codec, v.sound = codec, sound
 }
 
 // steady is the sound of a tone, in whole Hz; 0: silence.
@@ -92,10 +105,10 @@ func (v *Voice) Next(b []byte, event uint8) []byte {
 	} else if v.keys != "" {
 		return v.key(b, event)
 	}
-	b = v.header(b, 0, v.timestamp)
+	b = v.header(b, uint8(v.codec), v.timestamp)
 	if v.silent {
 		for range samples {
-			b = append(b, 0xff)
+			b = append(b, v.codec.Encode(0))
 		}
 		return b
 	}

@@ -89,11 +89,17 @@ func (o *Operator) Token() string { return o.token }
 // Do runs a command of the program, such as "rooms", "list", by a node's API, from where
 // the callers of its site live, and returns what it printed.
 func (o *Operator) Do(ctx context.Context, l *Lab, node string, args ...string) (string, error) {
+	return o.Feed(ctx, l, node, "", args...)
+}
+
+// Feed is Do with a standard input.
+func (o *Operator) Feed(ctx context.Context, l *Lab, node, input string, args ...string) (string, error) {
 	p, err := l.Node(node)
 	if err != nil {
 		return "", err
 	}
-	return l.Run(ctx, p.Site, Command{Path: o.program, Args: args, Env: []string{"CONCLAVE_API=" + p.URL(), "CONCLAVE_TOKEN=" + o.token}})
+	env := []string{"CONCLAVE_API=" + p.URL(), "CONCLAVE_TOKEN=" + o.token}
+	return l.Run(ctx, p.Site, Command{Path: o.program, Args: args, Input: input, Env: env})
 }
 
 // Open makes what callers need, by a node that is ready: an account, an access number,

@@ -143,6 +143,12 @@ func (l *Lab) start(ctx context.Context) (err error) {
 			return fmt.Errorf("prepare: %w", err)
 		}
 	}
+	// Only now, because the migrations make hundreds of round trips.
+	for _, link := range l.Links() {
+		if err := l.router.Impair(link, "", l.spec.WAN); err != nil {
+			return err
+		}
+	}
 	for _, n := range l.Plan.Nodes() {
 		p := newProcess(n, l.network.hosts[n.Name], l.command(n), l.spec.Again, l.spec.Log)
 		l.nodes[n.Name] = p
@@ -187,11 +193,6 @@ func (l *Lab) startRouter() (err error) {
 	l.router, err = wan.New(wan.Options{Sites: l.network.ends, Classes: l.spec.Classes, Seed: l.spec.Seed, MTU: mtu, Log: l.spec.Log})
 	if err != nil {
 		return err
-	}
-	for _, link := range l.Links() {
-		if err := l.router.Impair(link, "", l.spec.WAN); err != nil {
-			return err
-		}
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	l.stop, l.routed = stop, make(chan error, 1)

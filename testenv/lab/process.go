@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -26,6 +27,8 @@ type Command struct {
 	Path string
 	Args []string // without the program itself
 	Env  []string // NAME=value, added to this program's environment
+	// Input is its standard input.
+	Input string
 	// Ready is where /readyz is asked for, as seen from the node itself; empty: its
 	// address, port 8080.
 	Ready netip.AddrPort
@@ -114,6 +117,9 @@ func (c Command) build() *exec.Cmd {
 	cmd := exec.Command(c.Path, c.Args...)
 	cmd.Env = append(os.Environ(), c.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if c.Input != "" {
+		cmd.Stdin = strings.NewReader(c.Input)
+	}
 	return cmd
 }
 

@@ -81,7 +81,7 @@ func (p *Proxy) forwardRequest(r *sip.Request, from netip.AddrPort) {
 	switch self := fmt.Sprintf("<sip:%v;lr>", p.local); {
 	case r.Method == sip.REGISTER:
 		r.PrependHeader(sip.NewHeader("Path", self))
-	case !r.To().Params.Has("tag") && !r.IsCancel():
+	case !r.To().Params.Has("tag") && !r.IsCancel(), r.Method == sip.NOTIFY: // RFC 6665 section 4.3
 		r.PrependHeader(sip.NewHeader("Record-Route", self))
 	}
 	via := r.Via()
