@@ -6,7 +6,9 @@
 //	system/     the system under test: a lab on this machine, or the hosts of an inventory
 //	run/        runs a scenario, from the start of the system until it is idle again
 //	crowd/      callers with real RTP and unique signatures, who record whom they hear
-//	office/     desk phones that park, transfer and leave voice mail, and record their lamps
+//	model/      what users should hear, see on their lamps and pay, step by step; pure
+//	traffic/    the generator of endpoints and their episodes: random users, the office day and the load
+//	users/      plays the episodes with desk phones, gateways and an operator
 //	history/    the observations of a run; the only input of checks and reports
 //	check/      compares the observations with the promises
 //	report/     reports in HTML and JSON

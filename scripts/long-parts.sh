@@ -32,7 +32,8 @@ packages    .                               .
 
 # A part runs the tests of its rules, and then its function step_PART if there is one.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
-long_parts+=(fuzz-media fuzz benchmarks chaos simulation)
+scenario_parts=8
+long_parts+=(fuzz-media fuzz benchmarks chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
@@ -73,9 +74,24 @@ step_simulation() {
 }
 
 step_chaos() {
-	say "a random walk over what can break"
+	say "random users and random faults"
 	CGO_ENABLED=0 go build -o "$work/conclave" ./cmd/conclave
 	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "${TMPDIR:-/tmp}/conclave-chaos"
+}
+
+# Runs a share of the built-in scenarios. Each goes to the part that is shortest so far, the longest first; a lab takes some 25 s more.
+run_scenarios() { # N
+	local names
+	say "built-in chaos scenarios, part $1 of $scenario_parts"
+	CGO_ENABLED=0 go build -tags faults -o "$work/conclave-faults" ./cmd/conclave # wrong clocks need the tag
+	names=$("$work/conclave-faults" chaos list | awk 'NR > 1 { n = split($2, t, "m"); print (n > 1 ? t[1] * 60 + t[2] : t[1]) + 25, $1 }' |
+		sort -k1,1nr -k2 | awk -v parts="$scenario_parts" -v wanted="$1" '{
+			part = 1
+			for (i = 2; i <= parts; i++) if (seconds[i] < seconds[part]) part = i
+			seconds[part] += $1
+			if (part == wanted) print $2
+		}')
+	"$work/conclave-faults" chaos run $names --report "${TMPDIR:-/tmp}/conclave-chaos"
 }
 
 # Prints a line "RUN SKIP PACKAGE..." for each go test command of a part.
@@ -136,5 +152,6 @@ run_part() { # PART
 	local start=$SECONDS
 	run_tests_of "$1"
 	if declare -F "step_$1" >/dev/null; then "step_$1"; fi
+	if [[ $1 == scenarios-* ]]; then run_scenarios "${1#scenarios-}"; fi
 	[ $((SECONDS - start)) -lt 1200 ] || echo "this part took over 20 minutes: split it in scripts/long-parts.sh"
 }

@@ -26,6 +26,8 @@ type Violation struct {
 	Calls []int     `json:"calls,omitempty"` // history.Call.ID, the one that it was worst for first
 	Room  string    `json:"room,omitempty"`  // its name
 	Node  string    `json:"node,omitempty"`
+	// Episode is its place in history.Users.Episodes, from 1 on.
+	Episode int `json:"episode,omitempty"`
 }
 
 // The names of the verdicts, in the order in which All gives them.
@@ -46,9 +48,12 @@ const (
 	Crashes    = "crashes"
 	Leftover   = "leftover"
 	Load       = "load"       // only of a run that has a load
-	Office     = "office"     // only of a run that has an office
+	Office     = "office"     // the steps of users or of an office; only of a run that has them
+	Drops      = "drops"      // the same
+	Audio      = "audio"      // the same
 	Lamps      = "lamps"      // the same
-	Ledger     = "ledger"     // only with a load, an office, payments, or a database that goes back in time
+	Charges    = "charges"    // the same
+	Ledger     = "ledger"     // only with a load, payments, or a database that goes back in time
 	Replay     = "replay"     // only if the database goes back in time
 	Alarm      = "alarm"      // the same
 	Fencing    = "fencing"    // only if an old primary returns
@@ -64,14 +69,18 @@ func All(run history.Run, b Budgets) []Verdict {
 		w.callsGoOn(), w.silence(h), w.oneWay(h), w.gaps(h), w.privacy(),
 		w.records(), w.money(), w.crashes(), w.leftover(),
 	}
+	if len(run.Rooms) == 0 && run.Users != nil {
+		all = []Verdict{w.money(), w.crashes(), w.leftover()}
+	}
 	if w.hasVideo() {
 		all = append(all, w.video())
 	}
 	if run.Load != nil {
 		all = append(all, w.keepsUp())
 	}
-	if run.Office != nil {
-		all = append(all, w.office(), w.lamps())
+	if run.Users != nil {
+		d := w.newDay()
+		all = append(all, d.steps(), d.drops(), d.audio(), d.lamps(), d.charges())
 	}
 	all = append(all, w.dataVerdicts()...)
 	for i, v := range all {
@@ -87,7 +96,7 @@ func All(run history.Run, b Budgets) []Verdict {
 // dataVerdicts are those about money and recordings that apply to the run.
 func (w *world) dataVerdicts() (all []Verdict) {
 	wentBack := slices.ContainsFunc(w.faults, fault.goesBack)
-	if w.Tariff.PerMinute > 0 && (w.Load != nil || w.Office != nil || len(w.Payments) > 0 || wentBack) {
+	if w.Tariff.PerMinute > 0 && (w.Load != nil || len(w.Payments) > 0 || wentBack) {
 		all = append(all, w.ledger())
 	}
 	if wentBack && w.Database != nil {

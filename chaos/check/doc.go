@@ -11,7 +11,11 @@
 //	pauses.go      the effects of mutes and holds
 //	books.go       records and money
 //	load.go        refusals, offline credit and late usage records under load
-//	office.go      the steps, the audio and the charges of an office; lamps.go: its lamps
+//	story.go       the users' episodes beside the model's states
+//	table.go       the manual's failover table, applied to their calls
+//	steps.go       their steps, and their dropped calls
+//	conversations.go  their audio; lamps.go: their lamps; charges.go: their usage records
+//	totals.go      failed and dropped calls, and seconds billed wrongly
 //	ledger.go      the ledger against the logs of callers and payers
 //	database.go    after a promotion or a restore: replay, alarm, fencing
 //	recordings.go  recordings can be played

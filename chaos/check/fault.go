@@ -194,7 +194,18 @@ func (w *world) excuse(began time.Time, s scene) (until time.Time, kind string) 
 			}
 		}
 	}
+	if by := began.Add(w.budgets.after("drain")); by.After(until) && w.addressMayReturn(began, sites) {
+		return by, "drain"
+	}
 	return until, kind
+}
+
+// addressMayReturn reports whether a service address may have gone back to its node, with its calls, as in a drain. It waits for a
+// moment at which no call rings.
+func (w *world) addressMayReturn(at time.Time, s scene) bool {
+	return w.ServiceAddresses && slices.ContainsFunc(w.faults, func(f fault) bool {
+		return w.noticed(f) && f.hits(s.nodes) && at.After(f.to) && at.Before(f.to.Add(restart+w.budgets.Return))
+	})
 }
 
 // database is what links call it, as scenario.Database.

@@ -60,8 +60,8 @@ func Seen(run history.Run, b Budgets) (figures []Figure, breaks []Break) {
 	if run.Load != nil {
 		figures = append(figures, w.loadFigures()...)
 	}
-	if run.Office != nil {
-		figures = append(figures, w.officeFigures()...)
+	if run.Users != nil {
+		figures = append(figures, w.newDay().figures()...)
 	}
 	if run.Database != nil && len(run.Database.Losses) > 0 {
 		figures = append(figures, w.replayFigure())
@@ -121,4 +121,39 @@ func (w *world) entries() Figure {
 		}
 	}
 	return f
+}
+
+// figures are the users' slowest step, longest gap and slowest lamp.
+func (d day) figures() []Figure {
+	step := Figure{Says: "Users: a step that no fault has hindered, without ringing and prompts", Promised: d.budgets.Enter}
+	gap := Figure{Says: "Users: an audio gap while a failover was possible"}
+	lamp := Figure{Says: "Users: from a step until a lamp follows, without a fault", Promised: d.budgets.Lamp}
+	for _, s := range d.stories {
+		for _, taken := range s.Steps[:s.done] {
+			if delay, budget := s.delay(taken); !d.mayFail(s, taken) {
+				step.count(taken.From, delay, delay > budget)
+			}
+		}
+		gaps, _ := s.gaps()
+		for _, g := range gaps {
+			gap.count(g.from, g.lasted, g.lasted > g.budget)
+		}
+	}
+	for _, l := range d.Users.Lamps {
+		for _, e := range d.lampErrors(l) {
+			if !e.excused {
+				lamp.count(e.from, e.length(), e.to.After(e.deadline))
+			}
+		}
+	}
+	return []Figure{step, gap, lamp}
+}
+
+func (f *Figure) count(at time.Time, d time.Duration, late bool) {
+	if f.Seen++; late {
+		f.Late++
+	}
+	if d > f.Worst {
+		f.Worst, f.At = d, at
+	}
 }

@@ -1,87 +1,162 @@
 package check
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/chaos/model"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
-// lights are the lamps that are not dark after each step.
-var lights = map[history.Action]map[history.Key]history.Light{
-	history.Dial:     {history.Key(history.Receptionist): history.Blinking},
-	history.Answer:   {history.Key(history.Receptionist): history.Lit},
-	history.Hold:     {history.Key(history.Receptionist): history.Lit},
-	history.Park:     {history.SlotKey: history.Lit},
-	history.Retrieve: {history.Key(history.Colleague): history.Lit},
-	history.Leave:    {history.MessageKey: history.Lit},
-	history.Listen:   {history.Key(history.Owner): history.Lit},
-}
-
-// lamps judges each lamp between the steps of its day, and from the last step until the end of the run.
-func (w *world) lamps() Verdict {
-	v := Verdict{Name: Lamps, Says: "Every lamp follows its calls or messages without a new subscription, and none stays lit", Of: "lamps"}
-	for _, d := range w.Office.Days {
-		var found findings
-		v.Checked += len(d.Lamps)
-		for _, l := range d.Lamps {
-			what := fmt.Sprintf("%s: The %s lamp of the %s at %s", d.Name, l.Key, l.Phone, d.Sites[l.Phone])
-			for _, e := range w.lampErrors(d, l) {
-				if e.to.After(e.deadline) {
-					found.add(string(l.Key)+string(e.after), e.from, "%s was %s for %s after the step %s, and should be %s.",
-						what, e.is, took(e.length()), e.after, e.want)
-				}
-			}
-			// After a failed step nothing else is known, but all calls have ended. A message may still wait.
-			if n := len(l.Shown); n == 0 {
-				found.add("never", w.Office.Until, "%s has never shown anything.", what)
-			} else if last := l.Shown[n-1]; last.Light != history.Dark && (l.Key != history.MessageKey || finished(d)) {
-				found.add("stays", last.At, "%s is still %s at the end.", what, last.Light)
-			}
-			if l.Failure != "" {
-				found.add("lost", w.Office.Until, "%s has lost its subscription: %s", what, l.Failure)
+// lamps judges each lamp between the steps that concern it, and from the last one until the end of the run.
+func (d day) lamps() Verdict {
+	v := Verdict{Name: Lamps, Says: "Every lamp follows its calls or messages without a new subscription, and none stays lit", Of: "lamps",
+		Checked: len(d.Users.Lamps)}
+	told := map[int]bool{} // episodes: the phones that watch one lamp mostly show the same
+	for _, l := range d.Users.Lamps {
+		what := "The " + string(l.Kind) + " lamp of " + l.Of + " at the phone of " + l.Phone
+		wrong := func(problem string) {
+			v.Broken = append(v.Broken, Violation{At: l.Until, Until: l.Until, What: what + problem})
+		}
+		for _, e := range d.lampErrors(l) {
+			switch {
+			case !e.to.After(e.deadline):
+			case e.story == nil:
+				wrong(" was " + string(e.is) + " before anybody had called.")
+			case !told[e.story.nth]:
+				told[e.story.nth] = true
+				v.Broken = append(v.Broken, e.story.violation(e.step, e.span, "%s was %s for %s, and should be %s.", what, e.is, took(e.length()), e.want))
 			}
 		}
-		v.Broken = append(v.Broken, found.violations()...)
+		if len(l.Shown) == 0 {
+			wrong(" has never shown anything.")
+		} else if l.Failure != "" && !d.outOfReach(l).has(l.Until.Add(-time.Millisecond)) {
+			wrong(" has lost its subscription: " + l.Failure)
+		}
 	}
 	return v
 }
 
-func finished(d history.Day) bool {
-	return len(d.Steps) == len(history.Actions) && d.Steps[len(d.Steps)-1].Failure == ""
+// lampState is a time in which a lamp should have one light.
+type lampState struct {
+	span
+	want  model.Light
+	story *story // nil before the first one
+	step  int
 }
 
-// lampError is a time between two steps in which a lamp was wrong. It is a violation if it lasts beyond the deadline.
+// lampStates follow the episodes that use a lamp's user, slot or mailbox, which do so one after the other.
+func (d day) lampStates(l history.Lamp) []lampState {
+	all := []lampState{{span: span{d.Began, l.Until}, want: model.Dark}}
+	change := func(during span, want model.Light, s *story, n int) {
+		all[len(all)-1].to = earlier(during.from, l.Until)
+		// The manual gives a lamp some seconds to follow a rename, in which the next episode may begin.
+		all = append(all, lampState{span{later(during.to, all[len(all)-1].from), l.Until}, want, s, n})
+	}
+	customer := d.Users.Endpoints[l.Phone].Customer
+	parked := func(step history.Step) bool {
+		return step.Verb == model.Parks && d.Users.Endpoints[step.Actor].Customer == customer
+	}
+	stories := slices.DeleteFunc(slices.Clone(d.stories), func(s *story) bool {
+		if l.Kind == history.SlotLamp {
+			return s.Slots[customer] != l.Of || !slices.ContainsFunc(s.Steps, parked)
+		}
+		return !slices.Contains(s.parties(), l.Of)
+	})
+	slices.SortFunc(stories, func(a, b *story) int { return a.over().Compare(b.over()) })
+	for _, s := range stories {
+		first := 0
+		if l.Kind == history.SlotLamp {
+			first = slices.IndexFunc(s.Steps, parked)
+		}
+		if n := s.renameOf(l.Of); n >= 0 && l.Kind == history.BusyLamp {
+			for n := range n {
+				change(span{s.Steps[n].From, s.Steps[n].To}, lightOf(l, customer, s.states[n+1]), s, n)
+			}
+			change(span{s.Steps[n].From, later(s.over(), s.Restored.Add(d.budgets.Stale))}, model.Dark, s, len(s.Steps)-1)
+			continue
+		}
+		for n := first; n < s.done; n++ {
+			change(span{s.Steps[n].From, s.Steps[n].To}, lightOf(l, customer, s.states[n+1]), s, n)
+		}
+		if s.Complete() {
+			continue
+		}
+		ending := span{s.over(), s.over().Add(time.Second)} // phones that ring are rejected last
+		if s.done < len(s.Steps) {
+			ending.from = s.Steps[s.done].From
+		} else if s.Loss != nil {
+			ending.from = s.Loss.At
+		}
+		if l.Kind == history.MessageLamp && s.MayHaveLeftMessage() {
+			change(ending, model.Open, s, len(s.Steps)-1)
+			break
+		}
+		change(ending, model.Dark, s, len(s.Steps)-1)
+	}
+	return all
+}
+
+func lightOf(l history.Lamp, customer string, state model.State) model.Light {
+	switch l.Kind {
+	case history.SlotLamp:
+		return state.SlotLamp(customer)
+	case history.MessageLamp:
+		return state.MessageLamp(l.Of)
+	}
+	return state.BusyLamp(l.Of)
+}
+
+// outOfReach are the times in which the manual promises a subscription nothing: a phone behind a NAT is reached once it has registered
+// again, and a site forgets its subscriptions with its last node.
+func (d day) outOfReach(l history.Lamp) spans {
+	site := d.siteOfParty(l.Phone)
+	var times []span
+	for _, lost := range d.noQuorum(site) {
+		times = append(times, span{lost.from, lost.to.Add(d.budgets.Return)})
+	}
+	for _, f := range d.faults {
+		_, isDown := f.down()
+		switch {
+		case isDown && !slices.ContainsFunc(d.nodes[site], func(n string) bool { return !f.hits([]string{n}) }) && len(d.nodes[site]) > 0 &&
+			(f.Kind != "upgrade" || len(d.nodes[site]) == 1):
+			times = append(times, span{f.from, l.Until})
+		case d.noticed(f) && f.hits(d.nodes[site]) && endpoint.Kind(d.Users.Endpoints[l.Phone].Via).BehindNAT():
+			times = append(times, span{f.from, f.to.Add(d.budgets.Return)})
+		}
+	}
+	return newSpans(times, 0)
+}
+
+// lampError is a time in which a lamp was wrong. It is a violation if it lasts beyond the deadline.
 type lampError struct {
 	span
-	after    history.Action
-	is, want history.Light
+	story    *story
+	step     int
+	is, want model.Light
 	deadline time.Time
 	excused  bool // a fault has moved the deadline
 }
 
-func (w *world) lampErrors(d history.Day, l history.Lamp) (all []lampError) {
-	for i, s := range d.Steps {
-		if s.Failure != "" {
-			break
+func (d day) lampErrors(l history.Lamp) (all []lampError) {
+	states, unjudged := d.lampStates(l), d.outOfReach(l)
+	for k, show := range l.Shown {
+		if k > 0 && l.Shown[k-1].Light == show.Light {
+			continue
 		}
-		between, want := span{s.To, w.Office.Until}, cmp.Or(lights[s.Action][l.Key], history.Dark)
-		if i+1 < len(d.Steps) {
-			between.to = d.Steps[i+1].From
+		shown := span{show.At, l.Until}
+		if next := slices.IndexFunc(l.Shown[k:], func(s history.Show) bool { return s.Light != show.Light }); next > 0 {
+			shown.to = l.Shown[k+next].At
 		}
-		for k, show := range l.Shown {
-			if k > 0 && l.Shown[k-1].Light == show.Light {
+		for _, state := range states {
+			if state.want == model.Open || state.want == show.Light {
 				continue
 			}
-			shown := span{show.At, w.Office.Until}
-			if next := slices.IndexFunc(l.Shown[k:], func(s history.Show) bool { return s.Light != show.Light }); next > 0 {
-				shown.to = l.Shown[k+next].At
-			}
-			if e := (lampError{span: cross(shown, between), after: s.Action, is: show.Light, want: want}); e.is != want && e.length() > 0 {
-				e.deadline = between.from.Add(w.budgets.Lamp + w.stood.within(e.span))
-				w.excuseLamp(&e, d, l)
+			for _, wrong := range newSpans([]span{cross(shown, state.span)}, 0).without(unjudged) {
+				e := lampError{span: wrong, story: state.story, step: state.step, is: show.Light, want: state.want}
+				e.deadline = later(state.from, l.Shown[0].At).Add(d.budgets.Lamp + d.stood.within(e.span))
+				d.excuseLamp(&e, l, shown.from)
 				all = append(all, e)
 			}
 		}
@@ -89,23 +164,81 @@ func (w *world) lampErrors(d history.Day, l history.Lamp) (all []lampError) {
 	return all
 }
 
-// excuseLamp moves the deadline for the faults that explain an error. Any fault may hold a lamp up for a while. Only a partition may
-// change it for the worse: a busy lamp is dark for the calls beyond it, and a message lamp does not know of the messages there.
-func (w *world) excuseLamp(e *lampError, d history.Day, l history.Lamp) {
-	lagging, at := e.from.Before(e.deadline), w.sceneOf(d, history.Parties...)
-	source := cmp.Or(d.Sites[history.Party(l.Key)], d.Sites[history.Outsider]) // a parked call and a message are at the caller's site
-	for _, f := range w.faults {
-		parted := f.between(d.Sites[l.Phone], source)
-		until := e.deadline
-		switch {
-		case !w.noticed(f) || f.from.After(later(e.from, e.deadline)):
-		case parted && (e.is == history.Dark || l.Key == history.MessageKey):
-			until = f.to.Add(w.budgets.Stale)
-		case lagging && (parted || f.touches(scene{nodes: at.nodes})):
-			until = f.from.Add(w.budgets.Stale)
-		}
+// excuseLamp moves the deadline for the faults that explain an error of a lamp whose light is shown since a time. Any fault may hold a
+// lamp up for a while. Only a partition may change it for the worse: a busy lamp is dark for the calls beyond it, and a message lamp
+// does not know of the messages there.
+func (d day) excuseLamp(e *lampError, l history.Lamp, since time.Time) {
+	extend := func(until time.Time) {
 		if until.After(e.deadline) {
 			e.deadline, e.excused = until, true
 		}
 	}
+	site, lagging, due := d.siteOfParty(l.Phone), since.Before(e.deadline), e.deadline
+	sources, nodes := d.lampSources(e, l), d.nodes[site]
+	if e.story != nil {
+		nodes = slices.Concat(nodes, e.story.at.nodes)
+	}
+	for _, source := range sources {
+		nodes = slices.Concat(nodes, d.nodes[source])
+	}
+	for _, f := range d.faults {
+		parted := slices.ContainsFunc(sources, func(source string) bool { return f.between(site, source) })
+		until := f.to
+		if f.isOneOf(crashing...) || f.Kind == "cut" {
+			until = f.from
+		}
+		switch {
+		case !d.noticed(f) || f.from.After(later(e.from, e.deadline)):
+		case parted && (e.is == model.Dark || l.Kind == history.MessageLamp):
+			extend(f.to.Add(d.budgets.Stale))
+		case lagging && (parted || f.hits(nodes)):
+			extend(until.Add(d.budgets.Stale))
+		}
+	}
+	for _, source := range sources {
+		for _, lost := range d.noQuorum(source) {
+			if !lost.from.After(later(e.from, e.deadline)) {
+				extend(lost.to.Add(d.budgets.Return))
+			}
+		}
+	}
+	if e.story != nil && !e.story.Certain {
+		d.excuseLampByCall(e, due, extend)
+	}
+}
+
+// excuseLampByCall: a call that a fault has interrupted may be dark. One whose BYE a fault has swallowed is lit until it times out.
+func (d day) excuseLampByCall(e *lampError, due time.Time, extend func(time.Time)) {
+	s := e.story
+	if last := s.Steps[e.step]; e.want == model.Dark && s.hindered(span{last.From, due}) {
+		extend(due.Add(d.budgets.Unnoticed))
+	}
+	state := s.states[min(e.step+1, s.done)]
+	for leg, l := range state.Legs {
+		if l.Phase == model.Ended || e.is != model.Dark {
+			continue
+		}
+		for _, interrupted := range s.exposure(leg).interrupted {
+			if !interrupted.from.After(e.from) {
+				extend(interrupted.to.Add(d.budgets.Stale))
+			}
+		}
+	}
+}
+
+// lampSources are the sites that have the calls or the messages that a lamp shows.
+func (d day) lampSources(e *lampError, l history.Lamp) []string {
+	switch {
+	case l.Kind == history.BusyLamp:
+		return []string{d.siteOfParty(l.Of)}
+	case e.story == nil:
+		return nil
+	case l.Kind == history.SlotLamp:
+		for _, state := range slices.Backward(e.story.states[:e.step+2]) {
+			if leg := state.Parked(); leg != model.None {
+				return []string{d.siteOfParty(state.Legs[leg].Party)}
+			}
+		}
+	}
+	return e.story.at.sites
 }

@@ -35,10 +35,6 @@ func (w *world) ledger() Verdict {
 			w.auditLoadCall(&found, c, byCaller[c.From])
 		}
 	}
-	if w.Office != nil {
-		v.Checked += len(w.Office.Days)
-		w.auditOffice(&found)
-	}
 	v.Broken = found.violations()
 	return v
 }

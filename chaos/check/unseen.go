@@ -11,6 +11,10 @@ import (
 // unseen says what should have been looked at for a verdict, and was not; empty: nothing.
 func (w *world) unseen(v Verdict, h heard) string {
 	switch {
+	case v.Name == Office:
+		return when(v.Checked == 0, "No user has taken a step.")
+	case v.Name == Drops || v.Name == Audio || v.Name == Lamps || v.Name == Charges: // not every episode has these
+		return ""
 	case len(w.calls) == 0:
 		return when(v.Name == Calls, "Nobody called.")
 	case h.calls == 0:

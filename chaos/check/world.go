@@ -218,13 +218,15 @@ const oldSeatKept = 2800 * time.Millisecond
 // resume adds the return to a seat that the main conference has kept during a cut. It has no event, so the end of the local seat
 // dates it.
 func (c *call) resume() {
-	n := len(c.seats)
-	if n < 2 {
-		return
-	}
-	if main, local := c.seats[n-2], c.seats[n-1]; local.local && !main.local && earlier(main.to, c.Ended).Sub(local.to) > oldSeatKept {
-		main.from = later(local.from, local.to.Add(-oldSeatKept))
-		c.seats = append(c.seats, main)
+	for i := 1; i < len(c.seats); i++ {
+		main, local, next := c.seats[i-1], c.seats[i], c.Ended
+		if i+1 < len(c.seats) {
+			next = earlier(next, c.seats[i+1].from)
+		}
+		if local.local && !main.local && earlier(main.to, next).Sub(local.to) > oldSeatKept {
+			main.from = later(local.from, local.to.Add(-oldSeatKept))
+			c.seats = slices.Insert(c.seats, i+1, main)
+		}
 	}
 }
 
@@ -245,6 +247,11 @@ func (w *world) helpless(c *call) spans {
 		}
 		if both := w.noQuorum(c.site).both(spans{away}); len(both) > 0 {
 			times = append(times, span{both[0].from, both[len(both)-1].to.Add(w.budgets.Return)})
+		}
+	}
+	for _, lost := range w.noQuorum(c.site) {
+		if len(w.around(c, lost.from).nodes) > 1 { // it has failed over before, to any node
+			times = append(times, span{lost.from, lost.to.Add(w.budgets.Return)})
 		}
 	}
 	for _, f := range w.faults {

@@ -28,7 +28,7 @@ type Caller struct {
 	joined       chan struct{} // closed when it is in
 	ended        chan struct{} // closed by over
 	over         func()
-	mutes        atomic.Bool // it is to press *6
+	keys         atomic.Pointer[string] // that it is to press
 	hearsChannel atomic.Bool
 
 	mu      sync.Mutex
@@ -135,9 +135,12 @@ func (c *Caller) TakePlace(p history.Placed) {
 	defer c.mu.Unlock()
 	c.hearsChannel.Store(p.Language != "" && !p.Interprets)
 	if c.record.Placed = p; p.Interprets {
-		c.mutes.Store(true)
+		c.Press(muteKeys)
 	}
 }
+
+// Press has the caller send keys, which must be on a telephone.
+func (c *Caller) Press(keys string) { c.keys.Store(&keys) }
 
 // Number is that from which it calls.
 func (c *Caller) Number() string {
@@ -184,7 +187,7 @@ func (c *Caller) interrupted() {
 
 // mayHear says whether somebody of the same room should be heard.
 func (c *Caller) mayHear(other *Caller) bool {
-	return other != c && other.seat.Role != history.Listener && !other.hasLeft()
+	return other != c && (c.room.group || other.seat.Role != history.Listener && !other.hasLeft())
 }
 
 // hears notes who is heard between two moments: who may be, and who should not be, but has been

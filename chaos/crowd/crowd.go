@@ -60,6 +60,9 @@ type Crowd struct {
 	callers []*Caller
 	left    []leaver // those whose signature is still theirs, in the order in which they left
 	book    *signature.Book
+
+	handsets   int // members that groups have had
+	recordings map[int]signature.Pair
 }
 
 type phoneKey struct {
@@ -75,7 +78,8 @@ type leaver struct {
 // New makes an empty crowd.
 func New(o Options) (*Crowd, error) {
 	o.Patience = cmp.Or(o.Patience, 30*time.Second)
-	c := &Crowd{options: o, phones: map[phoneKey]*caller.Phone{}, rooms: map[string]*room{}, book: signature.NewBook(1)}
+	c := &Crowd{options: o, phones: map[phoneKey]*caller.Phone{}, rooms: map[string]*room{}, book: signature.NewBook(1),
+		recordings: map[int]signature.Pair{}}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	speaker := newSpeaker()
 	c.speaking = newWheel(frame, 10, speaker.speak, speaker.flush)
@@ -139,26 +143,35 @@ func (c *Crowd) Call(ctx context.Context, s Seat) (*Caller, error) {
 		c.gone(who, time.Now())
 		return nil, fmt.Errorf("call %d to %s: %w", who.id, s.Node, err)
 	}
-	audio, err := takeOver(call.Media(), 2)
-	if err != nil {
+	if keys == "" {
+		who.keyed(time.Now())
+	}
+	if err := c.connect(who, call, voice); err != nil {
 		c.hangUp(call)
 		who.fail(err, false)
 		c.gone(who, time.Now())
 		return nil, fmt.Errorf("call %d to %s: %w", who.id, s.Node, err)
 	}
-	now := time.Now()
-	who.answer(call, now)
-	if keys == "" {
-		who.keyed(now)
-	}
-	l := &line{caller: who, call: call, voice: voice, audio: audio, last: now}
-	c.speaking.add(l)
-	c.listening.add(l)
 	if err := who.await(ctx); err != nil {
 		who.HangUp()
 		return nil, fmt.Errorf("call %d to %s: wait until it hears room %s: %w", who.id, s.Node, who.room.name, err)
 	}
 	return who, nil
+}
+
+// connect hands the audio of an answered call to the wheels.
+func (c *Crowd) connect(who *Caller, call *caller.Call, voice *caller.Voice) error {
+	audio, err := takeOver(call.Media(), 2)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	who.answer(call, now)
+	voice.Use(call.Codec())
+	l := &line{caller: who, call: call, voice: voice, audio: audio, codec: call.Codec(), last: now}
+	c.speaking.add(l)
+	c.listening.add(l)
+	return nil
 }
 
 // seat gives a caller its number, its signature and its place.

@@ -10,6 +10,7 @@
 //	caller.go    one of them, from dialling to the end
 //	pause.go     its mutes and holds
 //	room.go      the callers of each room
+//	group.go     calls that others control: only their audio
 //	line.go      the audio of a call, both ways
 //	speaker.go   the audio sent
 //	listener.go  the audio received, and the signatures in it

@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/crowd/signature"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
 const (
@@ -22,6 +23,7 @@ type line struct {
 	caller *Caller
 	call   *caller.Call
 	audio  *socket
+	codec  pcap.Codec
 
 	// Of the wheel that speaks.
 	voice  *caller.Voice

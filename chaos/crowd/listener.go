@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/crowd/signature"
 	"github.com/conclave-voice/conclave/testenv/arrival"
+	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
 // listener hears all lines, one after the other.
@@ -46,7 +47,9 @@ func (h *listener) listen(l *line) bool {
 	}
 	if over := l.call.Over(); !over.IsZero() {
 		l.caller.finish(over)
-		h.crowd.gone(l.caller, over)
+		if !l.caller.room.group {
+			h.crowd.gone(l.caller, over)
+		}
 		return false
 	}
 	l.caller.wait(l.last)
@@ -56,7 +59,7 @@ func (h *listener) listen(l *line) bool {
 // take takes a packet, and listens when there are enough: who is late to read them hears
 // all the same.
 func (h *listener) take(l *line, b []byte, at time.Time) {
-	timestamp, source, audio, ok := payload(b)
+	timestamp, source, audio, ok := payload(b, l.codec)
 	if !ok {
 		return
 	}
@@ -77,20 +80,33 @@ func (h *listener) take(l *line, b []byte, at time.Time) {
 	}
 }
 
-// payload reads a packet of µ-law.
-func payload(b []byte) (timestamp, source uint32, audio []byte, ok bool) {
-	if len(b) < 12 || b[0]>>6 != 2 || b[1]&0x7f != 0 {
+// payload reads a packet of a codec, and returns its audio in µ-law.
+func payload(b []byte, codec pcap.Codec) (timestamp, source uint32, audio []byte, ok bool) {
+	if len(b) < 12 || b[0]>>6 != 2 || b[1]&0x7f != uint8(codec) {
 		return 0, 0, nil, false
 	}
-	if b[0]&0x3f == 0 {
-		return binary.BigEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[8:]), b[12:], true
+	audio = b[12:]
+	if b[0]&0x3f != 0 { // with padding, an extension or contributing sources
+		var p rtp.Packet
+		if p.Unmarshal(b) != nil {
+			return 0, 0, nil, false
+		}
+		audio = p.Payload
 	}
-	var p rtp.Packet // with padding, an extension or contributing sources
-	if p.Unmarshal(b) != nil {
-		return 0, 0, nil, false
+	if codec == pcap.PCMA {
+		for i, sample := range audio {
+			audio[i] = fromALaw[sample]
+		}
 	}
-	return p.Timestamp, p.SSRC, p.Payload, true
+	return binary.BigEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[8:]), audio, true
 }
+
+var fromALaw = func() (table [256]byte) {
+	for i := range table {
+		table[i] = pcap.PCMU.Encode(pcap.PCMA.Decode(byte(i)))
+	}
+	return table
+}()
 
 // hear finds out who is heard on a line.
 func (h *listener) hear(l *line) {

@@ -7,12 +7,14 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
+const muteKeys = "*6"
+
 // Mute has the caller press *6, and stay muted.
 func (c *Caller) Mute() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.forGood = true
-	c.mutes.Store(true)
+	c.Press(muteKeys)
 }
 
 // Pause has the caller hold its call, or else press *6.
@@ -25,7 +27,7 @@ func (c *Caller) Pause(ctx context.Context, hold bool) error {
 	if hold {
 		return call.Hold(ctx)
 	}
-	c.mutes.Store(true)
+	c.Press(muteKeys)
 	return nil
 }
 
@@ -42,11 +44,11 @@ func (c *Caller) Resume(ctx context.Context) error {
 	if held {
 		return call.Resume(ctx)
 	}
-	c.mutes.Store(true)
+	c.Press(muteKeys)
 	return nil
 }
 
 // isForsaken says whether the caller has waited for audio in vain for too long. On hold it waits for none. mu is held.
 func (c *Caller) isForsaken(now time.Time) bool {
-	return !c.holds && min(now.Sub(c.heard), now.Sub(c.resumed)) >= c.crowd.options.Patience
+	return !c.holds && !c.room.group && min(now.Sub(c.heard), now.Sub(c.resumed)) >= c.crowd.options.Patience
 }

@@ -11,6 +11,8 @@ import (
 // room is who is with whom.
 type room struct {
 	name string
+	// group is set for that of a Group, whose members all speak all the time.
+	group bool
 	// members are all callers who may be heard in it, also those who left a moment ago, and
 	// those who only listen. The list is replaced, never changed.
 	members atomic.Pointer[[]*Caller]
@@ -48,7 +50,7 @@ func (r *room) change(members []*Caller) {
 		}
 	}
 	r.groups.Store(0)
-	if speakers > crowded {
+	if speakers > crowded && !r.group {
 		r.groups.Store((speakers + together - 1) / together)
 	}
 	r.changed.Store(time.Now().UnixNano())

@@ -40,8 +40,8 @@ func (s *speaker) speak(l *line) bool {
 		l.to = to
 		l.audio.aim(to)
 	}
-	if l.caller.mutes.CompareAndSwap(true, false) {
-		_ = l.voice.Press("*6") // both are on every telephone
+	if keys := l.caller.keys.Swap(nil); keys != nil {
+		_ = l.voice.Press(*keys) // Caller.Press wants valid ones
 	}
 	pressing := l.voice.Pressing()
 	speaks, _, _ := l.caller.turnAt(now)

@@ -8,6 +8,7 @@ type Run struct {
 	Text     string    `json:"text,omitempty"` // of the scenario: with the seed it can be run again
 	Seed     uint64    `json:"seed,omitempty"` // of what was random
 	Began    time.Time `json:"began"`
+	Started  time.Time `json:"started,omitzero"` // from when the scenario's times count
 	Ended    time.Time `json:"ended"`
 	Sites    []Site    `json:"sites"`
 	Faults   []Fault   `json:"faults"` // in the order in which they began
@@ -19,6 +20,8 @@ type Run struct {
 	// Left is what was found when all calls had ended, all faults were over, and the time
 	// that the scenario gives for it had passed.
 	Left []Remnant `json:"left,omitempty"`
+	// ServiceAddresses is set if UDP endpoints dial those.
+	ServiceAddresses bool `json:"serviceAddresses,omitempty"`
 	// OnlyHeard: the system is another conference server, of which nothing is known but what
 	// callers heard.
 	OnlyHeard bool `json:"onlyHeard,omitempty"`
@@ -29,8 +32,8 @@ type Run struct {
 	Stood []Span `json:"stood,omitempty"`
 	// Load is nil if the scenario has none.
 	Load *Load `json:"load,omitempty"`
-	// Office is nil if the scenario has none.
-	Office *Office `json:"office,omitempty"`
+	// Users is nil if the scenario has neither users nor an office.
+	Users *Users `json:"users,omitempty"`
 	// Database is nil unless the scenario places its servers, or takes it back in time.
 	Database   *Database   `json:"database,omitempty"`
 	Payments   []Payment   `json:"payments,omitempty"`

@@ -101,7 +101,7 @@ func newPage(run history.Run, verdicts []check.Verdict, b check.Budgets) page {
 	a.gather()
 	p.Headline, p.Unproven = headline(p.Verdicts)
 	p.Summary = a.summary(p.Figures)
-	p.Facts = a.facts()
+	p.Facts = a.facts(check.Total(run, b))
 	p.Timeline = a.timeline()
 	p.Rooms, p.Omitted = a.each()
 	a.link(p.Rooms)
@@ -119,6 +119,11 @@ func (a *artist) times() scale {
 	}
 	for _, f := range a.Faults {
 		all = append(all, f.From, a.until(f.To))
+	}
+	if a.Users != nil {
+		for _, e := range a.Users.Episodes {
+			all = append(all, e.Steps[0].From, e.Ended)
+		}
 	}
 	for _, v := range a.wrong {
 		all = append(all, v.At)
@@ -161,6 +166,12 @@ func (a *artist) summary(figures []figure) string {
 	if len(a.Faults) == 0 {
 		text = fmt.Sprintf("%s at %s called %s. Nothing was broken.", several(len(a.Calls), "caller"), several(len(a.Sites), "site"), several(len(a.rooms), "room"))
 	}
+	if u := a.Users; u != nil {
+		if len(a.Calls) == 0 {
+			text = several(len(a.Faults), "fault") + " happened."
+		}
+		text += fmt.Sprintf(" %s played %s.", several(len(u.Endpoints), "endpoint"), several(len(u.Episodes), "episode"))
+	}
 	worst := check.Figure{}
 	for _, f := range figures {
 		if f.Break && f.Worst > worst.Worst {
@@ -180,21 +191,18 @@ func (a *artist) summary(figures []figure) string {
 	return text
 }
 
-func (a *artist) facts() []fact {
-	nodes, moves, lost := 0, 0, 0
+// facts begin with a carrier's figures.
+func (a *artist) facts(t check.Totals) []fact {
+	nodes := 0
 	for _, s := range a.Sites {
 		nodes += len(s.Nodes)
 	}
-	for _, c := range a.Calls {
-		moves += len(c.Moves)
-		if !c.Joined.IsZero() && !c.Ended.IsZero() && c.End != "hung up" {
-			lost++
-		}
-	}
 	return []fact{
-		{took(a.Ended.Sub(a.Began)), "the run"}, {fmt.Sprint(nodes), "nodes at " + several(len(a.Sites), "site")},
-		{fmt.Sprint(len(a.Calls)), "calls"}, {fmt.Sprint(len(a.rooms)), "rooms"}, {fmt.Sprint(len(a.Faults)), "faults"},
-		{fmt.Sprint(moves), "times audio was sent elsewhere"}, {fmt.Sprint(lost), "calls lost"},
+		{fmt.Sprint(t.PerMillion(t.Failed)), fmt.Sprintf("failed calls per million (%d)", t.Failed)},
+		{fmt.Sprint(t.PerMillion(t.Dropped)), fmt.Sprintf("dropped calls per million (%d)", t.Dropped)},
+		{fmt.Sprintf("%.0f s", t.BilledWrongly.Seconds()), fmt.Sprintf("billed wrongly, of %.0f s", t.Billed.Seconds())},
+		{fmt.Sprint(t.Calls), "calls"}, {fmt.Sprint(len(a.Faults)), "faults"},
+		{fmt.Sprint(nodes), "nodes at " + several(len(a.Sites), "site")}, {took(a.Ended.Sub(a.Began)), "the run"},
 	}
 }
 

@@ -38,6 +38,7 @@ func HTML(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budget
 // Result is the report for programs. The history in it can be judged again.
 type Result struct {
 	Kept     bool            `json:"kept"`
+	Totals   check.Totals    `json:"totals"` // times in nanoseconds
 	Verdicts []check.Verdict `json:"verdicts"`
 	Figures  []check.Figure  `json:"figures"` // times in nanoseconds
 	Budgets  check.Budgets   `json:"budgets"`
@@ -49,7 +50,7 @@ func JSON(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budget
 	figures, _ := check.Seen(run, b)
 	to := json.NewEncoder(w)
 	to.SetIndent("", " ")
-	if err := to.Encode(Result{check.Kept(verdicts), verdicts, figures, b, run}); err != nil {
+	if err := to.Encode(Result{check.Kept(verdicts), check.Total(run, b), verdicts, figures, b, run}); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
 	return nil

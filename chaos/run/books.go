@@ -22,8 +22,8 @@ func (r *runner) readBooks(ctx context.Context) (err error) {
 	r.seen.Stays = b.stays()
 	r.seen.Accounts = b.accounts()
 	r.seen.Entries = b.entries()
-	if r.seen.Office != nil {
-		r.seen.Office.Charges = b.charges()
+	if r.seen.Users != nil {
+		r.seen.Users.Charges = b.charges()
 	}
 	r.seen.Locates = locates(r.seen)
 	if b.err != nil {
@@ -148,35 +148,39 @@ func (b *books) stays() (all []history.Stay) {
 }
 
 func (b *books) records(stays []history.Stay, index map[string]int) {
-	b.xdrs("", func(id string, c history.Charge) {
+	b.xdrs("name = $1", func(id string, c history.Charge) {
 		if i, known := index[id]; known {
 			stays[i].Record = &c.Record
 		}
 	})
 }
 
+// charges are the usage records of the users' accounts that cost money.
 func (b *books) charges() (all []history.Charge) {
-	b.xdrs("AND x.service <> 'conferencing' ORDER BY x.started_at", func(_ string, c history.Charge) {
+	b.xdrs(`name LIKE $1 || ' %'`, func(_ string, c history.Charge) {
 		if c.Amount != 0 || c.Charged != 0 {
 			all = append(all, c)
 		}
 	})
+	slices.SortFunc(all, func(a, b history.Charge) int { return a.Began.Compare(b.Began) })
 	return all
 }
 
-// xdrs reads the account's usage records. One that was provisional says what its correction says.
-func (b *books) xdrs(clauses string, take func(id string, c history.Charge)) {
-	b.rows(`SELECT x.id, x.called, x.started_at, CASE WHEN x.corrected_at > 0 THEN x.corrected_ended_at ELSE x.ended_at END,
+// xdrs reads the usage records of the accounts that match. One that was provisional says what its correction says.
+func (b *books) xdrs(accounts string, take func(id string, c history.Charge)) {
+	b.rows(`SELECT x.id, substr(a.name, length($1) + 2), x.service, x.rate_per_minute, x.called,
+			x.started_at, CASE WHEN x.corrected_at > 0 THEN x.corrected_ended_at ELSE x.ended_at END,
 			CASE WHEN x.corrected_at > 0 THEN x.corrected_duration_s ELSE x.duration_s END, CASE WHEN x.corrected_at > 0 THEN x.corrected_cause ELSE x.cause END,
 			CASE WHEN x.corrected_at > 0 THEN x.corrected_amount ELSE x.amount END,
 			(SELECT -coalesce(sum(e.amount), 0) FROM ledger_entry e WHERE e.xdr_id = x.id),
 			(SELECT count(*) FROM ledger_entry e WHERE e.xdr_id = x.id AND e.kind = 'usage')
-		FROM xdr x WHERE x.account_id IN (SELECT id FROM account WHERE name = $1) `+clauses,
+		FROM xdr x JOIN account a ON a.id = x.account_id WHERE a.`+accounts,
 		func(scan func(...any) error) error {
 			var id string
 			var c history.Charge
 			var seconds int64
-			err := scan(&id, &c.Called, instant{&c.Began}, instant{&c.Ended}, &seconds, &c.Cause, &c.Amount, &c.Charged, &c.Entries)
+			err := scan(&id, &c.Payer, &c.Service, &c.PerMinute, &c.Called, instant{&c.Began}, instant{&c.Ended},
+				&seconds, &c.Cause, &c.Amount, &c.Charged, &c.Entries)
 			c.Lasted = time.Duration(seconds) * time.Second
 			take(id, c)
 			return err
@@ -187,7 +191,7 @@ func (b *books) accounts() (all []history.Account) {
 	b.rows(`SELECT a.name, a.balance, (SELECT coalesce(sum(e.amount), 0) FROM ledger_entry e WHERE e.account_id = a.id),
 			a.credit_limit, a.reserved, (SELECT coalesce(sum(p.reserved), 0) FROM participant p WHERE p.account_id = a.id AND p.left_at = 0) +
 			(SELECT coalesce(sum(l.amount), 0) FROM lease l WHERE l.account_id = a.id)
-		FROM account a WHERE a.name = $1`,
+		FROM account a WHERE a.name = $1 OR a.name LIKE $1 || ' %'`,
 		func(scan func(...any) error) error {
 			var a history.Account
 			err := scan(&a.Name, &a.Balance, &a.Ledger, &a.Credit, &a.Reserved, &a.Promised)

@@ -4,14 +4,13 @@
 //	run.go       the sequence of a run
 //	furnish.go   provisions the account, the access number and the rooms
 //	callers.go   the callers, and their replacements
-//	load.go      short calls at a fixed rate; loadrooms.go: their rooms
+//	users.go     plays the plans of users, office and load; loadrooms.go: the rooms of a load
 //	offline.go   stays on offline credit during the load
 //	stored.go    when its usage records reach the database
-//	office.go    provisions the office, and opens its phones
 //	payments.go  top-ups, refunds and adjustments by the API
 //	recordings.go  recordings, played at the end
 //	database.go  the records that a promotion or a restore loses, and their replay
-//	timeline.go  the fault schedule
+//	timeline.go  the fault schedule; aims.go: faults that wait for a step
 //	watch.go     observations while callers talk
 //	rest.go      leftovers after the end
 //	books.go     the database's final state
@@ -22,6 +21,6 @@
 // # Goroutines
 //
 // Each place in a room has one that calls, stays and calls again. Each fault has one. Three more observe. A load has
-// one that dials, one for each call, and one for each node. Each payment has one, and the watchers of the database and
+// one for each node, besides those of package users. Each payment has one, and the watchers of the database and
 // of recordings have three. Run waits for all.
 package run

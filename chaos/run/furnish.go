@@ -59,8 +59,8 @@ func (r *runner) furnish(ctx context.Context) error {
 		if r.HasLoad() {
 			return errors.New("a load needs Conclave's database, and this is another conference server: choose a scenario without load")
 		}
-		if len(r.Office) > 0 {
-			return errors.New("an office needs Conclave's API, and this is another conference server: choose a scenario without one")
+		if len(r.Office) > 0 || r.HasUsers() {
+			return errors.New("users need Conclave's API, and this is another conference server: choose a scenario without users and office")
 		}
 		if r.Payments > 0 {
 			return errors.New("payments need Conclave's API, and this is another conference server: choose a scenario without them")

@@ -10,9 +10,10 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/crowd"
 	"github.com/conclave-voice/conclave/chaos/history"
-	"github.com/conclave-voice/conclave/chaos/office"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
+	"github.com/conclave-voice/conclave/chaos/traffic"
+	"github.com/conclave-voice/conclave/chaos/users"
 )
 
 // Options say how a scenario is carried out.
@@ -31,7 +32,8 @@ type runner struct {
 	system  system.System
 	breaker *system.Breaker
 	crowd   *crowd.Crowd
-	office  *office.Office // nil if the scenario has none
+	users   *users.Player // nil if the scenario has neither users nor an office
+	aims    aims
 	furniture
 	began    time.Time // when all callers were in
 	seen     history.Run
@@ -43,8 +45,8 @@ type runner struct {
 // the end of ctx, and what was seen until then is returned with it; whether the system has
 // kept its promises is for package check.
 func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run, err error) {
-	r := &runner{Scenario: s, Options: o}
-	r.seen = history.Run{Scenario: s.Name, Text: s.String(), Seed: o.Seed, Began: time.Now()}
+	r := &runner{Scenario: s, Options: o, aims: aims{waiting: map[*scenario.Step]chan struct{}{}}}
+	r.seen = history.Run{Scenario: s.Name, Text: s.String(), Seed: o.Seed, Began: time.Now(), ServiceAddresses: s.ServiceAddresses}
 	o.Say("preparing: sites %d, nodes %d", len(s.Sites), len(s.Nodes()))
 	if r.system, err = o.Start(ctx); err != nil {
 		return r.seen, fmt.Errorf("start the system: %w", err)
@@ -70,11 +72,12 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 		return r.seen, fmt.Errorf("create callers: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.crowd.Close()) }()
-	if len(s.Office) > 0 {
-		if r.office, err = r.openOffice(ctx); err != nil {
+	if plan := traffic.Generate(s, o.Seed); len(plan.Endpoints) > 0 {
+		o.Say("provisioning: endpoints %d, episodes %d", len(plan.Endpoints), len(plan.Episodes))
+		if r.users, err = r.openPlayer(ctx, plan); err != nil {
 			return r.seen, err
 		}
-		defer func() { err = errors.Join(err, r.office.Close()) }()
+		defer func() { err = errors.Join(err, r.users.Close()) }()
 	}
 	err = r.live(ctx)
 	r.seen.Ended = time.Now()
@@ -97,6 +100,7 @@ func (r *runner) live(ctx context.Context) error {
 		return err
 	}
 	r.began = time.Now()
+	r.seen.Started = r.began
 	recordings := r.watchRecordings(ctx)
 	defer recordings.halt()
 	close(callers.there)
@@ -115,8 +119,8 @@ func (r *runner) live(ctx context.Context) error {
 	if r.system.Store() != nil {
 		r.database.awaitReplay(ctx)
 		r.awaitRest(ctx)
-		if r.office != nil {
-			r.seen.Office = r.office.Seen(ctx)
+		if r.users != nil {
+			r.seen.Users = r.users.Seen(ctx)
 		}
 		r.database.readStrayWrites(ctx)
 		return recordings.play(ctx)
@@ -126,9 +130,9 @@ func (r *runner) live(ctx context.Context) error {
 
 // talk plays the faults while the callers talk, and then has them hang up.
 func (r *runner) talk(ctx context.Context, callers *callers) error {
-	if r.office != nil {
-		r.office.Start(ctx, r.began)
-		defer r.office.Wait()
+	if r.users != nil {
+		r.users.Start(ctx, r.began, r.Lasts)
+		defer r.users.Wait()
 	}
 	faults := r.startFaults(ctx)
 	r.seen.Payments = r.payWhileTalking(ctx, callers.choose)
@@ -142,15 +146,17 @@ func (r *runner) talk(ctx context.Context, callers *callers) error {
 func (r *runner) talkUnderLoad(ctx context.Context, callers *callers) (err error) {
 	offline := watchOffline(ctx, r.system, r.nodes())
 	defer offline.halt()
-	load, err := r.startLoad(ctx, callers.chooseFor)
+	plan := traffic.Load(r.Scenario, r.Seed, r.loadNumber)
+	load, err := r.openPlayer(ctx, plan)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, load.close()) }()
+	defer func() { err = errors.Join(err, load.Close()) }()
+	load.Start(ctx, time.Now(), r.Lasts)
 	if err := r.talk(ctx, callers); err != nil || ctx.Err() != nil {
 		return err
 	}
-	r.seen.Load = &history.Load{Calls: load.wait()}
+	r.seen.Load = &history.Load{Calls: loadCalls(plan, load.Wait())}
 	r.awaitStored(ctx, r.seen.Load.Calls)
 	offline.end(ctx, r.seen.Load)
 	return nil

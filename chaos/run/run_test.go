@@ -87,6 +87,29 @@ func TestEveryKindOfEndpoint(t *testing.T) {
 	}
 }
 
+const usersDay = `shows: A call is parked and transferred, and another is held in a room.
+sites: {a: 1, b: 1}
+wan: delay 5ms
+users:
+  endpoints:
+    ann: acme at a-1, late offer
+    bob: acme at b-1, pcma
+    cid: brio at b-1, events 96
+    out1: outside at a-1, session timer
+    out2: outside at a-1
+  episodes:
+    - at 0s: out1 dials ann, ann answers, ann parks, bob retrieves, bob transfers to ann, ann answers, out1 hangs up
+    - at 0s: cid joins the room of cid, out2 joins the room of cid, out2 holds, out2 resumes, out2 hangs up, cid hangs up
+lasts: 14s
+`
+
+func TestUsers(t *testing.T) {
+	seen := runPatiently(t, usersDay)
+	if u := seen.Users; len(u.Episodes) != 2 || len(u.Charges) == 0 || len(u.Lamps) == 0 || len(u.Episodes[0].Steps) < 2 {
+		t.Errorf("%d episodes, %d charges, %d lamps", len(u.Episodes), len(u.Charges), len(u.Lamps))
+	}
+}
+
 // runPatiently runs a scenario, and fails the test unless the checks pass with patient budgets.
 func runPatiently(t *testing.T, text string) history.Run {
 	tools.NeedNamespaces(t)
@@ -116,7 +139,7 @@ func runPatiently(t *testing.T, text string) history.Run {
 func patient() check.Budgets {
 	const long = time.Minute
 	return check.Budgets{Calm: long, After: map[string]time.Duration{"cut": 2 * long}, Enter: long, Return: long, Trust: long, MostTrust: 4 * long,
-		Record: long, Heartbeat: long, Unnoticed: long}
+		Record: long, Heartbeat: long, Unnoticed: long, Lamp: long, Stale: long}
 }
 
 // What nodes are meant by their parts in a room is found when the fault begins.

@@ -88,6 +88,11 @@ func (f *faults) carryOut(i int, step scenario.Step) error {
 	if text := fault.String(); text != seen.Text {
 		seen.Text += " (" + text + ")"
 	}
+	ends := step.At + step.For
+	if step.Aim.Verb != "" {
+		f.aims.await(f.ctx, scenario.Step{Aim: step.Aim, Fault: fault})
+		ends = time.Since(f.began) + step.For
+	}
 	f.Say("%v: %s", f.since(), seen.Text)
 	seen.From = time.Now()
 	f.note(i, seen)
@@ -107,7 +112,7 @@ func (f *faults) carryOut(i int, step scenario.Step) error {
 		f.fail(step, err)
 	}
 	if step.For > 0 {
-		pass(f.ctx, step.At+step.For-time.Since(f.began))
+		pass(f.ctx, ends-time.Since(f.began))
 		f.awaitServers(step, step.At+step.For)
 	} else if step.Lasts() {
 		<-f.ctx.Done()

@@ -56,7 +56,7 @@ func (s Scenario) checkAccess(a Access) error {
 	return nil
 }
 
-// Accesses are those of all callers and of the load, each once and with its location.
+// Accesses are those of all callers, of the load and of the users, each once and with its location.
 func (s Scenario) Accesses() (all []Access) {
 	add := func(a Access, site string) {
 		if a.From = a.Location(site); !slices.Contains(all, a) {
@@ -72,6 +72,9 @@ func (s Scenario) Accesses() (all []Access) {
 		for _, a := range s.Load.Via {
 			add(a, site.Name)
 		}
+	}
+	for _, a := range s.userAccesses() {
+		add(a, "")
 	}
 	return all
 }

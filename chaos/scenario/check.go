@@ -55,8 +55,8 @@ func (s Scenario) problems() (all []problem) {
 	if s.Lasts <= 0 || s.Lasts > longest {
 		wrong("lasts", "it does not say how long callers talk, up to %s: write it, as in: lasts: 90s", Duration(longest))
 	}
-	if len(s.Rooms) == 0 || len(s.AllRooms()) > mostRooms {
-		wrong("rooms", "there are %d rooms: write 1 to %d", len(s.AllRooms()), mostRooms)
+	if len(s.Rooms) == 0 && !s.HasUsers() || len(s.AllRooms()) > mostRooms {
+		wrong("rooms", "there are %d rooms: write 1 to %d, or users", len(s.AllRooms()), mostRooms)
 	}
 	for _, r := range s.Rooms {
 		if err := s.checkRoom(r); err != nil {
@@ -66,6 +66,7 @@ func (s Scenario) problems() (all []problem) {
 	if err := s.checkLoad(); err != nil {
 		wrong("load", "%w", err)
 	}
+	s.checkUsers(wrong)
 	if len(s.Office) > mostDays {
 		wrong("office", "there are %d days, and each needs a park slot: write at most %d", len(s.Office), mostDays)
 	}
@@ -167,6 +168,8 @@ func (s Scenario) checkStep(f Step) error {
 		return fmt.Errorf("it ends after the callers have hung up, at %s: let them talk longer (lasts), or end it sooner", Duration(s.Lasts))
 	case f.For > 0 && !entry.Lasts:
 		return fmt.Errorf("%s ends by itself: leave out for how long", f.Kind)
+	case f.Aim.Verb != "" && !s.HasUsers() && len(s.Office) == 0:
+		return errors.New("it is aimed at a step, and the scenario has no users: add some, or leave the aim out")
 	case f.Kind == Forget && f.OneWay:
 		return errors.New("a firewall forgets both directions of a connection: write it as in: forget a b")
 	}
@@ -178,7 +181,7 @@ func (s Scenario) checkStep(f Step) error {
 	if len(f.On) == 2 && (entry.Takes == Links || entry.Takes == Pair) && f.On[0] == f.On[1] {
 		return errors.New("a link has two ends")
 	}
-	if entry.Takes == Pair && (s.hasSite(f.On[0]) || s.hasSite(f.On[1]) || siteOf(f.On[0]) != siteOf(f.On[1])) {
+	if entry.Takes == Pair && (s.hasSite(f.On[0]) || s.hasSite(f.On[1]) || SiteOf(f.On[0]) != SiteOf(f.On[1])) {
 		return errors.New("it takes two nodes of one site; cut is for what is between sites")
 	}
 	return nil
@@ -217,8 +220,8 @@ func (s Scenario) checkTarget(takes Target, target string) error {
 	return fmt.Errorf("there is no %q: there are %s", target, there)
 }
 
-// siteOf is the site of a node, by its name.
-func siteOf(node string) string {
+// SiteOf is the site of a node, by its name.
+func SiteOf(node string) string {
 	site, _, _ := strings.Cut(node, "-")
 	return site
 }

@@ -65,6 +65,11 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 			s.Office[i].Phones[party] = names[node]
 		}
 	}
+	s.Users.Endpoints = slices.Clone(s.Users.Endpoints)
+	for i, e := range s.Users.Endpoints {
+		s.Users.Endpoints[i].Node, s.Users.Endpoints[i].Via = names[e.Node], ""
+	}
+	s.Users.OpenOnly = s.Users.Random > 0
 	for i := range s.Faults {
 		s.Faults[i].On = rename(s.Faults[i].On)
 	}

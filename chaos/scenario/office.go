@@ -10,17 +10,47 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/conclave-voice/conclave/chaos/document"
-	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// Day is the way of one outside call through the office, by the steps of [history.Actions].
+// Day is the way of one outside call through the office, by the steps of [Actions].
 type Day struct {
 	Name string
 	// Phones are the nodes at which the parties register, subscribe and dial.
-	Phones map[history.Party]string
+	Phones map[Role]string
 	// Steps are the earliest times of some steps, counted as those of faults. Other steps follow the one before.
-	Steps map[history.Action]time.Duration
+	Steps map[Action]time.Duration
 }
+
+// Role is one of the four people of a day.
+type Role string
+
+const (
+	Outsider     Role = "caller"
+	Receptionist Role = "receptionist"
+	Colleague    Role = "colleague"
+	Owner        Role = "owner" // of the mailbox
+)
+
+// Roles are all of them.
+var Roles = []Role{Outsider, Receptionist, Colleague, Owner}
+
+// Action is a step of a day.
+type Action string
+
+const (
+	Dial     Action = "dial"     // the caller dials, and the receptionist's phone rings
+	Answer   Action = "answer"   // the two talk
+	Hold     Action = "hold"     // the caller hears music
+	Park     Action = "park"     // the receptionist transfers the caller to the slot
+	Retrieve Action = "retrieve" // the colleague dials the slot, and talks to the caller
+	Transfer Action = "transfer" // the owner's phone rings in vain; the caller hears the greeting, and speaks
+	Leave    Action = "leave"    // the caller hangs up, which leaves the message
+	Listen   Action = "listen"   // the owner hears the caller's message
+	Finish   Action = "finish"   // the owner hangs up
+)
+
+// Actions are the steps of every day, in order.
+var Actions = []Action{Dial, Answer, Hold, Park, Retrieve, Transfer, Leave, Listen, Finish}
 
 // mostDays is the number of a customer's park slots.
 const mostDays = 9
@@ -35,11 +65,11 @@ func readOffice(r *document.Reader, n *yaml.Node, to *[]Day, lines map[string]*y
 		day := Day{Name: key.Value}
 		lines["day "+day.Name] = key
 		r.Keys(value, phonesExample, map[string]func(*yaml.Node){
-			"phones": document.Scalar(r, &day.Phones, func(s string) (map[history.Party]string, error) {
-				return readEachAt(s, history.Parties, phonesExample, document.Text)
+			"phones": document.Scalar(r, &day.Phones, func(s string) (map[Role]string, error) {
+				return readEachAt(s, Roles, phonesExample, document.Text)
 			}),
-			"steps": document.Scalar(r, &day.Steps, func(s string) (map[history.Action]time.Duration, error) {
-				return readEachAt(s, history.Actions, stepsExample, duration)
+			"steps": document.Scalar(r, &day.Steps, func(s string) (map[Action]time.Duration, error) {
+				return readEachAt(s, Actions, stepsExample, duration)
 			}),
 		})
 		*to = append(*to, day)
@@ -78,9 +108,9 @@ func (s Scenario) writeOffice(line func(string, ...any)) {
 		line("office:")
 	}
 	for _, d := range s.Office {
-		line("  %s:\n    phones: %s", d.Name, writeEachAt(d.Phones, history.Parties, func(node string) string { return node }))
+		line("  %s:\n    phones: %s", d.Name, writeEachAt(d.Phones, Roles, func(node string) string { return node }))
 		if len(d.Steps) > 0 {
-			line("    steps: %s", writeEachAt(d.Steps, history.Actions, Duration))
+			line("    steps: %s", writeEachAt(d.Steps, Actions, Duration))
 		}
 	}
 }
@@ -89,17 +119,17 @@ func (s Scenario) checkDay(d Day) error {
 	if !roomName.MatchString(d.Name) {
 		return errors.New("a day's name is lower-case letters, such as monday")
 	}
-	for _, party := range history.Parties {
+	for _, party := range Roles {
 		if !slices.Contains(s.Nodes(), d.Phones[party]) {
 			return fmt.Errorf("the %s needs one of the nodes %s, as in: %s", party, strings.Join(s.Nodes(), ", "), phonesExample)
 		}
 	}
 	var last time.Duration
-	for _, action := range history.Actions {
+	for _, action := range Actions {
 		if at, has := d.Steps[action]; has {
 			if at <= last || at >= s.Lasts {
 				return fmt.Errorf("%s at %s: the steps must be in the order %v, and before the end at %s",
-					action, Duration(at), history.Actions, Duration(s.Lasts))
+					action, Duration(at), Actions, Duration(s.Lasts))
 			}
 			last = at
 		}

@@ -3,8 +3,6 @@ package scenario
 import (
 	"strings"
 	"testing"
-
-	"github.com/conclave-voice/conclave/chaos/history"
 )
 
 const (
@@ -36,7 +34,7 @@ func TestDayIsWrittenAndFitted(t *testing.T) {
 		t.Fatalf("%v:\n%s", err, s)
 	}
 	fitted, err := s.Fit([]There{{Name: "munich", Nodes: []string{"m1", "m2"}}})
-	if err != nil || fitted.Office[0].Phones[history.Receptionist] != "m2" || s.String() != text {
+	if err != nil || fitted.Office[0].Phones[Receptionist] != "m2" || s.String() != text {
 		t.Errorf("%v:\n%s", err, fitted)
 	}
 }

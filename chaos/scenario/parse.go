@@ -47,6 +47,7 @@ func readScenario(r *document.Reader, n *yaml.Node, s *Scenario) {
 		"rooms":    mark("rooms", func(n *yaml.Node) { readRooms(r, n, &s.Rooms, lines) }),
 		"load":     mark("load", func(n *yaml.Node) { readLoad(r, n, &s.Load) }),
 		"office":   mark("office", func(n *yaml.Node) { readOffice(r, n, &s.Office, lines) }),
+		"users":    mark("users", func(n *yaml.Node) { readUsers(r, n, &s.Users, lines) }),
 		"playback": mark("playback", document.Scalar(r, &s.Playback, duration)),
 		"pace":     mark("pace", document.Scalar(r, &s.Pace, number)),
 		"lasts":    mark("lasts", document.Scalar(r, &s.Lasts, duration)),

@@ -44,7 +44,7 @@ func parsePause(when, what string) (Pause, error) {
 	wrong := errors.New("write when and for how long which caller mutes or holds, as in: " + pauseExample)
 	step, err := parseWhen(when)
 	words := strings.Fields(what)
-	if err != nil || step.For == 0 || len(words) != 3 || words[0] != "caller" || words[2] != "mutes" && words[2] != "holds" {
+	if err != nil || step.For == 0 || step.Aim.Verb != "" || len(words) != 3 || words[0] != "caller" || words[2] != "mutes" && words[2] != "holds" {
 		return Pause{}, wrong
 	}
 	caller, err := strconv.Atoi(words[1])

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/chaos/model"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
@@ -25,6 +26,7 @@ type Scenario struct {
 	Rooms            []Room
 	Load             Traffic // beside the callers of Rooms, for as long as the scenario lasts
 	Office           []Day
+	Users            Users
 	Payments         time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
 	Playback         time.Duration // when finished recordings are played besides at the end; 0: only then
 	Pace             float64       // calls that are begun in a second at most
@@ -83,8 +85,18 @@ type Party struct {
 type Step struct {
 	At  time.Duration // from when all callers are in
 	For time.Duration // until it is mended; 0: when the callers hang up, or it mends itself
+	Aim Aim
 	Fault
 }
+
+// Aim delays a fault until a user takes a step whose episode has a party at the fault's node or site.
+type Aim struct {
+	Verb  model.Verb // empty: the fault is not aimed
+	Delay time.Duration
+}
+
+// AimTime is how long a fault waits for its step. Then it comes anyway.
+const AimTime = 8 * time.Second
 
 // Expect is what may come of a run. What it does not say is promised for every run, and
 // package check has it.

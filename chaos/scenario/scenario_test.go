@@ -57,7 +57,8 @@ func TestTextIsReadAndWritten(t *testing.T) {
 	if s.Name != "sample" || len(s.AllRooms()) != 5 || s.AllRooms()[2].Name != "blue-2" {
 		t.Errorf("%s: %+v", s.Name, s.AllRooms())
 	}
-	want := Step{12 * time.Second, 10 * time.Second, Fault{Kind: Impair, On: []string{"a", "b"}, OneWay: true, Does: wan.Impairment{Delay: 80 * time.Millisecond, Loss: 0.05}}}
+	want := Step{At: 12 * time.Second, For: 10 * time.Second,
+		Fault: Fault{Kind: Impair, On: []string{"a", "b"}, OneWay: true, Does: wan.Impairment{Delay: 80 * time.Millisecond, Loss: 0.05}}}
 	if got := s.Faults[3]; !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v", got)
 	}

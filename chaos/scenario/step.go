@@ -2,8 +2,12 @@ package scenario
 
 import (
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/chaos/model"
 )
 
 // String is the step as a scenario has it: "at 10s for 20s: cut a b".
@@ -14,14 +18,36 @@ func (s Step) when() string {
 	if s.For > 0 {
 		text += " for " + Duration(s.For)
 	}
+	if s.Aim.Verb != "" {
+		text += fmt.Sprintf(", %s%s%s", Duration(s.Aim.Delay), afterSomebody, s.Aim.Verb)
+	}
 	return text
+}
+
+const afterSomebody = " after somebody "
+
+// parseAim reads "20ms after somebody answers".
+func parseAim(text string) (Aim, error) {
+	delay, verb, _ := strings.Cut(strings.TrimSpace(text), afterSomebody)
+	d, err := time.ParseDuration(delay)
+	if err != nil || d < 0 || !slices.Contains(model.Verbs, model.Verb(verb)) {
+		return Aim{}, fmt.Errorf("%q: aim it at one of the verbs %q, as in: at 10s for 5s, 20ms after somebody answers: kill a-1",
+			strings.TrimSpace(text), model.Verbs)
+	}
+	return Aim{model.Verb(verb), d}, nil
 }
 
 // Lasts is whether it goes on until it is mended. Other faults are over by themselves.
 func (f Fault) Lasts() bool { return f.Kind.entry().Lasts }
 
-// parseWhen reads "at 10s for 20s".
+// parseWhen reads "at 10s for 20s", and an aim behind a comma.
 func parseWhen(text string) (s Step, err error) {
+	text, aim, aimed := strings.Cut(text, ",")
+	if aimed {
+		if s.Aim, err = parseAim(aim); err != nil {
+			return s, err
+		}
+	}
 	words := strings.Fields(text)
 	wrong := errors.New("write when it begins and for how long, as in: at 10s for 20s: cut a b")
 	if len(words) != 2 && len(words) != 4 || words[0] != "at" {

@@ -32,7 +32,9 @@ func (s Scenario) String() string {
 	if s.ServiceAddresses {
 		line("service-addresses: true")
 	}
-	line("rooms:")
+	if len(s.Rooms) > 0 {
+		line("rooms:")
+	}
 	for _, r := range s.Rooms {
 		line("  %s:\n    home: %s\n    callers: %s", r.Name, r.Home, partiesText(r.Callers))
 		if r.Longest > 0 {
@@ -76,6 +78,9 @@ func (s Scenario) String() string {
 		line("load: %s", s.Load)
 	}
 	s.writeOffice(line)
+	if s.HasUsers() {
+		s.Users.write(line)
+	}
 	if s.Payments > 0 {
 		line("payments: every %s", Duration(s.Payments))
 	}

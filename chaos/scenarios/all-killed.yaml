@@ -1,4 +1,4 @@
-shows: The power fails everywhere. Afterwards each stay has one record, and callers can call again.
+shows: All nodes crash. Afterwards each stay has one record, and new calls work.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

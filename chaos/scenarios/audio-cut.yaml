@@ -1,10 +1,17 @@
-shows: Only audio from the home site gets lost, while its nodes answer all questions. Callers are not left in silence.
+shows: RTP between two sites is lost in one direction, while everything else passes. Callers and newcomers get local conferences.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:
   red:
     home: a
     callers: 2 speakers at a, 2 speakers at b
-lasts: 50s
+  blue:
+    home: b
+    callers: 2 speakers at a, 2 speakers at b
+  green:
+    home: a
+    callers: 3 speakers at a, 3 speakers at b
+    stay: 8s to 14s
+lasts: 1m40s
 faults:
-  - at 10s for 20s: cut a to b, only rtp
+  - at 10s for 1m10s: cut b to a, only rtp

@@ -1,4 +1,4 @@
-shows: A link of 200 ms delay and 5 % loss is bad and not dead. No site takes the other for gone.
+shows: A link has 200 ms of delay and 5 % loss, and then duplicates and reorders packets. No site counts as down.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:
@@ -9,6 +9,7 @@ rooms:
     home: b
     callers: 1 speaker at a, 1 speaker at b
     stay: 8s to 15s
-lasts: 50s
+lasts: 1m5s
 faults:
-  - at 10s for 30s: impair a b, delay 100ms, jitter 20ms, loss 5%
+  - at 5s for 30s: impair a b, delay 100ms, jitter 20ms, loss 5%
+  - at 40s for 15s: impair a b, jitter 15ms, duplicate 5%, reorder 5%

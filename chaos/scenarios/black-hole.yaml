@@ -1,4 +1,4 @@
-shows: Large packets vanish on the way, as in a path with a wrong MTU and no ICMP.
+shows: Large packets are lost, as on a path with a wrong MTU and no ICMP.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

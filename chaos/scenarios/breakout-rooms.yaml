@@ -1,4 +1,4 @@
-shows: Video phones of two sites are in breakout rooms while the focus dies, and through a partition. No room hears or sees another.
+shows: Video phones of two sites are in breakout rooms through a crash of the focus and a partition. No room hears or sees another.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: Two sites lose each other, and both reach a third. The one that is not the home talks by itself, the third stays with the home.
+shows: Two sites are partitioned, and both reach a third. That one stays in the main conference.
 sites: {a: 1, b: 1, c: 1}
 wan: delay 20ms
 rooms:

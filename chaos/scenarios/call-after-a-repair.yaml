@@ -1,4 +1,4 @@
-shows: The link between two sites was cut and is back. Who calls a moment later talks with the others, whichever site it has called.
+shows: Callers who come just after a partition meet in one conference, whichever site they call.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: Nothing is broken and nobody notices anything. What is seen here is what the machine adds.
+shows: Nothing fails. The gaps of this run are those of the test machine.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

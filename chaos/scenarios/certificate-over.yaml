@@ -1,4 +1,4 @@
-shows: The certificate of a node ends, and it gets another one. It is let in again by itself.
+shows: A node's certificate expires and is renewed. The node rejoins by itself.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

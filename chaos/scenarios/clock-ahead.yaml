@@ -1,4 +1,4 @@
-shows: The clock of a conference's node is a minute ahead. Nobody hears it, and nobody pays for it.
+shows: The clock of the focus is a minute ahead. Audio and charges are not affected.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: A node dies, and nodes take its calls over whose clocks are 40 s ahead, or behind. Callers pay for the time that they were in the conference.
+shows: A node crashes, and the clocks of the others are 40 s ahead and behind. Callers pay for their true time.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

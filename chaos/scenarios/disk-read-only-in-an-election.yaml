@@ -1,4 +1,4 @@
-shows: A node's disk turns read-only, and then its site decides who leads it. The node goes on without a vote.
+shows: A node's disk turns read-only before its site elects a leader. The node goes on without a vote.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

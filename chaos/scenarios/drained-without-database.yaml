@@ -1,4 +1,4 @@
-shows: Nodes are taken out of use while nobody reaches the database. Their conferences go to others, and nobody hears it.
+shows: Nodes are drained during a database outage. Their conferences move without a gap.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

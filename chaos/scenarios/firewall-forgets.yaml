@@ -1,4 +1,4 @@
-shows: A firewall between two sites restarts, and no longer knows the connections that it let through. New ones pass.
+shows: Firewalls between the sites and before the database lose their connection state. New connections pass.
 sites: {a: 1, b: 2}
 wan: delay 20ms
 rooms:
@@ -9,7 +9,9 @@ rooms:
     home: a
     callers: 1 speaker at a, 3 speakers at b
     stay: 5s to 9s
-lasts: 1m10s
+lasts: 1m20s
 faults:
-  - at 15s: forget a b
-  - at 40s: forget a b
+  - at 10s: forget a b
+  - at 20s: forget a db
+  - at 35s: forget a b
+  - at 50s: forget db

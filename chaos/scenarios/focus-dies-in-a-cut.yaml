@@ -1,4 +1,4 @@
-shows: The home site is cut off, and then the node dies that mixes there.
+shows: The home site is partitioned, and then its focus crashes.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: The node of a conference dies. Its callers are back with one another without dialling again.
+shows: The focus crashes. Its callers are together again without redialling.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

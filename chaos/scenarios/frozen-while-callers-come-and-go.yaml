@@ -1,4 +1,4 @@
-shows: Callers come and go while the node of a conference stands still, and nobody hears who has left.
+shows: Callers come and go while the focus is frozen. Those who have left are not counted as speakers.
 sites: {a: 3, b: 2}
 wan: delay 20ms
 rooms:

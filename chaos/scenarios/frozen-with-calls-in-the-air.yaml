@@ -1,4 +1,4 @@
-shows: A node stands still while its callers are on their way to and from rooms of a site that SIP does not reach. Nothing is left of them.
+shows: A node freezes while its callers join and leave rooms of a site that SIP does not reach. Nothing leaks.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

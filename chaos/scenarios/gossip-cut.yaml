@@ -1,4 +1,4 @@
-shows: Only gossip between the sites gets lost. Nobody notices, for probes say that the other site is there.
+shows: Only gossip between the sites is lost. Callers notice nothing, because the probes decide.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: A link is cut again before anybody trusts it.
+shows: A link fails again during its hold-down.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

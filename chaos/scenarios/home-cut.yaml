@@ -1,4 +1,4 @@
-shows: A room's home site is cut off. Its callers elsewhere talk on among themselves, newcomers join them, and after the heal newcomers go home.
+shows: A room's home site is partitioned. The other site's callers continue in a local conference, and later newcomers join the main one.
 sites: {a: 2, b: 2}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: All nodes of a room's home site die at once. Callers elsewhere talk on; those of the site have lost all that could save them.
+shows: All nodes of a room's home site crash. Its calls drop, and those of the other site continue.
 sites: {a: 2, b: 2}
 wan: delay 20ms
 rooms:

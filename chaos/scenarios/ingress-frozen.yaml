@@ -1,4 +1,4 @@
-shows: A node that has taken calls stands still, is replaced, and wakes. The calls stay where they are.
+shows: A node with callers freezes, its calls fail over, and it resumes. The calls stay at their new nodes.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

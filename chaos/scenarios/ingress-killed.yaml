@@ -1,4 +1,4 @@
-shows: A node dies that has taken calls and mixes nothing. Another one of its site goes on with them.
+shows: A node with callers, which is not the focus, crashes. Its calls fail over.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

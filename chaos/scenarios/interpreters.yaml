@@ -1,4 +1,4 @@
-shows: Two languages are interpreted across two sites while the focus dies, and through a partition. Only its listeners hear a channel.
+shows: Two languages are interpreted across two sites, through a crash of the focus and a partition. Only its listeners hear a channel.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: All nodes get new keys for gossip and for forwarded calls while callers come and go.
+shows: The cluster's keys are rotated while callers come and go.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

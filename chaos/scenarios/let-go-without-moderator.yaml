@@ -1,4 +1,4 @@
-shows: Callers who need a moderator lose theirs in a cut. They are let go when their time without one is over.
+shows: A partition takes the moderator away from its guests. They are released after the grace time.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: The node of a conference dies while some only listen. They hear the others again, and are never heard.
+shows: The focus crashes while some callers only listen. They hear the others again, and are never heard.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: The nodes of a local conference are drained and overloaded after the repair. Its callers stay together.
+shows: After a partition, the nodes of a local conference are drained and overloaded. Its callers stay together.
 sites: {a: 1, b: 2}
 wan: delay 20ms
 rooms:

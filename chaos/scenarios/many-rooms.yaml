@@ -1,4 +1,4 @@
-shows: Forty rooms with three callers each, and a node dies.
+shows: Forty rooms have three callers each, and a node crashes.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: The moderator is cut off from the room's home, and comes back in time. Callers mute and hold as the link fails and heals.
+shows: The moderator is partitioned from the home site, and returns in time. Callers mute and hold as the link fails and heals.
 sites: {a: 1, b: 1, c: 1}
 wan: delay 20ms
 rooms:

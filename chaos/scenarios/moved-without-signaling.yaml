@@ -1,4 +1,4 @@
-shows: A conference moves while no SIP passes between two sites. Callers of the other site go on among themselves.
+shows: A conference moves while SIP between two sites is lost. The other site continues in a local conference.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: Callers mute themselves just after the node of their conference has died. They are not heard when it goes on.
+shows: Callers mute themselves just after their focus has crashed. They stay muted after the failover.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: Callers mute themselves just after their conference was lost. They are not heard when it goes on.
+shows: Callers mute themselves just after a partition has begun. They stay muted in the local conference.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

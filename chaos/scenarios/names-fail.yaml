@@ -1,4 +1,4 @@
-shows: Nobody at a site is told any more what address a name has. What is connected stays so.
+shows: DNS fails at a site. Its existing connections keep working.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: A line is too narrow for what nodes say to each other beside the audio of its callers.
+shows: A link has too little bandwidth for the nodes' RPC beside the audio.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

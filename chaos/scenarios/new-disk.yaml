@@ -1,4 +1,4 @@
-shows: A node dies with its disk and comes back empty. It learns from the others what it has to know.
+shows: A node crashes and returns with an empty disk. It gets its state from the others.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

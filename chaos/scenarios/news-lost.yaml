@@ -1,4 +1,4 @@
-shows: Large messages between two sites get lost, so that one does not learn who joins. Its callers go on among themselves.
+shows: Large RPC messages between two sites are lost, so one misses roster updates. Its callers continue in a local conference.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

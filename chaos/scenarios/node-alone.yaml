@@ -1,4 +1,4 @@
-shows: A node loses all others of its site, though callers and the other site reach it. It tells nobody what it knew of who hosts a room.
+shows: A node is partitioned from the rest of its site, while callers and the other site reach it. It gives no stale focus.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

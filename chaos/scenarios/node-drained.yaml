@@ -1,4 +1,4 @@
-shows: The operator takes a node out of use that mixes. Its conferences go to others and nobody hears it.
+shows: The operator drains the focus. Its conferences move without a gap.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: The node of a conference has a fifth of its processor, as on a machine that was sold twice.
+shows: The focus gets a fifth of its CPU time, as on an overcommitted machine.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

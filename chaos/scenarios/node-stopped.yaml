@@ -1,4 +1,4 @@
-shows: A node is stopped in good order while it mixes. It gives its calls and conferences away first.
+shows: The focus stops gracefully. It hands its calls, conferences and service address over first.
 sites: {a: 3}
 wan: delay 20ms
 service-addresses: true

@@ -1,4 +1,4 @@
-shows: Two nodes of a site lose each other, and the third reaches both.
+shows: Two nodes of a site lose each other, in both directions and then in one. The third reaches both.
 sites: {a: 3}
 wan: delay 20ms
 rooms:
@@ -9,6 +9,7 @@ rooms:
     home: a
     callers: 2 speakers at a
     stay: 8s to 15s
-lasts: 50s
+lasts: 1m20s
 faults:
-  - at 10s for 20s: part a-1 a-2
+  - at 5s for 20s: part a-1 a-2
+  - at 45s for 20s: part a-1 to a-2

@@ -1,4 +1,4 @@
-shows: Lamps, parked calls and mailboxes work across sites, outlive a node, and go on at a site without the other and the database.
+shows: Lamps, parked calls and mailboxes work across sites, through crashes, and at a site without the other and the database.
 sites: {a: 3, b: 2}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: Nobody reaches the database, and then the node of a conference loses its power. What it had promised to keep was on its disk.
+shows: The focus loses power during a database outage. Every charge was on its disk.
 sites: {a: 3}
 wan: delay 20ms
 rooms:

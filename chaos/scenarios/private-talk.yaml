@@ -1,4 +1,4 @@
-shows: Two callers of different sites talk in private while the node of their conference dies. Nobody else hears them.
+shows: Two callers of different sites talk in private while the focus crashes. Nobody else hears them.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

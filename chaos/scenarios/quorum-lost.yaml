@@ -1,4 +1,4 @@
-shows: Two of a site's three nodes die. The last one takes calls all the same.
+shows: Two of a site's three nodes crash. The last one still takes calls.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: The nodes of a site are drained, stopped and started again, one after the other, while callers come and go.
+shows: A site's nodes are drained, stopped and started one after the other, while callers come and go.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 service-addresses: true

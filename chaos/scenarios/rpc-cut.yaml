@@ -1,4 +1,4 @@
-shows: Nodes of two sites cannot ask each other anything, though SIP and audio pass.
+shows: RPC between two sites is lost, while SIP and RTP pass.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,11 +1,13 @@
 package scenarios
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/chaos/scenario"
@@ -13,6 +15,40 @@ import (
 
 //go:embed *.yaml
 var files embed.FS
+
+// aliases are the names of scenarios that are part of another one.
+var aliases = map[string]string{
+	"audio-cut-for-newcomers":       "audio-cut",
+	"audio-cut-to-home":             "audio-cut",
+	"database-cut-here":             "database-gone",
+	"database-in-doubt":             "database-trouble",
+	"database-refuses":              "database-trouble",
+	"database-slow":                 "database-trouble",
+	"disk-full":                     "disk-trouble",
+	"disk-read-only":                "disk-trouble",
+	"disk-slow":                     "disk-trouble",
+	"disorder":                      "bad-link",
+	"firewall-forgets-the-database": "firewall-forgets",
+	"focus-dies-without-database":   "power-cut-in-an-outage",
+	"focus-frozen":                  "three-sites-freeze",
+	"focus-of-three-sites-dies":     "three-sites-kill",
+	"node-deaf":                     "nodes-parted",
+	"one-way-from-home":             "one-way-cut",
+	"one-way-to-home":               "one-way-cut",
+	"power-cut":                     "power-cut-in-an-outage",
+	"together-again":                "short-cut",
+}
+
+// Aliases returns the other names of a scenario.
+func Aliases(name string) (all []string) {
+	for alias, of := range aliases {
+		if of == name {
+			all = append(all, alias)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
 
 // All are the scenarios, by name.
 func All() (all []scenario.Scenario, err error) {
@@ -44,7 +80,8 @@ func Find(name string) (scenario.Scenario, error) {
 	if strings.ContainsRune(name, os.PathSeparator) || strings.HasSuffix(name, scenario.Extension) {
 		return scenario.Load(name)
 	}
-	s, err := read(name + scenario.Extension)
+	s, err := read(cmp.Or(aliases[name], name) + scenario.Extension)
+	s.Name = name // its report is where a script expects it
 	if errors.Is(err, fs.ErrNotExist) {
 		return s, fmt.Errorf("there is no scenario %q: conclave chaos list names them; a file of your own is given by its path, such as ./%s%s", name, name, scenario.Extension)
 	}

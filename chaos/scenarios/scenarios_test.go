@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -43,5 +45,17 @@ func TestFind(t *testing.T) {
 	}
 	if _, err := Find("./storm.yaml"); err == nil || !strings.Contains(err.Error(), "no such file") {
 		t.Errorf("error %v", err)
+	}
+}
+
+func TestReleasedNamesStillWork(t *testing.T) {
+	names, err := os.ReadFile("testdata/released.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range slices.AppendSeq(strings.Fields(string(names)), maps.Keys(aliases)) {
+		if s, err := Find(name); err != nil || s.Name != name {
+			t.Errorf("%s: found %s, %v", name, s.Name, err)
+		}
 	}
 }

@@ -1,4 +1,4 @@
-shows: Callers come and go within seconds, so that conferences end while others are on their way into them.
+shows: Callers come and go within seconds, so that conferences end while others are joining them.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

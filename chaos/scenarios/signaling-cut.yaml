@@ -1,4 +1,4 @@
-shows: Only SIP between the sites gets lost. Calls that are up go on, and newcomers are let in somewhere.
+shows: Only SIP between the sites is lost. Live calls go on, and newcomers get a local conference.
 sites: {a: 1, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: All clocks of a site are a minute ahead, while callers come and go and the site is cut off for a while.
+shows: All clocks of a site are a minute ahead, while callers come and go and the site is partitioned.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

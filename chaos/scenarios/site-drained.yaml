@@ -1,4 +1,4 @@
-shows: The operator takes a site out of use. Its rooms get another home, and come back when it is in use again.
+shows: The operator drains a site. Its rooms get another home, and return when it is back in service.
 sites: {a: 2, b: 2}
 wan: delay 20ms
 rooms:

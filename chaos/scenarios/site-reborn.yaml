@@ -1,4 +1,4 @@
-shows: All nodes of a room's home site die with their disks. What they come back with is above all that the database has seen.
+shows: All nodes of a room's home site crash and lose their disks. Their new epochs are above those in the database.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

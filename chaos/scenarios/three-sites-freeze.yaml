@@ -1,4 +1,4 @@
-shows: Callers of three sites talk, mute and hold while the node of their conference is frozen.
+shows: Callers of three sites talk, mute and hold while the focus freezes, is replaced, and resumes.
 sites: {a: 3, b: 1, c: 1}
 wan: delay 20ms
 rooms:

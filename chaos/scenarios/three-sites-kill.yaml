@@ -1,4 +1,4 @@
-shows: Callers of three sites talk, mute and hold while the node of their conference is killed.
+shows: Callers of three sites talk, mute and hold while the focus crashes. Callers of other nodes hear no gap.
 sites: {a: 3, b: 1, c: 1}
 wan: delay 20ms
 rooms:

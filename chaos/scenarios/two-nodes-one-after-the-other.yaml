@@ -1,4 +1,4 @@
-shows: A node dies, and when its callers have been moved, the next one does.
+shows: The focus crashes, and after the failover the next one does.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

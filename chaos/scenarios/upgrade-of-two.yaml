@@ -1,4 +1,4 @@
-shows: Two nodes are upgraded, one after the other. While the one is away that decides, who must move waits for it.
+shows: A site of two nodes is upgraded. Calls that must move wait while the voter is away.
 sites: {a: 2, b: 1}
 wan: delay 20ms
 rooms:

@@ -1,4 +1,4 @@
-shows: Video phones hold, talk in private and wait for a moderator while a node dies. They neither see nor are seen.
+shows: Video phones hold, talk in private and wait for a moderator while a node crashes. They neither see nor are seen.
 sites: {a: 3, b: 1}
 wan: delay 20ms
 rooms:

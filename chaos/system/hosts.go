@@ -248,6 +248,11 @@ func (h *Hosts) Get(ctx context.Context, node, path string) ([]byte, error) {
 
 // Do runs the program at the observer's place.
 func (h *Hosts) Do(ctx context.Context, node string, args ...string) (string, error) {
+	return h.Feed(ctx, node, "", args...)
+}
+
+// Feed is Do with a standard input.
+func (h *Hosts) Feed(ctx context.Context, node, input string, args ...string) (string, error) {
 	if h.store == nil {
 		return "", fmt.Errorf("%s: another conference server has no such command: choose a scenario without it", strings.Join(args, " "))
 	}
@@ -256,7 +261,7 @@ func (h *Hosts) Do(ctx context.Context, node string, args ...string) (string, er
 		return "", err
 	}
 	cmd := exec.CommandContext(ctx, h.program, args...)
-	cmd.Env = append(os.Environ(), "CONCLAVE_API="+n.API)
+	cmd.Env, cmd.Stdin = append(os.Environ(), "CONCLAVE_API="+n.API), strings.NewReader(input)
 	if h.inventory.Token != "" {
 		cmd.Env = append(cmd.Env, "CONCLAVE_TOKEN="+h.inventory.Token)
 	}
@@ -268,17 +273,17 @@ func (h *Hosts) Phone(_ context.Context, site string, kind endpoint.Kind) (calle
 	if !kind.Open() || !h.Callers(site).IsValid() {
 		return caller.Options{}, fmt.Errorf("%s endpoints at %s need a lab: run without --inventory", kind, site)
 	}
-	return caller.Options{Listen: h.callers[site].ListenUDP, Address: h.Callers(site)}, nil
+	return caller.Options{Listen: h.callers[site].ListenUDP, Address: h.Callers(site).Addr()}, nil
 }
 
 // Callers is the address of a site's callers.
-func (h *Hosts) Callers(site string) netip.Addr {
+func (h *Hosts) Callers(site string) netip.Prefix {
 	for _, s := range h.inventory.Sites {
 		if s.Name == site {
-			return s.Callers
+			return netip.PrefixFrom(s.Callers, s.Callers.BitLen())
 		}
 	}
-	return netip.Addr{}
+	return netip.Prefix{}
 }
 
 // Rooms are those of the inventory.

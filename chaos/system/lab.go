@@ -184,18 +184,23 @@ func (s *Lab) Do(ctx context.Context, node string, args ...string) (string, erro
 	return s.operator.Do(ctx, s.lab, node, args...)
 }
 
+// Feed is Do with a standard input.
+func (s *Lab) Feed(ctx context.Context, node, input string, args ...string) (string, error) {
+	return s.operator.Feed(ctx, s.lab, node, input, args...)
+}
+
 // Phone is in one of the lab's access networks.
 func (s *Lab) Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error) {
 	return s.lab.PhoneOptions(ctx, location, kind)
 }
 
-// Callers is the address of a site's callers.
-func (s *Lab) Callers(site string) netip.Addr {
+// Callers is the site's whole network.
+func (s *Lab) Callers(site string) netip.Prefix {
 	at, err := s.lab.Site(site)
 	if err != nil {
-		return netip.Addr{}
+		return netip.Prefix{}
 	}
-	return at.Callers
+	return netip.PrefixFrom(at.Callers, 16).Masked()
 }
 
 // Store is the lab's database, at whichever server is the primary.

@@ -39,11 +39,13 @@ type System interface {
 	// Do runs a command of the program, such as "nodes", "list", by a node's API as the
 	// operator, and returns what it printed.
 	Do(ctx context.Context, node string, args ...string) (string, error)
+	// Feed is Do with a standard input.
+	Feed(ctx context.Context, node, input string, args ...string) (string, error)
 
 	// Phone returns the options for a phone of a kind, at a site or at the public location.
 	Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
-	// Callers is the address of a site's phones on the open network.
-	Callers(site string) netip.Addr
+	// Callers is the network from which the nodes see a site's phones come.
+	Callers(site string) netip.Prefix
 	// Store is the database, seen from where no cut is in the way; nil: this is another
 	// conference server, and there is neither that nor what Get, Do and Logs are for.
 	Store() *sql.DB

@@ -1,8 +1,6 @@
 package walk
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/scenario"
@@ -28,7 +26,6 @@ func (w *walker) addFailovers(s *scenario.Scenario) {
 		s.Faults = append(s.Faults, steps...)
 		at = end + w.between(10*time.Second, time.Minute)
 	}
-	slices.SortStableFunc(s.Faults, func(a, b scenario.Step) int { return cmp.Compare(a.At, b.At) })
 }
 
 func (w *walker) failover(at time.Duration) []scenario.Step {

@@ -46,14 +46,25 @@ func without(s scenario.Scenario, from, size int) scenario.Scenario {
 	if len(s.Faults) == 0 {
 		return s
 	}
-	earlier := s.Faults[0].At - first
+	if s.HasUsers() { // they meet the faults only at these times
+		return s
+	}
+	s.Lasts = last(s) + end
+	return shifted(s, s.Faults[0].At-first)
+}
+
+// shifted has everything come earlier.
+func shifted(s scenario.Scenario, earlier time.Duration) scenario.Scenario {
+	s.Faults, s.Rooms, s.Users.Episodes = slices.Clone(s.Faults), slices.Clone(s.Rooms), slices.Clone(s.Users.Episodes)
+	s.Lasts -= earlier
 	for i := range s.Faults {
 		s.Faults[i].At -= earlier
 	}
-	s.Lasts = last(s) + end
-	s.Rooms = slices.Clone(s.Rooms)
 	for i, r := range s.Rooms {
 		s.Rooms[i].Pauses = moved(r.Pauses, earlier, s.Lasts)
+	}
+	for i := range s.Users.Episodes {
+		s.Users.Episodes[i].At -= earlier
 	}
 	return s
 }

@@ -7,18 +7,25 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/check"
+	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/chaos/traffic"
 )
 
 // A seed gives one scenario, which can be, and which can be written and read.
 func TestRandomIsRepeatable(t *testing.T) {
-	kinds := map[scenario.Kind]int{}
+	kinds, hit, aimed := map[scenario.Kind]int{}, map[string]bool{}, 0
 	for seed := range uint64(300) {
-		s := Random(seed, 3*time.Minute)
+		size := Size{Lasts: 3 * time.Minute, Nodes: []int{3, 3}}
+		if seed%10 == 0 {
+			size.Endpoints, size.Nodes = 12, []int{3, 1, 1}
+		}
+		s := Random(seed, size)
 		if err := s.Validate(); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		if !reflect.DeepEqual(s, Random(seed, 3*time.Minute)) {
+		if !reflect.DeepEqual(s, Random(seed, size)) {
 			t.Fatalf("seed %d gives two scenarios", seed)
 		}
 		read, err := scenario.Parse(s.Name+".yaml", []byte(s.String()))
@@ -27,7 +34,16 @@ func TestRandomIsRepeatable(t *testing.T) {
 		}
 		for _, f := range s.Faults {
 			kinds[f.Kind]++
+			if f.Aim.Verb != "" {
+				aimed++
+			}
+			if f.Kind == scenario.Kill {
+				hit[scenario.SiteOf(f.On[0])] = true
+			}
 		}
+	}
+	if !hit["a"] || !hit["b"] || !hit["c"] || aimed == 0 {
+		t.Errorf("nodes are killed at %v, and %d faults are aimed", hit, aimed)
 	}
 	for _, e := range scenario.Menu() {
 		if kinds[e.Kind] == 0 && e.Kind != scenario.Clock {
@@ -38,7 +54,7 @@ func TestRandomIsRepeatable(t *testing.T) {
 
 // Of many faults the two are found that fail together, in their order and with their times.
 func TestShrinkFindsWhatFails(t *testing.T) {
-	s := Random(7, 10*time.Minute)
+	s := Random(7, Size{Lasts: 10 * time.Minute, Nodes: []int{3, 3}})
 	two := []int{3, len(s.Faults) - 2}
 	for i, at := range two { // a random walk has no others like them
 		s.Faults[at].Fault = scenario.Fault{Kind: scenario.Clock, On: []string{"a-1"}, Ahead: time.Duration(i+1) * time.Second}
@@ -70,5 +86,48 @@ func TestShrinkFindsWhatFails(t *testing.T) {
 	runs = 0
 	if _, err := Shrink(s, 3, func(scenario.Scenario) (bool, error) { runs++; return true, nil }); err != nil || runs != 3 {
 		t.Errorf("%v after %d runs", err, runs)
+	}
+}
+
+func TestNarrowKeepsOneEpisodeAndTheFaultsOfItsTime(t *testing.T) {
+	const day = `shows: A day.
+sites: {a: 3, b: 1}
+users:
+  endpoints:
+    ann: acme at a-1 via nat
+    bob: acme at a-2
+    out: outside at b-1
+  episodes:
+    - at 5s: out dials bob, bob answers, out hangs up
+    - at 2m: out dials ann, ann answers, 20s, out hangs up
+lasts: 5m
+faults:
+  - at 10s for 5s: cut a b
+  - at 2m for 5s, 20ms after somebody answers: kill a-1
+  - at 4m for 5s: kill a-2
+`
+	s, err := scenario.Parse("day.yaml", []byte(day))
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := func(ms int64) time.Time { return time.UnixMilli(ms) }
+	run := history.Run{Started: at(0), Users: &history.Users{Endpoints: traffic.ByName(s.Users.Endpoints), Episodes: []history.Episode{{},
+		{Episode: s.Users.Episodes[1], Steps: []history.Step{{From: at(120_000)}}, Ended: at(142_000)}}},
+		Faults: []history.Fault{{ID: 1, From: at(10_000), To: at(15_000)}, {ID: 2, From: at(121_520), To: at(126_520)},
+			{ID: 3, From: at(240_000), To: at(245_000)}}}
+	const want = `shows: A day.
+sites: {a: 3, b: 1}
+users:
+  endpoints:
+    out: outside at b-1
+    ann: acme at a-1 via nat
+  episodes:
+    - at 5s: out dials ann, ann answers, 20s, out hangs up
+lasts: 37s
+faults:
+  - at 6.52s for 5s: kill a-1
+`
+	if short := Narrow(s, run, check.Violation{Episode: 2}); short.String() != want || short.Validate() != nil {
+		t.Errorf("%v:\n%s", short.Validate(), short)
 	}
 }

@@ -3,6 +3,7 @@ package chaoscommands
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -20,7 +21,9 @@ func Command() *cobra.Command {
 and injects faults into links, nodes and the database while they talk. Each caller sends a unique
 audio signature and records whom it hears, so every audio gap, one-way call or voice in the wrong
 room is detected, with its duration. The callers' observations are compared with the promised
-bounds, with the charged records, and with the state that is left at the end.
+bounds, with the charged records, and with the state that is left at the end. Users of several
+customers also call, hold, transfer, park and queue; a model says whom they should hear, which
+lamps should be lit, and who should pay.
 
 It needs root, TUN devices, iproute2 and PostgreSQL (Debian's package postgresql), and an
 otherwise idle machine, because it measures audio timing.`,
@@ -120,6 +123,9 @@ func listCommand() *cobra.Command {
 			}
 			fmt.Fprintln(t, "SCENARIO\tLASTS\tNODES\tSHOWS")
 			for _, s := range all {
+				if aliases := scenarios.Aliases(s.Name); len(aliases) > 0 {
+					s.Shows += " Also named " + strings.Join(aliases, ", ") + "."
+				}
 				fmt.Fprintf(t, "%s\t%s\t%d\t%s\n", s.Name, scenario.Duration(s.Lasts), len(s.Nodes()), s.Shows)
 			}
 			return t.Flush()

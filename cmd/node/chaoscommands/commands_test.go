@@ -44,6 +44,8 @@ func TestMistakes(t *testing.T) {
 		`there is no scenario "storm"`:   {"run", "storm"},
 		"mine.yaml, line 1: it does not": {"run", file},
 		"--minutes 0":                    {"random", "--minutes", "0"},
+		"--endpoints 3: write 8":         {"random", "--endpoints", "3"},
+		"--nodes: write 1 to 8":          {"random", "--nodes", "3"},
 		"scenario.yaml: no such file":    {"judge", dir},
 	} {
 		if out, err := node(args...); err == nil || !strings.Contains(err.Error(), want) {

@@ -27,11 +27,11 @@ rewrites the reports. Nothing is run.`,
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			var names []string
 			for _, dir := range dirs {
-				broken, err := judge(cmd, dir)
+				result, err := judge(cmd, dir)
 				if err != nil {
 					return err
 				}
-				if len(broken) > 0 {
+				if !check.Kept(result.verdicts) {
 					names = append(names, dir)
 				}
 			}
@@ -43,19 +43,19 @@ rewrites the reports. Nothing is run.`,
 	}
 }
 
-func judge(cmd *cobra.Command, dir string) (broken []string, err error) {
+func judge(cmd *cobra.Command, dir string) (outcome, error) {
 	s, err := scenario.Load(filepath.Join(dir, scenarioFile))
 	if err != nil {
-		return nil, err
+		return outcome{}, err
 	}
 	path := filepath.Join(dir, reportFile+".json")
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("re-evaluate a run: %w", err)
+		return outcome{}, fmt.Errorf("re-evaluate a run: %w", err)
 	}
 	var earlier report.Result
 	if err := json.Unmarshal(text, &earlier); err != nil {
-		return nil, fmt.Errorf("read %s: %w", path, err)
+		return outcome{}, fmt.Errorf("read %s: %w", path, err)
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "\n%s: %s\n", earlier.Run.Scenario, s.Shows)
 	return conclude(cmd.OutOrStdout(), dir, earlier.Run, run.Budgets(s))

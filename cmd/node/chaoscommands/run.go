@@ -24,11 +24,11 @@ import (
 func (f *runFlags) runAll(cmd *cobra.Command, chosen []scenario.Scenario) error {
 	var names []string
 	for _, s := range chosen {
-		broken, err := f.runOne(cmd, s)
+		result, err := f.runOne(cmd, s)
 		if err != nil {
 			return fmt.Errorf("scenario %s: %w", s.Name, err)
 		}
-		if len(broken) > 0 {
+		if !check.Kept(result.verdicts) {
 			names = append(names, s.Name)
 		}
 	}
@@ -38,14 +38,19 @@ func (f *runFlags) runAll(cmd *cobra.Command, chosen []scenario.Scenario) error 
 	return nil
 }
 
-// runOne runs a scenario in a lab of its own, writes and prints what came of it, and returns
-// the names of the promises that were broken.
-func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (broken []string, err error) {
+// outcome is a run, and its verdicts.
+type outcome struct {
+	run      history.Run
+	verdicts []check.Verdict
+}
+
+// runOne runs a scenario in a lab of its own, and writes and prints its outcome.
+func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (outcome, error) {
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "\n%s: %s\n", s.Name, s.Shows)
 	dir, err := f.directory(s)
 	if err != nil {
-		return nil, err
+		return outcome{}, err
 	}
 	log := hclog.New(&hclog.LoggerOptions{Name: "chaos", Level: hclog.Warn, Output: cmd.ErrOrStderr(), TimeFn: func() time.Time { return time.Now().UTC() }})
 	if f.inventory != "" && s.NeedsLab() {
@@ -53,7 +58,7 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (broken []str
 	}
 	start, s, err := f.system(s, dir, log)
 	if err != nil {
-		return nil, err
+		return outcome{}, err
 	}
 	began := time.Now()
 	seen, err := run.Run(cmd.Context(), s, run.Options{Seed: f.seed, Log: log, Start: start,
@@ -61,22 +66,21 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (broken []str
 			fmt.Fprintf(out, "%6.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
 		}})
 	if err := errors.Join(err, tidy(dir)); err != nil {
-		return nil, err
+		return outcome{}, err
 	}
 	return conclude(out, dir, seen, run.Budgets(s))
 }
 
-// conclude judges a run, writes its report, prints what is to be known, and returns the names
-// of the promises that were broken.
-func conclude(out io.Writer, dir string, seen history.Run, budgets check.Budgets) ([]string, error) {
+// conclude judges a run, writes its report, and prints its verdicts.
+func conclude(out io.Writer, dir string, seen history.Run, budgets check.Budgets) (outcome, error) {
 	verdicts := check.All(seen, budgets)
 	if err := write(dir, seen, verdicts, budgets); err != nil {
-		return nil, err
+		return outcome{}, err
 	}
-	if err := printVerdicts(out, dir, seen, verdicts); err != nil {
-		return nil, err
+	if err := printVerdicts(out, dir, check.Total(seen, budgets), verdicts); err != nil {
+		return outcome{}, err
 	}
-	return brokenOf(verdicts), nil
+	return outcome{seen, verdicts}, nil
 }
 
 // The files of a report, the second without its extension.
@@ -147,9 +151,9 @@ func write(dir string, seen history.Run, verdicts []check.Verdict, budgets check
 // mostPrinted is how many violations of a promise are printed; the report has all.
 const mostPrinted = 5
 
-func printVerdicts(out io.Writer, dir string, seen history.Run, verdicts []check.Verdict) error {
+func printVerdicts(out io.Writer, dir string, totals check.Totals, verdicts []check.Verdict) error {
+	fmt.Fprintf(out, "\n%s\n\n", totals)
 	t := tabwriter.NewWriter(out, 0, 8, 3, ' ', 0)
-	fmt.Fprintf(t, "\n%d calls\t\t\n", len(seen.Calls))
 	for _, v := range verdicts {
 		verdict := "kept"
 		switch {

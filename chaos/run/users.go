@@ -1,0 +1,62 @@
+package run
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/chaos/traffic"
+	"github.com/conclave-voice/conclave/chaos/users"
+)
+
+// openPlayer provisions the endpoints of a plan, and registers their phones.
+func (r *runner) openPlayer(ctx context.Context, plan traffic.Plan) (*users.Player, error) {
+	by := r.system.Sites()[0].Nodes[0].Name
+	return users.Open(ctx, plan, users.Options{System: r.system, Crowd: r.crowd, Name: r.name, Serial: r.seen.Began.Unix(),
+		Provision: func(ctx context.Context, args ...string) error { return r.make(ctx, by, args...) },
+		Import: func(ctx context.Context, kind string, rows [][]string) error {
+			return r.importRows(ctx, by, kind, rows)
+		},
+		Out: r.breaker.Out, MayConfigure: r.keepsChanges, OnStep: r.aims.step, Log: r.Log})
+}
+
+// A change of the configuration is not made from so long before a span that the database loses, until so long after it.
+const beforeLoss, afterLoss = 12 * time.Second, 15 * time.Second
+
+// keepsChanges reports whether a change of the configuration that is made now outlasts the scenario's promotions and restores.
+func (r *runner) keepsChanges() bool {
+	now, lostFrom := r.since(), map[scenario.Kind]time.Duration{}
+	for _, f := range r.Faults {
+		switch f.Kind {
+		case scenario.Lag:
+			lostFrom[scenario.Promote] = f.At
+		case scenario.Backup:
+			lostFrom[scenario.Restore] = f.At
+		case scenario.Promote, scenario.Restore:
+			from, lags := lostFrom[f.Kind]
+			if !lags {
+				from = f.At
+			}
+			if now > from-beforeLoss && now < f.At+f.After+afterLoss {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// loadCalls are the episodes of a load, each of which is one call.
+func loadCalls(plan traffic.Plan, episodes []history.Episode) (all []history.LoadCall) {
+	gateways := traffic.ByName(plan.Endpoints)
+	for _, e := range episodes {
+		leg, gateway := e.Legs[0], gateways[e.Legs[0].Party]
+		c := history.LoadCall{From: leg.Number, Node: leg.Nodes[0], Dialed: e.Steps[0].From, Answered: leg.Answered, Ended: leg.Ended,
+			Endpoint: gateway.Via, Location: gateway.From, Failure: e.Steps[0].Failure}
+		if e.Loss != nil {
+			c.Failure = "ended by the node: " + e.Loss.Reason
+		}
+		all = append(all, c)
+	}
+	return all
+}
