@@ -277,6 +277,9 @@ func TestRoles(t *testing.T) {
 			}
 			may[token]++
 		}
+		if op.OperationID == "block-customer" { // or it would refuse those that come later
+			f.ask("operator", method, strings.Replace(fillIn(path, f.one), "/block", "/unblock", 1), "")
+		}
 	}
 	if may["operator"] != len(f.operations()) {
 		t.Errorf("an operator may do %d of %d", may["operator"], len(f.operations()))

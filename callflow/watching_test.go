@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/testenv/pcap"
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
@@ -35,7 +36,9 @@ func TestConferenceIsWatched(t *testing.T) {
 			p.hosts()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
-			watcher := sipp.Start(t, sipp.Caller{Target: p.nodes[node].sip.Addrs()[0].Addr.String(), Number: hostNumber, From: "5550199", Steps: []sipp.Step{sipp.Wait(2 * time.Second),
+			watcher := sipp.Start(t, sipp.Caller{Target: p.nodes[node].sip.Addrs()[0].Addr.String(), Number: hostNumber, From: "5550199", Steps: []sipp.Step{
+				sipp.Begin(pcap.New(pcap.PCMU).Silence(time.Minute)), // the second caller may take longer than the media timeout
+				sipp.Wait(2 * time.Second),
 				sipp.Watch(`state=.full. version=.1..*<display-text>room<.*<user-count>1<.*5550199.*<entry>moderator<`,
 					`state=.partial. version=.2..*<user-count>2<.*>anonymous<`,
 					`state=.partial. version=.3..*<user-count>1<.*state=.deleted.`)}})
