@@ -161,8 +161,8 @@ func TestPageIsWholeAndStandsAlone(t *testing.T) {
 		has  []string
 	}{
 		{"nothing", history.Run{Began: at(0), Ended: at(1)}, []string{"1 promise was broken", "Nobody called"}},
-		{"few calls", sample(1, 8), []string{"1 promise was broken", "For 4 promises", "cut a b", "call 3 (4930102 at a-2)", "silence=207ms", "--seed 42",
-			"dropped calls per million", "billed wrongly"}},
+		{"few calls", sample(1, 8), []string{"1 promise was broken", "For 4 promises", "cut a b", "call 3 (4930102 at a-2)",
+			"silence=207ms", "--seed 42", "dropped calls per million", "billed wrongly"}},
 		{"many calls", sample(40, 12), []string{"32 other rooms", "480"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
