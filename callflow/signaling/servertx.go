@@ -52,7 +52,7 @@ func (t texts) WriteMsg(m sip.Message) error {
 	if len(m.Body()) == 0 {
 		return nil // sipgo's own 100, for which ours was sent, or what is only for the state machine
 	}
-	// A datagram that cannot be sent, as while a service address is away, is only lost. An error would end the transaction.
+	// A datagram that cannot be sent, as while a service address fails over, counts as lost. An error would end the transaction.
 	if err := t.send(m.Body()); t.network() != "UDP" {
 		return err
 	}

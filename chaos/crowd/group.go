@@ -87,7 +87,7 @@ func (c *Caller) Hearing(id int) bool {
 	return c.looked.Sub(c.heard) < silentFrom && slices.ContainsFunc(c.hearing.open, func(o span) bool { return o.Who == id })
 }
 
-// Heard returns whom the caller has heard until now.
+// Heard returns the voices that the caller has heard, with their times.
 func (c *Caller) Heard() []history.Span {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -91,7 +91,7 @@ type Lamp struct {
 	Of    string    `json:"of"` // a user or a slot
 	Shown []Show    `json:"shown"`
 	Until time.Time `json:"until"`
-	// Failure is set if the system no longer knew the subscription at the end.
+	// Failure is set if the subscription is unknown to the system at the end of the run.
 	Failure string `json:"failure,omitempty"`
 }
 

@@ -67,7 +67,7 @@ func (l *leg) phase() model.Phase {
 	return model.Up
 }
 
-// seen returns its history until now.
+// seen returns a snapshot of its history.
 func (l *leg) seen() history.Leg {
 	l.mu.Lock()
 	defer l.mu.Unlock()

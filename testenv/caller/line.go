@@ -65,7 +65,7 @@ func (l *Line) Account() Account {
 	return l.account
 }
 
-// Abandon stops refreshing and recovering the registration, whose credentials are no longer valid.
+// Abandon stops refreshing and recovering a registration with invalid credentials.
 func (l *Line) Abandon() { l.abandon() }
 
 // Use sends new calls and subscriptions to another node, as a phone does with its next SRV record. It does not register there.
