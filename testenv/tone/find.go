@@ -19,19 +19,87 @@ const (
 	bands, bandFirst, bandStep = 25, 300.0, 125.0
 )
 
-// Find looks where a sound is most like said, such as a prompt in what a telephone
-// heard, and how like: 1 is the same, 0 is nothing in common. It compares levels in
-// bands of frequency over time, so that a codec, a steady tone underneath, or a
-// lost packet changes little. Where said is longer than heard the likeness is 0.
+// A jitter buffer conceals a stall by inserting audio, and cuts some out later. Either shifts the rest of a sentence.
+const (
+	maxSlips = 2
+	maxSlip  = 12 // steps of the picture
+	// slipCost is taken off the likeness for each slip, which would otherwise make any two short words more alike.
+	slipCost = 0.05
+)
+
+// Find looks where a sound is most like said, such as a prompt in what a telephone heard, and how like: 1 is the same, 0 is nothing
+// in common. It compares levels in bands of frequency over time, so that a codec, a steady tone underneath, a lost packet or the
+// slip of a jitter buffer changes little. Where said is longer than heard the likeness is 0.
 func Find(heard, said Sound) (at time.Duration, likeness float64) {
 	whole, part := picture(heard), picture(said)
+	if len(part) == 0 || len(part) > len(whole) {
+		return 0, 0
+	}
 	pattern := centred(part)
-	for first := 0; len(part) > 0 && first+len(part) <= len(whole); first++ {
-		if l := product(centred(whole[first:first+len(part)]), pattern); l > likeness {
-			at, likeness = time.Duration(first)*pictureStep, l
+	for slips, row := range align(whole, pattern) {
+		for _, a := range row {
+			if math.IsInf(a.score, -1) {
+				continue
+			}
+			if l := product(centred(a.frames(whole, len(part))), pattern) - slipCost*float64(slips); l > likeness {
+				at, likeness = time.Duration(a.first)*pictureStep, l
+			}
 		}
 	}
 	return at, likeness
+}
+
+// alignment maps the frames of a pattern to those of a picture.
+type alignment struct {
+	score float64 // the product of the two; -Inf if there is no such alignment
+	first int
+	slips [maxSlips]struct{ at, by int }
+}
+
+func (a alignment) frames(whole [][]float64, n int) [][]float64 {
+	frames := make([][]float64, n)
+	for j := range frames {
+		i := a.first + j
+		for _, slip := range a.slips {
+			if j >= slip.at {
+				i += slip.by
+			}
+		}
+		frames[j] = whole[i]
+	}
+	return frames
+}
+
+// align returns the best alignment for each number of slips, and each frame of the picture at which the pattern may end.
+func align(whole [][]float64, pattern []float64) (best [maxSlips + 1][]alignment) {
+	none := alignment{score: math.Inf(-1)}
+	var before [maxSlips + 1][]alignment
+	for slips := range best {
+		best[slips], before[slips] = make([]alignment, len(whole)), make([]alignment, len(whole))
+	}
+	for j := range len(pattern) / bands {
+		best, before = before, best
+		for i, frame := range whole {
+			gain := product(frame, pattern[j*bands:])
+			for slips := range best {
+				a := none
+				if j == 0 && slips == 0 {
+					a = alignment{first: i}
+				} else if j > 0 && i > 0 {
+					a = before[slips][i-1]
+				}
+				for from := max(0, i-1-maxSlip); j > 0 && slips > 0 && from < min(len(whole), i+maxSlip); from++ {
+					if b := &before[slips-1][from]; b.score > a.score {
+						a = *b
+						a.slips[slips-1].at, a.slips[slips-1].by = j, i-1-from
+					}
+				}
+				a.score += gain
+				best[slips][i] = a
+			}
+		}
+	}
+	return best
 }
 
 // picture is the level in each band, for each step.

@@ -19,15 +19,18 @@ func noise(rate int, level float64, d time.Duration) tone.Sound {
 	return s
 }
 
-// A sentence is found through a codec's noise, under a steady tone, across a lost
-// packet, and at the other rate; another one of the same voice is not taken for it.
+// A sentence is found through a codec's noise, under a steady tone, across a lost packet or a stall, and at the other rate;
+// another one of the same voice is not taken for it.
 func TestASentenceIsFound(t *testing.T) {
 	const full, locked = "This conference is full. Goodbye.", "This conference is locked. Goodbye."
 	said, other := Say(t, 8000, full), Say(t, 8000, locked)
 	lead := 1500 * time.Millisecond
 	heard := tone.Join(tone.Silence(8000, lead), said, tone.Silence(8000, 2*time.Second))
 	lost := tone.Join(heard.Between(0, lead+time.Second), heard.Between(lead+time.Second+20*time.Millisecond, heard.Duration()))
+	slipped := tone.Join(heard.Between(0, lead+500*time.Millisecond), tone.Silence(8000, 160*time.Millisecond),
+		heard.Between(lead+500*time.Millisecond, lead+1400*time.Millisecond), heard.Between(lead+1480*time.Millisecond, heard.Duration()))
 	for name, in := range map[string]tone.Sound{
+		"after a stall":      slipped,
 		"alone":              heard,
 		"in noise":           tone.Mix(heard, noise(8000, -50, heard.Duration())),
 		"under a caller":     tone.Mix(heard, tone.Sine(8000, tone.Caller(1), -20, heard.Duration())),
