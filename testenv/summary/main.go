@@ -32,8 +32,11 @@ type summary struct {
 	passed  []event
 	failed  []string
 	skipped map[string][]string // the tests, by reason
-	running map[string]string   // the last line that each test has logged, which is its reason if it skips
+	logs    map[string][]string // the last lines that each running or failed test has logged; the very last is the reason for a skip
 }
+
+// keptLines is how many lines of a failed test are repeated. The log of a CI service may keep only the end of a run.
+const keptLines = 10
 
 func main() {
 	s, err := read(os.Stdin)
@@ -45,7 +48,7 @@ func main() {
 }
 
 func read(r io.Reader) (*summary, error) {
-	s := &summary{skipped: map[string][]string{}, running: map[string]string{}}
+	s := &summary{skipped: map[string][]string{}, logs: map[string][]string{}}
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, 1<<24)
 	for lines.Scan() {
@@ -65,24 +68,26 @@ func (s *summary) add(e event) {
 	case e.Action == "fail":
 		s.fail(name)
 	case e.Test == "":
-	case e.Action == "run":
-		s.running[name] = "no reason given"
 	case e.Action == "output":
-		if match := logged.FindStringSubmatch(e.Output); match != nil && s.running[name] != "" {
-			s.running[name] = match[1]
+		if match := logged.FindStringSubmatch(e.Output); match != nil {
+			lines := append(s.logs[name], match[1])
+			s.logs[name] = lines[max(0, len(lines)-keptLines):]
 		}
 	case e.Action == "skip":
-		s.skipped[s.running[name]] = append(s.skipped[s.running[name]], name)
-		delete(s.running, name)
+		reason := "no reason given"
+		if lines := s.logs[name]; len(lines) > 0 {
+			reason = lines[len(lines)-1]
+		}
+		s.skipped[reason] = append(s.skipped[reason], name)
+		delete(s.logs, name)
 	case e.Action == "pass":
 		s.passed = append(s.passed, e)
-		delete(s.running, name)
+		delete(s.logs, name)
 	}
 }
 
 // fail notes a failure, unless it only follows from that of a test or subtest within.
 func (s *summary) fail(name string) {
-	delete(s.running, name)
 	within := name + " "
 	if strings.Contains(name, " ") {
 		within = name + "/"
@@ -111,7 +116,13 @@ func (s *summary) write(w io.Writer) {
 		}
 	}
 	if len(s.failed) > 0 {
-		fmt.Fprintf(w, "\n== failed tests\n%s\n", strings.Join(s.failed, "\n"))
+		fmt.Fprint(w, "\n== failed tests\n")
+	}
+	for _, name := range s.failed {
+		fmt.Fprintln(w, name)
+		for _, line := range s.logs[name] {
+			fmt.Fprintf(w, "    %.300s\n", line)
+		}
 	}
 	fmt.Fprintf(w, "\n%d passed, %d failed, %d skipped\n", len(s.passed), len(s.failed), skipped)
 }

@@ -15,6 +15,7 @@ func TestSummary(t *testing.T) {
 {"Action":"run","Package":"~a","Test":"TestLong"}
 {"Action":"output","Package":"~a","Test":"TestLong","Output":"    a_test.go:12: left to scripts/test --long\n"}
 {"Action":"skip","Package":"~a","Test":"TestLong"}
+{"Action":"output","Package":"~a/b","Test":"TestTable/row","Output":"    b_test.go:7: got 1, want 2\n"}
 {"Action":"fail","Package":"~a/b","Test":"TestTable/row"}
 {"Action":"fail","Package":"~a/b","Test":"TestTable"}
 {"Action":"fail","Package":"~a/b"}
@@ -32,6 +33,7 @@ root is needed (1)
 
 == failed tests
 a/b TestTable/row
+    got 1, want 2
 a
 
 1 passed, 2 failed, 2 skipped
