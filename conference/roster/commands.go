@@ -123,6 +123,7 @@ func (r *Roster) Leave(now time.Time, id store.ParticipantID, cause store.Releas
 		r.deserted = r.rules().endsWhenAlone && !Lost(cause)
 	}
 	switch callers := len(r.members) - r.programs; {
+	case callers == 0 && r.transfer.awaitsTransferee(id):
 	case callers == 0:
 		s.end(cause)
 	case m.Program:

@@ -47,6 +47,7 @@ func (a Attempt) Dials() bool { return a.To != "" || a.Into != "" || a.Replaces.
 type transfer struct {
 	by       store.ParticipantID // empty if there is none
 	pending  bool
+	vacated  bool      // the parties come from another bridge
 	failedAt time.Time // zero unless it has failed
 	cause    store.ReleaseCause
 }
@@ -118,7 +119,13 @@ func (r *Roster) Vacate(now time.Time, id store.ParticipantID) []Event {
 	if r.Member(id) == nil || r.ended {
 		return nil
 	}
+	r.transfer.vacated = true
 	s := r.step(now, By{Participant: id})
 	s.emit(Event{Kind: Left, Participant: id, Cause: store.CauseLeft})
 	return s.events
+}
+
+// awaitsTransferee reports whether the last member to leave is a transferor who has arrived before the transferee.
+func (t transfer) awaitsTransferee(last store.ParticipantID) bool {
+	return t.pending && t.vacated && last == t.by
 }

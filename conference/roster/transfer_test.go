@@ -35,20 +35,22 @@ func TestTransfer(t *testing.T) {
 		does func(r *Roster)
 		want string // the members an hour later, or "ended"
 	}{
-		"the target rings":                   {func(*Roster) {}, "ab"},
-		"the target joins":                   {func(r *Roster) { join(r, "c") }, "bc"},
-		"the transferor hangs up":            {func(r *Roster) { hangUp(r, "a", 0) }, "b"},
-		"the target joins after that":        {func(r *Roster) { hangUp(r, "a", 0); join(r, "c") }, "bc"},
-		"the target is busy after that":      {func(r *Roster) { hangUp(r, "a", 0); fail(r) }, "ended"},
-		"the target is busy":                 {fail, "ab"},
-		"the transferor hangs up after that": {func(r *Roster) { fail(r); hangUp(r, "a", time.Minute) }, "ended"},
-		"the transferee hangs up":            {func(r *Roster) { hangUp(r, "b", 0) }, "ended"},
-		"the target hangs up":                {func(r *Roster) { join(r, "c"); hangUp(r, "c", 0) }, "ended"},
-		"the transferor fails over too late": {func(r *Roster) { join(r, "c"); rejoin(r, "a") }, "bc"},
-		"the transferee fails over":          {func(r *Roster) { lose(r, "b"); join(r, "c"); rejoin(r, "b") }, "cb"},
-		"both come to a vacant bridge":       {func(r *Roster) { vacate(r); rejoin(r, "b"); rejoin(r, "a") }, "ba"},
-		"the target is there before them":    {func(r *Roster) { vacate(r); join(r, "c"); rejoin(r, "b"); rejoin(r, "a") }, "cb"},
-		"nobody comes to a vacant bridge":    {vacate, "ended"},
+		"the target rings":                    {func(*Roster) {}, "ab"},
+		"the target joins":                    {func(r *Roster) { join(r, "c") }, "bc"},
+		"the transferor hangs up":             {func(r *Roster) { hangUp(r, "a", 0) }, "b"},
+		"the target joins after that":         {func(r *Roster) { hangUp(r, "a", 0); join(r, "c") }, "bc"},
+		"the target is busy after that":       {func(r *Roster) { hangUp(r, "a", 0); fail(r) }, "ended"},
+		"the target is busy":                  {fail, "ab"},
+		"the transferor hangs up after that":  {func(r *Roster) { fail(r); hangUp(r, "a", time.Minute) }, "ended"},
+		"the transferee hangs up":             {func(r *Roster) { hangUp(r, "b", 0) }, "ended"},
+		"the target hangs up":                 {func(r *Roster) { join(r, "c"); hangUp(r, "c", 0) }, "ended"},
+		"the transferor fails over too late":  {func(r *Roster) { join(r, "c"); rejoin(r, "a") }, "bc"},
+		"the transferee fails over":           {func(r *Roster) { lose(r, "b"); join(r, "c"); rejoin(r, "b") }, "cb"},
+		"both come to a vacant bridge":        {func(r *Roster) { vacate(r); rejoin(r, "b"); rejoin(r, "a") }, "ba"},
+		"the target is there before them":     {func(r *Roster) { vacate(r); join(r, "c"); rejoin(r, "b"); rejoin(r, "a") }, "cb"},
+		"the transferor comes and goes first": {func(r *Roster) { vacate(r); rejoin(r, "a"); hangUp(r, "a", 0); rejoin(r, "b") }, "b"},
+		"only the transferor comes and goes":  {func(r *Roster) { vacate(r); rejoin(r, "a"); hangUp(r, "a", 0) }, "ended"},
+		"nobody comes to a vacant bridge":     {vacate, "ended"},
 	} {
 		r, _ := Start(began, Settings{Pair: true, MaxParticipants: 2})
 		join(r, "a")
