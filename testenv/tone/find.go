@@ -22,7 +22,8 @@ const (
 // A jitter buffer conceals a stall by inserting audio, and cuts some out later. Either shifts the rest of a sentence.
 const (
 	maxSlips = 2
-	maxSlip  = 12 // steps of the picture
+	// A slip has at most maxSlip steps of the picture, and is a small part of the sound. Larger ones could swap two notes.
+	maxSlip, slipsInSound = 12, 6
 	// slipCost is taken off the likeness for each slip, which would otherwise make any two short words more alike.
 	slipCost = 0.05
 )
@@ -77,7 +78,9 @@ func align(whole [][]float64, pattern []float64) (best [maxSlips + 1][]alignment
 	for slips := range best {
 		best[slips], before[slips] = make([]alignment, len(whole)), make([]alignment, len(whole))
 	}
-	for j := range len(pattern) / bands {
+	steps := len(pattern) / bands
+	reach := min(maxSlip, steps/slipsInSound)
+	for j := range steps {
 		best, before = before, best
 		for i, frame := range whole {
 			gain := product(frame, pattern[j*bands:])
@@ -88,7 +91,7 @@ func align(whole [][]float64, pattern []float64) (best [maxSlips + 1][]alignment
 				} else if j > 0 && i > 0 {
 					a = before[slips][i-1]
 				}
-				for from := max(0, i-1-maxSlip); j > 0 && slips > 0 && from < min(len(whole), i+maxSlip); from++ {
+				for from := max(0, i-1-reach); j > 0 && slips > 0 && from < min(len(whole), i+reach); from++ {
 					if b := &before[slips-1][from]; b.score > a.score {
 						a = *b
 						a.slips[slips-1].at, a.slips[slips-1].by = j, i-1-from

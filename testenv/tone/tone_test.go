@@ -135,3 +135,12 @@ func TestWAVRoundTrip(t *testing.T) {
 		t.Error("a Go file is read as WAV")
 	}
 }
+
+func TestFindKeepsTheOrderOfNotes(t *testing.T) {
+	low, high, rest := Sine(8000, 550, -20, 140*time.Millisecond), Sine(8000, 800, -20, 140*time.Millisecond), Silence(8000, time.Second)
+	for name, heard := range map[string]Sound{"rising": Join(rest, low, high, rest), "falling": Join(rest, high, low, rest)} {
+		if _, likeness := Find(heard, Join(low, high)); likeness >= Alike != (name == "rising") {
+			t.Errorf("%s notes are %.2f like rising ones", name, likeness)
+		}
+	}
+}
