@@ -30,6 +30,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -355,6 +356,7 @@ func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old 
 }
 
 func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error)) *pair {
+	testenv.Pace(t)
 	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]Handover{}}, nodes: map[string]*testNode{},
 		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
 	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id, false) }

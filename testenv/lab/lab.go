@@ -76,6 +76,7 @@ type Lab struct {
 	routed   chan error         // its end
 	database *Database          // nil: there is none
 	nodes    map[string]*Process
+	unweigh  func() // see weighSession
 
 	mu     sync.Mutex
 	closed bool
@@ -113,7 +114,7 @@ func Start(ctx context.Context, spec Spec) (*Lab, error) {
 		return nil, fmt.Errorf("make the lab's directory: %w", err)
 	}
 	l := &Lab{Plan: plan, spec: spec, nodes: map[string]*Process{}, access: map[string]*AccessNetwork{},
-		phones: map[phoneKey]*caller.Phone{}}
+		phones: map[phoneKey]*caller.Phone{}, unweigh: weighSession()}
 	if err := l.start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the lab: %w", err), l.Close())
 	}
@@ -205,6 +206,7 @@ func (l *Lab) startRouter() (err error) {
 func (l *Lab) Close() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	defer l.unweigh()
 	var errs []error
 	for _, p := range l.phones {
 		errs = append(errs, p.Close())

@@ -84,6 +84,7 @@ func newWorldWith(t *testing.T, program string, spec lab.Spec, flags []string, n
 func newWorldBy(t *testing.T, program string, spec lab.Spec, change func(lab.Node, *lab.Command), nodes ...int) *world {
 	t.Helper()
 	tools.NeedNamespaces(t)
+	testenv.Pace(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute+long(0, time.Hour))
 	t.Cleanup(cancel)
 	spec.Database, spec.WAN, spec.Dir = "db", wan.Impairment{Delay: 20 * time.Millisecond}, t.ArtifactDir()

@@ -56,6 +56,7 @@ func run(t *testing.T, cases map[string]func(*world), flags ...string) {
 }
 
 func newWorld(t *testing.T, n *node.Node) *world {
+	testenv.Pace(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 90*time.Second)
 	t.Cleanup(cancel)
 	return &world{T: t, ctx: ctx, node: n, sip: netip.MustParseAddrPort(n.SIP())}

@@ -1,0 +1,66 @@
+package testenv
+
+import (
+	"fmt"
+	"os"
+	"sync"
+	"testing"
+	"time"
+)
+
+const (
+	// idleShare of the machine's CPU time must have been unused for idleWindow before a further test begins.
+	idleShare, idleWindow = 0.15, 300 * time.Millisecond
+	// longestPace ends the wait on a machine that other work keeps busy.
+	longestPace = 20 * time.Second
+)
+
+var (
+	pacing sync.Mutex // one test begins at a time, so that the next one sees its load
+	paced  sync.Map   // the running tests that have called Pace
+)
+
+// Pace delays a test that keeps real time until the machine has CPU time to spare, or no other such test of its package runs. With a
+// fixed number of parallel tests, a fast machine idles, and on a slow one audio stalls and timers expire.
+//
+// A test calls Pace before it sets its deadline. Further calls do nothing.
+func Pace(t testing.TB) {
+	if _, begun := paced.Load(t); begun {
+		return
+	}
+	pacing.Lock()
+	defer pacing.Unlock()
+	for end := time.Now().Add(longestPace); time.Now().Before(end) && anyPaced() && !cpuIsIdle(); {
+	}
+	paced.Store(t, nil)
+	t.Cleanup(func() { paced.Delete(t) })
+}
+
+func anyPaced() bool {
+	for range paced.Range {
+		return true
+	}
+	return false
+}
+
+// cpuIsIdle takes idleWindow. A system that does not tell counts as idle.
+func cpuIsIdle() bool {
+	idleBefore, allBefore, err := cpuTimes()
+	if err != nil {
+		return true
+	}
+	time.Sleep(idleWindow)
+	idle, all, err := cpuTimes()
+	return err != nil || float64(idle-idleBefore) >= idleShare*float64(all-allBefore)
+}
+
+// cpuTimes returns the sums of all CPUs since boot, in ticks; see proc_stat(5).
+func cpuTimes() (idle, all uint64, err error) {
+	stat, err := os.ReadFile("/proc/stat")
+	if err != nil {
+		return 0, 0, err
+	}
+	var user, nice, system, iowait, irq, softirq uint64
+	_, err = fmt.Sscanf(string(stat), "cpu %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &iowait, &irq, &softirq)
+	return idle + iowait, user + nice + system + idle + iowait + irq + softirq, err
+}
