@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -32,10 +33,11 @@ type Fence struct {
 	epoch      atomic.Uint64 // connections that were admitted in an earlier one are closed
 
 	mu       sync.Mutex
-	newest   map[uint64]uint64 // generations by database
-	database uint64            // the one that the last connection has led to
-	refusal  error             // of the last server that has answered, unless one was admitted since
-	inUse    map[string]bool   // the addresses of admitted connections
+	newest   map[uint64]uint64           // generations by database
+	database uint64                      // the one that the last connection has led to
+	refusal  error                       // of the last server that has answered, unless one was admitted since
+	inUse    map[string]bool             // the addresses of admitted connections
+	open     map[socket]store.Generation // admitted connections, if their server has its own generation
 }
 
 // Knowing has the store refuse servers from before a generation.
@@ -48,7 +50,7 @@ func Claiming(newest store.Generation) Option {
 
 func newFence(o options) *Fence {
 	return &Fence{claims: o.claims, database: o.known.Database, newest: map[uint64]uint64{o.known.Database: o.known.Number},
-		inUse: map[string]bool{}}
+		inUse: map[string]bool{}, open: map[socket]store.Generation{}}
 }
 
 // Fence returns the store's.
@@ -64,7 +66,7 @@ func (f *Fence) Generation() store.Generation {
 	return store.Generation{Database: f.database, Number: f.newest[f.database]}
 }
 
-// Learn takes in a generation that another node knows. If it is newer, all connections are made anew.
+// Learn takes in a generation that another node knows. If it is newer, all connections are made anew, and running statements fail.
 func (f *Fence) Learn(g store.Generation) {
 	if f == nil {
 		return
@@ -79,6 +81,21 @@ func (f *Fence) learn(g store.Generation) {
 		if f.newest[g.Database] = g.Number; g.Database == f.database {
 			f.epoch.Add(1)
 		}
+		// A statement that was sent to a dead primary would otherwise wait for its whole timeout.
+		for s, of := range f.open {
+			if of.Database == g.Database && of.Number < g.Number {
+				s.Close()
+			}
+		}
+	}
+}
+
+// track notes the generation of an admitted connection, and forgets closed ones. The lock is held.
+func (f *Fence) track(c *pgconn.PgConn, id identity) {
+	maps.DeleteFunc(f.open, func(s socket, _ store.Generation) bool { return control(s, func(uintptr) {}) != nil })
+	s, ok := socketOf(c)
+	if delete(f.open, s); ok && id.generation.Number != 0 && !id.replaced {
+		f.open[s] = id.generation
 	}
 }
 
@@ -203,7 +220,8 @@ func (f *Fence) admit(ctx context.Context, c *pgconn.PgConn) error {
 		f.refusal = store.ErrSuperseded
 		f.leave(address)
 		return store.ErrSuperseded
-	case g.Database != 0:
+	}
+	if f.track(c, id); g.Database != 0 {
 		f.database = g.Database
 		f.learn(g)
 	}

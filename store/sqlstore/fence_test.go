@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/testenv/pgbouncer"
@@ -113,6 +115,34 @@ func TestAPromotionBesideARunningPrimaryIsFound(t *testing.T) {
 	s.Fence().Survey(t.Context())
 	if succeed(t, addCustomer(t, s)); onServer(t, replica.Same(dsn), "SELECT COUNT(*) FROM customer") != 1 {
 		t.Error("the node stays at the old primary")
+	}
+}
+
+// The statement waits for a lock, as it would for a primary that has vanished without a reset.
+func TestAPromotionEndsTheStatementsAtTheOldPrimary(t *testing.T) {
+	t.Parallel()
+	old, dsn := migrated(t)
+	replica := postgres.Replica(t, old)
+	s := startNode(t, dsn, store.Generation{})
+	succeed(t, addCustomer(t, s), replica.CatchUp(), replica.Promote())
+	witness := startNode(t, replica.Same(dsn), store.Generation{})
+	holder, err := pgconn.Connect(t.Context(), dsn)
+	succeed(t, err, witness.Ping(t.Context()))
+	defer holder.Close(t.Context())
+	succeed(t, holder.Exec(t.Context(), "BEGIN; LOCK TABLE customer").Close())
+
+	written := make(chan error, 1)
+	go func() { written <- addCustomer(t, s) }()
+	for onServer(t, dsn, "SELECT COUNT(*) FROM pg_locks WHERE NOT granted") == 0 {
+	}
+	s.Fence().Learn(witness.Fence().Generation())
+	select {
+	case err := <-written:
+		if store.Answered(err) {
+			t.Errorf("the write has ended with %v", err)
+		}
+	case <-time.After(30 * time.Second):
+		t.Fatal("the write still waits")
 	}
 }
 

@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"crypto/tls"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -99,20 +98,12 @@ func (s *spares) Close() (err error) {
 // undisturbed reports whether an idle connection has had no data, end or error from its peer. It looks at the socket,
 // where a ping would cost a round trip.
 func undisturbed(c *pgx.Conn) bool {
-	conn := c.PgConn().Conn()
-	if secure, ok := conn.(*tls.Conn); ok {
-		conn = secure.NetConn()
-	}
-	socket, ok := conn.(syscall.Conn)
+	s, ok := socketOf(c.PgConn())
 	if !ok {
 		return false
 	}
-	raw, err := socket.SyscallConn()
-	if err != nil {
-		return false
-	}
 	var peeked error
-	err = raw.Control(func(fd uintptr) {
+	err := control(s, func(fd uintptr) {
 		_, _, peeked = syscall.Recvfrom(int(fd), make([]byte, 1), syscall.MSG_PEEK|syscall.MSG_DONTWAIT)
 	})
 	return err == nil && errors.Is(peeked, syscall.EAGAIN)
