@@ -17,6 +17,9 @@ import (
 // Lease is how long the dialogs of a silent node are kept. It is longer than a failover takes, so that lamps do not flicker.
 const Lease = 10 * time.Second
 
+// handoverOverlap is how long two nodes report a call that has moved.
+const handoverOverlap = 500 * time.Millisecond
+
 // dialogsPerPage and maxText keep a page within the size limit of an RPC, whatever phones send.
 const dialogsPerPage, maxText = 100, 256
 
@@ -42,6 +45,7 @@ type source struct {
 	route   route
 	log     uint64 // of its run, if it is followed directly
 	// inherited are the answered dialogs of its last run. They are about to fail over, and are kept as long as those of a silent node.
+	// This node's own are those that it has handed over.
 	inherited map[store.CallID]time.Time
 }
 
@@ -85,7 +89,17 @@ func (b *Board) Set(d Dialog) {
 			b.put(own, d, c)
 			b.own.Touch(d.Call)
 		}
+		delete(b.nodes[b.place].inherited, d.Call)
 	})
+}
+
+// HandOver withdraws a call that another node continues. It does so after a moment, in which that node's report reaches all others.
+func (b *Board) HandOver(id store.CallID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if own := b.nodes[b.place]; own.dialogs[id].Call == id {
+		own.inherited[id] = b.clock.Now().Add(handoverOverlap)
+	}
 }
 
 // Remove withdraws a call of this node, if it was published.
@@ -193,9 +207,12 @@ func (b *Board) Expire() {
 	b.change(func(c *changes) {
 		for node, s := range b.nodes {
 			for id, until := range s.inherited {
-				if !b.clock.Now().Before(until) || b.calls[id].Node != node {
-					delete(s.inherited, id)
-					b.drop(s, id, c)
+				if b.clock.Now().Before(until) && (node == b.place || b.calls[id].Node == node) {
+					continue
+				}
+				delete(s.inherited, id)
+				if b.drop(s, id, c); node == b.place {
+					b.own.Delete(id)
 				}
 			}
 			if node == b.place || b.clock.Since(s.heard) < Lease {

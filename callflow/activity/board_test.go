@@ -158,3 +158,25 @@ func TestLampsDoNotFlickerWhenANodeIsBackBeforeItsCalls(t *testing.T) {
 	watcher.Expire()
 	expectNodes(t, watcher, bob)
 }
+
+func TestLampsDoNotFlickerInAHandover(t *testing.T) {
+	clock := clockwork.NewFakeClock()
+	a, b, watcher := boards(clock)
+	fromA, fromB := &follower{from: a, to: watcher}, &follower{from: b, to: watcher}
+	a.Set(Dialog{Party: bob, Call: "1", Answered: true})
+	fromA.catchUp()
+	b.Set(Dialog{Party: bob, Call: "1", Answered: true})
+	a.HandOver("1")
+	a.Expire()
+	expectNodes(t, a, bob, "a")
+
+	fromB.catchUp()
+	clock.Advance(handoverOverlap)
+	a.Expire()
+	fromA.catchUp()
+	expectNodes(t, a, bob)
+	expectNodes(t, watcher, bob, "b")
+	b.Remove("1")
+	fromB.catchUp()
+	expectNodes(t, watcher, bob)
+}

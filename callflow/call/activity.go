@@ -90,8 +90,13 @@ func (c *Call) updateActivity() {
 
 // withdrawActivity removes a SIP user's call as soon as its end is certain. Settling its stay and a BYE may take seconds.
 func (c *Call) withdrawActivity() {
-	if u, found := Find[*userDialog](c); found && !u.withdrawn {
-		u.withdrawn = true
+	u, found := Find[*userDialog](c)
+	if !found || u.withdrawn {
+		return
+	}
+	if u.withdrawn = true; c.Failover.Gone() && u.dialog.Answered {
+		c.Node.Activity.HandOver(c.Row.ID)
+	} else {
 		c.Node.Activity.Remove(c.Row.ID)
 	}
 }
