@@ -261,3 +261,13 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 		})
 	}
 }
+
+func TestAGapAtTheReturnOfAServiceAddressHasAFigure(t *testing.T) {
+	r := healthy()
+	r.ServiceAddresses = true
+	r.Calls[bob-1].Silent = []history.Span{{From: at(97), To: at(97.4)}}
+	figures, _ := Seen(r, Budgets{})
+	if !slices.ContainsFunc(figures, func(f Figure) bool { return f.After == "drain" && f.Seen == 1 && f.Late == 0 }) {
+		t.Errorf("%+v", figures)
+	}
+}

@@ -44,6 +44,9 @@ func Seen(run history.Run, b Budgets) (figures []Figure, breaks []Break) {
 	}
 	h := w.listen()
 	for _, l := range h.lapses {
+		if byKind[l.after] == nil { // the return of a service address counts as a drain
+			byKind[l.after] = &Figure{Break: true, Says: "An audio gap after the fault", After: l.after, Promised: w.budgets.after(l.after)}
+		}
 		byKind[l.after].add(l)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(byKind)) {

@@ -57,3 +57,14 @@ func TestAShortCut(t *testing.T) {
 		})
 	}
 }
+
+// The local conference's node dies, and its last heartbeat dates the end of the local seats. They have not returned to their old ones.
+func TestALostLocalSeatIsNoReturn(t *testing.T) {
+	r := briefPartition(30)
+	r.Tenures[1].End = "node-failure"
+	for _, c := range newWorld(r, Budgets{}).calls {
+		if c.ID == cid && len(c.seats) != 2 {
+			t.Errorf("its seats are %+v", c.seats)
+		}
+	}
+}

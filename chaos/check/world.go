@@ -204,7 +204,7 @@ func (c *call) sit(w *world) {
 		}
 	}
 	slices.SortFunc(c.seats, func(a, b seat) int { return a.from.Compare(b.from) })
-	c.resume()
+	c.resume(w.hosted[c.room])
 	for i := range c.seats {
 		if i+1 < len(c.seats) {
 			c.seats[i].to = earlier(c.seats[i].to, c.seats[i+1].from)
@@ -216,14 +216,17 @@ func (c *call) sit(w *world) {
 const oldSeatKept = 2800 * time.Millisecond
 
 // resume adds the return to a seat that the main conference has kept during a cut. It has no event, so the end of the local seat
-// dates it.
-func (c *call) resume() {
+// dates it, unless that has ended with its node.
+func (c *call) resume(hosted []tenure) {
 	for i := 1; i < len(c.seats); i++ {
 		main, local, next := c.seats[i-1], c.seats[i], c.Ended
 		if i+1 < len(c.seats) {
 			next = earlier(next, c.seats[i+1].from)
 		}
-		if local.local && !main.local && earlier(main.to, next).Sub(local.to) > oldSeatKept {
+		crashed := slices.ContainsFunc(hosted, func(t tenure) bool {
+			return t.ID == local.conference && t.End == "node-failure" && !local.to.Before(t.To)
+		})
+		if local.local && !main.local && !crashed && earlier(main.to, next).Sub(local.to) > oldSeatKept {
 			main.from = later(local.from, local.to.Add(-oldSeatKept))
 			c.seats = slices.Insert(c.seats, i+1, main)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -34,6 +35,7 @@ type runner struct {
 	crowd   *crowd.Crowd
 	users   *users.Player // nil if the scenario has neither users nor an office
 	aims    aims
+	faults  atomic.Pointer[faults] // nil until they begin
 	furniture
 	began    time.Time // when all callers were in
 	seen     history.Run

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -32,6 +33,7 @@ type faults struct {
 func (r *runner) startFaults(ctx context.Context) *faults {
 	f := &faults{runner: r, seen: make([]history.Fault, len(r.Faults))}
 	f.ctx, f.stop = context.WithCancel(ctx)
+	r.faults.Store(f)
 	for range r.Faults {
 		f.broken = append(f.broken, make(chan struct{}))
 	}
@@ -167,6 +169,20 @@ func (f *faults) note(i int, seen history.Fault) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.seen[i] = seen
+}
+
+// partitioned reports whether two sites with nodes have been cut off from each other at any time since then.
+func (r *runner) partitioned(since time.Time) bool {
+	f := r.faults.Load()
+	if f == nil {
+		return false
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.ContainsFunc(f.seen, func(seen history.Fault) bool {
+		kind, ofDatabase := scenario.Kind(seen.Kind), slices.Contains(strings.Split(strings.Join(seen.On, "→"), "→"), scenario.Database)
+		return (kind == scenario.Cut || kind == scenario.Flap) && !ofDatabase && (seen.To.IsZero() || seen.To.After(since))
+	})
 }
 
 // where is what a fault is done to, as the history has it.

@@ -18,7 +18,7 @@ func (r *runner) openPlayer(ctx context.Context, plan traffic.Plan) (*users.Play
 		Import: func(ctx context.Context, kind string, rows [][]string) error {
 			return r.importRows(ctx, by, kind, rows)
 		},
-		Out: r.breaker.Out, MayConfigure: r.keepsChanges, OnStep: r.aims.step, Log: r.Log})
+		Out: r.breaker.Out, MayConfigure: r.keepsChanges, Partitioned: r.partitioned, OnStep: r.aims.step, Log: r.Log})
 }
 
 // A change of the configuration is not made from so long before a span that the database loses, until so long after it.

@@ -20,6 +20,8 @@ const (
 	stepTimeout, certainTimeout = 15 * time.Second, 30 * time.Second
 	// patience outlasts every gap after which a call may go on.
 	patience = 45 * time.Second
+	// mergeTime is how long after a repair a participant may still be in a local conference.
+	mergeTime = 5 * time.Second
 )
 
 // episode is one in progress. Its methods are for its own goroutine.
@@ -114,6 +116,9 @@ func (e *episode) take(step model.Step, next model.State) bool {
 	}
 	if err == nil {
 		err = e.complete(ctx, step, next)
+	}
+	if err == nil && (step.Verb == model.Moves || step.Verb == model.Recalls) && e.Partitioned(seen.From.Add(-mergeTime)) {
+		err = errors.New("a partition leaves the outcome to the merge")
 	}
 	if seen.To = time.Now(); err != nil {
 		seen.Failure = err.Error()

@@ -31,6 +31,8 @@ type Options struct {
 	Out func(node string) bool
 	// MayConfigure is false while the database would forget a change.
 	MayConfigure func() bool
+	// Partitioned reports whether sites have been cut off from each other since a time.
+	Partitioned func(since time.Time) bool
 	// OnStep is called as a step begins, with the nodes of its episode's parties. It must not block.
 	OnStep func(verb model.Verb, nodes []string)
 	Log    hclog.Logger

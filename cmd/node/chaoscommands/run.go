@@ -136,16 +136,14 @@ func tidy(dir string) error {
 
 // write writes the report for people and for programs.
 func write(dir string, seen history.Run, verdicts []check.Verdict, budgets check.Budgets) error {
-	for name, to := range map[string]func(io.Writer, history.Run, []check.Verdict, check.Budgets) error{".html": report.HTML, ".json": report.JSON} {
-		f, err := os.Create(filepath.Join(dir, reportFile+name))
+	as := func(extension string, to func(io.Writer, history.Run, []check.Verdict, check.Budgets) error) error {
+		f, err := os.Create(filepath.Join(dir, reportFile+extension))
 		if err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
-		if err := errors.Join(to(f, seen, verdicts, budgets), f.Close()); err != nil {
-			return err
-		}
+		return errors.Join(to(f, seen, verdicts, budgets), f.Close())
 	}
-	return nil
+	return errors.Join(as(".json", report.JSON), as(".html", report.HTML))
 }
 
 // mostPrinted is how many violations of a promise are printed; the report has all.
