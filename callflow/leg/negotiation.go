@@ -211,6 +211,7 @@ func (n *negotiation) apply(m offeranswer.Media, theirs []byte) error {
 	n.heed(theirs, m)
 	l.app.Agreed()
 	if held, news := n.hold(m); news {
+		l.media.SetHeld(held) // the turn may be busy for seconds
 		l.Do(func() { l.app.Held(held) })
 	}
 	return nil

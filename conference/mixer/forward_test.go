@@ -303,3 +303,18 @@ func TestForwardingOutlastsAStall(t *testing.T) {
 		t.Errorf("%+v is the tenth packet after %+v", b.last.Header, before)
 	}
 }
+
+// The port's mode follows only when its call has time for that.
+func TestAPartyThatHoldsIsSilentAtOnce(t *testing.T) {
+	l, a, b := twoParties(t, "PCMU", "PCMU")
+	for _, held := range []bool{true, false} {
+		a.port.Media().SetHeld(held)
+		l.run(2 * shortLived)
+		l.wantForwarded(!held)
+		l.settle()
+		l.run(50)
+		if heard := b.level(a.freq) > 60; heard == held {
+			t.Errorf("held: %v; it is heard at %.0f", held, b.level(a.freq))
+		}
+	}
+}

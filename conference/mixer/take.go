@@ -16,7 +16,7 @@ func (p *Port) take(by *session.Traffic, line session.Line, scratch *session.Scr
 			p.emit(Event{Kind: EventDigit, Digit: d})
 		}
 	}
-	p.input.may = p.mode.Speaks
+	p.input.may = p.mode.Speaks && !line.Held
 	// Who was muted in the middle of a word is heard for one frame more, fading out.
 	fading := p.input.gain != 0
 	if !p.input.may && !fading && p.capture.left == 0 && p.wire == nil && p.speech == nil && !line.InBand && !p.tones.watching() {

@@ -39,7 +39,7 @@ func (s *Session) forwardFormat() forwardFormat {
 
 // forwardable reports whether the session exchanges nothing but audio, in packets of 20 ms. The lock is held.
 func (s *Session) forwardable(now time.Duration) bool {
-	if s.closed || s.decode.rate == 0 || !s.sending() || !s.agreed.Direction.Receives() || s.agreed.PacketTime != FrameTime {
+	if s.closed || s.held || s.decode.rate == 0 || !s.sending() || !s.agreed.Direction.Receives() || s.agreed.PacketTime != FrameTime {
 		return false
 	}
 	if s.agreed.DTMF == 0 || s.digits.held > 0 || s.pressing.now != nil || len(s.pressing.waiting) > 0 || s.encode.pack.pending > 0 {

@@ -34,6 +34,15 @@ type Line struct {
 	InBand bool // see [Session.InBand]
 	Pauses bool // it is sent nothing in silence
 	Digits bool // [Session.Digit] has some
+	Held   bool // see [Session.SetHeld]
+}
+
+// SetHeld notes that the peer has put the call on hold, or has resumed it. Nobody may hear a peer that holds.
+func (s *Session) SetHeld(held bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.held = held
+	s.interrupt()
 }
 
 func (s *Session) receive(now time.Duration, by *Traffic) Line {
@@ -53,7 +62,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 		}
 		s.control(now, by)
 	}
-	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0}
+	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held}
 }
 
 // warm notes what a tick needs of the session.

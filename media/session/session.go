@@ -38,6 +38,7 @@ type Session struct {
 	mu         sync.Mutex // of the whole session
 	place      *sockets.Endpoint
 	closed     bool
+	held       bool   // see SetHeld
 	clashes    bool   // see Clashes
 	newest     newest // the last packet that was no telephone event
 	decode     decoding
