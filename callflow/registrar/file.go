@@ -7,13 +7,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/store/durable"
 )
 
 const (
@@ -26,7 +27,7 @@ const (
 )
 
 // File keeps a table's bindings across restarts. It is a log with one JSON line for each change, which is rewritten when most of
-// its lines are obsolete. It is not synced, because phones register again: a power cut loses the last seconds.
+// its lines are obsolete. It is synced, because a phone may not register again for an hour.
 type File struct {
 	Path   string
 	Table  *Table
@@ -102,11 +103,11 @@ func (f *File) save() error {
 	if err := f.write(file); err != nil {
 		return err
 	}
-	return os.Rename(file.Name(), f.Path)
+	return durable.Rename(file.Name(), f.Path)
 }
 
 // write appends the changes up to now.
-func (f *File) write(to io.Writer) error {
+func (f *File) write(to *os.File) error {
 	var page bytes.Buffer
 	encoder := json.NewEncoder(&page)
 	for _, last := f.Table.extent(); f.position < last; page.Reset() {
@@ -123,7 +124,7 @@ func (f *File) write(to io.Writer) error {
 			f.position = max(next, last)
 		}
 	}
-	return nil
+	return to.Sync()
 }
 
 func (f *File) close() {

@@ -2,6 +2,7 @@ package recording
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -164,9 +165,9 @@ func (a *Archive) closeOpen(ctx context.Context) error {
 			continue
 		}
 		c, err := recoverSegment(a.root, s.Path)
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-			// The disk is another one, or somebody has removed the files.
+		switch _, torn := errors.AsType[*json.SyntaxError](err); {
+		case torn || errors.Is(err, fs.ErrNotExist):
+			// The power failed as the segment began, the disk is another one, or somebody has removed the files.
 			s.EndedAt, s.Reason, s.Detail = s.StartedAt, store.RecordingNodeFailure, "the files are missing"
 		case err != nil:
 			errs = append(errs, err)

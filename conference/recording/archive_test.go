@@ -265,14 +265,14 @@ func TestTornWAV(t *testing.T) {
 // are gone, is closed.
 func TestOpenSegmentsOfEarlierRuns(t *testing.T) {
 	l := newLibrary(t, newStudio(t, nil), 0)
-	ended, gone := l.begin(store.FormatWAV, false), l.begin(store.FormatWAV, false)
-	for _, k := range []*take{ended, gone} {
+	ended, gone, torn := l.begin(store.FormatWAV, false), l.begin(store.FormatWAV, false), l.begin(store.FormatWAV, false)
+	for _, k := range []*take{ended, gone, torn} {
 		k.play(50, 8000, nil)
 		row := k.end(store.RecordingDiskFull)
 		row.EndedAt, row.Reason = time.Time{}, ""
 		l.keep(k, row, nil)
 	}
-	if err := os.RemoveAll(gone.folder); err != nil {
+	if err := errors.Join(os.RemoveAll(gone.folder), os.Truncate(filepath.Join(torn.folder, noteName), 0)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(gone.folder); !errors.Is(err, fs.ErrNotExist) {
@@ -282,7 +282,9 @@ func TestOpenSegmentsOfEarlierRuns(t *testing.T) {
 	if err := l.archive.Sweep(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for k, reason := range map[*take]store.RecordingEnd{ended: store.RecordingDiskFull, gone: store.RecordingNodeFailure} {
+	for k, reason := range map[*take]store.RecordingEnd{
+		ended: store.RecordingDiskFull, gone: store.RecordingNodeFailure, torn: store.RecordingNodeFailure,
+	} {
 		r, segments := l.kept(k.spec.Recording.ID)
 		if segments[0].Reason != reason || segments[0].EndedAt.IsZero() || r.StoppedAt.IsZero() {
 			t.Errorf("%+v of %+v, want %s", segments, r, reason)

@@ -41,7 +41,7 @@ func createNote(d disk, name string, r store.Recording, s store.RecordingSegment
 		return nil, fmt.Errorf("create recording metadata: %w", err)
 	}
 	n := &note{file: f, contents: contents{Recording: r, Segment: s}}
-	if err := n.write(); err != nil {
+	if err := errors.Join(n.write(), f.Sync()); err != nil { // without it, a power cut would leave the audio useless
 		return nil, errors.Join(fmt.Errorf("create recording metadata: %w", err), f.Close())
 	}
 	return n, nil

@@ -21,7 +21,12 @@ func WriteJSON(path string, value any) error {
 	if err := errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(file.Name(), path); err != nil {
+	return Rename(file.Name(), path)
+}
+
+// Rename gives a synced file its final name, within its directory.
+func Rename(from, path string) error {
+	if err := os.Rename(from, path); err != nil {
 		return err
 	}
 	dir, err := os.Open(filepath.Dir(path))
