@@ -39,7 +39,7 @@ type Replication struct {
 	Began func(node store.Place, incarnation int64) (time.Time, bool)
 	// Run returns what gossip knows of a run of a node.
 	Run func(node store.Place, incarnation int64) NodeRun
-	// Heartbeat returns the last heartbeat of a run in the database, or the zero time.
+	// Heartbeat returns the last sign of life that other nodes or the database have of a run, or the zero time.
 	Heartbeat func(node store.Place, incarnation int64) time.Time
 	// Leaderless reports whether this node knows no leader of its site's Raft group.
 	Leaderless func() bool

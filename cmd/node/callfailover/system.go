@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/store"
 
+	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/store/breaker"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
@@ -59,10 +60,11 @@ type System struct {
 	// Elsewhere is for signaling.Config.
 	Elsewhere func(context.Context, signaling.StrayRequest) bool
 
-	config   Config
-	keeper   *serviceaddress.Keeper
-	hook     *serviceaddress.Hook // may be nil
-	stopping atomic.Bool
+	config    Config
+	witnesses *peers.Witnesses
+	keeper    *serviceaddress.Keeper
+	hook      *serviceaddress.Hook // may be nil
+	stopping  atomic.Bool
 }
 
 // New checks that the node can serve its service addresses, and registers its RPC methods.
@@ -89,14 +91,14 @@ func New(c Config) (*System, error) {
 	c.Calls.Replication.Scout = c.Cluster.Scout(func(ctx context.Context, hop signaling.NextHop) error {
 		return c.Endpoint().ProbeVia(ctx, signaling.DialRequest{Target: hop.Target, TLSName: hop.TLSName})
 	}).Find
-	c.Calls.Replication.Heartbeat = s.lastHeartbeat
+	s.witnesses, c.Calls.Replication.Heartbeat = c.Cluster.Witnesses(), s.lastHeartbeat
 	return s, nil
 }
 
-// lastHeartbeat returns the zero time if the database does not answer.
+// lastHeartbeat asks the other nodes, and else the database. It returns the zero time if neither knows.
 func (s *System) lastHeartbeat(node store.Place, incarnation int64) time.Time {
-	if s.config.Breaker.Open() {
-		return time.Time{}
+	if heard := s.witnesses.LastHeard(peers.NodeRun{Node: node.Node, Incarnation: incarnation}); !heard.IsZero() || s.config.Breaker.Open() {
+		return heard
 	}
 	ctx, cancel := s.config.Calls.StoreContext(context.Background())
 	defer cancel()

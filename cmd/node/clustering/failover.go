@@ -50,6 +50,15 @@ func (c *Cluster) Scout(probe func(context.Context, signaling.NextHop) error) *p
 	return s
 }
 
+// Witnesses lets other nodes ask when this one has last heard a failed node, and returns the means to ask them.
+func (c *Cluster) Witnesses() *peers.Witnesses {
+	w := &peers.Witnesses{Others: c.View.SitePeers, Ask: c.failover().Silence, Clock: c.clock, Heard: func(run peers.NodeRun) time.Time {
+		return c.gossip.LastHeard(c.View.Self().Site, run.Node, uint64(run.Incarnation))
+	}}
+	w.Serve(c.server, c.bundle)
+	return w
+}
+
 // KeepAddresses completes config with the site, and returns the keeper of its service addresses.
 func (c *Cluster) KeepAddresses(config serviceaddress.Config) *serviceaddress.Keeper {
 	site := serviceaddress.Peers{View: c.View, Client: c.client, Server: c.server}

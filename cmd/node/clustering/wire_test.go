@@ -65,6 +65,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.Leasing().Serve(nil)
 	c.ShareDialogs(nil)
 	c.Scout(nil)
+	c.Witnesses()
 	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)
 	new(coherence.Coordinator).Join(c.Coherence())
