@@ -2,8 +2,11 @@ package callflow
 
 import (
 	"context"
+	"errors"
 	"testing"
 
+	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -43,4 +46,22 @@ func TestACallerWhoArrivesAsTheConferenceEndsHasOneRecord(t *testing.T) {
 	if account, err := p.store.Account(t.Context(), store.Scope{}, stays[0].AccountID); err != nil || account.Reserved != 0 {
 		t.Errorf("%s is reserved, %v", account.Reserved, err)
 	}
+}
+
+func (a *asked) BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error {
+	if a.outage.Load() {
+		return billing.ErrOfflineCredit
+	}
+	return a.Store.BeginCall(ctx, p, amount, limits)
+}
+
+func TestAPhoneLearnsThatItsFundsCannotBeConfirmed(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t)
+	number, _ := f.line("").expect()
+	f.asked.outage.Store(true)
+	if refused, is := errors.AsType[*signaling.StatusError](<-f.line("bob").dial(number)); !is || refused.Status != 503 {
+		t.Errorf("the call ends with %v", refused)
+	}
+	f.nothingLeft()
 }

@@ -184,6 +184,7 @@ type asked struct {
 	answer atomic.Pointer[chan struct{}] // nil: at once
 	late   atomic.Bool
 	began  atomic.Pointer[func()]
+	outage atomic.Bool // the offline credit is used up
 }
 
 func (a *asked) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {

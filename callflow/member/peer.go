@@ -106,9 +106,11 @@ func (m *Member) giveUp() {
 	if m.peer = (peerWait{}); m.Latest().Connected {
 		return
 	}
-	if failure.Cause == store.CauseHangup { // the callee has answered, and has hung up before it had joined
+	switch dialled := m.call.Number.ID == "" && !m.call.Outgoing(); {
+	case failure.Cause == store.CauseHangup: // the callee has answered, and has hung up before it had joined
 		m.call.Answer()
-	} else {
+	case failure.Cause == store.CauseOutage && dialled: // it is about the caller's own account
+	default:
 		failure = failure.ForCaller()
 	}
 	m.call.PassOn(failure)
