@@ -57,7 +57,7 @@ func (c *Call) open(ctx context.Context) error {
 	}
 }
 
-// cancel gives an INVITE up (RFC 3261 section 9.1). It is sent once: a node that misses it, and answers, gets a BYE.
+// cancel gives an INVITE up (RFC 3261 section 9.1). A node that misses it gets it again when it reports progress, and a BYE if it answers.
 func (c *Call) cancel(invite *sip.Request, to netip.AddrPort) {
 	c.mu.Lock()
 	c.cancelled = invite
@@ -159,6 +159,16 @@ func (c *Call) acknowledge(a acknowledgement) {
 	c.acks = append(c.acks, a)
 	c.acks = c.acks[max(0, len(c.acks)-maxKept):]
 	c.phone.send(a.to, a.text)
+}
+
+// cancelAgain takes a provisional response to an INVITE for which nobody waits.
+func (c *Call) cancelAgain(res *sip.Response) {
+	c.mu.Lock()
+	invite, to := c.cancelled, c.next
+	c.mu.Unlock()
+	if invite != nil && invite.CSeq().SeqNo == res.CSeq().SeqNo {
+		c.cancel(invite, to)
+	}
 }
 
 // acknowledgeLate takes a final response to an INVITE for which nobody waits: a retransmission, or one that follows our CANCEL.

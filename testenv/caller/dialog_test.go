@@ -347,6 +347,8 @@ func TestRepetitionAndCancel(t *testing.T) {
 	if cancel := p.expect(sip.CANCEL); cancel.Via().Value() != first.Via().Value() {
 		t.Errorf("CANCEL %v", cancel)
 	}
+	p.respond(first, 180, "Ringing", "") // the node was stalled, and has not seen that CANCEL
+	p.expect(sip.CANCEL)
 }
 
 // What is heard over a real socket, and what is not heard once it is silent.

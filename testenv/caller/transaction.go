@@ -90,7 +90,11 @@ func (p *Phone) takeResponse(r *sip.Response) {
 		return
 	default: // nobody waits, or enough wait already
 	}
-	if c := p.find(r.CallID().Value()); c != nil && r.CSeq().MethodName == sip.INVITE && r.StatusCode >= 200 {
+	switch c := p.find(r.CallID().Value()); {
+	case c == nil || r.CSeq().MethodName != sip.INVITE:
+	case r.StatusCode < 200:
+		c.cancelAgain(r)
+	default:
 		c.acknowledgeLate(r)
 	}
 }
