@@ -237,6 +237,7 @@ func (d *Dialer) ringBranches(
 			if err := d.ringAt(ctx, f.nodes[r.Call], r); err != nil {
 				d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", f.nodes[r.Call].Node, "error", err)
 				d.Rung(Rung{Call: r.Call, Cause: store.CauseError})
+				d.unringAt(f.nodes[r.Call], r.Call, signaling.Reason{}) // perhaps only the response was lost
 			}
 		})
 	}
@@ -320,13 +321,18 @@ func (d *Dialer) unringUser(f *fork, ringing map[store.CallID]store.Place, user 
 	}
 }
 
-// unringAt does not wait. If its RPC fails, the call is refused when it reports its answer.
+// unringAt does not wait. Until its RPC gets through, the call is refused when it reports its answer.
 func (d *Dialer) unringAt(node store.Place, id store.CallID, why signaling.Reason) {
 	if node == d.node.Place {
 		d.Unring(id, why)
 		return
 	}
-	d.node.Tasks.Notify(func(ctx context.Context) { _ = d.config.Ringers.Unring(ctx, node, id, why) })
+	unring := func(ctx context.Context) error { return d.config.Ringers.Unring(ctx, node, id, why) }
+	d.node.Tasks.Notify(func(ctx context.Context) {
+		if unring(ctx) != nil {
+			repeat(d, maxRepeats, unring)
+		}
+	})
 }
 
 // Rung takes the report of a fork's call, and returns whether that call is still wanted.
@@ -397,8 +403,11 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 			orphaned.Store(true)
 			return true
 		}
-		if err != nil && !progress.Answered {
-			lostReport{Rung: progress, to: from}.repeat(d)
+		if err != nil && !progress.Answered { // without it, the fork keeps its stay open until its ring time is over
+			repeat(d, maxRepeats, func(ctx context.Context) error {
+				_, err := d.config.Ringers.Rung(ctx, from, progress)
+				return err
+			})
 		}
 		return wanted && err == nil
 	}

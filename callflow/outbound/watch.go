@@ -55,23 +55,16 @@ func (d *Dialer) Poll() {
 	})
 }
 
-// maxRepeats is how often a final report is sent again. With their timeouts, the attempts outlast a short partition.
+// maxRepeats is how often an RPC is sent again. With their timeouts, the attempts outlast a short partition.
 const maxRepeats = 10
 
-// lostReport is a final report that may not have arrived. Without it, the fork keeps its stay open until its ring time is over.
-type lostReport struct {
-	Rung
-	to      store.Place
-	repeats int
-}
-
-// repeat sends it again at the next poll.
-func (r lostReport) repeat(d *Dialer) {
-	d.when(func() bool { return r.repeats == maxRepeats }, func() bool { return true }, func() {
+// repeat sends an RPC that has failed again at the next poll, up to a number of times.
+func repeat(d *Dialer, times int, send func(context.Context) error) {
+	d.when(func() bool { return times == 0 }, func() bool { return true }, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
 		defer cancel()
-		if _, err := d.config.Ringers.Rung(ctx, r.to, r.Rung); err != nil {
-			lostReport{r.Rung, r.to, r.repeats + 1}.repeat(d)
+		if send(ctx) != nil {
+			repeat(d, times-1, send)
 		}
 	})
 }

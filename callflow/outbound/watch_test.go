@@ -9,14 +9,16 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// lossyLink loses the first reports to a fork's node.
+// lossyLink loses the first RPCs of a fork.
 type lossyLink struct {
 	Ringers
 	loses   int
 	arrived []Rung
+	unrung  int
 }
 
 func (l *lossyLink) Rung(_ context.Context, _ store.Place, r Rung) (bool, error) {
@@ -25,6 +27,29 @@ func (l *lossyLink) Rung(_ context.Context, _ store.Place, r Rung) (bool, error)
 	}
 	l.arrived = append(l.arrived, r)
 	return true, nil
+}
+
+func (l *lossyLink) Unring(context.Context, store.Place, store.CallID, signaling.Reason) error {
+	if l.loses--; l.loses >= 0 {
+		return context.DeadlineExceeded
+	}
+	l.unrung++
+	return nil
+}
+
+func TestALostCancellationIsRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		link := &lossyLink{loses: 3}
+		d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
+		d.unringAt(store.Place{Site: "b", Node: "b-1"}, "c", signaling.Reason{})
+		for range maxRepeats {
+			synctest.Wait()
+			d.Poll()
+		}
+		if synctest.Wait(); link.unrung != 1 || len(d.watches.list) > 0 {
+			t.Errorf("%d cancellations have arrived, %d are still due", link.unrung, len(d.watches.list))
+		}
+	})
 }
 
 func TestALostFinalReportIsRepeated(t *testing.T) {
