@@ -106,7 +106,13 @@ func (g *Gossip) Introduce(addr netip.AddrPort) {
 // Missing returns a few wide-pool addresses, of seeds and former members, at which no live member is known. Each call returns
 // different ones. It may do DNS lookups.
 func (g *Gossip) Missing(ctx context.Context) []netip.AddrPort {
-	return g.wide.someMissing(ctx, g.wide.members.addresses())
+	alive := g.wide.members.addresses()
+	for _, m := range g.local.members.list() { // the local pool finds a failure many seconds sooner
+		if !m.Alive {
+			delete(alive, g.wide.members.addressOf(m.ID()))
+		}
+	}
+	return g.wide.someMissing(ctx, alive)
 }
 
 func (p *pool) someMissing(ctx context.Context, alive map[netip.AddrPort]bool) []netip.AddrPort {

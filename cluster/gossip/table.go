@@ -111,6 +111,13 @@ func (t *table) list() []Member {
 	return list
 }
 
+// addressOf returns a member's address in this pool, or the zero value.
+func (t *table) addressOf(id string) netip.AddrPort {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.members[id].at
+}
+
 // addresses are where living members are in this pool.
 func (t *table) addresses() map[netip.AddrPort]bool {
 	t.mu.Lock()

@@ -20,6 +20,9 @@ func (m *Manager) InterruptRotation(ctx context.Context, nodes []certs.Identity,
 	return keys.Gossip, err
 }
 
+// Adopt is for keys that a node has fetched.
+func (m *Manager) Adopt(s certs.Secrets) error { return m.keyring.adoptIfNewer(certs.Identity{}, s) }
+
 // MergeLists adds revocation lists on this node only.
 func (m *Manager) MergeLists(ctx context.Context, pem string) error {
 	lists, err := m.bundle.ReadLists([]byte(pem))

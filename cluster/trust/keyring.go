@@ -145,18 +145,20 @@ func (k *keyring) set(s certs.Secrets) error {
 func (k *keyring) install() error {
 	next := k.bundle.GossipKeys()
 	var errs []error
-	for _, key := range next {
-		if indexOf(k.installed, key) < 0 {
-			errs = append(errs, k.gossip.AddKey(key))
+	if indexOf(k.installed, next[0]) < 0 { // this node has missed a rotation, and may need room
+		for _, key := range k.installed[1:] {
+			errs = append(errs, k.gossip.RemoveKey(key))
 		}
+		errs = append(errs, k.gossip.AddKey(next[0]))
 	}
-	if !bytes.Equal(k.installed[0], next[0]) {
-		errs = append(errs, k.gossip.UseKey(next[0]))
-	}
+	errs = append(errs, k.gossip.UseKey(next[0]))
 	for _, key := range k.installed {
 		if indexOf(next, key) < 0 {
 			errs = append(errs, k.gossip.RemoveKey(key))
 		}
+	}
+	for _, key := range next[1:] {
+		errs = append(errs, k.gossip.AddKey(key))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err

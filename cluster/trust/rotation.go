@@ -32,14 +32,11 @@ type rotator struct {
 }
 
 func (r *rotator) rotate(ctx context.Context) (int, error) {
-	var names []string
-	var nodes []certs.Identity
-	for _, m := range r.view.Live() {
-		names, nodes = append(names, m.ID()), append(nodes, r.view.Identity(m.Site, m.Node))
-	}
+	nodes, _ := r.live()
 	if err := r.resume(ctx, nodes); err != nil {
 		return 0, fmt.Errorf("finishing an earlier rotation: %w", err)
 	}
+	nodes, names := r.live() // that has taken seconds, in which a node may have started
 	keys := stepRequest{Step: stepAdd, Gossip: certs.NewSecret(), Handover: certs.NewSecret()}
 	if _, err := r.stepAll(ctx, nodes, keys); err != nil {
 		keys.Step = stepUndo
@@ -51,6 +48,13 @@ func (r *rotator) rotate(ctx context.Context) (int, error) {
 	}
 	r.logger.Info("cluster keys rotated", "nodes", names)
 	return len(nodes), nil
+}
+
+func (r *rotator) live() (nodes []certs.Identity, names []string) {
+	for _, m := range r.view.Live() {
+		nodes, names = append(nodes, r.view.Identity(m.Site, m.Node)), append(names, m.ID())
+	}
+	return nodes, names
 }
 
 // finish makes all nodes use keys that they already accept, and drop the others.

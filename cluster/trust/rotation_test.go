@@ -1,10 +1,12 @@
 package trust_test
 
 import (
+	"cmp"
 	"os"
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
@@ -111,4 +113,27 @@ func TestInterruptedRotation(t *testing.T) {
 	n.Start(a2)
 	n.AwaitMembers()
 	n.Await("all have the keys", func() bool { now, same := sharedKeys(n); return same && reflect.DeepEqual(now, after) })
+}
+
+// The node was stopped between two steps of one rotation, and has missed the next. Gossip holds only two keys.
+func TestANodeWithTwoKeysAdoptsNewOnes(t *testing.T) {
+	t.Parallel()
+	n := clustertest.New(t)
+	n.StartSite("a", "a1")
+	node := n.Nodes["a1"]
+	_, err := node.Credentials.InterruptRotation(t.Context(), []certs.Identity{node.View.Self()}, node.Credentials)
+	n.Must(err)
+	for name, keys := range map[string]func(inUse []byte) [][]byte{
+		"a new key":             func([]byte) [][]byte { return [][]byte{certs.NewSecret()} },
+		"a new key and its own": func(inUse []byte) [][]byte { return [][]byte{certs.NewSecret(), inUse} },
+		"two new keys":          func([]byte) [][]byte { return [][]byte{certs.NewSecret(), certs.NewSecret()} },
+	} {
+		s := node.Credentials.Secrets()
+		s.Gossip, s.Since = [][]byte{certs.NewSecret(), certs.NewSecret()}, cmp.Or(s.Since, time.Now()).Add(time.Second)
+		n.Must(node.Credentials.Adopt(s))
+		s.Gossip, s.Since = keys(s.Gossip[0]), s.Since.Add(time.Second)
+		if err := node.Credentials.Adopt(s); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
 }
