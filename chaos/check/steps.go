@@ -78,9 +78,10 @@ func (d day) hasStaleRows(s *story, at time.Time) bool {
 	return false
 }
 
-// dropped reports whether an answered call was lost, and no call that rang.
+// dropped reports whether an answered call was lost, and no call that rang. A phone hangs up by itself when its transfer is complete.
+// If a mailbox has answered that too early, a step has failed.
 func (s *story) dropped() bool {
-	if s.Loss == nil {
+	if s.Loss == nil || s.Loss.Reason == "hung up" {
 		return false
 	}
 	state := s.states[s.done]

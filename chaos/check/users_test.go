@@ -168,6 +168,18 @@ func TestStepsAndAudio(t *testing.T) {
 	})
 }
 
+func TestATransferorThatHangsUpIsNotDropped(t *testing.T) {
+	for reason, want := range map[string]bool{"hung up": false, "BYE": true} {
+		r := officeRun(t)
+		e := &r.Users.Episodes[0]
+		e.Steps, e.Loss = e.Steps[:6], &history.CallLoss{At: at(151), Leg: 2, Reason: reason}
+		e.Steps[5].Failure = "the call of bob has ended"
+		if got := newWorld(r, Budgets{}).newDay().stories[0].dropped(); got != want {
+			t.Errorf("%s: dropped: %v", reason, got)
+		}
+	}
+}
+
 func TestLamps(t *testing.T) {
 	type changes = []usersChange
 	const near, far, message = 0, 1, 2
