@@ -30,7 +30,9 @@ func (p *pair) shows(node string, want ...string) (dialogs []activity.Dialog) {
 		return fmt.Sprintf("%s %s %s: %s", d.Name, verb, strings.TrimSpace(d.RemoteName+" "+d.Remote), state)
 	}
 	p.eventually(fmt.Sprintf("the board has %q", want), func() bool {
-		dialogs = p.nodes[node].engine.Node.Activity.OfCustomer(p.room.CustomerID)
+		board := p.nodes[node].engine.Node.Activity
+		board.Expire() // as a cluster does
+		dialogs = board.OfCustomer(p.room.CustomerID)
 		slices.SortFunc(dialogs, func(a, b activity.Dialog) int { return strings.Compare(describe(a), describe(b)) })
 		return slices.EqualFunc(dialogs, want, func(d activity.Dialog, text string) bool { return describe(d) == text })
 	})

@@ -104,7 +104,7 @@ func TestSIPpCalls(t *testing.T) {
 	for _, transport := range []string{"u1", "t1"} {
 		t.Run(transport, func(t *testing.T) {
 			h := newAnswering()
-			e := serve(t, Config{}, h)
+			e := serve(t, Config{T1: 10 * time.Second}, h) // SIPp crashes if the 200 is repeated before it has sent its ACK
 			network := map[string]string{"u1": "udp", "t1": "tcp"}[transport]
 			scenario, err := filepath.Abs("testdata/sipp_info.xml")
 			if err != nil {
