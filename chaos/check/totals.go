@@ -94,10 +94,9 @@ func (t *Totals) addUsers(d day) {
 				t.Calls++
 			}
 		}
-		switch {
-		case s.dropped():
+		if b, has := d.setbackOf(s); b.Dropped {
 			t.Dropped++
-		case s.Loss != nil || s.done < len(s.Steps) && setsUp(s.Steps[s.done].Verb):
+		} else if has {
 			t.Failed++
 		}
 	}

@@ -285,4 +285,7 @@ func TestTotalsCountWhatTheManualGivesUpToo(t *testing.T) {
 		got.BilledWrongly < 5*time.Second || got.BilledWrongly > 10*time.Second {
 		t.Errorf("%+v", got)
 	}
+	if all := Setbacks(run, Budgets{}); len(all) != 1 || !all[0].Dropped || !all[0].Excused || !strings.HasPrefix(all[0].What, "Episode 1") {
+		t.Errorf("%+v", all)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -111,6 +112,9 @@ func Scalar[T any](r *Reader, to *T, read func(string) (T, error)) func(*yaml.No
 			return
 		}
 		value, err := read(n.Value)
+		if _, bare := err.(*strconv.NumError); bare {
+			err = fmt.Errorf("%q: write a number", n.Value)
+		}
 		r.Fail(n, err)
 		*to = value
 	}

@@ -20,6 +20,8 @@ type Run struct {
 	// Left is what was found when all calls had ended, all faults were over, and the time
 	// that the scenario gives for it had passed.
 	Left []Remnant `json:"left,omitempty"`
+	// Program is the build that the nodes have run, unless that is the harness's own.
+	Program string `json:"program,omitempty"`
 	// ServiceAddresses is set if UDP endpoints dial those.
 	ServiceAddresses bool `json:"serviceAddresses,omitempty"`
 	// OnlyHeard: the system is another conference server, of which nothing is known but what
@@ -55,6 +57,8 @@ type Fault struct {
 	Text string    `json:"text"` // in words, as the scenario has it
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"` // zero: it lasted until the end
+	// Missed is set if it was aimed at a step that nobody took in time.
+	Missed bool `json:"missed,omitempty"`
 }
 
 // Role is what a caller may do in its room.

@@ -24,6 +24,8 @@ type page struct {
 	Timeline drawing
 	Verdicts []verdict
 	Figures  []figure
+	Setbacks []check.Setback
+	Missed   []history.Fault
 	Rooms    []roomView
 	Omitted  int // rooms that are not in Rooms
 	Logs     []history.LogLine
@@ -102,6 +104,8 @@ func newPage(run history.Run, verdicts []check.Verdict, b check.Budgets) page {
 	p.Headline, p.Unproven = headline(p.Verdicts)
 	p.Summary = a.summary(p.Figures)
 	p.Facts = a.facts(check.Total(run, b))
+	p.Setbacks = check.Setbacks(run, b)
+	p.Missed = slices.DeleteFunc(slices.Clone(run.Faults), func(f history.Fault) bool { return !f.Missed })
 	p.Timeline = a.timeline()
 	p.Rooms, p.Omitted = a.each()
 	a.link(p.Rooms)

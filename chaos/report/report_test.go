@@ -177,6 +177,18 @@ func TestPageIsWholeAndStandsAlone(t *testing.T) {
 	}
 }
 
+func TestPageNamesTheBuildAndMissedAims(t *testing.T) {
+	r := sample(1, 4)
+	r.Program, r.Faults[0].Missed = "old/conclave", true
+	page := write(t, r)
+	wellFormed(t, page)
+	for _, text := range []string{"--seed 42 --program old/conclave", "have missed their step"} {
+		if !strings.Contains(page, text) {
+			t.Errorf("it does not say %q", text)
+		}
+	}
+}
+
 // What comes from outside is text, wherever it stands.
 func TestTextFromOutsideIsEscaped(t *testing.T) {
 	const evil = `"><script>alert(1)</script><a href="javascript:x" onclick='y'>`

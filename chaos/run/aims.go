@@ -16,14 +16,15 @@ type aims struct {
 	waiting map[*scenario.Step]chan struct{}
 }
 
-// await returns when a fault is due.
-func (a *aims) await(ctx context.Context, fault scenario.Step) {
+// await returns when a fault is due, and reports whether its step was taken.
+func (a *aims) await(ctx context.Context, fault scenario.Step) (hit bool) {
 	taken := make(chan struct{})
 	a.mu.Lock()
 	a.waiting[&fault] = taken
 	a.mu.Unlock()
 	select {
 	case <-taken:
+		hit = true
 		pass(ctx, fault.Aim.Delay)
 	case <-time.After(scenario.AimTime):
 	case <-ctx.Done():
@@ -31,6 +32,7 @@ func (a *aims) await(ctx context.Context, fault scenario.Step) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.waiting, &fault)
+	return hit
 }
 
 func (a *aims) step(verb model.Verb, nodes []string) {

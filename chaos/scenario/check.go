@@ -53,7 +53,7 @@ func (s Scenario) problems() (all []problem) {
 		}
 	}
 	if s.Lasts <= 0 || s.Lasts > longest {
-		wrong("lasts", "it does not say how long callers talk, up to %s: write it, as in: lasts: 90s", Duration(longest))
+		wrong("lasts", "write how long callers talk, at most %s, as in: lasts: 90s", Duration(longest))
 	}
 	if len(s.Rooms) == 0 && !s.HasUsers() || len(s.AllRooms()) > mostRooms {
 		wrong("rooms", "there are %d rooms: write 1 to %d, or users", len(s.AllRooms()), mostRooms)

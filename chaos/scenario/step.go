@@ -31,7 +31,7 @@ func parseAim(text string) (Aim, error) {
 	delay, verb, _ := strings.Cut(strings.TrimSpace(text), afterSomebody)
 	d, err := time.ParseDuration(delay)
 	if err != nil || d < 0 || !slices.Contains(model.Verbs, model.Verb(verb)) {
-		return Aim{}, fmt.Errorf("%q: aim it at one of the verbs %q, as in: at 10s for 5s, 20ms after somebody answers: kill a-1",
+		return Aim{}, fmt.Errorf("%q: write \"somebody\" and one of the verbs %q, as in: at 10s for 5s, 20ms after somebody answers: kill a-1",
 			strings.TrimSpace(text), model.Verbs)
 	}
 	return Aim{model.Verb(verb), d}, nil

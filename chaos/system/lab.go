@@ -4,8 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"net/netip"
+	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -73,7 +76,7 @@ func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 	if err := s.makeNetworks(ctx, o.Scenario.Accesses()); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	if err := l.WaitReady(ctx); err != nil {
+	if err := errors.Join(l.WaitReady(ctx), exitedNode(l)); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -220,3 +223,16 @@ func (s *Lab) Logs(_ context.Context, since time.Time) (all []history.LogLine, e
 
 // Rooms are none: a run makes its own.
 func (*Lab) Rooms() []Room { return nil }
+
+// exitedNode returns the error of a node that has refused to start, as one of an older release does with a flag that it lacks.
+func exitedNode(l *lab.Lab) error {
+	for _, n := range l.Nodes() {
+		if p, err := l.Node(n.Name); err == nil && !p.Running() {
+			log, _ := os.ReadFile(p.Log)
+			lines := strings.Split(strings.TrimSpace(string(log)), "\n")
+			i := max(0, slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "conclave: ") }))
+			return fmt.Errorf("node %s has exited at its start: %s; see %s", p.Name, lines[i], p.Log)
+		}
+	}
+	return nil
+}

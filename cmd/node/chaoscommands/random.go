@@ -37,6 +37,9 @@ shortest that still breaks one of the same promises is saved as a file for concl
 			if len(nodes) < 2 || len(nodes) > 5 || slices.Min(nodes) < 1 || slices.Max(nodes) > 8 {
 				return errors.New("--nodes: write 1 to 8 for each of 2 to 5 sites, as in 3,3,1")
 			}
+			if tries < 0 {
+				return fmt.Errorf("--shrink %d: write a number of runs, or 0 for none", tries)
+			}
 			if !cmd.Flags().Changed("seed") {
 				f.seed = uint64(time.Now().Unix())
 			}
@@ -46,7 +49,7 @@ shortest that still breaks one of the same promises is saved as a file for concl
 	}
 	f.add(cmd)
 	cmd.Flags().Lookup("seed").Usage = "random seed: the same `NUMBER` gives the same run; a new one if it is not given"
-	cmd.Flags().Lookup("seed").DefValue = ""
+	cmd.Flags().Lookup("seed").DefValue = "0" // which the help does not print
 	cmd.Flags().IntVar(&minutes, "minutes", minutes, "`MINUTES` of calls and faults")
 	cmd.Flags().IntVar(&endpoints, "endpoints", endpoints, "`NUMBER` of random users' phones and outside parties; 0: only callers in rooms")
 	cmd.Flags().IntSliceVar(&nodes, "nodes", nodes, "`NUMBERS` of nodes, one for each site")
@@ -63,13 +66,17 @@ func (f *runFlags) random(cmd *cobra.Command, s scenario.Scenario, tries int) er
 	if err != nil || len(broken) == 0 {
 		return err
 	}
-	ran := 0
+	ran, last := 0, broken // those that the shortest scenario so far breaks
 	fails := func(shorter scenario.Scenario) (bool, error) {
 		ran++
 		shorter.Name = fmt.Sprintf("%s-shorter-%d", s.Name, ran)
 		fmt.Fprintf(out, "\nDoes a shorter scenario fail too?\n%s", shorter)
 		again, err := f.runOne(cmd, shorter)
-		return slices.ContainsFunc(brokenOf(again.verdicts), func(name string) bool { return slices.Contains(broken, name) }), err
+		same := slices.DeleteFunc(brokenOf(again.verdicts), func(name string) bool { return !slices.Contains(broken, name) })
+		if len(same) > 0 {
+			last = same
+		}
+		return len(same) > 0, err
 	}
 	short := s
 	for _, v := range suspects(first.verdicts, (tries+1)/2) {
@@ -90,8 +97,12 @@ func (f *runFlags) random(cmd *cobra.Command, s scenario.Scenario, tries int) er
 	if err := writeScenario(file, short); err != nil {
 		return err
 	}
-	return fmt.Errorf("promises were broken (%s), with %d of %d faults too: conclave chaos run %s --seed %d",
-		strings.Join(broken, ", "), len(short.Faults), len(s.Faults), file, f.seed)
+	command := fmt.Sprintf("conclave chaos run %s --seed %d", file, f.seed)
+	if f.program != "" {
+		command += " --program " + f.program
+	}
+	return fmt.Errorf("promises were broken (%s). The shortest scenario has %d of %d faults, and breaks %s: %s",
+		strings.Join(broken, ", "), len(short.Faults), len(s.Faults), strings.Join(last, ", "), command)
 }
 
 // suspects are the violations that a short scenario may show again: the first one of each promise that names an episode or a room.

@@ -68,6 +68,7 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (outcome, err
 	if err := errors.Join(err, tidy(dir)); err != nil {
 		return outcome{}, err
 	}
+	seen.Program = f.program
 	return conclude(out, dir, seen, run.Budgets(s))
 }
 
@@ -155,7 +156,9 @@ func printVerdicts(out io.Writer, dir string, totals check.Totals, verdicts []ch
 	for _, v := range verdicts {
 		verdict := "kept"
 		switch {
-		case len(v.Broken) > 0:
+		case len(v.Broken) == 1:
+			verdict = "BROKEN once"
+		case len(v.Broken) > 1:
 			verdict = fmt.Sprintf("BROKEN %d times", len(v.Broken))
 		case v.Checked == 0:
 			verdict = "nothing to check"
