@@ -36,12 +36,13 @@ func TestConferenceIsWatched(t *testing.T) {
 			p.hosts()
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
-			watcher := sipp.Start(t, sipp.Caller{Target: p.nodes[node].sip.Addrs()[0].Addr.String(), Number: hostNumber, From: "5550199", Steps: []sipp.Step{
-				sipp.Begin(pcap.New(pcap.PCMU).Silence(time.Minute)), // the second caller may take longer than the media timeout
-				sipp.Wait(2 * time.Second),
-				sipp.Watch(`state=.full. version=.1..*<display-text>room<.*<user-count>1<.*5550199.*<entry>moderator<`,
-					`state=.partial. version=.2..*<user-count>2<.*>anonymous<`,
-					`state=.partial. version=.3..*<user-count>1<.*state=.deleted.`)}})
+			watcher := sipp.Start(t, sipp.Caller{Target: p.nodes[node].sip.Addrs()[0].Addr.String(), Number: hostNumber,
+				From: "5550199", Steps: []sipp.Step{
+					sipp.Begin(pcap.New(pcap.PCMU).Silence(time.Minute)), // the second caller may take longer than the media timeout
+					sipp.Wait(2 * time.Second),
+					sipp.Watch(`state=.full. version=.1..*<display-text>room<.*<user-count>1<.*5550199.*<entry>moderator<`,
+						`state=.partial. version=.2..*<user-count>2<.*>anonymous<`,
+						`state=.partial. version=.3..*<user-count>1<.*state=.deleted.`)}})
 			notified := func(n uint64) func() bool {
 				return func() bool {
 					return p.nodes[node].sip.Stats().Sent[signaling.Outcome{Method: "NOTIFY", Status: 200}] >= n

@@ -121,9 +121,6 @@ func (k *phone) signIn(ctx context.Context) error {
 func (k *phone) register(ctx context.Context) error {
 	a := caller.Account{User: k.player.username(k.Name, k.renamed), Password: k.password, Apart: true, Refresh: true,
 		Reconnect: k.kind() == endpoint.TCP || k.kind() == endpoint.TLS}
-	if a.Reconnect {
-		a.Flows = 1
-	}
 	nodes := k.candidates()
 	for _, n := range nodes[1:] {
 		a.Backups = append(a.Backups, n.Target(k.kind()))
