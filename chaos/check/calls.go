@@ -34,6 +34,9 @@ func (w *world) callsGoOn() Verdict {
 		}
 	}
 	v.Broken = gather(all)
+	if w.Load != nil {
+		v.Broken = append(v.Broken, w.unseatedLoadCalls()...)
+	}
 	return v
 }
 

@@ -105,7 +105,7 @@ func (w *world) auditLoadCall(found *findings, c history.LoadCall, records []his
 		}
 	case len(records) == 0:
 		lostAtOnce := lost && w.away[c.Node].within(span{c.Dialed, c.Answered.Add(w.budgets.Heartbeat)}) > 0
-		if !lostAtOnce && !w.mayNotHaveEntered(c) {
+		if !lostAtOnce && !c.Unseated && !w.mayNotHaveEntered(c) {
 			found.add("stay lost", c.Dialed, "%s stayed for %s, and is not charged.", what, took(stayed))
 		}
 	case records[0].Lasted < shortest || records[0].Lasted > longest:

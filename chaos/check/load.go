@@ -88,6 +88,19 @@ func (w *world) failedLoadCalls() []Violation {
 	})
 }
 
+// unseatedLoadCalls waited for a seat until they hung up, although no fault explains that.
+func (w *world) unseatedLoadCalls() []Violation {
+	unseated := perNode{}
+	for _, c := range w.Load.Calls {
+		if c.Unseated && !w.lostNode(c) && !w.mayNotHaveEntered(c) {
+			unseated.add(c.Node, span{c.Answered, c.Ended}, 1, fmt.Sprintf("%s, for %s", c.From, took(c.Ended.Sub(c.Answered))))
+		}
+	}
+	return unseated.violations(func(node string, e *nodeEvents) string {
+		return fmt.Sprintf("%s answered %s that never got a seat, first that of %s.", node, several(e.count, "call"), e.first)
+	})
+}
+
 func (w *world) lateRecords() []Violation {
 	last, deadline, late := w.lastLoadCall(), w.storeDeadline(), perNode{}
 	for _, c := range w.Load.Calls {
@@ -103,7 +116,7 @@ func (w *world) lateRecords() []Violation {
 
 // isLate is false for a call whose node was lost meanwhile: its BYE may have reached nobody.
 func (w *world) isLate(c history.LoadCall, deadline time.Time) bool {
-	if c.Answered.IsZero() || w.lostNode(c) {
+	if c.Answered.IsZero() || c.Unseated || w.lostNode(c) {
 		return false
 	}
 	return c.Stored.IsZero() && !w.mayNotHaveEntered(c) || c.Stored.After(deadline)

@@ -77,6 +77,19 @@ func TestLoad(t *testing.T) {
 	}
 }
 
+func TestLoadCallWithoutASeatIsLateToJoinAndLacksNoRecord(t *testing.T) {
+	r := loaded()
+	r.Load.Calls[50].Stored, r.Load.Calls[50].Unseated = time.Time{}, true
+	broken := map[string][]Violation{}
+	for _, v := range All(r, Budgets{}) {
+		broken[v.Name] = v.Broken
+	}
+	const want = "a-1 answered 1 call that never got a seat, first that of 50, for 2.9 s."
+	if !slices.ContainsFunc(broken[Calls], func(v Violation) bool { return v.What == want }) || len(broken[Load]) > 0 {
+		t.Errorf("calls: %+v\nload: %+v\nwant only %q", broken[Calls], broken[Load], want)
+	}
+}
+
 func TestLoadFigures(t *testing.T) {
 	r := loaded()
 	r.Load.Calls[7].Answered, r.Load.Calls[8].Stored = at(9), at(117)

@@ -25,6 +25,8 @@ type LoadCall struct {
 	Failure string `json:"failure,omitempty"`
 	// Stored is when its usage record was first seen in the database, which is polled from the end of the last call on.
 	Stored time.Time `json:"stored,omitzero"`
+	// Unseated is set if the call's trace shows that it ended before it had a seat. Such a call needs no usage record.
+	Unseated bool `json:"unseated,omitempty"`
 }
 
 // OfflineStays counts the stays that drew on offline credit at a node between two readings.

@@ -22,7 +22,7 @@ func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
 			missing[c.From] = &calls[i]
 		}
 	}
-	budgets, answered, began := Budgets(r.Scenario), len(missing), time.Now()
+	budgets, answered, unseated, began := Budgets(r.Scenario), len(missing), 0, time.Now()
 	ctx, cancel := context.WithTimeout(ctx, budgets.Stored+max(budgets.Return, budgets.Replay))
 	defer cancel()
 	for ctx.Err() == nil {
@@ -38,6 +38,13 @@ func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
 				}
 				return err
 			})
+		b.unseated(func(from string) {
+			if c := missing[from]; c != nil {
+				c.Unseated = true
+				unseated++
+				delete(missing, from)
+			}
+		})
 		if b.err != nil && ctx.Err() == nil {
 			r.Log.Warn("failed to read the usage records", "error", b.err)
 		}
@@ -46,8 +53,21 @@ func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
 		}
 		pass(ctx, storedEvery)
 	}
-	r.Say("load: %d calls, %d answered, %d usage records stored after %v",
-		len(calls), answered, answered-len(missing), time.Since(began).Round(100*time.Millisecond))
+	r.Say("load: %d calls, %d answered, %d hung up without a seat, %d usage records stored after %v",
+		len(calls), answered, unseated, answered-unseated-len(missing), time.Since(began).Round(100*time.Millisecond))
+}
+
+// unseated reads the calling numbers of the calls whose stored trace goes from the answer to the caller's BYE without a seat.
+func (b *books) unseated(take func(from string)) {
+	b.rows(`SELECT c.from_user FROM call c WHERE c.customer_id IN (SELECT id FROM customer WHERE name = $1) AND c.cause = 'hangup'
+		AND EXISTS (SELECT 1 FROM call_step s WHERE s.call_id = c.id AND s.step = 'answer')
+		AND NOT EXISTS (SELECT 1 FROM call_step s WHERE s.call_id = c.id AND s.step IN ('authorize', 'join', 'forward') AND s.outcome = 'ok')`,
+		func(scan func(...any) error) error {
+			var from string
+			err := scan(&from)
+			take(from)
+			return err
+		})
 }
 
 // outlivedByItsNode is false if the call's node was killed during the call, which may then never get a record.

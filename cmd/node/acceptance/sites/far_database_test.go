@@ -43,8 +43,10 @@ func TestShortCallsAtAFarDatabase(t *testing.T) {
 	// The other verdicts judge audio and timing.
 	seen := runScenario(t, s, run.Budgets(s), []string{check.Load, check.Money, check.Crashes},
 		"--store-patience", "5s", "--site-timeout", "11s")
-	if len(seen.Load.Calls) != 200 {
-		t.Errorf("%d calls, want 200", len(seen.Load.Calls))
+	// A caller who meets a stall of the machine may hang up before it has a seat.
+	stored := slices.DeleteFunc(slices.Clone(seen.Load.Calls), func(c history.LoadCall) bool { return c.Stored.IsZero() })
+	if len(seen.Load.Calls) != 200 || len(stored) < 150 {
+		t.Errorf("%d calls with %d usage records, want 200 calls and records for most", len(seen.Load.Calls), len(stored))
 	}
 }
 
