@@ -14,7 +14,8 @@
 // changes when
 //
 //   - another node receives the refresh,
-//   - the owner is dead, and its stand-in for registrations adopts the record, or
+//   - the owner is dead, and its stand-in for registrations adopts the record,
+//   - the service address that the phone talks to moves, or
 //   - the phone does not answer, and has registered at another node.
 //
 // CSeq and version must never go backwards, and a write for each NOTIFY would cost too much. So the record has a ceiling, below which
@@ -29,7 +30,7 @@
 //	table.go         this node's subscriptions, by resource, user and phone
 //	sending.go       NOTIFY
 //	replication.go   the records, and changes of the owner
-//	reroute.go       finds a phone by its registration
+//	reroute.go       finds a phone by its registration or its service address
 //	resolve.go       follows renamed users and moved extensions
 //	revoke.go        ends the subscriptions of removed users and old passwords
 package notifier

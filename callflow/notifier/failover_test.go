@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/media/addresses"
 )
 
 // staysOrdered fails if the phone has seen a version or a CSeq go backwards.
@@ -87,6 +88,34 @@ func TestAnyNodeAcceptsTheRefresh(t *testing.T) {
 	k.subscribe(200, "Expires: 0")
 	k.ends("timeout")
 	s.owns("a:0 b:0")
+}
+
+func TestSubscriptionFollowsItsServiceAddress(t *testing.T) {
+	s := newSite(t)
+	a, b := s.start("a"), s.start("b")
+	k, other := s.phone("ann", "udp", a).watch("bob"), s.phone("cat", "tcp", a).watch("bob")
+	b.learnsOf("a")
+	b.addresses.Set([]addresses.Served{{Addr: a.address("udp").Addr()}})
+	k.isServedBy(b, "udp")
+	s.owns("a:1 b:1")
+	s.write("bob", "busy")
+	k.shows("busy")
+	other.shows("busy")
+	k.staysOrdered()
+}
+
+func TestNotifyInFlightIsReplacedWhenItsServiceAddressReturns(t *testing.T) {
+	s := newSite(t)
+	a := s.start("a")
+	k := s.phone("ann", "udp", a).watch("bob")
+	var cancelled atomic.Bool
+	a.mu.Lock()
+	for _, sub := range a.table.byID { // a real one times out too soon to tell
+		sub.cancel = func() { cancelled.Store(true) }
+	}
+	a.mu.Unlock()
+	a.addresses.Set([]addresses.Served{{Addr: a.address("udp").Addr()}})
+	k.phone.eventually("the NOTIFY is cancelled", cancelled.Load)
 }
 
 func TestSubscriptionFollowsTheRegistration(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -17,6 +18,26 @@ const doubtAfter = 2 * time.Second
 
 func (p *phone) inDoubt(now time.Time) bool {
 	return p.disconnected || !p.waitingSince.IsZero() && now.Sub(p.waitingSince) > doubtAfter
+}
+
+// followAddresses claims the subscriptions at this node's service addresses, because a NAT lets only their holder through. A NOTIFY in
+// flight may have left while the address was away, and would hold its subscription up until it times out.
+func (s *Service) followAddresses() {
+	for _, e := range s.records.List("", "") {
+		if flow := e.Value.Dialog.Flow; flow.Network == "UDP" && s.config.Addresses.Has(flow.Local.Addr()) {
+			s.claim(e.Key)
+		}
+	}
+}
+
+func (s *Service) claim(key officestate.Key) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r, found := s.records.Get(key); found && r.Owner != s.node.Place.Node {
+		s.adopt(key, r)
+	} else if sub := s.table.byID[key.ID]; sub != nil && sub.cancel != nil {
+		sub.cancel()
+	}
 }
 
 // instanceOf returns the instance id of the user's phone that has registered by a flow, or "".

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -40,6 +41,8 @@ type Config struct {
 	Login func(ctx context.Context, from signaling.Origin, method, called string) (store.SIPUser, *signaling.Rejection)
 	// HasSitePeers reports whether other nodes of the site are alive. It is nil outside a cluster.
 	HasSitePeers func() bool
+	// Addresses are the service addresses that the node serves. It may be nil.
+	Addresses *addresses.Service
 	// Limits is DefaultLimits if it is the zero value.
 	Limits Limits
 }
@@ -120,7 +123,7 @@ func (s *Service) Run(ctx context.Context) error {
 	checking.Go(func() { s.checkUsers(ctx) })
 	tick := s.node.Clock.NewTicker(sweepInterval)
 	defer tick.Stop()
-	for {
+	for addressChanges := uint64(0); ; {
 		select {
 		case <-s.changed.wake:
 			for key := range s.changed.take() {
@@ -128,6 +131,10 @@ func (s *Service) Run(ctx context.Context) error {
 			}
 		case <-tick.Chan():
 			s.adoptOrphans()
+			if n := s.config.Addresses.Changes(); n != addressChanges {
+				addressChanges = n
+				s.followAddresses()
+			}
 			s.sweep()
 		case <-ctx.Done():
 			return nil

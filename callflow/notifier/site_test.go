@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,6 +50,7 @@ type node struct {
 	name       string
 	endpoint   *signaling.Endpoint
 	state      *officestate.State
+	addresses  addresses.Service
 	leaderless atomic.Bool
 	stop       func()
 }
@@ -83,7 +85,7 @@ func (s *site) start(name string) *node {
 	s.must(err)
 	n.Service = New(Config{
 		Node: core, State: n.state, Registrar: registrar.NewService(core, "", n), Users: s, Login: s.login, Limits: s.limits,
-		HasSitePeers: func() bool { return len(s.nodes) > 1 },
+		HasSitePeers: func() bool { return len(s.nodes) > 1 }, Addresses: &n.addresses,
 	})
 	n.Register(s)
 	listen := []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}, {Network: "tcp", Addr: "127.0.0.1:0"}}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
@@ -190,14 +191,18 @@ func (k *phone) closeLamps() {
 }
 
 func (k *phone) unsubscribe(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
 	lamps, first := k.lamps, len(k.pastLamps)
 	k.closeLamps()
+	var ending sync.WaitGroup
+	defer ending.Wait()
 	for i, l := range lamps {
-		if err := l.subscription.Unsubscribe(ctx); err != nil {
-			k.pastLamps[first+i].Failure = err.Error()
-		}
+		ending.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+			defer cancel()
+			if err := l.subscription.Unsubscribe(ctx); err != nil {
+				k.pastLamps[first+i].Failure = err.Error()
+			}
+		})
 	}
 }
 

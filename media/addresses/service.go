@@ -14,10 +14,24 @@ type Served struct {
 
 // Service has the service addresses that a node serves at the moment. They move between the nodes of a site. It is safe for
 // concurrent use. A nil Service has none.
-type Service struct{ served atomic.Pointer[[]Served] }
+type Service struct {
+	served  atomic.Pointer[[]Served]
+	changes atomic.Uint64
+}
 
 // Set replaces the addresses. New outbound calls use the first of their family.
-func (s *Service) Set(served []Served) { s.served.Store(&served) }
+func (s *Service) Set(served []Served) {
+	s.served.Store(&served)
+	s.changes.Add(1)
+}
+
+// Changes counts the calls of Set, so that a poller also notices an address that has left and returned.
+func (s *Service) Changes() uint64 {
+	if s == nil {
+		return 0
+	}
+	return s.changes.Load()
+}
 
 func (s *Service) find(match func(Served) bool) (Served, bool) {
 	if s == nil || s.served.Load() == nil {

@@ -7,6 +7,7 @@ func (s *System) addNotifier() {
 	core := s.config.Core
 	c := notifier.Config{
 		Node: core.Node, State: s.State, Registrar: core.Registrar, Users: core.Directory, Realm: core.Directory.Realm, Login: core.Login,
+		Addresses: core.Node.Legs.Ports.Service,
 	}
 	if peers := s.config.Peers; peers != nil {
 		c.HasSitePeers = func() bool { return len(peers.Topology.View.SitePeers()) > 0 }
