@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
+	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -124,4 +125,26 @@ func TestCommandsWithoutAQuorum(t *testing.T) {
 	if !forced(reach.ForceDown)() {
 		t.Error("a verdict that could not be kept is not in force")
 	}
+}
+
+// A stopping node still answers while its callers hear their announcements.
+func TestCallersGetALocalConferenceWhileTheHomeSitesOnlyNodeStops(t *testing.T) {
+	t.Parallel()
+	n := clustertest.New(t)
+	n.StartSite("a", "a1")
+	n.StartSite("b", "b1")
+	n.AwaitJoined("a1", "b1")
+	room, locator := store.Room{ID: "red", HomeSite: "a"}, n.Nodes["b1"].Locator()
+	var main sites.Assignment
+	n.Await("the room is at its home", func() bool {
+		main, _ = locator.Main(t.Context(), room, sites.Assignment{})
+		return main.Focus.Node == "a1"
+	})
+	if n.Nodes["a1"].StepAside() {
+		t.Error("a1 expects another node to take over")
+	}
+	n.Await("the room has a local conference", func() bool {
+		where, err := locator.Follow(t.Context(), room, main, main)
+		return err == nil && where.Kind == store.KindLocal && where.Focus.Node == "b1"
+	})
 }

@@ -139,14 +139,11 @@ func (c *Cluster) RunCustody(ctx context.Context, calls custody.Calls) error {
 	return c.custody.Run(ctx, calls)
 }
 
-// StepAside announces that this node is stopping, so that it gets no more conferences or calls. It does nothing and
-// returns false if the site has no other node to take over.
+// StepAside announces that this node is stopping, so that it gets no more conferences or calls. If it is its site's last one, the
+// other sites open local conferences at once. It reports whether the site has another node to take over.
 func (c *Cluster) StepAside() bool {
-	if len(c.View.SitePeers()) == 0 {
-		return false
-	}
 	c.gossip.SetDraining(true)
-	return true
+	return len(c.View.SitePeers()) > 0
 }
 
 // HandOver transfers the Raft leadership, if this node has it. A stopping node does that before it hands over its calls,
