@@ -17,6 +17,8 @@ const (
 	offerTimeout = 2500 * time.Millisecond
 	// offerInterval is how often a call that could not be moved is offered again, unless its phone has a new flow.
 	offerInterval = time.Minute
+	// reconnectTime is how long after the close of its connection a phone may still be on its way to another node.
+	reconnectTime = 5 * time.Second
 )
 
 type handoverMode uint32
@@ -113,6 +115,7 @@ type handover struct {
 	flow      PhoneFlow     // its phone's other flow at that time
 	unreached bool          // by that offer
 	counted   bool          // as kept, in this drain or stop
+	closed    time.Time     // when the stop closed its phone's connection, or zero
 }
 
 // ready returns the work after a wake-up by Handovers, or nil.
@@ -196,8 +199,18 @@ func (h *handover) offer(why string) bool {
 		h.depart(why)
 	} else if h.unreached = errors.Is(err, custody.ErrNotReached); h.unreached || h.hidden() {
 		h.stuck.Store(!h.reconnects())
+		h.disconnect()
 	}
 	return err == nil
+}
+
+// disconnect makes a registered phone look for another node while a stopping one still carries its audio. Without an instance id,
+// nothing else tells whether it will. One that does not gets no BYE, but hears the announcement at the end.
+func (h *handover) disconnect() {
+	c, phone := h.call, h.call.Failover.Phone
+	if c.Node.Handovers.mode() == stopping && h.closed.IsZero() && phone != nil && phone.Disconnect() {
+		h.closed = c.Now()
+	}
 }
 
 // hidden reports whether other nodes are unlikely to reach the endpoint, for a site that cannot try that without losing the call.
@@ -240,7 +253,8 @@ func (h *handover) last() bool {
 	if h.tried.Load() != uint32(stopping) && h.offer(why) {
 		return true
 	}
-	if h.stuck.Load() && h.unreached && c.Active() {
+	mayReconnect := !h.closed.IsZero() && (c.Now().Sub(h.closed) < reconnectTime || h.otherFlow() != h.flow)
+	if h.stuck.Load() && h.unreached && !mayReconnect && c.Active() {
 		c.Node.Outcomes.count(c.Node.Place.Node, lost)
 		c.Log().Warn("call ends with this node: no other node reaches its endpoint")
 		return false

@@ -31,6 +31,8 @@ type Phone interface {
 	Use(signaling.Flow)
 	// Reconnects reports whether the phone can be expected to register again as soon as its connection is closed.
 	Reconnects() bool
+	// Disconnect closes the call's connection, and reports whether it has one.
+	Disconnect() bool
 }
 
 // PhoneFlow is a flow of a phone, and the node that has it.

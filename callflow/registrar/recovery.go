@@ -138,3 +138,9 @@ func (r *flowRecovery) Reconnects() bool {
 	p := r.current()
 	return p.Instance != "" && p.Flow.Network != "UDP"
 }
+
+func (r *flowRecovery) Disconnect() bool {
+	flow := r.current().Flow
+	r.service.Endpoint.Disconnect(flow)
+	return flow.Network != "UDP"
+}

@@ -53,6 +53,13 @@ func (tr *transport) find(f Flow) (flow, error) {
 	return tr.datagramsFrom(f.Local.Addr(), f.Remote)
 }
 
+// Disconnect closes the connection of a flow, if it has one.
+func (e *Endpoint) Disconnect(f Flow) {
+	if t := e.transport.connections.to(f.Network, f.Remote); t != nil {
+		t.Close()
+	}
+}
+
 // heldFlows are those of registrations and subscriptions.
 type heldFlows struct {
 	mu    sync.Mutex

@@ -130,10 +130,10 @@ func (t *trial) legs() (n int) {
 	return n
 }
 
-// reconnecting counts the calls that stay at a draining node although they will outlive it: those of phones that reconnect.
+// reconnecting counts the calls that stay at a draining node and are known to outlive it: those of phones with an instance id.
 func (t *trial) reconnecting() (n float64) {
 	for _, s := range t.calls {
-		if s.kind.reconnects {
+		if s.kind.instance {
 			n++
 		}
 	}
@@ -174,7 +174,7 @@ func (t *trial) awaitAudio(calls []*subject) {
 func (t *trial) awaitEnd(calls []*subject, bye bool) {
 	t.Helper()
 	t.each(calls, 2*patience, func(ctx context.Context, s *subject) error {
-		if bye {
+		if bye && !s.kind.registers { // a stop closes the connection of a registered phone
 			if err := s.near.released(ctx); err != nil {
 				return fmt.Errorf("it got no BYE: %w", err)
 			}

@@ -20,7 +20,9 @@ type endpointKind struct {
 	name       string
 	network    endpoint.Kind
 	reachable  bool // from another node of the site
+	registers  bool
 	reconnects bool // it registers at another node when its connection closes
+	instance   bool // it registers with an instance id
 }
 
 var endpointKinds = []endpointKind{
@@ -31,11 +33,19 @@ var endpointKinds = []endpointKind{
 	{name: "baresip", network: endpoint.NAT},
 	{name: "linphone", network: endpoint.NAT},
 	{name: "tcp", network: endpoint.TCP},
-	{name: "tcp-reconnecting", network: endpoint.TCP, reconnects: true},
-	{name: "tls-reconnecting", network: endpoint.TLS, reconnects: true},
+	{name: "tcp-registered", network: endpoint.TCP, registers: true},
+	{name: "tcp-reconnecting", network: endpoint.TCP, registers: true, reconnects: true, instance: true},
+	{name: "tls-reconnecting", network: endpoint.TLS, registers: true, reconnects: true, instance: true},
+	{name: "tcp-plain-reconnecting", network: endpoint.TCP, registers: true, reconnects: true},
+	{name: "tls-plain-reconnecting", network: endpoint.TLS, registers: true, reconnects: true},
 }
 
-func (e endpointKind) udp() bool { return e.network != endpoint.TCP && e.network != endpoint.TLS }
+func (e endpointKind) connects() bool { return e.network == endpoint.TCP || e.network == endpoint.TLS }
+func (e endpointKind) udp() bool      { return !e.connects() }
+
+func kindsWith(property func(endpointKind) bool) []endpointKind {
+	return slices.DeleteFunc(slices.Clone(endpointKinds), func(e endpointKind) bool { return !property(e) })
+}
 
 type shape int
 
@@ -136,7 +146,7 @@ func (t *trial) dialer(e endpointKind) func(ctx context.Context, number string) 
 		}
 	}
 	phone := t.ownPhone(e)
-	if !e.reconnects {
+	if !e.registers {
 		return func(ctx context.Context, number string) (nearEnd, error) {
 			c, err := phone.Call(ctx, caller.Dial{To: target, Number: number, Tone: nearTone})
 			return testPhone{c}, err
@@ -146,8 +156,12 @@ func (t *trial) dialer(e endpointKind) func(ctx context.Context, number string) 
 	for _, n := range t.nodesOf("alpha", victim) {
 		backups = append(backups, t.process(n).SIP(e.network))
 	}
-	line, err := phone.Register(t.ctx, caller.Account{Server: target, Backups: backups, Flows: 1, Reconnect: true, User: t.addUser(),
-		Password: password, Tone: nearTone})
+	account := caller.Account{Server: target, Backups: backups, Reconnect: e.reconnects, User: t.addUser(), Password: password,
+		Tone: nearTone}
+	if e.instance {
+		account.Flows = 1
+	}
+	line, err := phone.Register(t.ctx, account)
 	t.must(err)
 	return func(ctx context.Context, number string) (nearEnd, error) {
 		c, err := line.Call(ctx, number)

@@ -3,7 +3,6 @@ package sites
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -96,15 +95,17 @@ func (t *trial) putBack(node string) {
 	t.must(t.process(node).Restart(t.ctx))
 }
 
-func TestSurvivalAtOwnAddresses(t *testing.T)     { testSurvival(t, false) }
-func TestSurvivalAtServiceAddresses(t *testing.T) { testSurvival(t, true) }
+// All kinds at once would overload two cores. Service addresses serve only UDP.
+func TestSurvivalAtOwnAddresses(t *testing.T)     { testSurvival(t, false, kindsWith(endpointKind.udp)) }
+func TestSurvivalAtServiceAddresses(t *testing.T) { testSurvival(t, true, kindsWith(endpointKind.udp)) }
+func TestSurvivalOnConnections(t *testing.T)      { testSurvival(t, true, kindsWith(endpointKind.connects)) }
 
 // Each kind of endpoint has a call in a room and a two-party call through each outage. The result is the manual's table.
-func testSurvival(t *testing.T, serviceAddresses bool) {
+func testSurvival(t *testing.T, serviceAddresses bool, kinds []endpointKind) {
 	testenv.Long(t)
 	b := newBench(t, serviceAddresses)
 	for _, o := range outages {
-		if !t.Run(o.name, func(t *testing.T) { b.try(t, endpointKinds, o) }) {
+		if !t.Run(o.name, func(t *testing.T) { b.try(t, kinds, o) }) {
 			return // the lab is in an unknown state
 		}
 	}
@@ -114,8 +115,7 @@ func testSurvival(t *testing.T, serviceAddresses bool) {
 func TestSurvivalOfARollingRestart(t *testing.T) {
 	testenv.Long(t)
 	b := newBench(t, true)
-	kinds := slices.DeleteFunc(slices.Clone(endpointKinds), func(e endpointKind) bool { return !e.udp() && !e.reconnects })
-	b.try(t, kinds, outage{cause: func(t *trial) {
+	restart := outage{cause: func(t *trial) {
 		for _, n := range t.nodesOf("alpha") {
 			t.do("beta-1", "nodes", "drain", n)
 			t.must(t.process(n).Stop(t.ctx))
@@ -123,7 +123,11 @@ func TestSurvivalOfARollingRestart(t *testing.T) {
 			t.awaitRest()
 			t.awaitAudio(t.calls)
 		}
-	}})
+	}}
+	t.Run("UDP", func(t *testing.T) { b.try(t, kindsWith(endpointKind.udp), restart) })
+	t.Run("phones that reconnect", func(t *testing.T) {
+		b.try(t, kindsWith(func(e endpointKind) bool { return e.reconnects }), restart)
+	})
 	b.finish()
 }
 
