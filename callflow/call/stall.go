@@ -20,7 +20,8 @@ const (
 	ownerTime = 3 * time.Second
 )
 
-// stall is a time in which the node did not run. The call may have failed over meanwhile, or its endpoint may have hung up.
+// stall is a time in which the node did not run, or lacked the call's service address. The call may have failed over meanwhile, or its
+// endpoint may have hung up.
 type stall struct {
 	call  *Call
 	since time.Time // zero once the call is known to have survived
@@ -69,6 +70,9 @@ func (s *stall) awaitOwner() {
 
 // tick looks for evidence that the call has survived.
 func (s *stall) tick(now time.Time) {
+	if address := s.call.Leg.ServiceAddress(); address.IsValid() && !s.call.Node.Legs.Ports.Service.Has(address) {
+		s.since, s.until = Earliest(s.since, now), now
+	}
 	if s.since.IsZero() {
 		return
 	}

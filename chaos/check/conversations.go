@@ -142,7 +142,8 @@ func (s *story) mayHear(leg, voice int) spans {
 		})
 		ownOrRecorded := voice < 0 || slices.ContainsFunc(s.Legs, func(l history.Leg) bool { return l.Voice == voice })
 		switch {
-		case n == s.done && n > 0 && voice == int(model.Greeting) && s.hindered(s.period(n-1)): // the mailbox takes a call that fails
+		// The mailbox takes a call that fails, even while the phone that has lost its node is being answered.
+		case (n == s.done || step.Verb == model.Answers) && n > 0 && voice == int(model.Greeting) && s.hindered(s.period(n-1)):
 			times = append(times, span{s.Steps[n-1].From, end})
 		case n == s.done && ownOrRecorded:
 			times = append(times, span{step.From, end})

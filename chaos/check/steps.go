@@ -57,7 +57,7 @@ func (d day) mayFail(s *story, step history.Step) bool {
 	switch {
 	case s.Certain:
 		return false
-	case s.hindered(during):
+	case s.hindered(during), step.Failure == history.LeftToMerge:
 		return true
 	case step.Verb.Configures():
 		return d.withoutDatabase(during)

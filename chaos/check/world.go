@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
 // world is the history, arranged so that checks find what they look for.
@@ -255,6 +256,9 @@ func (w *world) helpless(c *call) spans {
 	for _, lost := range w.noQuorum(c.site) {
 		if len(w.around(c, lost.from).nodes) > 1 { // it has failed over before, to any node
 			times = append(times, span{lost.from, lost.to.Add(w.budgets.Return)})
+		}
+		if kind := endpoint.Kind(c.Endpoint); w.ServiceAddresses && kind != endpoint.TCP && kind != endpoint.TLS {
+			times = append(times, span{lost.from, lost.to.Add(restart)}) // a site without a quorum serves no service address
 		}
 	}
 	for _, f := range w.faults {

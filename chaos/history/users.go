@@ -120,3 +120,6 @@ type Charge struct {
 	PerMinute int64         `json:"perMinute"`
 	Record
 }
+
+// LeftToMerge is the Failure of a breakout step during a partition. Its result is open, so the episode ends, and nothing is broken.
+const LeftToMerge = "a partition leaves the outcome to the merge"

@@ -118,7 +118,7 @@ func (e *episode) take(step model.Step, next model.State) bool {
 		err = e.complete(ctx, step, next)
 	}
 	if err == nil && (step.Verb == model.Moves || step.Verb == model.Recalls) && e.Partitioned(seen.From.Add(-mergeTime)) {
-		err = errors.New("a partition leaves the outcome to the merge")
+		err = errors.New(history.LeftToMerge)
 	}
 	if seen.To = time.Now(); err != nil {
 		seen.Failure = err.Error()
