@@ -16,7 +16,7 @@ const (
 	// maxUntranscribed messages may wait for their text, and customerUntranscribed of one customer. Further ones get none.
 	maxUntranscribed, customerUntranscribed = 256, 16
 	transcribers                            = 4
-	transcribeTimeout                       = 3 * time.Minute
+	transcribeTimeout                       = 10 * time.Minute // a streaming recognizer gets a message in real time
 	// maxTextBytes leaves room for JSON's escapes in a record of package officestate.
 	maxTextBytes = 6000
 )

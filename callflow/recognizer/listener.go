@@ -172,13 +172,16 @@ func (l *Listener) work(ctx context.Context) {
 	var avoid avoided
 	var running errgroup.Group
 	running.SetLimit(maxOverlap)
+	request := l.request
+	request.standby = newStandby(ctx)
+	defer request.standby.close()
 	for j := range l.queue {
 		done := make(chan struct{})
 		running.Go(func() error {
 			defer close(done)
 			defer j.release()
 			return contain.Do("recognizer", l.service.config.Logger, func() error {
-				j.sink.Done(l.service.recognize(ctx, j.utterance, l.request, &avoid, j.sink.Recognized))
+				j.sink.Done(l.service.recognize(ctx, j.utterance, request, &avoid, j.sink.Recognized))
 				return nil
 			})
 		})

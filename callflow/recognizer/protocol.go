@@ -26,7 +26,11 @@ type Request struct {
 	Language string   // a BCP 47 tag; English if it is empty or malformed
 	Hints    []string // likely words and phrases
 
-	timeout time.Duration // Config.Timeout
+	timeout     time.Duration // Config.Timeout
+	hasFallback bool          // another recognizer is next, so a busy one is not asked again
+	warmUp      time.Duration // Config.WarmUp
+	standby     *standby      // nil if no further utterance follows
+	recorded    bool
 }
 
 // hypothesis is what a recognizer has made of the audio since its last final one.
@@ -83,4 +87,14 @@ func cleanText(text string) string {
 	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.In(r, unicode.White_Space, unicode.Cc, unicode.Bidi_Control) })
 	line := []rune(strings.Join(words, " "))
 	return string(line[:min(len(line), maxText)])
+}
+
+// sleep waits in real time, as for a real server. It returns false if ctx is done first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }

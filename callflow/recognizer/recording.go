@@ -25,7 +25,7 @@ func (s *Service) Transcribe(ctx context.Context, r Request, pcm []int16, sample
 	if err != nil {
 		return "", err
 	}
-	r.Language = cleanLanguage(r.Language)
+	r.Language, r.recorded = cleanLanguage(r.Language), true
 	var lines []string
 	avoid := new(avoided)
 	for _, u := range utterances {

@@ -36,6 +36,8 @@ type Config struct {
 	Primary, Fallback Backend
 	// Timeout is how long a recognizer may take after the end of an utterance.
 	Timeout time.Duration
+	// WarmUp is how long a streaming recognizer may drop audio after a connection has opened.
+	WarmUp time.Duration
 	// Sessions bounds the utterances in progress. One customer gets half of them.
 	Sessions int
 	Clock    clockwork.Clock
@@ -170,7 +172,9 @@ func (s *Service) ranked(avoid *avoided) []*engine {
 // recognize gives an utterance to one recognizer after the other. Each continues after the last final result.
 func (s *Service) recognize(ctx context.Context, u *utterance, r Request, avoid *avoided, report func(Result)) error {
 	p := progress{report: report}
-	for _, e := range s.ranked(avoid) {
+	engines := s.ranked(avoid)
+	for i, e := range engines {
+		r.hasFallback = i+1 < len(engines) && !engines[i+1].isDown()
 		p.audio, p.interim = &reader{u, p.recognized}, hypothesis{}
 		err := s.attempt(ctx, e, p.audio, r, p.add)
 		switch {
@@ -199,18 +203,22 @@ func (s *Service) attempt(ctx context.Context, e *engine, audio *reader, r Reque
 	defer watch.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+	r.timeout, r.warmUp = s.config.Timeout, s.config.WarmUp
+	limit := r.timeout
+	if _, streams := e.protocol.(webSocket); streams {
+		limit += r.warmUp + r.pace(audio.length())
+	}
 	watch.Go(func() {
 		select {
 		case <-audio.ended:
 		case <-ctx.Done():
 		}
 		select {
-		case <-time.After(s.config.Timeout): // real time: it is a real server
+		case <-time.After(limit): // real time: it is a real server
 			cancel(fmt.Errorf("timeout: no result within %v", s.config.Timeout))
 		case <-ctx.Done():
 		}
 	})
-	r.timeout = s.config.Timeout
 	err := contain.Do("recognizer", s.config.Logger, func() error { return e.protocol.recognize(ctx, audio, r, report) })
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -2,6 +2,7 @@ package recognizer
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 )
@@ -32,6 +33,13 @@ func (u *utterance) append(pcm []int16) bool {
 	return len(u.pcm) < maxFrames*frameLength
 }
 
+// length returns the number of samples so far.
+func (u *utterance) length() int {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return len(u.pcm)
+}
+
 func (u *utterance) end() { close(u.ended) }
 
 // timeAt returns when a sample was spoken.
@@ -46,11 +54,14 @@ type reader struct {
 }
 
 // next returns the audio that has arrived since the last call. It does not wait.
-func (r *reader) next() []int16 {
+func (r *reader) next() []int16 { return r.atMost(math.MaxInt) }
+
+func (r *reader) atMost(samples int) []int16 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	pcm := r.pcm[r.position:]
-	r.position = len(r.pcm)
+	pcm = pcm[:min(len(pcm), samples)]
+	r.position += len(pcm)
 	return pcm
 }
 

@@ -64,27 +64,69 @@ type serverMessage struct {
 }
 
 func (s webSocket) recognize(ctx context.Context, audio *reader, r Request, report func(hypothesis)) error {
-	conn, err := s.dial(ctx)
+	if ready := r.standby.next(ctx, s, r); ready != nil {
+		from, x := audio.position, &exchange{session: ready, audio: audio, request: r, report: report}
+		if err := x.run(ctx); err == nil || x.answered || ctx.Err() != nil {
+			return err
+		}
+		audio.position = from // the server may have given the idle connection up
+	}
+	fresh, err := s.open(ctx, r)
 	if err != nil {
 		return err
 	}
-	x := &exchange{conn: conn, audio: audio, report: report, messages: make(chan []byte), awaitFinal: r.timeout / 2}
-	var reading sync.WaitGroup
-	defer reading.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	reading.Go(func() { x.read(ctx) })
-	reading.Go(func() { <-ctx.Done(); conn.Close() }) // also ends a write to a server that has stopped reading
+	return (&exchange{session: fresh, audio: audio, request: r, report: report}).run(ctx)
+}
+
+// session is a connection on which start has been sent. It must be closed.
+type session struct {
+	conn     *socket.Conn
+	warmAt   time.Time
+	messages chan []byte // closed when the connection has ended, with readErr set
+	readErr  error
+	cancel   context.CancelFunc
+	reading  sync.WaitGroup
+}
+
+// open returns a session that ends with ctx at the latest.
+func (s webSocket) open(ctx context.Context, r Request) (*session, error) {
+	conn, err := s.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	n := &session{conn: conn, warmAt: time.Now().Add(r.warmUp), messages: make(chan []byte)}
+	ctx, n.cancel = context.WithCancel(ctx)
+	n.reading.Go(func() { n.read(ctx) })
+	n.reading.Go(func() { <-ctx.Done(); conn.Close() }) // also ends a write to a server that has stopped reading
 
 	start, _ := json.Marshal(startMessage{Type: "start", Language: withRegion(r.Language), Format: "raw", Encoding: "LINEAR16",
 		InterimResults: true, SampleRateHz: rate, Options: startOptions{r.Hints, string(r.Call)}}) // cannot fail for these types
 	if err := conn.WriteText(start); err != nil {
-		return fmt.Errorf("send start: %w", err)
+		n.close()
+		return nil, fmt.Errorf("send start: %w", err)
 	}
-	if err := x.stream(); err != nil {
-		return err
+	return n, nil
+}
+
+func (n *session) close() {
+	n.cancel()
+	n.reading.Wait()
+}
+
+func (n *session) read(ctx context.Context) {
+	defer close(n.messages)
+	for {
+		var message []byte
+		if message, _, n.readErr = n.conn.Read(); n.readErr != nil {
+			return
+		}
+		select {
+		case n.messages <- message:
+		case <-ctx.Done():
+			n.readErr = context.Cause(ctx)
+			return
+		}
 	}
-	return x.finish()
 }
 
 func (s webSocket) dial(ctx context.Context) (*socket.Conn, error) {
@@ -105,32 +147,66 @@ func withRegion(tag string) string {
 	return tag
 }
 
-// exchange is the session of one utterance.
+// exchange uses a session for one utterance.
 type exchange struct {
-	conn       *socket.Conn
-	audio      *reader
-	report     func(hypothesis)
-	messages   chan []byte // closed when the connection has ended, with readErr set
-	readErr    error
-	awaitFinal time.Duration
-	settled    bool // the latest result was final
-	answered   bool // there has been a result
+	*session
+	audio    *reader
+	request  Request
+	report   func(hypothesis)
+	settled  bool // the latest result was final
+	answered bool // there has been a result
 }
 
-func (x *exchange) read(ctx context.Context) {
-	defer close(x.messages)
-	for {
-		var message []byte
-		if message, _, x.readErr = x.conn.Read(); x.readErr != nil {
-			return
-		}
+// run closes the session.
+func (x *exchange) run(ctx context.Context) error {
+	defer x.close()
+	defer context.AfterFunc(ctx, x.cancel)()
+	if !sleep(ctx, time.Until(x.warmAt)) {
+		return context.Cause(ctx)
+	}
+	stream := x.stream
+	if x.request.pace(maxChunk) > 0 {
+		stream = x.play
+	}
+	if err := stream(); err != nil {
+		return err
+	}
+	return x.finish()
+}
+
+// pace is how long it takes to send samples of a recording. Hosted services refuse audio that is faster than speech.
+func (r Request) pace(samples int) time.Duration {
+	if !r.recorded || r.warmUp == 0 {
+		return 0
+	}
+	return time.Duration(samples) * time.Second / rate
+}
+
+// play sends a recorded utterance in real time.
+func (x *exchange) play() error {
+	tick := time.NewTicker(x.request.pace(maxChunk))
+	defer tick.Stop()
+	for end := x.audio.length(); x.audio.position < end; {
+		var err error
 		select {
-		case x.messages <- message:
-		case <-ctx.Done():
-			x.readErr = context.Cause(ctx)
-			return
+		case <-tick.C:
+			err = x.send(x.audio.atMost(maxChunk))
+		case message, open := <-x.messages:
+			err = x.interject(message, open)
+		}
+		if err != nil {
+			return err
 		}
 	}
+	return nil
+}
+
+// interject handles a message, or the end of the messages, within an utterance.
+func (x *exchange) interject(message []byte, open bool) error {
+	if !open {
+		return fmt.Errorf("the connection has ended within an utterance: %w", x.readErr)
+	}
+	return x.handle(message)
 }
 
 // stream sends the utterance as it is spoken.
@@ -141,10 +217,7 @@ func (x *exchange) stream() error {
 		case <-x.audio.ended:
 			ended = true
 		case message, open := <-x.messages:
-			if !open {
-				return fmt.Errorf("the connection has ended within an utterance: %w", x.readErr)
-			}
-			if err := x.handle(message); err != nil {
+			if err := x.interject(message, open); err != nil {
 				return err
 			}
 		}
@@ -189,9 +262,9 @@ func (x *exchange) patience(stopped bool) <-chan time.Time {
 	case stopped && x.settled:
 		return time.After(awaitClose)
 	case stopped:
-		return time.After(x.awaitFinal / 2) // within the timeout, so that the last interim result counts
+		return time.After(x.request.timeout / 4) // within the timeout, so that the last interim result counts
 	case !x.settled:
-		return time.After(x.awaitFinal)
+		return time.After(x.request.timeout / 2)
 	}
 	return time.After(afterFinal)
 }

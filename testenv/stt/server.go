@@ -42,7 +42,12 @@ const (
 	NeverFinal
 	// Slow holds back the results of a stream until Release.
 	Slow
+	// WarmsUp drops the audio of a stream's first WarmUp, as an adapter does that is still connecting to its vendor.
+	WarmsUp
 )
+
+// WarmUp is the time of WarmsUp.
+const WarmUp = 300 * time.Millisecond
 
 // Request is what a client has sent besides the audio.
 type Request struct {
@@ -55,10 +60,11 @@ type Server struct {
 	server           *httptest.Server
 	closed, released chan struct{}
 
-	mu        sync.Mutex
-	behaviour Behaviour
-	sent      map[string]time.Time
-	last      Request
+	mu          sync.Mutex
+	behaviour   Behaviour
+	sent        map[string]time.Time
+	last        Request
+	connections int
 }
 
 // Start starts a server that ends with the test.
@@ -110,6 +116,13 @@ func (s *Server) Heard(n int) bool {
 		}
 	}
 	return false
+}
+
+// Connections counts the streams so far.
+func (s *Server) Connections() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.connections
 }
 
 // Last returns the latest request whose audio had a tone.
@@ -183,6 +196,10 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, request Req
 	}
 	done := make(chan struct{})
 	defer close(done)
+	s.mu.Lock()
+	opened, warmsUp := time.Now(), s.behaviour == WarmsUp
+	s.connections++
+	s.mu.Unlock()
 	go func() {
 		defer conn.Close()
 		select {
@@ -205,6 +222,9 @@ func (s *Server) serveStream(w http.ResponseWriter, r *http.Request, request Req
 		audio, op, err := wsutil.ReadClientData(conn)
 		if err != nil || op == ws.OpText && !hangs {
 			return
+		}
+		if warmsUp && time.Since(opened) < WarmUp {
+			continue
 		}
 		if due -= len(audio) / 2; due > 0 {
 			continue

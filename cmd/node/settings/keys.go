@@ -294,6 +294,9 @@ func keys() []key {
 			func(c *server.Config) *string { return &c.Recognition.FallbackKeyFile }),
 		duration(sectionSpeech, "recognizer-timeout", "`TIME` after the end of an utterance at which a recognizer counts as failed",
 			func(c *server.Config) *time.Duration { return &c.Recognition.Timeout }),
+		duration(sectionSpeech, "recognizer-warm-up", "`TIME` for which a new connection to a WebSocket recognizer may drop audio; the node "+
+			"holds it back that long. 0s: the server takes audio at once, and at any speed",
+			func(c *server.Config) *time.Duration { return &c.Recognition.WarmUp }),
 		number(sectionSpeech, "recognizer-sessions", "maximum `NUMBER` of utterances that the node has recognized at once; one customer "+
 			"gets half of them", func(c *server.Config) *int { return &c.Recognition.Sessions }),
 		{section: sectionSpeech, name: "recognize-voice-mail", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {

@@ -18,13 +18,15 @@ import (
 type Settings struct {
 	Recognizer, KeyFile       string
 	Fallback, FallbackKeyFile string
-	Timeout                   time.Duration
+	Timeout, WarmUp           time.Duration
 	Sessions                  int
 	VoiceMail                 bool // the messages in mailboxes get their text
 }
 
 // Defaults returns the settings of a node without a recognizer.
-func Defaults() Settings { return Settings{Timeout: 10 * time.Second, Sessions: 200, VoiceMail: true} }
+func Defaults() Settings {
+	return Settings{Timeout: 10 * time.Second, WarmUp: time.Second, Sessions: 200, VoiceMail: true}
+}
 
 // Check returns an error that names the setting to change.
 func (s Settings) Check() error {
@@ -53,10 +55,12 @@ func (s Settings) recognizers() (c recognizer.Config, err error) {
 		return c, nil
 	case s.Timeout < 2*time.Second || s.Timeout > time.Minute:
 		return c, fmt.Errorf("--recognizer-timeout %v: write 2s to 1m", s.Timeout)
+	case s.WarmUp < 0 || s.WarmUp > 10*time.Second:
+		return c, fmt.Errorf("--recognizer-warm-up %v: write 0s to 10s", s.WarmUp)
 	case s.Sessions < 2 || s.Sessions > 10_000:
 		return c, fmt.Errorf("--recognizer-sessions %d: write 2 to 10000", s.Sessions)
 	}
-	c.Timeout, c.Sessions = s.Timeout, s.Sessions
+	c.Timeout, c.WarmUp, c.Sessions = s.Timeout, s.WarmUp, s.Sessions
 	if c.Primary, err = parseBackend("--recognizer", s.Recognizer, s.KeyFile); err == nil {
 		c.Fallback, err = parseBackend("--recognizer-fallback", s.Fallback, s.FallbackKeyFile)
 	}
