@@ -56,6 +56,8 @@ metadata:
   labels:
     app.kubernetes.io/name: conclave
     app.kubernetes.io/instance: "munich"
+  annotations:
+    checksum/values: "a54743ac9ec83fa2bdd142a718d558f194b64b56ed8072fb1aeeead5a09135d6"
 spec:
   serviceName: "munich"
   replicas: 3

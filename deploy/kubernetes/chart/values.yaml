@@ -52,6 +52,9 @@ hostSettings:
 podSecurity:
   check: true # refuse a namespace whose Pod Security level forbids the pods; needs the right to read it
 
+# An upgrade is refused if it would leave two nodes down. The check needs the right to read pods.
+skipUpgradeCheck: false
+
 # For the Prometheus Operator. Without it, pods have prometheus.io annotations.
 podMonitor:
   enabled: false

@@ -102,6 +102,47 @@ labels:
 {{- end -}}
 {{- end }}
 
+{{- /* Fails for an upgrade that would take a second node down. The controller restarts the last pod whatever the state of the others. */}}
+{{- define "conclave.validateUpgrade" -}}
+{{- $site := include "conclave.site" . -}}
+{{- with and .Release.IsUpgrade (not .Values.skipUpgradeCheck) (lookup "apps/v1" "StatefulSet" .Release.Namespace $site) -}}
+{{- $running := int .spec.replicas -}}
+{{- $down := list -}}
+{{- $up := false -}}
+{{- range $i := until $running -}}
+{{- $name := printf "%s-%d" $site $i -}}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace $name -}}
+{{- $ready := false -}}
+{{- range dig "status" "conditions" list $pod -}}
+{{- $ready = or $ready (and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp)) -}}
+{{- end -}}
+{{- $up = or $up $ready -}}
+{{- if and (not $ready) (lt (add1 $i) $running) -}}
+{{- $down = append $down $name -}}
+{{- end -}}
+{{- end -}}
+{{- $removed := sub $running (int $.Values.nodes) -}}
+{{- if not $up -}}
+{{- else if $down -}}
+{{- fail (printf "not ready: %s, and the upgrade would stop another node; wait, or set skipUpgradeCheck=true" (join ", " $down)) -}}
+{{- else if gt $removed 1 -}}
+{{- fail (printf "nodes: removing %d at once can cost the site its quorum; write %d first" $removed (sub $running 1)) -}}
+{{- else if and (eq $removed 1) (ne (dig "metadata" "annotations" "checksum/values" "" .) (include "conclave.valuesChecksum" $)) -}}
+{{- fail "nodes: other changes would restart a node while one is removed; make them in an upgrade of their own, first" -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
+{{- /* Changes with all that may restart the pods. */}}
+{{- define "conclave.valuesChecksum" -}}
+{{- list .Chart.Version (omit .Values "nodes" "skipUpgradeCheck") | toJson | sha256sum -}}
+{{- end }}
+
+{{- /* Changes with the settings. Those that follow from the number of nodes matter only at a node's first start. */}}
+{{- define "conclave.configChecksum" -}}
+{{- include "conclave.config" (dict "Release" .Release "Values" (set (deepCopy .Values) "nodes" 3)) | sha256sum -}}
+{{- end }}
+
 {{- /* The keys that all nodes of the site share. The node refuses a key that does not exist. */}}
 {{- define "conclave.config" -}}
 {{- $site := include "conclave.site" . -}}

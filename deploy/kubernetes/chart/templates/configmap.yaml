@@ -1,4 +1,5 @@
 {{- include "conclave.validate" . -}}
+{{- include "conclave.validateUpgrade" . -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:

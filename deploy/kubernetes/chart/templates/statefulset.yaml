@@ -7,6 +7,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "conclave.metadata" . | nindent 2 }}
+  annotations:
+    checksum/values: {{ include "conclave.valuesChecksum" . | quote }}
 spec:
   serviceName: {{ quote $site }}
   replicas: {{ .Values.nodes }}
@@ -24,7 +26,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        checksum/config: {{ include "conclave.config" . | sha256sum | quote }} # new settings restart the nodes
+        checksum/config: {{ include "conclave.configChecksum" . | quote }} # new settings restart the nodes
         kubectl.kubernetes.io/default-container: node
         {{- if not .Values.podMonitor.enabled }}
         prometheus.io/scrape: "true"
