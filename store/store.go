@@ -283,8 +283,9 @@ type Recordings interface {
 	RecordingsRemovedSince(ctx context.Context, since time.Time, limit int) ([]RecordingID, error)
 	// RestoreRemovals removes recordings whose removal the database has lost, whether or not it has their rows.
 	RestoreRemovals(ctx context.Context, ids []RecordingID, at time.Time) error
-	// UnpurgedRecordings returns removed recordings for which MarkRecordingPurged has not been called, at most limit.
-	UnpurgedRecordings(ctx context.Context, limit int) ([]RecordingID, error)
+	// UnpurgedRecordings returns removed recordings for which MarkRecordingPurged has not been called: at most limit, in the order of
+	// their ids, beginning behind after.
+	UnpurgedRecordings(ctx context.Context, after RecordingID, limit int) ([]RecordingID, error)
 	// MarkRecordingPurged records that the bucket has no files of a removed recording.
 	MarkRecordingPurged(ctx context.Context, id RecordingID) error
 }

@@ -82,4 +82,6 @@ type RecordingStorage struct {
 	AwaitingUpload       int     `json:"awaitingUpload,omitempty" doc:"Segments that are not in the bucket yet"`
 	BucketFailingSeconds float64 `json:"bucketFailingSeconds,omitempty" doc:"How long uploads have been failing"`
 	LastError            string  `json:"lastError,omitempty" doc:"Error of the last failed copy or upload, while segments are waiting"`
+	Undeleted            int     `json:"undeleted,omitempty" doc:"Removed recordings that the bucket refuses to delete"`
+	DeletionError        string  `json:"deletionError,omitempty" doc:"Error of the last such refusal"`
 }

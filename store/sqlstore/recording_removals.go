@@ -85,9 +85,9 @@ func (s *Store) RestoreRemovals(ctx context.Context, ids []store.RecordingID, at
 	return nil
 }
 
-func (s *Store) UnpurgedRecordings(ctx context.Context, limit int) ([]store.RecordingID, error) {
+func (s *Store) UnpurgedRecordings(ctx context.Context, after store.RecordingID, limit int) ([]store.RecordingID, error) {
 	return all(ctx, s, "recordings to delete from the bucket", scanRecordingID,
-		"SELECT id FROM recording_removal WHERE purged = 0 ORDER BY id LIMIT $1", limit)
+		"SELECT id FROM recording_removal WHERE purged = 0 AND id > $1 ORDER BY id LIMIT $2", after, limit)
 }
 
 func (s *Store) MarkRecordingPurged(ctx context.Context, id store.RecordingID) error {

@@ -166,8 +166,11 @@ func testRemovalsRestored(f *fixture) {
 	list, err := f.s.ListRecordings(ctx, everything, store.RecordingFilter{}, store.Page{})
 	f.equal(list, err, []store.Recording{kept})
 	f.must(f.s.MarkRecordingPurged(ctx, listed.ID))
-	ids, err := f.s.UnpurgedRecordings(ctx, 10)
+	ids, err := f.s.UnpurgedRecordings(ctx, "", 10)
 	f.equal(ids, err, []store.RecordingID{replayed.ID})
+	if ids, err = f.s.UnpurgedRecordings(ctx, replayed.ID, 10); err != nil || len(ids) > 0 {
+		f.Errorf("behind the last one: %v, %v", ids, err)
+	}
 }
 
 // After a restore, nodes may end a recording and its segment before the journal has delivered the true ends again.

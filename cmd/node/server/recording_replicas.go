@@ -89,9 +89,10 @@ func (p *recordingCopies) status() v1.RecordingStorage {
 		}
 		return p.clock.Since(t).Seconds()
 	}
-	s := p.replicator.Stats()
+	s, undeleted := p.replicator.Stats(), p.auditor.Undeleted()
 	return v1.RecordingStorage{Segments: s.Held, SingleCopy: s.Single, SingleCopySeconds: secondsSince(s.SingleSince),
-		AwaitingUpload: s.Unuploaded, BucketFailingSeconds: secondsSince(s.BucketFailingSince), LastError: s.LastError}
+		AwaitingUpload: s.Unuploaded, BucketFailingSeconds: secondsSince(s.BucketFailingSince), LastError: s.LastError,
+		Undeleted: undeleted.Recordings, DeletionError: undeleted.LastError}
 }
 
 func (p *recordingCopies) metrics(gauge, counter metric) {
@@ -103,6 +104,8 @@ func (p *recordingCopies) metrics(gauge, counter metric) {
 		func() float64 { return p.status().SingleCopySeconds })
 	gauge("recording_segments_awaiting_upload", "Finished segments that are not in the bucket yet.",
 		func() float64 { return float64(p.status().AwaitingUpload) })
+	gauge("recordings_undeleted", "Removed recordings that the bucket refuses to delete.",
+		func() float64 { return float64(p.status().Undeleted) })
 	gauge("recording_bucket_failing_seconds", "How long uploads to the bucket have been failing.",
 		func() float64 { return p.status().BucketFailingSeconds })
 	counter("recording_copy_bytes_total", "Bytes of recordings sent to other nodes and the bucket.",

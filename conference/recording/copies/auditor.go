@@ -37,11 +37,13 @@ type Auditor struct {
 
 	auditedAt, fullAt time.Time // when the last successful audits began
 	bucket            bucketAudits
+	purger            *purger
 }
 
 // NewAuditor returns an Auditor that compares d and its bucket with s.
 func NewAuditor(d *Disk, s Store) *Auditor {
-	return &Auditor{config: d.config, disk: d, store: s, bucket: bucketAudits{fullAt: d.config.Clock.Now()}}
+	return &Auditor{config: d.config, disk: d, store: s, bucket: bucketAudits{fullAt: d.config.Clock.Now()},
+		purger: &purger{disk: d, refused: map[store.RecordingID]time.Time{}}}
 }
 
 // Run scans the disk, and then audits until ctx is done.

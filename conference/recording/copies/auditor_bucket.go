@@ -18,8 +18,6 @@ const (
 	recentListingSpan  = 3 * 24 * time.Hour
 	fullListingEvery   = 24 * time.Hour
 	listingTimeout     = time.Hour
-	// purgeSize is how many removed recordings one audit deletes from the bucket.
-	purgeSize = 500
 	// maxMetadata bounds a segment.json that is read from the bucket.
 	maxMetadata = 1 << 20
 )
@@ -36,11 +34,7 @@ type stored struct {
 func (a *Auditor) auditBucket(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, listingTimeout)
 	defer cancel()
-	removed, err := a.store.UnpurgedRecordings(ctx, purgeSize)
-	if err != nil {
-		return err
-	}
-	if err := a.purge(ctx, removed); err != nil {
+	if err := a.purger.purgeAll(ctx, a.store); err != nil {
 		return err
 	}
 	switch now := a.config.Clock.Now(); {
@@ -61,23 +55,6 @@ func (a *Auditor) auditBucket(ctx context.Context) error {
 // firstIDAt sorts before every UUIDv7 that was made at t or later (RFC 9562, section 5.7).
 func firstIDAt(t time.Time) string {
 	return fmt.Sprintf("%08x-%04x", t.UnixMilli()>>16, t.UnixMilli()&0xffff)
-}
-
-// purge deletes removed recordings from the bucket.
-func (a *Auditor) purge(ctx context.Context, removed []store.RecordingID) error {
-	for _, id := range removed {
-		err := a.config.Bucket.List(ctx, string(id)+"/", "", func(key string, _ int64) error {
-			_ = a.disk.entomb(id) // a full disk must not keep the recording in the bucket
-			return a.config.Bucket.Delete(ctx, key)
-		})
-		if err != nil {
-			return err
-		}
-		if err := a.store.MarkRecordingPurged(ctx, id); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // compareBucket looks at the segments whose keys sort behind after. It finds rows that the database has lost, and uploads that
@@ -119,7 +96,7 @@ func (a *Auditor) compareStored(ctx context.Context, batch []stored) error {
 	if err != nil {
 		return err
 	}
-	if err := a.purge(ctx, removed); err != nil {
+	if err := a.purger.purge(ctx, a.store, removed); err != nil {
 		return err
 	}
 	var ids []store.SegmentID

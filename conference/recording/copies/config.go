@@ -66,7 +66,7 @@ type Store interface {
 	RemovedRecordings(ctx context.Context, ids []store.RecordingID) ([]store.RecordingID, error)
 	RecordingsRemovedSince(ctx context.Context, since time.Time, limit int) ([]store.RecordingID, error)
 	RestoreRemovals(ctx context.Context, ids []store.RecordingID, at time.Time) error
-	UnpurgedRecordings(ctx context.Context, limit int) ([]store.RecordingID, error)
+	UnpurgedRecordings(ctx context.Context, after store.RecordingID, limit int) ([]store.RecordingID, error)
 	MarkRecordingPurged(ctx context.Context, id store.RecordingID) error
 }
 

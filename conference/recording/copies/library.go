@@ -53,7 +53,11 @@ func (l *Library) Open(ctx context.Context, r Ref, f store.RecordingFormat, trac
 	if l.config.Bucket == nil {
 		return nil, fmt.Errorf("file %s of the segment: %w", name, store.ErrNotFound)
 	}
-	return l.config.Bucket.Open(ctx, r.prefix()+name)
+	object, err := l.config.Bucket.Open(ctx, r.prefix()+name)
+	if err != nil && !errors.Is(err, store.ErrNotFound) && ctx.Err() == nil { // the user is not told the cause, which names the bucket
+		l.config.Logger.Warn("opening a recording in the bucket failed", "recording", r.Recording, "error", err)
+	}
+	return object, err
 }
 
 // Locations are the places that have a finished segment.

@@ -123,14 +123,23 @@ func (b *Bucket) Open(ctx context.Context, key string) (io.ReadSeekCloser, error
 	} else if err != nil {
 		return nil, failed("open", key, err)
 	}
-	return &object{size: info.Size, from: func(offset int64) (io.ReadCloser, error) {
-		var o minio.GetObjectOptions
-		if err := o.SetRange(offset, info.Size-1); err != nil {
+	if info.Size > 0 { // an archived object answers HEAD, but not GET
+		first, err := b.get(asking, key, 0, 0)
+		if err != nil {
 			return nil, err
 		}
-		body, _, _, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, b.prefix+key, o)
-		return body, failed("download", key, err)
-	}}, nil
+		_ = first.Close() // nothing has been read
+	}
+	return &object{size: info.Size, from: func(offset int64) (io.ReadCloser, error) { return b.get(ctx, key, offset, info.Size-1) }}, nil
+}
+
+func (b *Bucket) get(ctx context.Context, key string, first, last int64) (io.ReadCloser, error) {
+	var o minio.GetObjectOptions
+	if err := o.SetRange(first, last); err != nil {
+		return nil, err
+	}
+	body, _, _, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, b.prefix+key, o)
+	return body, failed("download", key, err)
 }
 
 // List calls each for the objects whose keys have the prefix and sort after the key after. It stops at the first error.

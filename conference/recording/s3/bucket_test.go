@@ -64,6 +64,24 @@ func TestUploadsDrawOnTheRateLimit(t *testing.T) {
 	}
 }
 
+func TestArchivedObjectDoesNotOpen(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodHead {
+			w.Header().Set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT")
+			w.Header().Set("Content-Length", "100")
+			return
+		}
+		http.Error(w, "<Error><Code>InvalidObjectState</Code><Message>archived</Message></Error>", http.StatusForbidden)
+	}))
+	defer server.Close()
+	b, err := New(Config{URL: server.URL + "/recordings", Region: "here", KeyFile: keyFile(t, "id:hush")})
+	must(t, err)
+	defer b.Close()
+	if _, err := b.Open(t.Context(), "mix.wav"); !errors.Is(err, ErrFailed) || !strings.Contains(err.Error(), "archived") {
+		t.Error(err)
+	}
+}
+
 func TestRealStore(t *testing.T) {
 	server, ctx := seaweedfs.Start(t), t.Context()
 	open := func(url, keyFile string) *Bucket {
