@@ -73,7 +73,9 @@ func touch(path string) error {
 // their beginning: one that reads first and writes then could not be finished, were
 // another to write between.
 func sqlitePool(path string, connections int, pragmas ...string) (*sql.DB, error) {
-	options := url.Values{"_txlock": {"immediate"}, "_pragma": append([]string{"busy_timeout(5000)", "foreign_keys(1)"}, pragmas...)}
+	// A container may have no other writable directory. SQLite keeps one for the whole process, and skips it if it has gone.
+	temporary := "temp_store_directory('" + strings.ReplaceAll(filepath.Dir(path), "'", "''") + "')"
+	options := url.Values{"_txlock": {"immediate"}, "_pragma": append([]string{"busy_timeout(5000)", "foreign_keys(1)", temporary}, pragmas...)}
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: path}).EscapedPath()+"?"+options.Encode())
 	if err != nil {
 		return nil, err
