@@ -16,8 +16,8 @@ import (
 
 // Rewinds are the spans of time whose commits the database has lost.
 type Rewinds interface {
-	// Rewinds lists those that are not acknowledged, by their beginning, and the time of each node's last checkpoint.
-	Rewinds(ctx context.Context) ([]store.Rewind, map[string]time.Time, error)
+	// Rewinds lists those that are not acknowledged, by their beginning, and the times of each node's checkpoints, one for each disk.
+	Rewinds(ctx context.Context) ([]store.Rewind, map[string][]time.Time, error)
 	Acknowledge(ctx context.Context, at time.Time) (int64, error)
 }
 
@@ -65,7 +65,7 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 }
 
 // withoutCheckpoints are the nodes that use the database and have no checkpoint there.
-func withoutCheckpoints(sites []v1.SiteDetail, checkpoints map[string]time.Time) (nodes []string) {
+func withoutCheckpoints(sites []v1.SiteDetail, checkpoints map[string][]time.Time) (nodes []string) {
 	for _, s := range sites {
 		for _, n := range s.Members {
 			if _, has := checkpoints[n.Node.Node]; !has && n.Store == "ok" && n.Ready == "ready" {
@@ -77,10 +77,10 @@ func withoutCheckpoints(sites []v1.SiteDetail, checkpoints map[string]time.Time)
 }
 
 // lostSpans has one alarm for the rewinds that overlap: each node reports the same event.
-func lostSpans(list []store.Rewind, checkpoints map[string]time.Time) (alarms []v1.Alarm) {
+func lostSpans(list []store.Rewind, checkpoints map[string][]time.Time) (alarms []v1.Alarm) {
 	for len(list) > 0 {
 		span := list[0]
-		var incomplete, missing []string
+		var incomplete, missing, replaced []string
 		for ; len(list) > 0 && !list[0].From.After(span.To); list = list[1:] {
 			if w := list[0]; w.Incomplete {
 				incomplete = append(incomplete, w.Journal.Node)
@@ -89,16 +89,21 @@ func lostSpans(list []store.Rewind, checkpoints map[string]time.Time) (alarms []
 			span.NoticedAt = slices.MinFunc([]time.Time{span.NoticedAt, list[0].NoticedAt}, time.Time.Compare)
 		}
 		for _, node := range slices.Sorted(maps.Keys(checkpoints)) {
-			if at := checkpoints[node]; at.After(span.From.Add(-store.CheckpointSlack)) && at.Before(span.NoticedAt) {
+			times := checkpoints[node]
+			switch {
+			case !slices.ContainsFunc(times, span.Strands):
+			case !span.Strands(times[len(times)-1]): // a later journal is up to date
+				replaced = append(replaced, node)
+			default:
 				missing = append(missing, node)
 			}
 		}
-		alarms = append(alarms, lostSpan(span, incomplete, missing))
+		alarms = append(alarms, lostSpan(span, incomplete, missing, replaced))
 	}
 	return alarms
 }
 
-func lostSpan(span store.Rewind, incomplete, missing []string) v1.Alarm {
+func lostSpan(span store.Rewind, incomplete, missing, replaced []string) v1.Alarm {
 	const layout = time.DateTime + " UTC"
 	from, to := span.From.UTC().Truncate(time.Second), span.To.UTC().Add(time.Second-1).Truncate(time.Second)
 	a := v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: span.NoticedAt, Lost: v1.TimeSpan{From: from, To: to},
@@ -108,6 +113,10 @@ func lostSpan(span store.Rewind, incomplete, missing []string) v1.Alarm {
 	if len(missing) > 0 {
 		a.What += " The records of " + strings.Join(missing, ", ") + " are not replayed yet, and exports of new xDRs wait for them."
 		a.Do = "Start the stopped nodes with their original disks. " + a.Do
+	}
+	if nodes := strings.Join(replaced, ", "); nodes != "" {
+		a.What += " The charges and payments of " + nodes + " in that period are lost with a disk."
+		a.Do = "Enter the payments again that were made at " + nodes + " and that the ledger lacks. For the other nodes: " + a.Do
 	}
 	if len(incomplete) > 0 {
 		a.What += " Charges are lost too: the journal of " + strings.Join(incomplete, ", ") + " does not cover the whole period."

@@ -16,10 +16,11 @@ func TestOneAlarmForEachLostSpan(t *testing.T) {
 		return store.Rewind{Journal: store.JournalID{Node: node}, From: at(from), To: at(to), NoticedAt: at(noticed), Incomplete: from > 100}
 	}
 	list := lostSpans([]store.Rewind{rewind("b1", 0, 20, 31), rewind("b2", 1, 22, 30), rewind("b1", 120, 130, 140)},
-		map[string]time.Time{"a1": at(1), "b1": at(200), "b2": at(200), "removed": at(-3600)})
+		map[string][]time.Time{"a1": {at(1)}, "b1": {at(-3600), at(200)}, "b2": {at(200)}, "c1": {at(121), at(200)}, "removed": {at(-3600)}})
 	want := []string{
 		"from 2026-01-02 15:00:00 UTC to 2026-01-02 15:00:23 UTC may be lost. The records of a1 are not replayed yet, and exports of new xDRs wait for them.",
-		"from 2026-01-02 15:02:00 UTC to 2026-01-02 15:02:11 UTC may be lost. Charges are lost too: the journal of b1 does not cover the whole period.",
+		"from 2026-01-02 15:02:00 UTC to 2026-01-02 15:02:11 UTC may be lost. The charges and payments of c1 in that period are lost with a disk. " +
+			"Charges are lost too: the journal of b1 does not cover the whole period.",
 	}
 	if len(list) != len(want) {
 		t.Fatalf("%+v", list)

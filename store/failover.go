@@ -35,6 +35,11 @@ type Rewind struct {
 	Incomplete bool
 }
 
+// Strands reports whether a journal whose last checkpoint has this time was in use at the start of the span, and has not been replayed.
+func (w Rewind) Strands(checkpoint time.Time) bool {
+	return checkpoint.After(w.From.Add(-CheckpointSlack)) && checkpoint.Before(w.NoticedAt)
+}
+
 // CheckpointSlack is how much older than a Rewind the checkpoint of a node may be that was running when it began.
 const CheckpointSlack = 10 * time.Second
 

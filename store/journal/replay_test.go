@@ -34,8 +34,12 @@ type retentive struct {
 }
 
 func newRetentive(t *testing.T) *retentive {
-	r := &retentive{}
-	r.server, r.dsn = postgres.Own(t)
+	server, dsn := postgres.Own(t)
+	return newRetentiveAt(t, server, dsn)
+}
+
+func newRetentiveAt(t *testing.T, server *postgres.Server, dsn string) *retentive {
+	r := &retentive{server: server, dsn: dsn}
 	r.name = postgres.NewProxy(t, r.dsn)
 	db, err := sqlstore.Open(t.Context(), r.name.DSN(), sqlstore.Claiming(store.Generation{}))
 	if err != nil {

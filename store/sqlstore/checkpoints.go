@@ -22,10 +22,14 @@ func (s *Store) Checkpoints() Checkpoints { return Checkpoints{s} }
 // serverRun is an SQL expression that changes when the server is restarted or replaced. SQLite and CockroachDB lose no
 // commit by that.
 func (c Checkpoints) serverRun() string {
-	if !c.s.fence.Identifies() {
-		return "''"
+	const started = " || '/' || EXTRACT(EPOCH FROM pg_postmaster_start_time()) FROM database_identity)"
+	switch fence := c.s.fence; {
+	case fence.Identifies():
+		return "(SELECT generation" + started
+	case fence != nil && fence.postgres.Load(): // a hosted one without the WAL functions; a restored dump has another table OID
+		return "(SELECT CAST(tableoid AS TEXT)" + started
 	}
-	return "(SELECT generation || '/' || EXTRACT(EPOCH FROM pg_postmaster_start_time()) FROM database_identity)"
+	return "''"
 }
 
 // Resume returns the checkpoint of a journal, which can then be advanced. If there is none, it is made at position 0 in the
@@ -95,10 +99,11 @@ func (c Checkpoints) RecordRewind(ctx context.Context, w store.Rewind) error {
 	})
 }
 
-// Rewinds lists those that no operator has acknowledged, by their beginning, and the time of each node's last checkpoint.
-func (c Checkpoints) Rewinds(ctx context.Context) (list []store.Rewind, latest map[string]time.Time, err error) {
+// Rewinds lists those that no operator has acknowledged, by their beginning, and the times of each node's checkpoints in ascending order.
+// A node has one for each disk that it has had.
+func (c Checkpoints) Rewinds(ctx context.Context) (list []store.Rewind, checkpoints map[string][]time.Time, err error) {
 	err = c.s.readAll(ctx, "list the database's lost commits", func(p *pipeline) {
-		list, latest = nil, map[string]time.Time{}
+		list, checkpoints = nil, map[string][]time.Time{}
 		p.query(func(r scanner) error {
 			var w store.Rewind
 			err := r.Scan(&w.Journal.Node, &w.Journal.ID, instant{&w.From}, instant{&w.To}, instant{&w.NoticedAt}, &w.Incomplete)
@@ -109,11 +114,11 @@ func (c Checkpoints) Rewinds(ctx context.Context) (list []store.Rewind, latest m
 			var node string
 			var at time.Time
 			err := r.Scan(&node, instant{&at})
-			latest[node] = at
+			checkpoints[node] = append(checkpoints[node], at)
 			return err
-		}, "SELECT node, MAX(at) FROM journal_checkpoint GROUP BY node")
+		}, "SELECT node, at FROM journal_checkpoint ORDER BY at")
 	})
-	return list, latest, err
+	return list, checkpoints, err
 }
 
 // Acknowledge takes all rewinds off the list, and returns how many.

@@ -29,13 +29,14 @@ import (
 type Fence struct {
 	claims     bool // it begins generations; only nodes do
 	hosts      *hosts
+	postgres   atomic.Bool   // the server is not CockroachDB
 	identifies atomic.Bool   // the server answers identityQuery
 	epoch      atomic.Uint64 // connections that were admitted in an earlier one are closed
 
 	mu       sync.Mutex
 	newest   map[uint64]uint64           // generations by database
 	database uint64                      // the one that the last connection has led to
-	refusal  error                       // of the last server that has answered, unless one was admitted since
+	refusal  error                       // of the last attempt that found no usable server, unless one was admitted since
 	inUse    map[string]bool             // the addresses of admitted connections
 	open     map[socket]store.Generation // admitted connections, if their server has its own generation
 }
@@ -138,6 +139,7 @@ type identity struct {
 func (f *Fence) identify(ctx context.Context, c *pgconn.PgConn) (id identity, err error) {
 	var row []string
 	if c.ParameterStatus("crdb_version") == "" {
+		f.postgres.Store(true)
 		row, err = oneRow(ctx, c, identityQuery)
 	}
 	if len(row) == 0 && (err == nil || unsupported(err)) {
@@ -211,13 +213,9 @@ func (f *Fence) admit(ctx context.Context, c *pgconn.PgConn) error {
 	g, address := id.generation, c.Conn().RemoteAddr().String()
 	switch {
 	case id.readOnly:
-		if f.refusal == nil { // a standby beside a superseded primary is not the news
-			f.refusal = store.ErrReadOnly
-		}
 		f.leave(address)
 		return store.ErrReadOnly
 	case g.Number < f.newest[g.Database] && !id.replaced && !fault.Planted(fault.PrimaryUnfenced):
-		f.refusal = store.ErrSuperseded
 		f.leave(address)
 		return store.ErrSuperseded
 	}
@@ -228,6 +226,18 @@ func (f *Fence) admit(ctx context.Context, c *pgconn.PgConn) error {
 	f.refusal, f.inUse[address] = nil, true
 	c.CustomData()[epochKey] = f.epoch.Load()
 	return nil
+}
+
+// noteRefusal takes the result of an attempt that has tried all hosts. The refusal of a single host says nothing about the others.
+func (f *Fence) noteRefusal(err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case errors.Is(err, store.ErrSuperseded):
+		f.refusal = store.ErrSuperseded
+	case errors.Is(err, store.ErrReadOnly) && f.refusal == nil: // a standby beside a superseded primary is not the news
+		f.refusal = store.ErrReadOnly
+	}
 }
 
 // leave has all connections made anew if some lead to the address of a refused server. A pooler keeps idle connections open while it
@@ -268,7 +278,11 @@ func readOnly(err *pgconn.PgError) bool {
 // checkServer admits an open connection anew. Behind a pooler, or after a restore in place, it leads to another
 // database than it did.
 func (s *Store) checkServer(ctx context.Context) error {
-	return s.withServer(ctx, "check the database server", func(c *pgconn.PgConn) error { return s.fence.admit(ctx, c) })
+	return s.withServer(ctx, "check the database server", func(c *pgconn.PgConn) error {
+		err := s.fence.admit(ctx, c)
+		s.fence.noteRefusal(err)
+		return err
+	})
 }
 
 // Adopt makes the server the newest primary of its database, although another one has superseded it.

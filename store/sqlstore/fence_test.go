@@ -87,6 +87,21 @@ func TestAFormerPrimaryIsRefused(t *testing.T) {
 	}
 }
 
+func TestAFormerPrimaryIsNoProblemWhileTheNewOneIsInUse(t *testing.T) {
+	t.Parallel()
+	old, dsn := migrated(t)
+	replica := postgres.Replica(t, old)
+	current := postgres.NewProxy(t, replica.Same(dsn))
+	s := startNode(t, postgres.Hosts(postgres.NewProxy(t, dsn), current), store.Generation{})
+	succeed(t, s.Ping(t.Context()), replica.CatchUp(), old.Kill(), replica.Promote(), old.Start())
+	succeed(t, addCustomer(t, s))
+	current.Stall() // so that the former primary has the last word
+	s.Fence().Survey(t.Context())
+	if current.Heal(); s.Fence().Refusal() != nil {
+		t.Errorf("after a survey: %v", s.Fence().Refusal())
+	}
+}
+
 // The pooler keeps the store's idle connection open while it switches to the former primary.
 func TestIdleConnectionsFollowARefusalBehindAPooler(t *testing.T) {
 	t.Parallel()

@@ -78,6 +78,7 @@ func (h *hosts) connect(ctx context.Context) (driver.Conn, error) {
 	if err != nil {
 		h.at.CompareAndSwap(at, (at+1)%uint32(len(h.from)))
 		h.surveyed.Store(nil)
+		h.fence.noteRefusal(err)
 	}
 	return c, err
 }

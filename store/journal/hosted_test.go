@@ -1,0 +1,43 @@
+package journal
+
+import (
+	"database/sql"
+	"errors"
+	"testing"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv/postgres"
+)
+
+// The replica has the last checkpoint, but perhaps not the commits behind it. So that checkpoint must not advance there.
+func TestAPromotionIsNoticedWithoutTheWALFunctions(t *testing.T) {
+	t.Parallel()
+	server, dsn := postgres.Own(t)
+	db, err := sql.Open("pgx", dsn)
+	if err == nil {
+		_, err = db.ExecContext(t.Context(), "ALTER FUNCTION pg_current_wal_lsn() RENAME TO withheld")
+		err = errors.Join(err, db.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, ctx := newRetentiveAt(t, server, dsn), t.Context()
+	if r.business(); r.Store.Fence().Identifies() {
+		t.Fatal("the server reports its timeline")
+	}
+	checkpoints, other := r.Store.Checkpoints(), store.JournalID{Node: "other", ID: "j"}
+	at, err := checkpoints.Resume(ctx, other, "", 0)
+	r.must(err)
+	r.must(checkpoints.Verify(ctx, other, at.Position))
+
+	replica := postgres.Replica(t, server)
+	r.must(errors.Join(replica.CatchUp(), replica.Pause()))
+	r.business()
+	r.must(errors.Join(server.Kill(), replica.Promote(), r.name.Redirect(replica)))
+	r.until(func() bool { return r.replayed.Load() == 1 })
+	r.checkpointed()
+	r.whole(0)
+	if err := checkpoints.Verify(ctx, other, at.Position); !errors.Is(err, store.ErrCheckpoint) {
+		t.Errorf("a checkpoint of the former server: %v", err)
+	}
+}
