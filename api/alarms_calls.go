@@ -83,7 +83,7 @@ func failoverAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 			}
 		}
 		if m.StuckCalls > 0 {
-			list = append(list, v1.Alarm{Site: site, Node: name, Do: "Wait until they have ended, because a stop would end them. " + advice,
+			list = append(list, v1.Alarm{Site: site, Node: name, Do: "Wait until they have ended, because a stop may end them. " + advice,
 				What: fmt.Sprintf("Node %s is draining, and no other node can reach %d of its %d calls.", name, m.StuckCalls, m.Calls)})
 		}
 	}

@@ -41,6 +41,7 @@ type pair struct {
 	strangers atomic.Bool               // the nodes have not known each other's last runs
 	lastHeard atomic.Pointer[time.Time] // of the node that calls are taken from; nil: now
 	began     time.Time                 // of all nodes
+	partition atomic.Pointer[partition]
 	testing.TB
 	store    *sqlstore.Store
 	asked    *asked
@@ -175,6 +176,9 @@ func (p *pair) Locate(_ context.Context, _ store.Room, over sites.Assignment) (s
 	if p.homeless.Load() {
 		return sites.Assignment{}, errors.New("no node of the home site responds")
 	}
+	if cut := p.partition.Load(); cut != nil {
+		return cut.locate(*p.focus.Load(), over), nil
+	}
 	return sites.Assignment{Focus: *p.focus.Load(), Kind: store.KindMain, Epoch: max(7, over.Epoch+1)}, nil
 }
 
@@ -183,6 +187,9 @@ func (p *pair) Follow(ctx context.Context, room store.Room, _, over sites.Assign
 }
 
 func (p *pair) Main(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error) {
+	if cut := p.partition.Load(); cut != nil {
+		return cut.main()
+	}
 	return p.Locate(ctx, room, over)
 }
 

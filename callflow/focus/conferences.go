@@ -31,13 +31,10 @@ func (s *Service) MergeLocal() {
 		}
 		room := c.Room()
 		merges := room.AfterCut == store.AfterCutBridge || c.CanReturn(shortPartition, s.config.Locator.Healing(*room))
-		if !merges {
-			continue
-		}
 		switch healed, leaving := s.config.Locator.Healed(*room, c.Alone()), c.Leaving(); {
 		case leaving && !healed:
 			c.StayLocal()
-		case !leaving && healed:
+		case merges && !leaving && healed:
 			s.node.Logger.Info("merging a local conference into the main one", "conference", c.ID(), "room", room.ID)
 			c.GoHome()
 		}

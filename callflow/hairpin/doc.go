@@ -15,7 +15,7 @@
 // one and re-INVITEs it; the inbound call only waits.
 //
 //	hairpin.go    the outbound call's INVITE, and its admission
-//	end.go        the part that links the two calls, and passes hold and identities on
+//	end.go        the part that links the two calls, and passes hold, identities and outages on
 //	claim.go      lets another party take the hairpin's place in a bridge
 //	failover.go   brings them together again
 package hairpin

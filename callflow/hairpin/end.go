@@ -3,6 +3,7 @@ package hairpin
 import (
 	"cmp"
 	"sync/atomic"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/control"
@@ -28,6 +29,7 @@ type end struct {
 	reinvited call.Latch // after a failover
 	held      atomic.Bool
 	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
+	outage    atomic.Pointer[time.Time]  // as in member.Member.Outage
 }
 
 func (s *Service) attach(c *call.Call) *end {
@@ -70,8 +72,11 @@ func (e *end) other() *end {
 
 // Handle passes the other party of this call's bridge on to the other end, which then stands for that party.
 func (e *end) Handle(event call.Event) bool {
-	if _, reset := event.(member.Reset); reset {
+	switch event.(type) {
+	case member.Reset:
 		e.leftBridge = true
+	case call.Tick:
+		e.exchangeOutages()
 	}
 	changed, is := event.(member.Changed)
 	party, before := changed.State.Peer.Person(), e.peerParty
@@ -93,6 +98,15 @@ func (e *end) Handle(event call.Event) bool {
 		})
 	})
 	return false
+}
+
+// exchangeOutages keeps either call from being charged for a time in which the other has nobody to talk to.
+func (e *end) exchangeOutages() {
+	m := member.Of(e.call)
+	e.outage.Store(new(m.Outage()))
+	if other := e.other(); other != nil {
+		m.SetOutageBeyond(*cmp.Or(other.outage.Load(), &time.Time{}))
+	}
 }
 
 // Ready passes a hold on: while this call is held in its bridge, the other end holds its own conference or bridge. Otherwise a whole

@@ -64,7 +64,7 @@ func (i *Identity) Confidential() bool {
 
 func (i *Identity) leg() roster.Leg {
 	stay := i.member.call.Charge.Stay
-	return roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use}
+	return roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use, Outage: i.member.outage.report()}
 }
 
 // announce tells the bridge of a change. A caller who has not joined yet brings it along.

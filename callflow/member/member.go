@@ -268,7 +268,7 @@ func (m *Member) changed(st roster.Standing) {
 	c.Failover.Save()
 	c.Publish()
 	if st.Leaving {
-		m.route.followMove()
+		m.route.followMove(st.Homeward)
 	}
 }
 

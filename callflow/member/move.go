@@ -56,16 +56,16 @@ func (r *router) rejoin(where sites.Assignment) error {
 	return r.moveTo(where, a, true)
 }
 
-// followMove follows a planned move.
-func (r *router) followMove() {
+// followMove follows a planned move, which may be a merge into the main conference.
+func (r *router) followMove(merge bool) {
 	m, c := r.member, r.member.call
 	if !m.Joined() || r.previous != nil || c.Charge.Stay == nil || m.audio.mixed == nil {
 		return
 	}
 	began, old := c.Now(), m.seat
-	err := r.overlap()
+	err := r.overlap(merge)
 	if err != nil && !errors.Is(err, errSameFocus) && !errors.Is(err, errRelays) && c.Now().Sub(began) < retryWithin {
-		err = r.overlap() // a firewall may have dropped the idle connection to the new focus; this one is new
+		err = r.overlap(merge) // a firewall may have dropped the idle connection to the new focus; this one is new
 	}
 	if err != nil {
 		c.Log().Info("planned move failed; the caller moves as after a loss", "error", err)
@@ -78,8 +78,12 @@ func (r *router) followMove() {
 }
 
 // overlap gets a seat at the next focus while the caller keeps the current one.
-func (r *router) overlap() error {
-	where, err := r.locate(r.where)
+func (r *router) overlap(merge bool) error {
+	locate := r.locate
+	if merge {
+		locate = r.locateMain // a new local conference would end this one, although the merge may be called off
+	}
+	where, err := locate(r.where)
 	if err != nil {
 		return err
 	}

@@ -34,6 +34,46 @@ type outage struct {
 	leftAt time.Time // when the caller left the conference, or zero
 	saved  bool      // the call's checkpoint has it
 	told   bool      // the other party knows that the bridge has ended
+
+	beyond   time.Time // as in Member.SetOutageBeyond
+	reported bool      // the other party knows of an outage on this call's own side
+}
+
+// Outage returns since when the caller has been without its conference or its other party, or zero.
+func (m *Member) Outage() time.Time {
+	if o := &m.outage; o.lasts() && m.call.Now().Sub(o.since) >= minOutage {
+		return o.since
+	}
+	return time.Time{}
+}
+
+// SetOutageBeyond takes the Outage of the other end of the call's hairpin. It counts for this call and for its other party.
+func (m *Member) SetOutageBeyond(since time.Time) { m.outage.beyond = since }
+
+// ownSide returns how long the endpoint may have been gone, or 0. The other party cannot see that, because the bridge works.
+func (o *outage) ownSide() time.Duration {
+	lasted := o.member.call.Failover.Outage()
+	if !o.beyond.IsZero() {
+		lasted = max(lasted, o.member.call.Now().Sub(o.beyond))
+	}
+	if lasted < minOutage {
+		return 0
+	}
+	return lasted
+}
+
+// report returns ownSide, for a message to the other party.
+func (o *outage) report() time.Duration {
+	lasted := o.ownSide()
+	o.reported = lasted > 0
+	return lasted
+}
+
+// announce tells the other party when an outage on this call's own side has begun or ended.
+func (o *outage) announce() {
+	if o.reported != (o.ownSide() > 0) {
+		o.member.Identity.announce()
+	}
 }
 
 func (o *outage) hadPeer() bool { return o.member.standing.Connected || o.member.standing.PeerLost }
@@ -56,6 +96,8 @@ func (o *outage) observe() {
 	switch now := m.call.Now(); {
 	case down > linkTimeout:
 		o.begin(now.Add(-down))
+	case m.Identity.peer.Leg.Outage > 0:
+		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
 	case m.state == joining || m.standing.PeerLost:
 		o.begin(now)
 	case o.lasts():
@@ -78,11 +120,11 @@ func (o *outage) peerEnded(r conference.Release) {
 
 // shorten moves the end of the call's stay back to the beginning of the outage.
 func (o *outage) shorten(e *call.Ending) {
-	now := o.member.call.Now()
-	if !o.lasts() || now.Sub(o.since) < minOutage || !o.leftAt.IsZero() && now.Sub(o.leftAt) > afterTime {
+	since := call.Earliest(o.member.Outage(), o.beyond)
+	if since.IsZero() || !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
 		return
 	}
-	if e.At = call.Earliest(e.At, o.since); e.Cause == store.CauseHangup && o.hadPeer() {
+	if e.At = call.Earliest(e.At, since); e.Cause == store.CauseHangup && o.hadPeer() {
 		e.Cause = store.CausePeerLost
 	}
 }

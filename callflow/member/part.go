@@ -179,6 +179,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 
 func (m part) tick(now time.Time) {
 	m.outage.observe()
+	m.outage.announce()
 	m.peer.expire(now)
 	switch m.state {
 	case joining:

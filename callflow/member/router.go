@@ -159,6 +159,12 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	return where, err
 }
 
+func (r *router) locateMain(over sites.Assignment) (sites.Assignment, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
+	defer cancel()
+	return r.member.service.config.Locator.Main(ctx, *r.member.room, over)
+}
+
 // lingerTime bounds how long a caller waits for the main conference while the probes still reach its site.
 const lingerTime = 2 * time.Second
 

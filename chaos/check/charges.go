@@ -160,7 +160,7 @@ func (s *story) shiftEnd(ends span, state model.State, legs []int) span {
 	for _, leg := range legs {
 		sites, nodes = append(sites, s.siteOfParty(s.Legs[leg].Party)), append(nodes, s.Legs[leg].Nodes...)
 	}
-	for _, f := range s.faults {
+	for _, f := range slices.Backward(s.faults) { // an outage may begin with an earlier fault that leads into a later one
 		if !s.noticed(f) || !f.touches(s.at) || f.from.After(hungUp.Add(s.budgets.Record)) {
 			continue
 		}

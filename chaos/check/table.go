@@ -80,6 +80,9 @@ func (s *story) exposure(legs ...int) (e exposure) {
 	for _, leg := range legs {
 		sites = append(sites, s.siteOfParty(s.Legs[leg].Party))
 	}
+	if s.hasSeveralCustomers() { // the caller's half of such a call stays at its node after a transfer
+		sites = s.at.sites
+	}
 	apart := slices.ContainsFunc(sites, func(site string) bool { return site != sites[0] })
 	for _, f := range s.faults {
 		if !s.noticed(f) || f.from.After(s.over()) || f.to.Add(restart).Before(began) {
@@ -107,6 +110,16 @@ func (s *story) exposure(legs ...int) (e exposure) {
 		}
 	}
 	return e
+}
+
+func (s *story) hasSeveralCustomers() bool {
+	customers := map[string]bool{}
+	for _, party := range s.parties() {
+		if e := s.Users.Endpoints[party]; e.IsUser() {
+			customers[e.Customer] = true
+		}
+	}
+	return len(customers) > 1
 }
 
 func (w *world) anyDown(site string, during span) bool {

@@ -1,6 +1,8 @@
 package roster
 
 import (
+	"time"
+
 	"github.com/conclave-voice/conclave/store"
 
 	"github.com/conclave-voice/conclave/fault"
@@ -25,6 +27,8 @@ type Leg struct {
 	// Unbilled is set if the call has no usage record, because that of the other party covers it.
 	Unbilled bool `json:"unbilled,omitempty"`
 	Use      Use  `json:"use,omitempty"`
+	// Outage is set while the party's own endpoint may be gone. It is how long that had lasted when the party said so.
+	Outage time.Duration `json:"outage,omitempty"`
 }
 
 // Use is what a service behind a party does with the conversation. It is empty for a person.

@@ -132,7 +132,7 @@ func printMoves(t task, nodes []v1.NodeDetail) {
 		if n.Draining && n.Calls > 0 {
 			line := fmt.Sprintf("The drain of %s waits for %d calls.", n.Node.Node, n.Calls)
 			if n.StuckCalls > 0 {
-				line += fmt.Sprintf(" No other node can reach %d of them, so a stop would end those.", n.StuckCalls)
+				line += fmt.Sprintf(" No other node can reach %d of them, so a stop may end those.", n.StuckCalls)
 			}
 			lines = append(lines, line)
 		}

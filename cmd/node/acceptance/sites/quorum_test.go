@@ -16,11 +16,11 @@ service-addresses: true
 rooms:
   red:
     home: a
-    callers: 3 speakers at a
+    callers: 9 speakers at a
     stay: 15s
 lasts: 45s
 faults:
-  - {at: 5s, kill: [a-1, a-2], for: 22s}
+  - at 5s for 22s: kill a-1 a-2
 `
 
 func TestTimeWithoutAServiceAddressIsNotBilled(t *testing.T) {
