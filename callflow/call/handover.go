@@ -35,7 +35,11 @@ type Handovers struct {
 	current atomic.Uint32
 	// round changes whenever the calls have to look at the mode, or at their service addresses.
 	round atomic.Uint32
+	ended atomic.Uint32
 }
+
+// Ended counts the calls that the stop has ended, because no other node reached them.
+func (h *Handovers) Ended() uint32 { return h.ended.Load() }
 
 func (h *Handovers) mode() handoverMode { return handoverMode(h.current.Load()) }
 
@@ -255,7 +259,7 @@ func (h *handover) last() bool {
 	}
 	mayReconnect := !h.closed.IsZero() && (c.Now().Sub(h.closed) < reconnectTime || h.otherFlow() != h.flow)
 	if h.stuck.Load() && h.unreached && !mayReconnect && c.Active() {
-		c.Node.Outcomes.count(c.Node.Place.Node, lost)
+		c.Node.Handovers.ended.Add(1)
 		c.Log().Warn("call ends with this node: no other node reaches its endpoint")
 		return false
 	}

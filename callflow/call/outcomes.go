@@ -29,7 +29,7 @@ const (
 type Counts struct {
 	Moved uint64 // calls of other nodes that continue here
 	Kept  uint64 // calls that stay here, because another node has not reached their endpoints
-	Lost  uint64 // calls that have ended here, because no node that could continue them has reached their endpoints
+	Lost  uint64 // calls that have ended, because no node that could continue them has reached their endpoints
 }
 
 func (c *Counts) add(o outcome) {
@@ -106,6 +106,11 @@ func (o *Outcomes) begin(node string) (done func(outcome)) {
 // count notes the outcome for a call of this node, which has that name.
 func (o *Outcomes) count(node string, result outcome) {
 	o.update(node, func(i *Incident) { i.add(result); o.totals.add(result) })
+}
+
+// LostInStop counts the calls that another node has ended as it stopped.
+func (o *Outcomes) LostInStop(node string, calls uint32) {
+	o.update(node, func(i *Incident) { i.Lost, o.totals.Lost = i.Lost+uint64(calls), o.totals.Lost+uint64(calls) })
 }
 
 // departed notes a call that continues at another node.

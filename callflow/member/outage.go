@@ -137,8 +137,15 @@ func (o *outage) left(cause store.ReleaseCause) {
 	}
 	o.leftAt = m.call.Now()
 	transferred := cause == store.CauseMoved || cause == store.CauseLeft
-	if o.lasts() && o.hadPeer() && !o.told && !transferred && m.route.where.Kind == store.KindMain {
-		party := lostParty{*m.room, m.route.participant, o.since}
+	var since time.Time
+	if stalled := m.call.Failover.Outage(); stalled > 0 { // the other party has given this node up, and is on its way back
+		since = o.leftAt.Add(-stalled)
+	}
+	if o.lasts() && !o.told {
+		since = call.Earliest(since, o.since)
+	}
+	if !since.IsZero() && o.hadPeer() && !transferred && m.route.where.Kind == store.KindMain {
+		party := lostParty{*m.room, m.route.participant, since}
 		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
 }

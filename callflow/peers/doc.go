@@ -6,6 +6,7 @@
 //	qualities.go            media quality of live calls
 //	control.go              call control and queues
 //	failover.go             hands calls, and SIP requests for them, to another node of the site; scout.go finds one that reaches a trunk
+//	losses.go               the calls that a stopping node has ended
 //	witness.go              tells when a failed node was last heard
 //	registrations.go        replicates SIP registrations, and rings phones that are registered elsewhere
 //	lockouts.go             shares counts of wrong access codes and passwords

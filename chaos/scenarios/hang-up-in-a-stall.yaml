@@ -6,8 +6,11 @@ users:
   endpoints:
     bob: acme at b-1 via nat
     out: outside at a-1
+    cat: acme at b-1
+    zoe: brio at a-1
   episodes:
     - at 1s: out dials bob, bob answers, 6s, bob hangs up
+    - at 1s: cat dials zoe, zoe answers, 13s, cat hangs up
 lasts: 35s
 faults:
   - at 7s for 12s: freeze b-1

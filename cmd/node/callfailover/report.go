@@ -2,6 +2,8 @@ package callfailover
 
 import (
 	"cmp"
+	"context"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
 )
@@ -28,6 +30,20 @@ func (s *System) Describe(status *v1.NodeStatus) {
 	if len(part.Failovers)+len(part.ServiceAddresses) > 0 {
 		status.Continuity = &part
 	}
+}
+
+// reportTimeout bounds the wait of a stopping node for another one.
+const reportTimeout = 2 * time.Second
+
+// ReportStop waits until ctx is done, which must be after the calls have ended. Then it leaves their count to another node.
+func (s *System) ReportStop(ctx context.Context) error {
+	<-ctx.Done()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reportTimeout)
+	defer cancel()
+	if ended := s.config.Calls.Handovers.Ended(); ended > 0 && !s.reportLosses(ctx, ended) {
+		s.config.Logger.Warn("no other node counts the calls that this stop has ended", "calls", ended)
+	}
+	return nil
 }
 
 // Metrics registers the figures.

@@ -65,6 +65,8 @@ type System struct {
 	keeper    *serviceaddress.Keeper
 	hook      *serviceaddress.Hook // may be nil
 	stopping  atomic.Bool
+
+	reportLosses func(context.Context, uint32) bool
 }
 
 // New checks that the node can serve its service addresses, and registers its RPC methods.
@@ -92,6 +94,7 @@ func New(c Config) (*System, error) {
 		return c.Endpoint().ProbeVia(ctx, signaling.DialRequest{Target: hop.Target, TLSName: hop.TLSName})
 	}).Find
 	s.witnesses, c.Calls.Replication.Heartbeat = c.Cluster.Witnesses(), s.lastHeartbeat
+	s.reportLosses = c.Cluster.ShareLosses(c.Calls.Outcomes.LostInStop)
 	return s, nil
 }
 

@@ -59,6 +59,12 @@ func (c *Cluster) Witnesses() *peers.Witnesses {
 	return w
 }
 
+// ShareLosses has count take the calls that other nodes end as they stop, and returns the means to report this node's.
+func (c *Cluster) ShareLosses(count func(node string, calls uint32)) (report func(context.Context, uint32) bool) {
+	peers.ServeLosses(c.server, c.bundle, count)
+	return c.failover().ReportLosses
+}
+
 // KeepAddresses completes config with the site, and returns the keeper of its service addresses.
 func (c *Cluster) KeepAddresses(config serviceaddress.Config) *serviceaddress.Keeper {
 	site := serviceaddress.Peers{View: c.View, Client: c.client, Server: c.server}

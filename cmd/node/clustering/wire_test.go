@@ -66,6 +66,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareDialogs(nil)
 	c.Scout(nil)
 	c.Witnesses()
+	c.ShareLosses(nil)
 	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)
 	new(coherence.Coordinator).Join(c.Coherence())

@@ -89,6 +89,7 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 	}
 	tr.awaitAudio(tr.calls)
 
+	lostBefore := tr.countedAsLost()
 	o.cause(tr)
 	var survivors, lost []*subject
 	for _, s := range tr.calls {
@@ -100,6 +101,9 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 	}
 	tr.awaitAudio(survivors)
 	tr.awaitEnd(lost, o.bye)
+	if counted := tr.countedAsLost() - lostBefore; o.bye && counted != len(lost) {
+		t.Errorf("the other nodes count %d lost calls, want %d", counted, len(lost))
+	}
 	tr.until("no failover is under way", func() bool { return tr.legs() == 2*len(survivors) })
 	tr.awaitAudio(survivors)
 	tr.hangUpAll(survivors)
@@ -126,6 +130,13 @@ func (t *trial) legs() (n int) {
 		if t.process(node.Name).Running() {
 			n += int(t.metrics(node.Name)["conclave_calls"])
 		}
+	}
+	return n
+}
+
+func (t *trial) countedAsLost() (n int) {
+	for _, node := range t.nodesOf("alpha", victim) {
+		n += int(t.metrics(node)["conclave_failover_calls_lost_total"])
 	}
 	return n
 }
