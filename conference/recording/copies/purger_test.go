@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/conclave-voice/conclave/conference/recording/s3"
@@ -16,16 +17,21 @@ import (
 
 // heldBucket is in memory, and refuses to delete the objects of one recording.
 type heldBucket struct {
+	mu      sync.Mutex
 	objects map[string][]byte
 	held    store.RecordingID
 }
 
 func (b *heldBucket) Put(_ context.Context, key string, content io.Reader, _ int64) (err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	b.objects[key], err = io.ReadAll(content)
 	return err
 }
 
 func (b *heldBucket) Open(_ context.Context, key string) (io.ReadSeekCloser, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	content, found := b.objects[key]
 	if !found {
 		return nil, store.ErrNotFound
@@ -37,9 +43,12 @@ func (b *heldBucket) Open(_ context.Context, key string) (io.ReadSeekCloser, err
 }
 
 func (b *heldBucket) List(_ context.Context, prefix, after string, each func(string, int64) error) error {
-	for _, key := range slices.Sorted(maps.Keys(b.objects)) {
+	b.mu.Lock()
+	objects := maps.Clone(b.objects)
+	b.mu.Unlock()
+	for _, key := range slices.Sorted(maps.Keys(objects)) {
 		if strings.HasPrefix(key, prefix) && key > after {
-			if err := each(key, int64(len(b.objects[key]))); err != nil {
+			if err := each(key, int64(len(objects[key]))); err != nil {
 				return err
 			}
 		}
@@ -48,6 +57,8 @@ func (b *heldBucket) List(_ context.Context, prefix, after string, each func(str
 }
 
 func (b *heldBucket) Delete(_ context.Context, key string) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	if strings.HasPrefix(key, string(b.held)+"/") {
 		return fmt.Errorf("%w: legal hold", s3.ErrFailed)
 	}
