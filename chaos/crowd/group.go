@@ -28,7 +28,7 @@ type Group struct {
 func (c *Crowd) Recording(id int) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	pair, _ := c.book.Give(id, "recordings") // the book is still nearly empty
+	pair, _ := c.book.Give(id, signature.Everywhere) // the book is still nearly empty
 	c.recordings[id] = pair
 	return pair.Loop()
 }

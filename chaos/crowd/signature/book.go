@@ -24,6 +24,9 @@ func NewBook(seed uint64) *Book {
 	return &Book{random: rand.New(rand.NewPCG(seed, 0)), taken: map[Pair]bool{}, owners: map[int]owner{}}
 }
 
+// Everywhere is the room of a sound that may be heard in any room. Two callers with one of its tones each would sound like it.
+const Everywhere = "everywhere"
+
 // tries is how many signatures are looked at for the best one.
 const tries = 64
 
@@ -33,7 +36,7 @@ const tries = 64
 func (b *Book) Give(caller int, room string) (Pair, bool) {
 	var near [highest + 3]int // how much a tone is in the way of others
 	for _, o := range b.owners {
-		if o.room != room {
+		if o.room != room && o.room != Everywhere {
 			continue
 		}
 		for _, tone := range []uint8{o.pair.Low, o.pair.High} {

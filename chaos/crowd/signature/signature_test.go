@@ -151,6 +151,16 @@ func TestSignaturesAreUnique(t *testing.T) {
 	}
 }
 
+func TestNoCallerHasAToneOfTheMusic(t *testing.T) {
+	book := NewBook(406)
+	music, _ := book.Give(-2, Everywhere)
+	for id := 1; id <= 1000; id++ {
+		if p, _ := book.Give(id, string(rune('A'+id/5))); p.shares(music) {
+			t.Fatalf("caller %d has %v, and the music %v", id, p, music)
+		}
+	}
+}
+
 // Of 2,400 callers in rooms of eight, one who is heard in another room is named, and so
 // are all of a room that is heard in another one. Seldom is one taken for somebody else, or
 // not noticed.
