@@ -52,7 +52,8 @@ func (p *pair) deskPhone(user, needs string) *deskPhone {
 	d, u := p.unregisteredPhone(user, needs), store.SIPUser{Username: user, Realm: "test", AccountID: p.room.AccountID}
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(user, "test", "secret")
 	p.must(p.store.PutSIPUser(p.Context(), u))
-	_, err := d.sip.Registration("sip:"+d.node(), signaling.Credentials{Username: user, Password: "secret"}).Renew(p.Context())
+	_, err := d.sip.Registration(signaling.DialRequest{Target: "sip:" + d.node(),
+		Credentials: &signaling.Credentials{Username: user, Password: "secret"}}).Renew(p.Context())
 	p.must(err)
 	return d
 }

@@ -100,7 +100,8 @@ func (l *firmLine) expect() (dial string, done func()) {
 		f.phone.set(l.sip.Addrs()[0].Addr.String())
 		return personNumber, func() {}
 	}
-	r := l.sip.Registration("sip:"+f.nodes["a"].sip.Addrs()[0].Addr.String(), signaling.Credentials{Username: l.user, Password: firmPassword})
+	r := l.sip.Registration(signaling.DialRequest{Target: "sip:" + f.nodes["a"].sip.Addrs()[0].Addr.String(),
+		Credentials: &signaling.Credentials{Username: l.user, Password: firmPassword}})
 	_, err := r.Renew(f.ctx)
 	f.must(err)
 	return l.user, func() { f.must(r.End(f.ctx)) }

@@ -251,7 +251,8 @@ func TestParkedCallFailsOver(t *testing.T) {
 	}
 	f.onBoard("a", activity.Slot("3"), 0)
 	at := "sip:" + f.nodes["c"].sip.Addrs()[0].Addr.String()
-	_, err := bob.sip.Registration(at, signaling.Credentials{Username: "bob", Password: firmPassword}).Renew(f.ctx)
+	_, err := bob.sip.Registration(signaling.DialRequest{Target: at,
+		Credentials: &signaling.Credentials{Username: "bob", Password: firmPassword}}).Renew(f.ctx)
 	f.must(err)
 	bob.awaitRing()
 	bob.lift()

@@ -55,7 +55,7 @@ func (s *station) register(u store.SIPUser) *station {
 	u.Username, u.Realm = s.name, "test"
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(s.name, "test", "secret")
 	s.must(s.store.PutSIPUser(s.Context(), u))
-	_, err := s.sip.Registration(s.atNode(""), *s.credentials()).Renew(s.Context())
+	_, err := s.sip.Registration(signaling.DialRequest{Target: s.atNode(""), Credentials: s.credentials()}).Renew(s.Context())
 	s.must(err)
 	return s
 }

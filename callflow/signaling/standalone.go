@@ -75,14 +75,9 @@ type Registration struct {
 	accepted bool          // the last request has succeeded
 }
 
-// Registration makes one; Renew registers. The registrar is a URI without a user.
-func (e *Endpoint) Registration(registrar string, c Credentials) *Registration {
-	return e.RegistrationVia(DialRequest{Target: registrar, Credentials: &c})
-}
-
-// RegistrationVia is Registration with the settings of a request, which must have credentials. From is the address of record; its
-// defaults are the user of the credentials and the host of the registrar.
-func (e *Endpoint) RegistrationVia(r DialRequest) *Registration {
+// Registration makes one; Renew registers. The request must have credentials, and its target is a URI without a user. From is the
+// address of record; its defaults are the user of the credentials and the host of the registrar.
+func (e *Endpoint) Registration(r DialRequest) *Registration {
 	return &Registration{endpoint: e, request: r, expires: registerTime}
 }
 

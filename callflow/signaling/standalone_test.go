@@ -27,7 +27,8 @@ func TestProbe(t *testing.T) {
 func TestRegistration(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))
-	r := e.Registration("sip:"+p.wire.addr()+";transport=udp", Credentials{Username: "c1234", Password: "secret"})
+	r := e.Registration(DialRequest{Target: "sip:" + p.wire.addr() + ";transport=udp",
+		Credentials: &Credentials{Username: "c1234", Password: "secret"}})
 	type renewed struct {
 		holds time.Duration
 		err   error
@@ -73,7 +74,7 @@ func TestRegistration(t *testing.T) {
 func TestRegistrationObeysMinExpires(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))
-	r := e.Registration("sip:"+p.wire.addr(), trunkLogin)
+	r := e.Registration(DialRequest{Target: "sip:" + p.wire.addr(), Credentials: &trunkLogin})
 	var holds time.Duration
 	renew := func() (err error) { holds, err = r.Renew(t.Context()); return err }
 	asks := func(seconds string) *message {
@@ -102,7 +103,7 @@ func TestRegistrationObeysMinExpires(t *testing.T) {
 func TestRenewalsCountTheNonce(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))
-	r := e.Registration("sip:"+p.wire.addr(), trunkLogin)
+	r := e.Registration(DialRequest{Target: "sip:" + p.wire.addr(), Credentials: &trunkLogin})
 	for i, want := range []string{"a/1", "a/2", "a/3"} {
 		done := start(func() error { _, err := r.Renew(t.Context()); return err })
 		if i == 0 {

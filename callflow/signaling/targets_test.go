@@ -61,7 +61,7 @@ func (c *carrier) requests(ctx context.Context) map[string]func() error {
 	return map[string]func() error{
 		"OPTIONS": func() error { return c.Probe(ctx, "sip:carrier.test") },
 		"REGISTER": func() error {
-			_, err := c.Registration("sip:carrier.test", trunkLogin).Renew(ctx)
+			_, err := c.Registration(DialRequest{Target: "sip:carrier.test", Credentials: &trunkLogin}).Renew(ctx)
 			return unlessBusy(err)
 		},
 		"INVITE": func() error {
@@ -150,7 +150,7 @@ func TestCallStaysWithTheServerThatResponds(t *testing.T) {
 
 func TestRegistrationStaysWithItsServer(t *testing.T) {
 	c := newCarrier(t, 2)
-	r := c.Registration("sip:carrier.test", trunkLogin)
+	r := c.Registration(DialRequest{Target: "sip:carrier.test", Credentials: &trunkLogin})
 	renew := func() error { _, err := r.Renew(t.Context()); return err }
 	done := start(renew)
 	first := c.responds(0, "REGISTER", 503)

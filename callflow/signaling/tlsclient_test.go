@@ -203,7 +203,7 @@ func TestOutboundProxy(t *testing.T) {
 		From: Party{User: "c1234", Host: "domain.invalid"}, Credentials: &Credentials{Username: "login", Password: "secret"}}
 	for method, send := range map[string]func() error{
 		"OPTIONS":  func() error { return e.ProbeVia(t.Context(), r) },
-		"REGISTER": func() error { _, err := e.RegistrationVia(r).Renew(t.Context()); return err },
+		"REGISTER": func() error { _, err := e.Registration(r).Renew(t.Context()); return err },
 		"INVITE":   func() error { _, _, err := e.Dial(t.Context(), r, newRecorder()); return err },
 	} {
 		result := make(chan error, 1)
@@ -237,7 +237,7 @@ func TestRegistrationsKeepTheirConnection(t *testing.T) {
 	}
 	defer l.Close()
 	e := serve(t, Config{}, newAnswering())
-	r, result := e.Registration("sip:"+l.Addr().String()+";transport=tcp", trunkLogin), make(chan error, 1)
+	r, result := e.Registration(DialRequest{Target: "sip:" + l.Addr().String() + ";transport=tcp", Credentials: &trunkLogin}), make(chan error, 1)
 	go func() { _, err := r.Renew(t.Context()); result <- err }()
 	conn, err := l.Accept()
 	if err != nil {

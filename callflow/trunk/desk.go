@@ -41,7 +41,7 @@ var (
 // Signaling sends carriers requests that belong to no call; a signaling.Endpoint.
 type Signaling interface {
 	ProbeVia(ctx context.Context, r signaling.DialRequest) error
-	RegistrationVia(r signaling.DialRequest) *signaling.Registration
+	Registration(r signaling.DialRequest) *signaling.Registration
 }
 
 // Desk watches the carriers for a node: how many calls each has, whether it works, and whether this node is
@@ -295,7 +295,7 @@ func (d *Desk) due(c store.Carrier) (asks []func(context.Context)) {
 	rank, _ := d.share()
 	if wanted := c.Registers && !c.Off && rank >= 0; wanted && (s.register == nil || !sameLogin(s.as, c) || s.renewalDue(now)) {
 		if s.register == nil || !sameLogin(s.as, c) {
-			s.register, s.as = d.sip.RegistrationVia(registration(c)), c
+			s.register, s.as = d.sip.Registration(registration(c)), c
 			s.until, s.failedRegistrations, s.backoff = time.Time{}, streak{}, 0
 		}
 		s.renewed, s.renewAt = now, now.Add(probeEvery)

@@ -41,7 +41,7 @@ func (w working) ProbeVia(_ context.Context, r signaling.DialRequest) error {
 	return nil
 }
 
-func (working) RegistrationVia(signaling.DialRequest) *signaling.Registration { return nil }
+func (working) Registration(signaling.DialRequest) *signaling.Registration { return nil }
 
 // carriers are ways by carriers a, b and so on.
 func carriers(names ...string) (ways []routing.Way) {

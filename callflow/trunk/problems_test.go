@@ -101,7 +101,7 @@ func TestProblemsOfRegistrations(t *testing.T) {
 // idleRegistrations are never sent.
 type idleRegistrations struct{ working }
 
-func (idleRegistrations) RegistrationVia(signaling.DialRequest) *signaling.Registration {
+func (idleRegistrations) Registration(signaling.DialRequest) *signaling.Registration {
 	return &signaling.Registration{}
 }
 

@@ -13,8 +13,8 @@ func (s carrierSignaling) ProbeVia(ctx context.Context, r signaling.DialRequest)
 	return s.n.sip.ProbeVia(ctx, r)
 }
 
-func (s carrierSignaling) RegistrationVia(r signaling.DialRequest) *signaling.Registration {
-	return s.n.sip.RegistrationVia(r)
+func (s carrierSignaling) Registration(r signaling.DialRequest) *signaling.Registration {
+	return s.n.sip.Registration(r)
 }
 
 // rank says which of the live nodes this one is.
