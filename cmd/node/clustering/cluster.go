@@ -21,6 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/discovery"
 	"github.com/conclave-voice/conclave/sites/probe"
@@ -70,6 +71,11 @@ func (c *Cluster) Handovers() *handover.Handovers { return c.handovers }
 
 // Custody replicates call state for failover.
 func (c *Cluster) Custody() *custody.Custody { return c.custody }
+
+// Generations spreads the generation of the database's newest primary.
+func (c *Cluster) Generations() dbfailover.Generations {
+	return dbfailover.Generations{Gossip: c.gossip, View: c.View}
+}
 
 // SigningKeys are the secrets that all nodes sign with, the one in use first.
 func (c *Cluster) SigningKeys() [][]byte { return c.bundle.HandoverKeys() }

@@ -1,4 +1,4 @@
-package clustering
+package dbfailover
 
 import (
 	"context"
@@ -10,19 +10,16 @@ import (
 
 // Generations spreads the generation of the database's newest primary by gossip. It implements failover.Cluster.
 type Generations struct {
-	gossip *gossip.Gossip
-	view   *membership.View
+	Gossip *gossip.Gossip
+	View   *membership.View
 }
 
-// Generations returns this node's.
-func (c *Cluster) Generations() Generations { return Generations{c.gossip, c.View} }
-
 // Announce publishes the newest generation that this node knows.
-func (g Generations) Announce(newest store.Generation) { g.gossip.SetPrimary(gossip.Primary(newest)) }
+func (g Generations) Announce(newest store.Generation) { g.Gossip.SetPrimary(gossip.Primary(newest)) }
 
 // Heard lists the generations that the live nodes announce.
 func (g Generations) Heard() (heard []store.Generation) {
-	for _, m := range g.view.Members() {
+	for _, m := range g.View.Members() {
 		if m.Alive {
 			heard = append(heard, store.Generation(m.Primary))
 		}
@@ -31,4 +28,4 @@ func (g Generations) Heard() (heard []store.Generation) {
 }
 
 // Watch signals, until ctx is done, that Heard may have changed.
-func (g Generations) Watch(ctx context.Context) <-chan struct{} { return g.gossip.Watch(ctx) }
+func (g Generations) Watch(ctx context.Context) <-chan struct{} { return g.Gossip.Watch(ctx) }
