@@ -60,6 +60,7 @@ var core = []string{
 	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "callflow/verb",
 	"callflow/dialplan", "callflow/identity", "callflow/mailbox/menu",
 	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
+	"store/revision", "store/losses",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
 	"media/video", "media/video/stream", "media/video/selection", "media/video/bandwidth", "media/video/frame",
 }

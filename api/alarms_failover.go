@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,13 +10,12 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/losses"
 )
 
 // Rewinds are the spans of time whose commits the database has lost.
 type Rewinds interface {
-	// Rewinds lists those that are not acknowledged, by their beginning, and the times of each node's checkpoints, one for each disk.
-	Rewinds(ctx context.Context) ([]store.Rewind, map[string][]time.Time, error)
+	Losses(ctx context.Context) (losses.Evidence, error)
 	Acknowledge(ctx context.Context, at time.Time) (int64, error)
 }
 
@@ -51,12 +49,15 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 	}
 	ctx, cancel := context.WithTimeout(ctx, rewindsTime)
 	defer cancel()
-	list, checkpoints, err := r.store.Rewinds(ctx)
+	evidence, err := r.store.Losses(ctx)
 	if err != nil {
 		return []v1.Alarm{{What: "The check for lost database commits failed.", Do: "Retry, or try another node. The error: " + err.Error()}}
 	}
-	alarms := lostSpans(list, checkpoints)
-	if nodes := withoutCheckpoints(sites, checkpoints); len(nodes) > 0 {
+	var alarms []v1.Alarm
+	for _, span := range evidence.Spans() {
+		alarms = append(alarms, lostSpan(span))
+	}
+	if nodes := withoutCheckpoints(sites, evidence.Checkpoints); len(nodes) > 0 {
 		for i := range alarms {
 			alarms[i].What += " Charges and top-ups at " + strings.Join(nodes, ", ") + " are lost too: they have no checkpoint to replay from."
 		}
@@ -76,57 +77,26 @@ func withoutCheckpoints(sites []v1.SiteDetail, checkpoints map[string][]time.Tim
 	return nodes
 }
 
-// lostSpans has one alarm for the rewinds that overlap: each node reports the same event.
-func lostSpans(list []store.Rewind, checkpoints map[string][]time.Time) (alarms []v1.Alarm) {
-	for len(list) > 0 {
-		span := list[0]
-		var incomplete, missing, replaced []string
-		for ; len(list) > 0 && !list[0].From.After(span.To); list = list[1:] {
-			if w := list[0]; w.Incomplete {
-				incomplete = append(incomplete, w.Journal.Node)
-			}
-			span.To = slices.MaxFunc([]time.Time{span.To, list[0].To}, time.Time.Compare)
-			span.NoticedAt = slices.MinFunc([]time.Time{span.NoticedAt, list[0].NoticedAt}, time.Time.Compare)
-		}
-		for _, node := range slices.Sorted(maps.Keys(checkpoints)) {
-			times := checkpoints[node]
-			switch {
-			case !slices.ContainsFunc(times, span.Strands):
-			case !span.Strands(times[len(times)-1]): // a later journal is up to date
-				replaced = append(replaced, node)
-			default:
-				missing = append(missing, node)
-			}
-		}
-		alarms = append(alarms, lostSpan(span, incomplete, missing, replaced))
-	}
-	return alarms
-}
-
-func lostSpan(span store.Rewind, incomplete, missing, replaced []string) v1.Alarm {
-	const layout = time.DateTime + " UTC"
+func lostSpan(span losses.Span) v1.Alarm {
 	from, to := span.From.UTC().Truncate(time.Second), span.To.UTC().Add(time.Second-1).Truncate(time.Second)
+	what := fmt.Sprintf("The database went back in time, and lost its commits from %s to %s.", from.Format(losses.Layout), to.Format(losses.Layout))
 	a := v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: span.NoticedAt, Lost: v1.TimeSpan{From: from, To: to},
-		What: fmt.Sprintf("The database went back in time: changes from %s to %s may be lost.", from.Format(layout), to.Format(layout)),
-		Do: "The nodes replay new accounts, charges, top-ups, refunds, adjustments and recordings; do not enter those again. " +
-			"Repeat other changes, such as new rooms, blocks and revoked tokens. Then: conclave cluster alarms --acknowledge"}
-	if len(missing) > 0 {
-		a.What += " The records of " + strings.Join(missing, ", ") + " are not replayed yet, and exports of new xDRs wait for them."
+		What: strings.Join(slices.Concat([]string{what}, span.Pending(), span.Lost()), " "),
+		Do:   "The nodes replay configuration changes, charges, payments and recordings; do not enter those again. "}
+	if len(span.Absent) > 0 {
 		a.Do = "Start the stopped nodes with their original disks. " + a.Do
 	}
-	if nodes := strings.Join(replaced, ", "); nodes != "" {
-		a.What += " The charges and payments of " + nodes + " in that period are lost with a disk."
-		a.Do = "Enter the payments again that were made at " + nodes + " and that the ledger lacks. For the other nodes: " + a.Do
+	if len(span.Lost()) > 0 {
+		a.Do += "Check the audit trail and the ledger for the losses named here, and repeat what is missing. "
 	}
-	if len(incomplete) > 0 {
-		a.What += " Charges are lost too: the journal of " + strings.Join(incomplete, ", ") + " does not cover the whole period."
-	}
+	a.Do += "Repeat changes that were made in SQL or through a node of an older release. Then: conclave cluster alarms --acknowledge"
 	return a
 }
 
 // refusedAlarms say why nodes do without a database that answers.
 func refusedAlarms(sites []v1.SiteDetail) []v1.Alarm {
-	problems := map[string]*affected{v1.StoreSuperseded: {}, v1.StoreReadOnly: {}, v1.StoreOldSchema: {}, v1.StoreReplaying: {}}
+	problems := map[string]*affected{v1.StoreSuperseded: {}, v1.StoreReadOnly: {}, v1.StoreOldSchema: {}, v1.StoreReplaying: {},
+		v1.StoreHeld: {}}
 	for _, s := range sites {
 		for _, n := range s.Members {
 			if nodes := problems[n.StoreProblem]; nodes != nil && n.Alive && n.Problem == "" {
@@ -144,6 +114,8 @@ func refusedAlarms(sites []v1.SiteDetail) []v1.Alarm {
 			"Start the primary, or promote a replica."),
 		problems[v1.StoreOldSchema].alarm(true, "The database lacks tables, as after restoring a backup from before an upgrade.",
 			"When the restore is complete, restart one node. It migrates the database."),
+		problems[v1.StoreHeld].alarm(true, "The database is restored, and is not used while the replay is held.",
+			"List the changes with conclave journal changes. Then: conclave journal release [--leave-out ID]"),
 		replaying.alarm(false, fmt.Sprintf("Records that the database has lost are being replayed by %s.", replaying.names()),
 			"Wait. Until then, calls continue as during a database outage."))
 }

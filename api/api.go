@@ -55,6 +55,7 @@ type Config struct {
 	Cluster Cluster
 	Journal Journal
 	Rewinds Rewinds
+	Replay  Replay
 	// Codecs are those of this node, as Codecs gives them.
 	Codecs []v1.Codec
 	Files  Files

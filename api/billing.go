@@ -43,5 +43,9 @@ func (s *server) auditBooks(ctx context.Context, _ *struct{}) (*reply[v1.Audit],
 	for _, b := range a.Books {
 		v.Books = append(v.Books, v1.BookSum{Currency: b.Currency, Book: string(b.Book), Sum: b.Sum})
 	}
-	return &reply[v1.Audit]{v}, nil
+	evidence, err := s.Rewinds.Losses(ctx)
+	for _, span := range evidence.Spans() {
+		v.Lost, v.Pending = append(v.Lost, span.Lost()...), append(v.Pending, span.Pending()...)
+	}
+	return &reply[v1.Audit]{v}, err
 }

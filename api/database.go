@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/journal"
 )
 
 var (
@@ -165,6 +166,9 @@ func (d *Database) query(ctx context.Context, do func(context.Context) error) er
 func (d *Database) explain(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
+	}
+	if errors.Is(err, journal.ErrReplaying) || errors.Is(err, store.ErrCheckpoint) {
+		return errAway
 	}
 	if _, unforeseen := asProblem(err); !unforeseen || errors.Is(ctx.Err(), context.Canceled) || d.answers(context.WithoutCancel(ctx)) {
 		return err

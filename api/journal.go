@@ -9,6 +9,7 @@ import (
 )
 
 func (s *server) journal() {
+	replayResource{s.Replay, s.Cluster}.register(s)
 	const own = "Each node has its own journal; this is the one of the node that serves the request."
 	register(s, endpoint{method: http.MethodGet, path: "/journal", id: "get-journal", tag: "Journal",
 		summary: "Show the node's journal and its dead letters",

@@ -34,6 +34,7 @@ func (s *server) overviews() {
 func (s *server) getOverview(ctx context.Context, _ *empty) (*reply[v1.Overview], error) {
 	list := s.Cluster.Overview(ctx)
 	lost := rewindAlarms{s.Rewinds, s.now}.read(ctx, list)
+	lost = append(lost, replayResource{s.Replay, s.Cluster}.alarms()...)
 	return &reply[v1.Overview]{v1.Overview{Sites: list, Alarms: alarmsOf(list, lost...)}}, nil
 }
 

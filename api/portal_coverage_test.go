@@ -83,6 +83,7 @@ var withoutAPage = map[string]string{
 	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",
+	"a step of a restore, which is done at the command line":    "get-replay hold-replay release-replay",
 	"it reads the whole ledger, and so is for a scheduled task": "audit",
 }
 

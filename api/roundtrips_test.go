@@ -1,12 +1,14 @@
 package api
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
 	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store/revision"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
@@ -19,7 +21,9 @@ var onPostgreSQL = postgres.Template{Prepare: sqltest.Migrate}
 func counted(t *testing.T) (f *fixture, roundTrips func(request func()) int) {
 	dsn := onPostgreSQL.Copy(t)
 	proxy := postgres.NewProxy(t, dsn)
-	f = fixtureOn(t, sqltest.Open(t, proxy.DSN()), false)
+	db := sqltest.Open(t, proxy.DSN())
+	db.Revisions("n1").Record(func() func(context.Context, revision.Revision) { return func(context.Context, revision.Revision) {} })
+	f = fixtureOn(t, db, false)
 	f.reconfigure(func(c *Config) { c.Copy = sqltest.Open(t, dsn) }) // a replica is local
 	return f, func(request func()) int {
 		before := proxy.RoundTrips()

@@ -8,6 +8,8 @@ type Audit struct {
 	Records  int           `json:"records" doc:"Number of xDRs checked"`
 	Wrong    []Discrepancy `json:"wrong" nullable:"false" doc:"Discrepancies; empty if everything reconciles"`
 	Books    []BookSum     `json:"books" nullable:"false" doc:"The operator's side of all ledger entries"`
+	Lost     []string      `json:"lost,omitempty" doc:"What the database has lost in a failover or restore, until that alarm is acknowledged"`
+	Pending  []string      `json:"pending,omitempty" doc:"What it lacks until a stopped node returns"`
 }
 
 // Discrepancy is an account, a usage record or a ledger entry that does not add up.

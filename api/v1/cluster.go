@@ -51,7 +51,7 @@ type NodeStatus struct {
 	StoreTimeouts      Occurrences `json:"storeTimeouts,omitzero" doc:"Times the database was marked unavailable in the last 5 minutes"`
 	OfflineStays       Occurrences `json:"offlineStays,omitzero" doc:"Stays that drew on offline credit in the last 5 minutes"`
 	OfflineCreditStays int         `json:"offlineCreditStays,omitempty" doc:"Stays that hold offline credit now"`
-	StoreProblem       string      `json:"storeProblem,omitempty" enum:"superseded,read-only,old-schema,replaying" doc:"Why a reachable database is not used"`
+	StoreProblem       string      `json:"storeProblem,omitempty" enum:"superseded,read-only,old-schema,replaying,held" doc:"Why a reachable database is not used"`
 
 	OverloadRefusals Occurrences `json:"overloadRefusals,omitzero" doc:"New calls refused with 503 for overload in the last 5 minutes"`
 
@@ -112,6 +112,7 @@ const (
 	StoreReadOnly   = "read-only"
 	StoreOldSchema  = "old-schema"
 	StoreReplaying  = "replaying" // the node delivers records again that the database has lost
+	StoreHeld       = "held"      // an operator holds that replay
 )
 
 // RecentWindow is how far back NodeStatus counts timeouts, offline stays and refusals.

@@ -43,3 +43,31 @@ type Discard struct {
 type Settled struct {
 	Count int `json:"count"`
 }
+
+// Replay is the state of the replay that follows a restore of the database.
+type Replay struct {
+	Held    bool         `json:"held" doc:"Whether the replay waits for a release"`
+	HeldBy  string       `json:"heldBy,omitempty"`
+	HeldAt  time.Time    `json:"heldAt,omitzero"`
+	Waiting bool         `json:"waiting" doc:"Whether the node has found the restored database, and the replay waits now"`
+	Changes []LostChange `json:"changes" nullable:"false" doc:"The configuration changes that it lacks, in their order"`
+}
+
+// LostChange is a configuration change that waits for its replay.
+type LostChange struct {
+	ID        string    `json:"id"`
+	At        time.Time `json:"at"`
+	Who       string    `json:"who,omitempty"`
+	Operation string    `json:"operation" doc:"As in the audit trail"`
+	Object    string    `json:"object,omitempty"`
+}
+
+// ReplayRelease ends the hold of a replay.
+type ReplayRelease struct {
+	LeaveOut []string `json:"leaveOut,omitempty" maxItems:"1000" doc:"The ids of changes that are not replayed"`
+}
+
+// ReplayOrdered is the result of a hold or a release.
+type ReplayOrdered struct {
+	Unreached []string `json:"unreached,omitempty" doc:"Nodes that do not have the order yet"`
+}

@@ -32,9 +32,14 @@ const FraudLimits Feature = "fraud limits"
 // CommandBatches lets a focus execute several conference commands as one.
 const CommandBatches Feature = "batches of conference commands"
 
+// JournalCopies has nodes keep one another's configuration changes, payments and charges.
+const JournalCopies Feature = "copies of journals"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
-var featureLevels = map[Feature]uint64{Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13}
+var featureLevels = map[Feature]uint64{
+	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13,
+}
 
 // Supports returns an error that names a live node without the feature, if there is one.
 func (v *View) Supports(feature Feature) error {

@@ -45,10 +45,10 @@ type Config struct {
 	Store   *sqlstore.Store
 	Breaker *breaker.Breaker
 	Replica *replica.Replica
-	// Verify is Journal.Verify.
-	Verify func(context.Context) error
-	Clock  clockwork.Clock
-	Logger hclog.Logger
+	// Journal returns the node's, which is opened later with Retention.
+	Journal func() *journal.Journal
+	Clock   clockwork.Clock
+	Logger  hclog.Logger
 }
 
 // Repair has what Run needs to clean up after a replay.
@@ -67,7 +67,9 @@ type Coordinator struct {
 	informed  chan struct{}    // closed when the node knows its cluster's newest generation
 	replayed  chan struct{}
 	oldSchema atomic.Bool
+	replaying atomic.Bool
 	rewoundAt atomic.Pointer[time.Time]
+	confirmed atomic.Uint64 // of the store's connections
 }
 
 // New returns a Coordinator. Give Retention to the journal and Probe to the breaker, then call Run.
@@ -78,7 +80,7 @@ func New(c Config) *Coordinator {
 // Retention configures the journal of a node to keep delivered records. In a cluster, replay waits for Joined.
 func (c *Coordinator) Retention(node string, keep time.Duration, clustered bool) *journal.Retention {
 	s := c.config.Store
-	r := &journal.Retention{Store: s.Checkpoints(), Node: node, Keep: keep, Interval: time.Second,
+	r := &journal.Retention{Store: s.Checkpoints(), Revisions: s.Revisions(node), Node: node, Keep: keep, Interval: time.Second,
 		NewAccounts: s.NewAccounts().Next, Rewound: c.onRewind, Replayed: c.onReplayed}
 	if s.Fence() == nil {
 		r.Interval = sqliteCheckpoint
@@ -91,11 +93,13 @@ func (c *Coordinator) Retention(node string, keep time.Duration, clustered bool)
 func (c *Coordinator) onRewind() {
 	now := c.config.Clock.Now()
 	c.rewoundAt.Store(&now)
+	c.replaying.Store(true)
 	c.config.Replica.Hold() // its balances are newer than the database's
 	_ = c.config.Breaker.Do(context.Background(), func(context.Context) error { return journal.ErrReplaying })
 }
 
 func (c *Coordinator) onReplayed() {
+	c.replaying.Store(false)
 	c.config.Replica.Restart()
 	select {
 	case c.replayed <- struct{}{}:
@@ -108,7 +112,7 @@ func (c *Coordinator) Probe(ctx context.Context) error {
 	if at := c.rewoundAt.Load(); at != nil && c.config.Clock.Since(*at).Abs() < rewindGrace {
 		return journal.ErrReplaying
 	}
-	err := c.config.Verify(ctx)
+	err := c.config.Journal().Verify(ctx)
 	c.oldSchema.Store(errors.Is(err, store.ErrSchema))
 	return err
 }
@@ -149,6 +153,7 @@ func (c *Coordinator) Run(ctx context.Context, cluster Cluster, repair Repair) e
 	for leasesStale := false; ; {
 		c.exchange(cluster)
 		c.save()
+		c.confirmAhead(ctx)
 		if leasesStale && !c.config.Breaker.Open() {
 			leasesStale = c.recallLeases(ctx, repair) != nil
 		}

@@ -1,28 +1,46 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Direct makes writes of money that need the store's answer and have no place in an outage. It retains them like the
+// Direct makes writes that need the store's answer and have no place in an outage. It retains them like the
 // journal's records.
 type Direct struct{ j *Journal }
 
 // Direct returns the journal's.
 func (j *Journal) Direct() Direct { return Direct{j} }
 
-// PostEntry is the store's. The entry is on this node's disk too when it returns.
+// PostEntry is the store's. The entry and its audit entry are on this node's disk and on the reachable nodes when it returns.
 func (d Direct) PostEntry(ctx context.Context, e store.LedgerEntry) (store.LedgerEntry, error) {
+	var audit store.TrailEntry
+	if clerk := store.ClerkOf(ctx); clerk != nil {
+		ctx = store.WithClerk(ctx, func(before, after any) (store.TrailEntry, bool) {
+			entry, changed := clerk(before, after)
+			if changed { // the store may ask again, to retry or to correct the balance
+				entry.ID = cmp.Or(audit.ID, entry.ID)
+				audit = entry
+			}
+			return entry, changed
+		})
+	}
 	retain := d.j.retention.begin()
 	posted, err := d.j.store.PostEntry(ctx, e)
-	if err == nil {
-		retain(record{Key: accountKey(e.AccountID), body: &entryPosted{posted}})
-		d.j.retention.sync()
+	if err != nil {
+		return posted, err
 	}
-	return posted, err
+	records := []record{{Key: accountKey(e.AccountID), body: &entryPosted{posted}}}
+	if audit.ID != "" {
+		records = append(records, record{Key: trailKey(audit.ID), body: &trailEntered{audit}})
+	}
+	retain(records...)
+	d.j.retention.sync()
+	d.j.retention.share(ctx, records...)
+	return posted, nil
 }
 
 // SettleStay is the store's.
@@ -31,6 +49,9 @@ func (d Direct) SettleStay(ctx context.Context, x store.XDR) (settled bool, err 
 		settled, err = d.j.store.SettleStay(ctx, x)
 		return err
 	})(ctx)
+	if err == nil {
+		d.j.copyCharge(&staySettled{x})
+	}
 	return settled, err
 }
 

@@ -27,6 +27,9 @@
 // restore. retention.go manages them and the checkpoint in the database; replay.go replays them, while new records
 // wait. "Not found" counts as an answer only once the checkpoint shows that the database has lost nothing.
 //
+// Configuration changes and payments are also retained by the other nodes (shared.go), so any node can replay them. They go
+// first (revisions.go), unless an operator holds the replay (hold.go).
+//
 // # Failures
 //
 //   - The database is unavailable: one record is retried continually, at least every second.

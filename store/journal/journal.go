@@ -177,6 +177,7 @@ func (j *Journal) survey() error {
 			j.expect(r.Key, r.body)
 			if !strings.HasPrefix(r.Key, replayedKey) {
 				j.remember(r)
+				j.copyCharge(r.body)
 			}
 		}
 	}
@@ -199,6 +200,9 @@ func (j *Journal) open(e wal.Entry) (r record) {
 		if r.Body = e.Body; r.At.IsZero() {
 			r.At = j.clock.Now()
 		}
+	}
+	if b, is := r.body.(*revised); is {
+		b.config = j.config.Retention
 	}
 	r.seq, r.text = e.Seq, e.Body
 	return r
@@ -249,6 +253,9 @@ func (j *Journal) Close() (err error) {
 
 // Verify returns an error unless the store answers, and has all that was delivered to it.
 func (j *Journal) Verify(ctx context.Context) error { return j.retention.verify(ctx) }
+
+// Current returns a channel that is closed when the journal has compared the store with its retained records, and replayed them.
+func (j *Journal) Current() <-chan struct{} { return j.retention.caughtUp() }
 
 // append keeps records, all or none, and returns when they are on the disk. Essential is what money
 // depends on. In a write of an outbox, the outbox waits for the disk instead.

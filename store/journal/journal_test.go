@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // Conferences begin and end while the store fails by chance, before and after
@@ -283,6 +284,8 @@ func TestRecordsAreReadBack(t *testing.T) {
 		&entryPosted{store.LedgerEntry{ID: "e", AccountID: "a", At: t0, Kind: store.EntryRefund, Amount: -1, Author: "alice"}},
 		&reservationRaised{p.ID, money.Unit, new(money.Amount(0))}, &checkpointed{7},
 		&exportBatched{Number: 2, Places: map[store.ParticipantID]int64{"p": 1 << 60}}, &accountCreated{Account: w.account},
+		&revised{Revision: revision.Revision{Header: revision.Header{ID: "r", Number: 1 << 60, At: t0, Author: "alice"}, Rows: []byte{0, 255}}},
+		&replayOrdered{Holds: []Hold{{"h", "alice", t0}}, Released: []string{"g"}, LeftOut: []revision.Header{{ID: "r", At: t0}}},
 	}
 	seen := map[string]bool{}
 	for _, b := range bodies {

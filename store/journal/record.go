@@ -251,6 +251,8 @@ var kinds = map[string]func() body{
 	"export-batch":       func() body { return new(exportBatched) },
 	"ledger-entry":       func() body { return new(entryPosted) },
 	"reservation-raised": func() body { return new(reservationRaised) },
+	"revision":           func() body { return new(revised) },
+	"replay-order":       func() body { return new(replayOrdered) },
 	"checkpoint":         func() body { return new(checkpointed) },
 }
 
@@ -302,6 +304,10 @@ func kindOf(b body) string {
 		return "ledger-entry"
 	case *reservationRaised:
 		return "reservation-raised"
+	case *revised:
+		return "revision"
+	case *replayOrdered:
+		return "replay-order"
 	case *checkpointed:
 		return "checkpoint"
 	}

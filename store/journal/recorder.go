@@ -292,6 +292,7 @@ func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, er
 	key := j.keyOf(string(x.ID), roomKey(x.RoomID))
 	unkept := j.append(ctx, true, record{Key: key, body: &staySettled{x}})
 	if unkept == nil {
+		j.copyCharge(&staySettled{x})
 		return true, nil
 	}
 	err = j.direct(ctx, key, func(ctx context.Context) error {

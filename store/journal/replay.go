@@ -20,7 +20,7 @@ import (
 type replay struct {
 	*retention
 	at       store.Checkpoint
-	surveyed uint64 // up to this position accounts and ledger entries are delivered
+	surveyed uint64 // up to this position the configuration and ledger entries are delivered
 }
 
 // checkpointed is retained after each checkpoint. If the store has an earlier one, it has lost commits.
@@ -44,7 +44,7 @@ func (r *replay) run(ctx context.Context) error {
 	}
 }
 
-// survey finds out whether commits are lost, and delivers accounts and ledger entries ahead of all else: other nodes may be
+// survey finds out whether commits are lost, and delivers the configuration and ledger entries ahead of all else: other nodes may be
 // done sooner, and must not end calls for want of a top-up.
 func (r *replay) survey(ctx context.Context) error {
 	end := r.log.Last()
@@ -52,7 +52,7 @@ func (r *replay) survey(ctx context.Context) error {
 	found := store.Rewind{Journal: r.id, From: r.at.At, NoticedAt: r.journal.clock.Now().UTC()}
 	// The node has run before this journal: under an older release, or with another disk.
 	found.Incomplete = r.at.Position == 0 && !r.at.At.IsZero() && r.log.Usage().Since.Sub(r.at.At) > store.CheckpointSlack
-	var accounts, entries []record
+	var revisions, accounts, entries []record
 	next, repeated := r.at.Position+1, r.rewound.Load()
 	err := r.log.Read(r.at.Position, end, func(e retained.Entry) bool {
 		found.Incomplete, next = found.Incomplete || e.Position != next, e.Position+1
@@ -60,6 +60,8 @@ func (r *replay) survey(ctx context.Context) error {
 			return true
 		}
 		switch rec := r.open(e); b := rec.body.(type) {
+		case *revised:
+			revisions = append(revisions, rec)
 		case *accountCreated:
 			accounts = append(accounts, rec)
 		case *entryPosted:
@@ -86,11 +88,30 @@ func (r *replay) survey(ctx context.Context) error {
 		}
 	}
 	r.surveyed = end
-	return r.deliverSingly(ctx, append(accounts, entries...))
+	if err := r.restoreConfiguration(ctx, revisions, accounts); err != nil {
+		return err
+	}
+	return r.deliverSingly(ctx, entries)
+}
+
+func (r *replay) restoreConfiguration(ctx context.Context, revisions, accounts []record) error {
+	lost, err := r.lostRevisions(ctx, revisions)
+	if err != nil {
+		return err
+	}
+	if len(lost) > 0 { // also in the last second, which no checkpoint shows
+		r.noticed()
+	}
+	if r.rewound.Load() {
+		if err := r.awaitRelease(ctx, lost); err != nil {
+			return err
+		}
+	}
+	return r.redo(ctx, lost, accounts)
 }
 
 func goesFirst(text []byte) bool {
-	return hasKind(text, "account-created") || hasKind(text, "ledger-entry")
+	return hasKind(text, "revision") || hasKind(text, "account-created") || hasKind(text, "ledger-entry")
 }
 
 // hasKind saves decoding a record, whose kind comes first.
@@ -210,7 +231,7 @@ const replayedKey = "replayed/"
 
 // handOver gives records that the store does not take now to the ordinary delivery. That waits for the records of other
 // nodes, or makes dead letters.
-func (r *replay) handOver(records ...record) (err error) {
+func (r *retention) handOver(records ...record) (err error) {
 	if len(records) == 0 {
 		return nil
 	}

@@ -118,9 +118,9 @@ func (r *retentive) whole(reserved money.Amount) {
 
 func (r *retentive) rewinds() []store.Rewind {
 	r.Helper()
-	list, _, err := r.Store.Checkpoints().Rewinds(r.Context())
+	evidence, err := r.Store.Checkpoints().Losses(r.Context())
 	r.must(err)
-	return list
+	return evidence.Rewinds
 }
 
 // dump returns a function that takes the database back to now.

@@ -33,7 +33,14 @@ type Checkpoints interface {
 type Retention struct {
 	Store Checkpoints
 	Node  string
-	// NewAccounts returns those that it has not returned before. Every node retains them, because its charges need them.
+	// Revisions replays the configuration changes of Direct.Revise, which Sealer encrypts.
+	Revisions Revisions
+	Sealer    Sealer
+	// Share gives lines to the other nodes' Copies.Receive, and returns the nodes that lack them after a bounded wait. Charged
+	// is told of each settlement, and must not wait. Both are nil on a single node.
+	Share   func(ctx context.Context, lines []byte) (unreached []string)
+	Charged func(store.XDR)
+	// NewAccounts returns those that it has not returned before. The node's charges need them, and not every node shares its revisions.
 	NewAccounts func(context.Context) ([]store.NewAccount, error)
 	// Keep is how long records are kept, as far as the journal's size allows.
 	Keep time.Duration
@@ -56,10 +63,11 @@ type retention struct {
 	log     *retained.Log
 	file    string // of identity
 	id      store.JournalID
-	origin  string
 	wake    chan struct{}
+	orders  orders
 
 	mu       sync.Mutex
+	origin   string        // written by run
 	position uint64        // of the store's checkpoint
 	resumes  uint64        // how often the checkpoint was resumed
 	stale    uint64        // position of the last record whose write began before that
@@ -89,6 +97,10 @@ func openRetention(j *Journal, c Retention) (r *retention, err error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.file, err)
+	}
+	r.orders.file = filepath.Join(dir, "hold.json")
+	if r.orders.sum, err = durable.ReadJSON[replayOrdered](r.orders.file); err != nil {
+		return nil, fmt.Errorf("read the hold of the replay: %w", err)
 	}
 	r.id, r.origin = store.JournalID{Node: c.Node, ID: kept.ID}, kept.Origin
 	return r, nil
@@ -178,7 +190,9 @@ func (r *retention) resume(ctx context.Context) error {
 		if err := durable.WriteJSON(r.file, identity{r.id.ID, origin}); err != nil {
 			r.warn(err)
 		}
+		r.mu.Lock()
 		r.origin = origin
+		r.mu.Unlock()
 	}
 	r.log.SkipTo(attempt.at.Position)
 	if fault.Planted(fault.ReplaySkipped) {
@@ -305,7 +319,11 @@ func (r *retention) awaits(rec record, err error) bool {
 	if r == nil || !errors.Is(err, store.ErrNotFound) {
 		return false
 	}
-	return strings.HasPrefix(rec.Key, replayedKey) || r.rewound.Load() || r.journal.clock.Since(time.Unix(r.replayedAt.Load(), 0)) < othersTime
+	return strings.HasPrefix(rec.Key, replayedKey) || r.replayedLately()
+}
+
+func (r *retention) replayedLately() bool {
+	return r.rewound.Load() || r.journal.clock.Since(time.Unix(r.replayedAt.Load(), 0)) < othersTime
 }
 
 // begin is called before a write to the store. The function that it returns retains the write's records once it has succeeded.

@@ -89,6 +89,9 @@ func (l *Logins) readRecent(ctx context.Context) error {
 	maps.DeleteFunc(changes.Users, func(name, change string) bool { return l.recentUsers[name].change == change })
 	l.mu.RUnlock()
 	users, rules, err := readChanged(ctx, r.source, changes)
+	if err == nil && (len(changes.Users) > 0 || changes.Rules) {
+		err = r.confirm(ctx)
+	}
 	if err != nil {
 		return err
 	}

@@ -40,6 +40,8 @@ type Config struct {
 	// Patience bounds one reading of everything or of balances; QuickPatience, a look at
 	// what has changed; Silence, how long each of them waits for the next row.
 	Patience, QuickPatience, Silence time.Duration
+	// Confirm returns an error if the store may lack changes that the copy has, so that it must not replace them. It may be nil.
+	Confirm func(context.Context) error
 }
 
 // DefaultConfig keeps a copy at a path: a second behind, and good for a day.
@@ -296,6 +298,9 @@ func due(last, now time.Time, every time.Duration) bool {
 func (r *Replica) all(ctx context.Context, now time.Time) error {
 	slow, cancel := context.WithTimeout(ctx, r.config.Patience)
 	defer cancel()
+	if err := r.confirm(slow); err != nil {
+		return err
+	}
 	if err := r.copier.All(slow, now); err != nil {
 		return err
 	}
@@ -313,6 +318,13 @@ func (r *Replica) all(ctx context.Context, now time.Time) error {
 		r.logger.Warn("failed to prune the database's change log; the next full refresh tries again", "error", err)
 	}
 	return nil
+}
+
+func (r *Replica) confirm(ctx context.Context) error {
+	if r.config.Confirm == nil || r.Usable() != nil {
+		return nil
+	}
+	return r.config.Confirm(ctx)
 }
 
 // forget lets the store forget notes from before t, a few at a time.

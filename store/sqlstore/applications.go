@@ -28,6 +28,8 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 	row := []any{p.ID, p.CustomerID, p.AccountID, p.Name, p.URL, p.FallbackURL, p.Script, p.StatusURL, variables, p.Secret, flag(p.Phones),
 		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers), p.Dialect, strings.Join(p.Carriers, ",")}
 	return s.transact(ctx, "put application "+p.Name, func(q tx) error {
+		q.watch(ctx, applications, "id", p.ID)
+		q.watch(ctx, applications, "account_id", p.AccountID)
 		if err := there(ctx, q, accounts, p.AccountID); err != nil {
 			return err
 		}
@@ -101,6 +103,7 @@ func (s *Store) ListApplications(ctx context.Context, sc store.Scope, p store.Pa
 
 func (s *Store) DeleteApplication(ctx context.Context, sc store.Scope, id store.ApplicationID) error {
 	return s.transact(ctx, "remove application", func(q tx) error {
+		q.watch(ctx, applications, "id", id)
 		var w where
 		w.and("id = ?", id).accountScope(sc, ofAccount)
 		old, err := scanApplication(queryRow(ctx, q, "SELECT "+applicationColumns+" FROM application"+w.text(), w.args...))

@@ -45,6 +45,8 @@ func (s *Store) Logo(ctx context.Context, id store.LogoID) ([]byte, error) {
 
 func (s *Store) EditBrand(ctx context.Context, c store.CustomerID, e store.BrandEdit) (b store.Brand, err error) {
 	err = s.transact(ctx, "edit the branding", func(q tx) error {
+		q.watch(ctx, brands, "customer_id", c)
+		q.watch(ctx, "brand_logo", "customer_id", c)
 		if err := there(ctx, q, customers, c); err != nil {
 			return err
 		}

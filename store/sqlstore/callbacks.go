@@ -33,6 +33,8 @@ func (s *Store) PutCallbackPhone(ctx context.Context, p store.CallbackPhone) err
 		return fmt.Errorf("put callback: %w", err)
 	}
 	return s.transact(ctx, "put callback "+p.Number, func(q tx) error {
+		q.watch(ctx, callbacks, "number", p.Number)
+		q.watch(ctx, "customer_callback_phone", "number", p.Number)
 		if err := there(ctx, q, accounts, p.AccountID); err != nil {
 			return err
 		}
@@ -127,6 +129,8 @@ func (s *Store) ListCallbackPhones(ctx context.Context, sc store.Scope, p store.
 
 func (s *Store) DeleteCallbackPhone(ctx context.Context, sc store.Scope, number string) error {
 	return s.transact(ctx, "delete callback "+number, func(q tx) error {
+		q.watch(ctx, callbacks, "number", number)
+		q.watch(ctx, "customer_callback_phone", "number", number)
 		query, args := callbackQuery(sc, number)
 		found, err := rows(ctx, q, scanCallback, query, args...)
 		if err != nil {

@@ -47,6 +47,7 @@ func (s *Store) ListCallLinks(ctx context.Context, c store.CustomerID, now time.
 
 func (s *Store) DeleteCallLink(ctx context.Context, c store.CustomerID, id store.CallLinkID) error {
 	return s.transact(ctx, "revoke call link", func(q tx) error {
+		q.watch(ctx, callLinks, "id", id)
 		old, err := scanCallLink(queryRow(ctx, q, "DELETE FROM call_link WHERE id = $1 AND customer_id = $2 RETURNING "+callLinkColumns, id, c))
 		if err != nil {
 			return q.gone(err)
@@ -61,6 +62,7 @@ func (s *Store) DeleteCallLink(ctx context.Context, c store.CustomerID, id store
 // RevokeCallLinks notes no change of the links, because the version alone refuses them.
 func (s *Store) RevokeCallLinks(ctx context.Context, c store.CustomerID) error {
 	_, err := s.editOffice(ctx, c, func(q tx, o *store.Office) error {
+		q.watch(ctx, callLinks, "customer_id", c)
 		o.CallLinkVersion++
 		_, err := q.ExecContext(ctx, "DELETE FROM call_link WHERE customer_id = $1", c)
 		return err

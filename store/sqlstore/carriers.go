@@ -61,6 +61,7 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 		return fmt.Errorf("put carrier: %w", err)
 	}
 	return s.transact(ctx, fmt.Sprintf("put carrier %q", c.Name), func(q tx) error {
+		q.watch(ctx, carriers, "id", c.ID)
 		old, err := was(ctx, q, scanCarrier, "SELECT "+carrierColumns+" FROM carrier WHERE id = $1", c.ID)
 		if err != nil {
 			return err
@@ -91,6 +92,8 @@ func (s *Store) CarrierNamed(ctx context.Context, idOrName string) (store.Carrie
 
 func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 	return s.transact(ctx, "delete carrier "+string(id), func(q tx) error {
+		q.watch(ctx, carriers, "id", id)
+		q.watch(ctx, "route", "carrier_id", id)
 		if _, err := q.ExecContext(ctx, "DELETE FROM route WHERE carrier_id = $1", id); err != nil {
 			return err
 		}
@@ -124,6 +127,7 @@ func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 		part = r.When.String()
 	}
 	return s.transact(ctx, "create route", func(q tx) error {
+		q.watch(ctx, "route", "id", r.ID)
 		n, err := insert(ctx, q, "route", routeColumns, "ON CONFLICT (id) DO NOTHING", r.ID, r.CarrierID, r.Prefix, r.Priority, r.Weight, part, r.Zone)
 		if err != nil || n == 0 {
 			return err
@@ -141,6 +145,7 @@ func (s *Store) ListRoutes(ctx context.Context) ([]store.Route, error) {
 
 func (s *Store) DeleteRoute(ctx context.Context, id store.RouteID) error {
 	return s.transact(ctx, "delete route "+string(id), func(q tx) error {
+		q.watch(ctx, "route", "id", id)
 		old, err := scanRoute(q.QueryRowContext(ctx, "DELETE FROM route WHERE id = $1 RETURNING "+routeColumns, id))
 		if err != nil {
 			return q.gone(err)

@@ -32,6 +32,7 @@ func (s *Store) create(ctx context.Context, what, unique string, made any, table
 func (s *Store) createFor(ctx context.Context, what, unique string, made any, c store.CustomerID, table entity, columns string, args ...any) error {
 	id := fmt.Sprint(args[0])
 	return s.transact(ctx, what, func(q tx) error {
+		q.watch(ctx, table, "id", id)
 		if err := there(ctx, q, customers, c); err != nil {
 			return err
 		}
@@ -197,6 +198,7 @@ func (s *Store) UpdateCallRule(ctx context.Context, r store.CallRule) error {
 		return fmt.Errorf("change call rule: %w", err)
 	}
 	return s.transact(ctx, "change call rule "+string(r.ID), func(q tx) error {
+		q.watch(ctx, callRules, "id", r.ID)
 		old, err := scanRule(queryRow(ctx, q, "SELECT "+ruleColumns+" FROM call_rule WHERE id = $1", r.ID))
 		if err != nil {
 			return err
@@ -217,6 +219,7 @@ func (s *Store) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
 
 func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
 	return s.transact(ctx, "delete call rule "+string(id), func(q tx) error {
+		q.watch(ctx, callRules, "id", id)
 		old, err := scanRule(queryRow(ctx, q, "DELETE FROM call_rule WHERE id = $1 RETURNING "+ruleColumns, id))
 		if err != nil {
 			return q.gone(err)
@@ -348,6 +351,7 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		return fmt.Errorf("change API token: %w", err)
 	}
 	return s.transact(ctx, fmt.Sprintf("change API token %q", t.Name), func(q tx) error {
+		q.watch(ctx, apiTokens, "id", t.ID)
 		old, err := scanToken(queryRow(ctx, q, "SELECT "+tokenColumns+" FROM api_token WHERE id = $1", t.ID))
 		if err != nil {
 			return err
@@ -372,6 +376,7 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 
 func (s *Store) DeleteToken(ctx context.Context, id store.TokenID) error {
 	return s.transact(ctx, "delete API token", func(q tx) error {
+		q.watch(ctx, apiTokens, "id", id)
 		old, err := scanToken(queryRow(ctx, q, "DELETE FROM api_token WHERE id = $1 RETURNING "+tokenColumns, id))
 		if err != nil {
 			return q.gone(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // entity is a kind of thing whose changes copies follow: the name of its table.
@@ -69,7 +70,7 @@ const forgetAtOnce = 1000
 
 // ForgetChanges removes notes of changes from before t, some of them at a time, and says
 // how many: ask again until none is left. Copies that have not been refreshed since then
-// have to be made anew.
+// have to be made anew. Revisions that can no longer be replayed go with them.
 func (s *Store) ForgetChanges(ctx context.Context, t time.Time) (forgotten int, err error) {
 	err = s.transact(ctx, fmt.Sprint("prune the change log before ", t.UTC()), func(q tx) error {
 		r, err := q.ExecContext(ctx, "DELETE FROM change WHERE (at, id) IN (SELECT at, id FROM change WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce)
@@ -78,6 +79,8 @@ func (s *Store) ForgetChanges(ctx context.Context, t time.Time) (forgotten int, 
 		}
 		n, err := r.RowsAffected()
 		forgotten = int(n)
+		q.later.exec("DELETE FROM revision WHERE id IN (SELECT id FROM revision WHERE at < $1 ORDER BY at LIMIT $2)",
+			micros(t.Add(-revision.Lifetime)), forgetAtOnce)
 		return err
 	})
 	return forgotten, err

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/losses"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // Checkpoints keeps how far the database has each node's journal.
@@ -99,26 +101,53 @@ func (c Checkpoints) RecordRewind(ctx context.Context, w store.Rewind) error {
 	})
 }
 
-// Rewinds lists those that no operator has acknowledged, by their beginning, and the times of each node's checkpoints in ascending order.
-// A node has one for each disk that it has had.
-func (c Checkpoints) Rewinds(ctx context.Context) (list []store.Rewind, checkpoints map[string][]time.Time, err error) {
+// Time returns that of a journal's checkpoint; zero if it has none.
+func (c Checkpoints) Time(ctx context.Context, j store.JournalID) (at time.Time, err error) {
+	err = c.s.readAll(ctx, "read the checkpoint of node "+j.Node, func(p *pipeline) {
+		p.query(func(r scanner) error { return r.Scan(instant{&at}) }, "SELECT at FROM journal_checkpoint WHERE node = $1 AND journal = $2", j.Node, j.ID)
+	})
+	return at, err
+}
+
+// RecordCopy records that the database has a node's charges of a period.
+func (c Checkpoints) RecordCopy(ctx context.Context, delivered losses.Copy) error {
+	return c.s.pipelined(ctx, "record the copied charges of node "+delivered.Node, func(r runner) error {
+		p := c.s.newPipeline()
+		p.exec("DELETE FROM journal_copy WHERE copied_until < $1", micros(delivered.From.Add(-revision.Lifetime)))
+		p.insert("journal_copy", "node, holder, copied_from, copied_until",
+			"ON CONFLICT (node, holder, copied_from) DO UPDATE SET copied_until = excluded.copied_until",
+			[][]any{{delivered.Node, delivered.Holder, micros(delivered.From), micros(delivered.Until)}})
+		return r.run(ctx, p)
+	})
+}
+
+// Losses returns the evidence of lost commits that no operator has acknowledged.
+func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) {
+	const since = " > (SELECT MIN(lost_from) FROM database_rewind WHERE acknowledged_at = 0) - $1"
+	slack := store.CheckpointSlack.Microseconds()
 	err = c.s.readAll(ctx, "list the database's lost commits", func(p *pipeline) {
-		list, checkpoints = nil, map[string][]time.Time{}
-		p.query(func(r scanner) error {
-			var w store.Rewind
-			err := r.Scan(&w.Journal.Node, &w.Journal.ID, instant{&w.From}, instant{&w.To}, instant{&w.NoticedAt}, &w.Incomplete)
-			list = append(list, w)
-			return err
-		}, "SELECT node, journal, lost_from, lost_to, noticed_at, incomplete FROM database_rewind WHERE acknowledged_at = 0 ORDER BY lost_from")
+		e = losses.Evidence{Checkpoints: map[string][]time.Time{}}
+		p.query(collect(&e.Rewinds, func(r scanner) (w store.Rewind, err error) {
+			err = r.Scan(&w.Journal.Node, &w.Journal.ID, instant{&w.From}, instant{&w.To}, instant{&w.NoticedAt}, &w.Incomplete)
+			return w, err
+		}), "SELECT node, journal, lost_from, lost_to, noticed_at, incomplete FROM database_rewind WHERE acknowledged_at = 0 ORDER BY lost_from")
 		p.query(func(r scanner) error {
 			var node string
 			var at time.Time
 			err := r.Scan(&node, instant{&at})
-			checkpoints[node] = append(checkpoints[node], at)
+			e.Checkpoints[node] = append(e.Checkpoints[node], at)
 			return err
 		}, "SELECT node, at FROM journal_checkpoint ORDER BY at")
+		p.query(collect(&e.Copies, func(r scanner) (v losses.Copy, err error) {
+			err = r.Scan(&v.Node, &v.Holder, instant{&v.From}, instant{&v.Until})
+			return v, err
+		}), "SELECT node, holder, copied_from, copied_until FROM journal_copy WHERE copied_until"+since+" ORDER BY copied_from", slack)
+		p.query(collect(&e.Conflicts, func(r scanner) (v losses.Conflict, err error) {
+			err = r.Scan(instant{&v.At}, &v.Node, &v.Reason)
+			return v, err
+		}), "SELECT at, node, reason FROM revision WHERE reason <> '' AND at"+since+" ORDER BY number", slack)
 	})
-	return list, checkpoints, err
+	return e, err
 }
 
 // Acknowledge takes all rewinds off the list, and returns how many.

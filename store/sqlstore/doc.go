@@ -6,8 +6,8 @@
 // # One SQL for all
 //
 // Times are BIGINT microseconds, money is BIGINT, ids are text, and Go generates them all. There are no arrays, now(),
-// generated keys or divisions. [dialect] has the few differences. There are three exceptions. Only PostgreSQL is asked
-// which server it is (fence.go, checkpoints.go). A [pipeline] locks rows and fails its guards by SQL that only
+// generated keys or divisions. [dialect] has the few differences. There are four exceptions. Only PostgreSQL is asked
+// which server it is (fence.go, checkpoints.go). SQLite has no sequence for the numbers of revisions (capture.go). A [pipeline] locks rows and fails its guards by SQL that only
 // PostgreSQL and CockroachDB know; SQLite has one writer, and needs neither. And only CockroachDB is asked about
 // regions (regions.go), schema locks (schemalock.go) and its licence (licence.go).
 //
@@ -18,7 +18,8 @@
 //  2. Add the column to the type in package store, and to the columns and the scan function of its role here.
 //  3. If call setup reads a new table, add it to parts in copy.go, so that it is in the nodes' replicas. Add every new
 //     table to a list in regions.go, unless it belongs in the primary region.
-//  4. Test it in package storetest, which runs on every database.
+//  4. If operators change a new table, add it to revisedTables, so that its changes survive a failover.
+//  5. Test it in package storetest, which runs on every database.
 //
 // A new SQLite file starts from baseline.sql, and gets only the later migrations. Before a release, move the baseline up:
 // CONCLAVE_UPDATE_GOLDEN=1 go test -run TestBaseline ./store/sqlstore.
@@ -34,7 +35,10 @@
 // transaction, and writes with one guarded pipeline at READ COMMITTED. Other transactions send BEGIN with their first
 // statement, and audit entries and change notes with COMMIT (session.go).
 //
-// These are serializable. A transaction is retried from the beginning after a serialization conflict or a broken
+// A transaction that changes the configuration makes a revision of its rows (capture.go), which the journal retains, and
+// replays if the database loses it (redo.go).
+//
+// Transactions are serializable by default. A transaction is retried from the beginning after a serialization conflict or a broken
 // connection. If the connection breaks at COMMIT, the outcome is unknown. Retrying is right in either case, because
 // every write names an id and is idempotent. If the result depends on who was first, the retry finds its own mark in
 // the rows ([tx.unsure]).

@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // save writes the changes of the last pass in one transaction. errGuard or a violated constraint means that others have
@@ -31,10 +32,11 @@ func (d *draft) save(ctx context.Context) error {
 	if s.tx != nil {
 		return s.tx.run(ctx, p)
 	}
-	unsure := false
+	unsure, revised := false, d.capture()
 	err = s.retry(ctx, "write", func() (class, error) {
-		committing, err := s.attempt(ctx, readCommitted, false, func(q tx) error {
+		committing, err := s.attempt(ctx, readCommitted, false, revised, func(q tx) error {
 			*q.later = *p
+			q.later.statements = slices.Clip(p.statements) // each attempt appends its own
 			return nil
 		})
 		c := s.dialect.classify(err)
@@ -44,18 +46,46 @@ func (d *draft) save(ctx context.Context) error {
 		unsure = unsure || committing
 		return c, err
 	})
-	if err == nil || !unsure {
+	if err != nil && unsure {
+		err = d.findCommit(ctx, revised, err)
+	}
+	if err != nil {
 		return err
 	}
-	// If the attempt whose answer was lost has committed, the next one has failed at its first note.
-	n, unknown := find(ctx, s, "look for an earlier commit", scanCount, "SELECT COUNT(*) FROM change WHERE at = $1 AND id = $2", at, d.notes[0].id)
+	return revised.publish(ctx)
+}
+
+// findCommit returns nil if an attempt whose answer was lost has committed. The next one has then failed at its first note.
+func (d *draft) findCommit(ctx context.Context, revised *capture, failure error) error {
+	found := false
+	err := d.store.readAll(ctx, "look for an earlier commit", func(p *pipeline) {
+		p.query(func(scanner) error { found = true; return nil }, "SELECT 1 FROM change WHERE at = $1 AND id = $2", d.notes[0].at, d.notes[0].id)
+		if revised != nil {
+			p.query(revised.scanNumber, "SELECT number FROM revision WHERE id = $1", revised.header.ID)
+		}
+	})
 	switch {
-	case unknown != nil:
-		return fmt.Errorf("it is unknown whether the transaction was committed: %w", unknown)
-	case n > 0:
+	case err != nil:
+		return fmt.Errorf("it is unknown whether the transaction was committed: %w", err)
+	case found:
 		return nil
 	}
-	return err
+	return failure
+}
+
+// capture returns the changes of the last pass; nil if the store records none.
+func (d *draft) capture() *capture {
+	c := d.store.newCapture()
+	if c == nil {
+		return nil
+	}
+	for _, t := range d.tables {
+		t.capture(c)
+	}
+	for _, entry := range d.ledger {
+		c.add("ledger_entry", revision.Change{After: clean(entry)})
+	}
+	return c
 }
 
 // plan makes the statements. The rows that calls read and update come last, so that they are locked for the shortest time.

@@ -26,6 +26,7 @@ func (s *Store) PutGroup(ctx context.Context, g store.Group) error {
 	}
 	row := groupRow(g)
 	return s.transact(ctx, "put group "+g.Name, func(q tx) error {
+		q.watch(ctx, groups, "id", g.ID)
 		if err := there(ctx, q, accounts, g.AccountID); err != nil {
 			return err
 		}
@@ -95,6 +96,7 @@ func (s *Store) ListGroups(ctx context.Context, sc store.Scope, p store.Page) ([
 
 func (s *Store) DeleteGroup(ctx context.Context, sc store.Scope, id store.GroupID) error {
 	return s.transact(ctx, "remove group", func(q tx) error {
+		q.watch(ctx, groups, "id", id)
 		var w where
 		w.and("id = ?", id).scope(sc, "customer_id")
 		old, err := scanGroup(queryRow(ctx, q, "DELETE FROM call_group"+w.text()+" RETURNING "+groupColumns, w.args...))

@@ -68,7 +68,7 @@ func (*lockWatcher) TraceBatchEnd(context.Context, *pgx.Conn, pgx.TraceBatchEndD
 
 // TestPostgreSQL runs the suite of all operations, and checks that each of their transactions takes its locks in the same order.
 func TestPostgreSQL(t *testing.T) {
-	storetest.Run(t, func(t *testing.T) store.Store { return openWatched(t, t.Errorf) })
+	storetest.Run(t, func(t *testing.T) store.Store { return replaying(t, openWatched(t, t.Errorf)) })
 }
 
 func openWatched(t *testing.T, report func(string, ...any)) *Store {

@@ -29,6 +29,7 @@ func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*s
 
 func (s *Store) editOffice(ctx context.Context, c store.CustomerID, edit func(tx, *store.Office) error) (o store.Office, err error) {
 	err = s.transact(ctx, "edit the office settings", func(q tx) error {
+		q.watch(ctx, offices, "customer_id", c)
 		if err := there(ctx, q, customers, c); err != nil {
 			return err
 		}

@@ -57,6 +57,7 @@ func (s *Store) CreatePerson(ctx context.Context, p store.Person) error {
 		return fmt.Errorf("create person: %w", err)
 	}
 	return s.transact(ctx, "create person "+p.Email, func(q tx) error {
+		q.watch(ctx, "person", "id", p.ID)
 		if err := there(ctx, q, customers, p.CustomerID); err != nil {
 			return err
 		}
@@ -120,6 +121,8 @@ func (s *Store) ListPeople(ctx context.Context, sc store.Scope, p store.Page) ([
 
 func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonID, change func(*store.Person) error, keep store.TokenID) (p store.Person, err error) {
 	err = s.transact(ctx, "edit person "+string(id), func(q tx) error {
+		q.watch(ctx, "person", "id", id)
+		q.watch(ctx, apiTokens, "person_id", id)
 		var w where
 		w.and("id = ?", id).scope(sc, "customer_id")
 		old, err := scanPerson(queryRow(ctx, q, "SELECT "+personColumns+" FROM person"+w.text(), w.args...))
@@ -204,6 +207,8 @@ func endSessions(ctx context.Context, q querier, w where) error {
 
 func (s *Store) DeletePerson(ctx context.Context, sc store.Scope, id store.PersonID) error {
 	return s.transact(ctx, "remove person "+string(id), func(q tx) error {
+		q.watch(ctx, "person", "id", id)
+		q.watch(ctx, apiTokens, "person_id", id)
 		var w, sessions where
 		w.and("id = ?", id).scope(sc, "customer_id")
 		old, err := scanPerson(queryRow(ctx, q, "DELETE FROM person"+w.text()+" RETURNING "+personColumns, w.args...))
@@ -222,6 +227,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 		return fmt.Errorf("begin a session: %w", err)
 	}
 	return s.transact(ctx, "begin a session", func(q tx) error {
+		q.watch(ctx, apiTokens, "person_id", t.PersonID)
 		p, err := scanPerson(queryRow(ctx, q, "SELECT "+personColumns+" FROM person WHERE id = $1", t.PersonID))
 		if err != nil {
 			return err
@@ -255,6 +261,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 
 func (s *Store) RenewSession(ctx context.Context, id store.TokenID, until time.Time) error {
 	return s.transact(ctx, "renew a session", func(q tx) error {
+		q.watch(ctx, apiTokens, "id", id)
 		n, err := affected(q.ExecContext(ctx, "UPDATE api_token SET expires_at = $1 WHERE id = $2 AND expires_at < $1 AND person_id <> ''", micros(until), id))
 		return noted(ctx, q, apiTokens, id, n, err)
 	})
@@ -266,6 +273,7 @@ func (s *Store) ListSessions(ctx context.Context, id store.PersonID) ([]store.AP
 
 func (s *Store) EndSession(ctx context.Context, id store.PersonID, session store.TokenID) error {
 	return s.transact(ctx, "end a session", func(q tx) error {
+		q.watch(ctx, apiTokens, "id", session)
 		old, err := scanToken(queryRow(ctx, q, "DELETE FROM api_token WHERE id = $1 AND person_id = $2 AND person_id <> '' RETURNING "+tokenColumns, session, id))
 		if err != nil {
 			return q.gone(err)

@@ -11,6 +11,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/conclave-voice/conclave/store"
 )
 
 // pipeline is a list of statements that do not depend on one another's results in Go.
@@ -27,6 +29,7 @@ type pipeline struct {
 	remote     bool // the database has concurrent writers, and can lock rows
 	writes     bool
 	statements []statement
+	trail      []store.TrailEntry // that the statements insert
 }
 
 // statement is SQL with an optional common table expression before it.

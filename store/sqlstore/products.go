@@ -25,6 +25,8 @@ func (s *Store) PutProduct(ctx context.Context, p store.Product) error {
 		return fmt.Errorf("put product: %w", err)
 	}
 	return s.transact(ctx, fmt.Sprintf("put product %q", p.Name), func(q tx) error {
+		q.watch(ctx, products, "id", p.ID)
+		q.watch(ctx, "product_service", "product_id", p.ID)
 		if err := enterProduct(ctx, q, p); err != nil {
 			return err
 		}
@@ -71,6 +73,9 @@ func (s *Store) tariffsFit(ctx context.Context, q tx, ids []store.TariffID, curr
 
 func (s *Store) DeleteProduct(ctx context.Context, id store.ProductID) error {
 	return s.transact(ctx, "remove product", func(q tx) error {
+		q.watch(ctx, products, "id", id)
+		q.watch(ctx, "product_service", "product_id", id)
+		q.watch(ctx, accounts, "product_id", id)
 		old, err := wholeProduct(ctx, q, id)
 		if err != nil {
 			return q.gone(err)

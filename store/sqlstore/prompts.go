@@ -30,6 +30,8 @@ func (s *Store) PutPrompt(ctx context.Context, p store.Prompt, sound []byte) err
 		return fmt.Errorf("put prompt: %w", err)
 	}
 	return s.transact(ctx, "put prompt "+p.Name, func(q tx) error {
+		q.watch(ctx, prompts, "customer_id", p.CustomerID)
+		q.watch(ctx, "prompt_sound", "prompt_id", p.ID)
 		if err := there(ctx, q, customers, p.CustomerID); err != nil {
 			return err
 		}
@@ -114,6 +116,7 @@ func (s *Store) PromptSound(ctx context.Context, id store.PromptID) (sound []byt
 
 func (s *Store) DeletePrompt(ctx context.Context, sc store.Scope, id store.PromptID) error {
 	return s.transact(ctx, "remove prompt "+string(id), func(q tx) error {
+		q.watch(ctx, prompts, "id", id)
 		var w where
 		w.and("id = ?", id).scope(sc, "customer_id")
 		old, err := scanPrompt(q.QueryRowContext(ctx, "DELETE FROM customer_prompt"+w.text()+" RETURNING "+promptColumns, w.args...))

@@ -79,6 +79,7 @@ func (k kind[T]) read(ctx context.Context, q querier, id string, removed bool) (
 // have written a reference to the row, and blocks new ones. So the checks are repeated behind it.
 func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, fix string, free func(tx, T) error, idle string) error {
 	return s.transactAt(ctx, readCommitted, "remove "+string(k.table), func(q tx) error {
+		q.watch(ctx, k.table, "id", id)
 		old, err := k.read(ctx, q, id, false)
 		if err != nil {
 			return q.gone(err)
@@ -112,6 +113,7 @@ func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, 
 // restore undoes a removal, if nobody has the name now. free says whether anything else is in the way.
 func (k kind[T]) restore(ctx context.Context, s *Store, id string, free func(tx, T) error) (restored T, err error) {
 	err = s.transact(ctx, "restore "+string(k.table), func(q tx) error {
+		q.watch(ctx, k.table, "id", id)
 		old, err := k.read(ctx, q, id, true)
 		if errors.Is(err, sql.ErrNoRows) {
 			restored, err = k.read(ctx, q, id, false) // it is there: the call is a repetition
@@ -143,6 +145,7 @@ func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed
 		return renamed, err
 	}
 	err = s.transact(ctx, "rename "+string(k.table), func(q tx) error {
+		q.watch(ctx, k.table, "id", id)
 		old, err := k.read(ctx, q, id, false)
 		if err != nil {
 			return err

@@ -109,6 +109,9 @@ func (s *Store) UpdateRoom(ctx context.Context, sc store.Scope, r store.Room) (c
 
 func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID) error {
 	return s.transact(ctx, "remove room "+string(id), func(q tx) error {
+		q.watch(ctx, rooms, "id", id)
+		q.watch(ctx, "room_code", "room_id", id)
+		q.watch(ctx, accessNumbers, "room_id", id)
 		var w where
 		w.and("id = ?", id).accountScope(sc, ofAccount)
 		var old []store.Room

@@ -29,6 +29,8 @@ type session interface {
 	querier
 	// run runs a pipeline within the transaction.
 	run(ctx context.Context, p *pipeline) error
+	// precede runs a pipeline before the next statement, without a round trip of its own.
+	precede(ctx context.Context, p *pipeline) error
 	// commit runs a last pipeline, and commits.
 	commit(ctx context.Context, last *pipeline) error
 	// close rolls back what was not committed, and releases the connection.
@@ -41,7 +43,7 @@ func (s *Store) begin(ctx context.Context, level isolation) (session, error) {
 		return localSession{t.Tx, t}, err
 	}
 	conn, err := s.write.Conn(ctx)
-	return &remoteSession{Conn: conn, level: level}, err
+	return &remoteSession{Conn: conn, ahead: []statement{{text: "BEGIN ISOLATION LEVEL " + string(level)}}}, err
 }
 
 // localSession is a transaction of SQLite.
@@ -53,6 +55,8 @@ type localSession struct {
 func (l localSession) run(ctx context.Context, p *pipeline) error {
 	return p.runOn(ctx, texts{querier: l.prepared})
 }
+
+func (l localSession) precede(ctx context.Context, p *pipeline) error { return l.run(ctx, p) }
 
 func (l localSession) commit(ctx context.Context, last *pipeline) error {
 	if err := l.run(ctx, last); err != nil {
@@ -67,8 +71,7 @@ func (l localSession) close(context.Context) { _ = l.Rollback() } // does nothin
 // statements, where database/sql would spend a round trip on each.
 type remoteSession struct {
 	*sql.Conn
-	level isolation
-	begun bool
+	ahead []statement // go with the next message
 }
 
 // errAborted is the error of a commit after a failed statement, whose error was dropped.
@@ -80,6 +83,11 @@ func (r *remoteSession) run(ctx context.Context, p *pipeline) error {
 			return err
 		}
 	}
+	return nil
+}
+
+func (r *remoteSession) precede(_ context.Context, p *pipeline) error {
+	r.ahead = append(r.ahead, p.statements...)
 	return nil
 }
 
@@ -125,12 +133,9 @@ func (r *remoteSession) status() (status byte) {
 	return status
 }
 
-// send sends statements as one message, behind BEGIN if they are the first. It returns how many rows the last changed.
+// send sends statements as one message, behind those that are ahead. It returns how many rows the last changed.
 func (r *remoteSession) send(ctx context.Context, comment string, statements []statement) (changed int64, err error) {
-	if !r.begun {
-		r.begun = true
-		statements = slices.Concat([]statement{{text: "BEGIN ISOLATION LEVEL " + string(r.level)}}, statements)
-	}
+	statements, r.ahead = slices.Concat(r.ahead, statements), nil
 	var batch pgx.Batch
 	for _, st := range statements {
 		batch.Queue(comment+st.checked(), clean(st.args)...).Query(func(rows pgx.Rows) (err error) {
@@ -151,7 +156,7 @@ func (r *remoteSession) send(ctx context.Context, comment string, statements []s
 }
 
 func (r *remoteSession) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
-	if r.begun {
+	if len(r.ahead) == 0 {
 		return r.Conn.ExecContext(ctx, query, args...)
 	}
 	if len(args) > 0 {
@@ -165,7 +170,7 @@ func (r *remoteSession) ExecContext(ctx context.Context, query string, args ...a
 
 // QueryContext cannot take BEGIN along, because only database/sql can make sql.Rows. [queryRow] and [tx.run] can.
 func (r *remoteSession) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	if !r.begun {
+	if len(r.ahead) > 0 {
 		if _, err := r.send(ctx, "", nil); err != nil {
 			return nil, err
 		}
@@ -174,7 +179,7 @@ func (r *remoteSession) QueryContext(ctx context.Context, query string, args ...
 }
 
 func (r *remoteSession) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
-	if !r.begun {
+	if len(r.ahead) > 0 {
 		if _, err := r.send(ctx, "", nil); err != nil {
 			// A sql.Row cannot be given an error. On a closed connection the query fails, and is tried again.
 			_ = r.Raw(func(c any) error { return c.(*stdlib.Conn).Close() })
@@ -215,14 +220,14 @@ func (p *pipeline) messages() iter.Seq[[]statement] {
 // queryRow is QueryRowContext that can share a round trip with BEGIN.
 func queryRow(ctx context.Context, q querier, query string, args ...any) scanner {
 	if t, ok := q.(tx); ok {
-		if r, ok := t.session.(*remoteSession); ok && !r.begun {
+		if r, ok := t.session.(*remoteSession); ok && len(r.ahead) > 0 {
 			return firstRow{ctx, r, query, args}
 		}
 	}
 	return q.QueryRowContext(ctx, query, args...)
 }
 
-// firstRow is the result of a transaction's first statement, which is sent when it is scanned.
+// firstRow is the result of a statement with others ahead of it, such as BEGIN. They are sent when it is scanned.
 type firstRow struct {
 	ctx     context.Context
 	session *remoteSession

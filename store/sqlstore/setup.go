@@ -40,6 +40,7 @@ func (s *Store) Inventory(ctx context.Context) (store.Inventory, error) {
 
 func (s *Store) SkipSetupStep(ctx context.Context, step string, skip bool) error {
 	return s.transact(ctx, "change the setup step "+step, func(q tx) (err error) {
+		q.watch(ctx, "skipped_setup_step", "step", step)
 		if skip {
 			_, err = insert(ctx, q, "skipped_setup_step", "step", "ON CONFLICT (step) DO NOTHING", step)
 		} else {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/jackc/pgx/v5"
@@ -17,9 +18,10 @@ import (
 // is longer than a call waits for a distant database.
 type spares struct {
 	driver.Connector
-	fence *Fence
-	mu    sync.Mutex
-	ready []*stdlib.Conn
+	fence  *Fence
+	opened atomic.Uint64
+	mu     sync.Mutex
+	ready  []*stdlib.Conn
 }
 
 // spareConnections is how many are kept ready.
@@ -68,7 +70,16 @@ func (s *spares) add(ctx context.Context) error {
 	return nil
 }
 
+// Opened counts the connections that the store has begun to use. The server can only change with one, except behind a pooler.
+func (s *Store) Opened() uint64 {
+	if s.spares == nil {
+		return 0
+	}
+	return s.spares.opened.Load()
+}
+
 func (s *spares) Connect(ctx context.Context) (driver.Conn, error) {
+	defer s.opened.Add(1)
 	if c := s.take(); c != nil {
 		return c, nil
 	}

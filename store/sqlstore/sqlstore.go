@@ -36,8 +36,9 @@ type Store struct {
 	locked     sync.Map // by store.AccountID: those that batches do not wait for again (locked.go)
 	edits      editLog  // by this Store and, as far as they have announced them, by other nodes
 	ownEdits   editLog
-	tx         *tx   // set within Once: everything happens in it
-	memo       *memo // set within a draft: it answers find and all
+	recorder   atomic.Pointer[Recorder] // nil: revisions are not recorded
+	tx         *tx                      // set within Once: everything happens in it
+	memo       *memo                    // set within a draft: it answers find and all
 }
 
 var _ store.Store = (*Store)(nil)
@@ -140,6 +141,7 @@ func (s *Store) Once(ctx context.Context, name string, seed func(ctx context.Con
 
 // within is the store of which everything happens in a transaction.
 func (s *Store) within(q tx) *Store {
+	q.capture = nil // a row may be written before a later part watches it
 	return &Store{write: s.write, read: s.read, lookups: s.lookups, dialect: s.dialect, logger: s.logger, tx: &q}
 }
 

@@ -89,7 +89,7 @@ func on(databases map[string]func(testing.TB) string, t *testing.T, run func(t *
 }
 
 func TestSQLite(t *testing.T) {
-	storetest.Run(t, func(t *testing.T) store.Store { return openMigrated(t, onSQLite.Copy(t)) })
+	storetest.Run(t, func(t *testing.T) store.Store { return replaying(t, openMigrated(t, onSQLite.Copy(t))) })
 }
 
 // TestExternal runs on the server that CONCLAVE_TEST_DSN names.

@@ -23,6 +23,7 @@ var strictly = strings.NewReplacer("/* STRICT */", "STRICT", "BIGINT", "INTEGER"
 UPDATE sqlite_schema SET sql = replace(sql, ' REFERENCES participant (id)', '') WHERE type = 'table' AND name = 'xdr';
 PRAGMA writable_schema = RESET;`,
 	"ALTER TABLE xdr DROP CONSTRAINT IF EXISTS fk_id_ref_participant;", "",
+	"CREATE SEQUENCE IF NOT EXISTS revision_number;", "",
 	"ALTER TABLE participant ALTER COLUMN conference_id DROP NOT NULL;", `PRAGMA writable_schema = ON;
 UPDATE sqlite_schema SET sql = replace(sql, 'conference_id TEXT NOT NULL', 'conference_id TEXT') WHERE type = 'table' AND name = 'participant';
 PRAGMA writable_schema = RESET;`)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -46,6 +45,7 @@ type anyTable interface {
 	incomplete() bool
 	fetch(*pipeline)
 	fetched()
+	capture(*capture)
 }
 
 // newTable adds a table to a draft. keyColumns are those of its primary key, with ", " between them.
@@ -202,34 +202,37 @@ const keysAtOnce = 250
 
 // matching yields conditions, with their arguments, that together find the rows with the keys, in the order of the keys.
 func (m manyRows) matching(columns []string, keys []key) iter.Seq2[string, []any] {
+	var tuples [][]any
+	for _, k := range slices.SortedFunc(slices.Values(keys), compareKeys) {
+		tuples = append(tuples, []any{k[0], k[1]}[:len(columns)])
+	}
+	return m.matchingTuples(columns, tuples)
+}
+
+// matchingTuples is matching for any number of columns. Neighbours that differ only in the last one share a list: not every
+// database finds "(a, b) IN" by an index.
+func (m manyRows) matchingTuples(columns []string, tuples [][]any) iter.Seq2[string, []any] {
+	last := len(columns) - 1
 	return func(yield func(string, []any) bool) {
-		for part := range slices.Chunk(slices.SortedFunc(slices.Values(keys), compareKeys), keysAtOnce) {
+		for part := range slices.Chunk(tuples, keysAtOnce) {
 			var args []any
-			parameter := func(value string) string {
+			parameter := func(value any) string {
 				if args = append(args, value); m.unnumbered {
 					return "?"
 				}
 				return fmt.Sprint("$", len(args))
 			}
-			// Keys of two columns are grouped by the first: not every database finds "(a, b) IN" by an index.
-			groups := map[string][]string{}
-			for _, k := range part {
-				if len(columns) == 1 {
-					k = key{"", k[0]}
-				}
-				groups[k[0]] = append(groups[k[0]], k[1])
-			}
 			var either []string
-			for _, first := range slices.Sorted(maps.Keys(groups)) {
-				text := ""
-				if len(columns) == 2 {
-					text = columns[0] + " = " + parameter(first) + " AND "
+			for len(part) > 0 {
+				var all, list []string
+				shared := part[0][:last]
+				for i, value := range shared {
+					all = append(all, columns[i]+" = "+parameter(value))
 				}
-				list := groups[first]
-				for i, value := range list {
-					list[i] = parameter(value)
+				for ; len(part) > 0 && slices.Equal(part[0][:last], shared); part = part[1:] {
+					list = append(list, parameter(part[0][last]))
 				}
-				either = append(either, text+columns[len(columns)-1]+" IN ("+strings.Join(list, ", ")+")")
+				either = append(either, strings.Join(append(all, columns[last]+" IN ("+strings.Join(list, ", ")+")"), " AND "))
 			}
 			if !yield(strings.Join(either, " OR "), args) {
 				return

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // rowUpdate has the values of a row as it was read, and as it is to be.
@@ -53,6 +55,21 @@ func (t *table[T]) write(p *pipeline) {
 		t.update(p, batch)
 	}
 	p.insert(string(t.name), t.columns, "", added)
+}
+
+// capture adds the written rows to a revision.
+func (t *table[T]) capture(c *capture) {
+	image := func(row *T) revision.Row {
+		if row == nil {
+			return nil
+		}
+		return clean(t.values(*row))
+	}
+	for _, id := range t.order {
+		if change := (revision.Change{Before: image(t.stored[id]), After: image(t.written[id])}); change.Row() != nil {
+			c.add(t.name, change)
+		}
+	}
 }
 
 // remove adds the statements that delete rows. It follows write, which locks and checks them.

@@ -26,6 +26,7 @@ func (s *Store) CreateTariff(ctx context.Context, t store.Tariff) error {
 
 func (s *Store) SetFreeWaiting(ctx context.Context, id store.TariffID, free bool) (t store.Tariff, err error) {
 	err = s.transact(ctx, "change tariff "+string(id), func(q tx) error {
+		q.watch(ctx, tariffs, "id", id)
 		old, err := scanTariff(queryRow(ctx, q, "SELECT "+tariffColumns+" FROM tariff WHERE id = $1", id))
 		if err != nil {
 			return err
@@ -82,6 +83,7 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 		return fmt.Errorf("put rate: %w", err)
 	}
 	return s.transact(ctx, "put rate", func(q tx) error {
+		q.watchRates(ctx, r)
 		old, err := was(ctx, q, scanRate, "SELECT "+rateColumns+" FROM tariff_rate"+oneRate, r.TariffID, r.Service, r.Prefix, micros(r.From))
 		if err != nil {
 			return err
@@ -123,6 +125,7 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 		all = append(all, rateRow(r))
 	}
 	return s.transact(ctx, "put rates", func(q tx) error {
+		q.watchRates(ctx, list...)
 		if err := enter(ctx, q, nil, store.RateList(list)); err != nil {
 			return err
 		}
@@ -141,8 +144,17 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 	})
 }
 
+func (t tx) watchRates(ctx context.Context, list ...store.Rate) {
+	keys := make([][]any, len(list))
+	for i, r := range list {
+		keys[i] = []any{r.TariffID, r.Service, micros(r.From), r.Prefix}
+	}
+	t.watchAll(ctx, "tariff_rate", rateKeyColumns, keys)
+}
+
 func (s *Store) DeleteRate(ctx context.Context, r store.Rate) error {
 	return s.transact(ctx, "delete rate", func(q tx) error {
+		q.watchRates(ctx, r)
 		old, err := scanRate(queryRow(ctx, q, "DELETE FROM tariff_rate"+oneRate+" RETURNING "+rateColumns, r.TariffID, r.Service, r.Prefix, micros(r.From)))
 		if err != nil {
 			return err

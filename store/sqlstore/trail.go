@@ -34,21 +34,24 @@ func insertTrail(_ context.Context, q tx, entries ...store.TrailEntry) error {
 func queueTrail(p *pipeline, entries ...store.TrailEntry) error {
 	var all [][]any
 	for _, e := range entries {
-		if err := e.Validate(); err != nil {
+		row, err := trailRow(e)
+		if err != nil {
 			return err
 		}
-		var fields []byte
-		if len(e.Fields) > 0 {
-			var err error
-			if fields, err = json.Marshal(e.Fields); err != nil {
-				return err
-			}
-		}
-		all = append(all, []any{e.ID, micros(e.At), e.CustomerID, findable(e.By.Name), e.By.TokenID, e.By.CustomerID, e.By.Address, e.Node.Site, e.Node.Node,
-			e.Operation, e.Object.Kind, e.Object.ID, findable(e.Object.Name), string(fields), e.Refused, e.Omitted})
+		all = append(all, row)
 	}
-	p.insert("trail_entry", trailColumns, "ON CONFLICT (id) DO NOTHING", all)
+	p.insert(trailTable, trailColumns, "ON CONFLICT (id) DO NOTHING", all)
+	p.trail = append(p.trail, entries...)
 	return nil
+}
+
+func trailRow(e store.TrailEntry) ([]any, error) {
+	if err := e.Validate(); err != nil {
+		return nil, err
+	}
+	fields, err := jsonOf(e.Fields, len(e.Fields) == 0)
+	return []any{e.ID, micros(e.At), e.CustomerID, findable(e.By.Name), e.By.TokenID, e.By.CustomerID, e.By.Address, e.Node.Site, e.Node.Node,
+		e.Operation, e.Object.Kind, e.Object.ID, findable(e.Object.Name), fields, e.Refused, e.Omitted}, err
 }
 
 // findable is a name as it is looked for: names of before may be kept in other spellings.

@@ -29,6 +29,7 @@ type tx struct {
 	manyRows // of the dialect
 	edits    *edits
 	session  session
+	capture  *capture // nil: no revision is recorded
 	// later are writes that nothing in the transaction reads. They are sent with COMMIT.
 	later *pipeline
 }
@@ -76,8 +77,14 @@ func (s *Store) transactAt(ctx context.Context, level isolation, what string, do
 		return s.wrap(what, do(*s.tx))
 	}
 	unsure := false
-	return s.retry(ctx, what, func() (class, error) {
-		committing, err := s.attempt(ctx, level, unsure, do)
+	var revised *capture
+	err := s.retry(ctx, what, func() (class, error) {
+		if unsure && revised != nil && revised.keep != nil {
+			revised.inherited = true
+		} else {
+			revised = s.newCapture()
+		}
+		committing, err := s.attempt(ctx, level, unsure, revised, do)
 		c := s.dialect.classify(err)
 		if committing && c != none && !c.aborted() {
 			unsure = true
@@ -85,18 +92,25 @@ func (s *Store) transactAt(ctx context.Context, level isolation, what string, do
 		}
 		return c, err
 	})
+	if err != nil {
+		return err
+	}
+	return s.wrap(what, revised.publish(ctx))
 }
 
 // attempt runs the transaction once, and says whether an error came from COMMIT or from the writes sent with it.
-func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, do func(q tx) error) (committing bool, err error) {
+func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, c *capture, do func(q tx) error) (committing bool, err error) {
 	t, err := s.begin(ctx, level)
 	if err != nil {
 		return false, err
 	}
 	defer t.close(ctx)
 	q := tx{querier: texts{t, s.dialect.unprepared}, unsure: unsure, manyRows: s.dialect.manyRows, edits: new(edits),
-		session: t, later: s.newPipeline()}
+		session: t, capture: c, later: s.newPipeline()}
 	if err := do(q); err != nil {
+		return false, err
+	}
+	if err := c.finish(q.later); err != nil {
 		return false, err
 	}
 	defer s.noteEdits(*q.edits) // also after an error: the commit may have succeeded

@@ -75,7 +75,7 @@ func settlement(p store.Participant) store.XDR {
 // is done once and gives the answer of the one who did it.
 func TestLostCommit(t *testing.T) {
 	cutter, dsn := newCutter(t, onPostgreSQL.Copy(t))
-	w := newWorld(t, openMigrated(t, dsn))
+	w := newWorld(t, replaying(t, openMigrated(t, dsn)).Store)
 	ctx := t.Context()
 	stay := func(t *testing.T) store.Participant {
 		p := w.newStay()

@@ -24,6 +24,7 @@ func scanWebhook(r scanner) (w store.Webhook, err error) {
 
 func (s *Store) RotateSecret(ctx context.Context, sc store.Scope, id store.WebhookID, secret string, now, until time.Time) (w store.Webhook, err error) {
 	err = s.transact(ctx, "new secret of webhook "+string(id), func(q tx) error {
+		q.watch(ctx, "webhook", "id", id)
 		old, err := webhookIn(ctx, q, sc, id)
 		if w = old; err != nil || w.Secret == secret {
 			return err
@@ -55,6 +56,7 @@ func (s *Store) CreateWebhook(ctx context.Context, w store.Webhook) error {
 		events = append(events, string(t))
 	}
 	return s.transact(ctx, "create webhook", func(q tx) error {
+		q.watch(ctx, "webhook", "id", w.ID)
 		if err := there(ctx, q, customers, w.CustomerID); err != nil {
 			return err
 		}
@@ -90,6 +92,7 @@ func webhookIn(ctx context.Context, q querier, sc store.Scope, id store.WebhookI
 
 func (s *Store) DeleteWebhook(ctx context.Context, sc store.Scope, id store.WebhookID) error {
 	return s.transact(ctx, "delete webhook "+string(id), func(q tx) error {
+		q.watch(ctx, "webhook", "id", id)
 		var w where
 		w.and("id = ?", id).scope(sc, "customer_id")
 		old, err := scanWebhook(q.QueryRowContext(ctx, "DELETE FROM webhook"+w.text()+" RETURNING "+webhookColumns, w.args...))

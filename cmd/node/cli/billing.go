@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -65,12 +66,18 @@ amount that it credits to an account, and the other way round.`,
 			if len(a.Wrong) > 0 {
 				err = errors.Join(err, fmt.Errorf("%w: see above; rows were changed or lost in the database, and docs/operator/billing.md says what to do", ErrLedger))
 			}
+			if len(a.Lost) > 0 {
+				err = errors.Join(err, errors.New("the database has lost records in a failover or a restore: see above, and conclave cluster alarms"))
+			}
 			return err
 		})}
 }
 
 func showAudit(t task, a v1.Audit) error {
 	t.done("Checked %d accounts and %d usage records; %d discrepancies.", a.Accounts, a.Records, len(a.Wrong))
+	for _, loss := range slices.Concat(a.Lost, a.Pending) {
+		t.done("%s", loss)
+	}
 	if len(a.Books) > 0 {
 		t.done("")
 		err := table(t.printer, each(a.Books), "BOOK CURRENCY SUM", func(b v1.BookSum) []any { return []any{b.Book, b.Currency, b.Sum} })

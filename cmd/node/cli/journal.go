@@ -10,14 +10,14 @@ import (
 )
 
 func journalCommand() *cobra.Command {
-	return group("journal", "Show a node's undelivered records and dead letters",
+	return group("journal", "Show undelivered records and dead letters; hold the replay for a restore",
 		`A node writes its records to a journal on its disk, and delivers them to the database in order.
 A record that the database rejects permanently becomes a dead letter: it is kept with the reason,
 and delivery continues with the next records. Requeue it once the cause is fixed. If it can never
 be delivered, discard it with a reason; it is then kept in a file. Each node has its own journal:
 choose the node with --api.`,
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{showJournal(c), requeue(c), discard(c)}
+			return []*cobra.Command{showJournal(c), requeue(c), discard(c), holdReplay(c), listLostChanges(c), releaseReplay(c)}
 		})
 }
 

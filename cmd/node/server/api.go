@@ -26,6 +26,7 @@ func (n *Node) newAPI(connections *httpserver.Connections) http.Handler {
 		Copy:     n.reader,
 		Journal:  n.journal,
 		Rewinds:  n.store.Checkpoints(),
+		Replay:   n.journal.Replay(),
 
 		Coherence: n.coherence,
 		Leases:    n.leases,
@@ -123,10 +124,11 @@ type apiStore struct {
 	*sqlstore.Store
 	copied  *replica.Reader
 	exports sqlstore.Exports
+	confirm func(context.Context) error
 }
 
 func (n *Node) apiStore() apiStore {
-	return apiStore{n.store, n.reader, n.store.Exports(n.journal.Direct().KeepBatch)}
+	return apiStore{n.store, n.reader, n.store.Exports(n.journal.Direct().KeepBatch), n.failover.AwaitConfirmation}
 }
 
 func (s apiStore) NewXDRs(ctx context.Context, sc store.Scope, f store.XDRFilter, p store.Page) ([]store.XDR, error) {
@@ -139,4 +141,12 @@ func (s apiStore) NewCorrections(ctx context.Context, sc store.Scope, f store.XD
 
 func (s apiStore) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
 	return s.copied.TokenByHash(ctx, hash)
+}
+
+// BeginSession refuses a password that was checked against a database that has lost its change.
+func (s apiStore) BeginSession(ctx context.Context, by store.Person, t store.APIToken) error {
+	if err := s.confirm(ctx); err != nil {
+		return err
+	}
+	return s.Store.BeginSession(ctx, by, t)
 }

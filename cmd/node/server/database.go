@@ -24,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 
+	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
 	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
@@ -71,16 +72,16 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	n.breaker = breaker.New(guard, func(ctx context.Context) error { return n.failover.Probe(ctx) }, n.clock, logger)
 	n.breaker.Ping = n.store.Ping
 	n.coherence = &coherence.Coordinator{Node: n.config.Node, Store: n.store, Flush: n.flush, Logger: logger}
-	n.database = api.NewDatabase(n.store.Ping, n.clock)
+	n.database = api.NewDatabase(n.pingForAPI, n.clock)
 	n.database.SetShares(n.store.Connections(), n.customerShare)
 	c := replica.DefaultConfig(filepath.Join(n.config.DataDir, replicaFile))
-	c.MaxAge = n.config.CopyMaxAge
+	c.MaxAge, c.Confirm = n.config.CopyMaxAge, func(ctx context.Context) error { return n.failover.AwaitConfirmation(ctx) }
 	if n.replica, err = replica.Open(ctx, c, n.store, n.clock, logger); err != nil {
 		return err
 	}
 	n.failover = n.newFailover(generation)
 	n.distance = distance.NewGauge(n.store.Probe, clockwork.NewRealClock(), logger) // the network is real
-	n.reader = replica.NewReader(n.store, n.replica, n.breaker).Preferring(n.decidesLocally)
+	n.reader = replica.NewReader(n.store, n.replica, n.failover).Preferring(n.decidesLocally)
 	contact, cancel := context.WithTimeout(ctx, contactTime)
 	defer cancel()
 	away := n.store.Ping(contact)
@@ -125,16 +126,21 @@ func (n *Node) prepareStore(ctx context.Context) error {
 // openJournal opens the journal with what earlier runs have left in it.
 func (n *Node) openJournal(_ context.Context, s settings) (err error) {
 	n.credit = billing.NewCredit(s.offlineCredit, n.replica.CopiedAt, n.clock)
-	n.journal, err = journal.Open(journal.Config{
-		Gather:    n.config.journalGather,
-		Retention: n.failover.Retention(n.config.Node, n.config.JournalRetention, n.config.ClusterDir != ""),
-		Config:    wal.Config{Dir: filepath.Join(n.config.DataDir, journalDir), MaxBytes: int64(n.config.JournalSize) << 20},
-		Recorded:  n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded, Deferred: n.opensAhead,
+	clustered, size, logger := n.config.ClusterDir != "", int64(n.config.JournalSize)<<20, n.logger.Named("journal")
+	retention := n.failover.Retention(n.config.Node, n.config.JournalRetention, clustered)
+	if n.mirror, err = dbfailover.Open(dbfailover.Config{DataDir: n.config.DataDir, JournalSize: size, Retention: retention,
+		Checkpoints: n.store.Checkpoints(), Clustered: clustered, Informed: n.coherence.Informed, Logger: logger}); err != nil {
+		return fmt.Errorf("--data %q: %w", n.config.DataDir, err)
+	}
+	n.journal, err = journal.Open(journal.Config{Gather: n.config.journalGather, Retention: retention,
+		Config:   wal.Config{Dir: filepath.Join(n.config.DataDir, journalDir), MaxBytes: size},
+		Recorded: n.credit.Told, Settled: n.credit.Told, Superseded: n.superseded, Deferred: n.opensAhead,
 		Reserved: func(id store.ParticipantID, total money.Amount) { n.leases.Reserved(id, total) },
-	}, n.store, n.breaker, n.clock, n.logger.Named("journal"))
+	}, n.store, n.breaker, n.clock, logger)
 	if err != nil {
 		return fmt.Errorf("--data %q: %w", n.config.DataDir, err)
 	}
+	n.store.Revisions(n.config.Node).Record(n.journal.Direct().Revise)
 	for _, p := range n.journal.Promises() {
 		n.credit.Hold(p.Participant.AccountID, p.Participant.ID, p.Owed())
 		n.credit.HoldSpend(p.Participant, p.Owed())
@@ -291,6 +297,7 @@ func (n *Node) closeData() {
 			n.logger.Warn("cannot close the RADIUS spool", "error", err)
 		}
 	}
+	n.mirror.Close()
 	if n.journal != nil {
 		if err := n.journal.Close(); err != nil {
 			n.logger.Warn("cannot close the journal", "error", err)

@@ -24,7 +24,7 @@ func (c Config) KnownGeneration() (store.Generation, error) {
 func (n *Node) newFailover(saved store.Generation) *failover.Coordinator {
 	return failover.New(failover.Config{File: filepath.Join(n.config.DataDir, generationFile), Saved: saved,
 		Store: n.store, Breaker: n.breaker, Replica: n.replica, Clock: n.clock, Logger: n.logger,
-		Verify: func(ctx context.Context) error { return n.journal.Verify(ctx) }})
+		Journal: func() *journal.Journal { return n.journal }})
 }
 
 func (n *Node) runFailover(ctx context.Context) error {
@@ -36,6 +36,14 @@ func (n *Node) runFailover(ctx context.Context) error {
 	return n.failover.Run(ctx, cluster, failover.Repair{Recover: n.recovery.Again, Recall: n.leases.Recall, Holder: holder})
 }
 
+// pingForAPI has the API do without a database whose replay is held: changes to it would conflict with those that wait.
+func (n *Node) pingForAPI(ctx context.Context) error {
+	if n.journal.Replay().Status().Waiting {
+		return journal.ErrReplaying
+	}
+	return n.store.Ping(ctx)
+}
+
 // storeProblem returns the reason why a reachable database is not used, if there is one.
 func (n *Node) storeProblem() string {
 	switch refusal := n.store.Fence().Refusal(); {
@@ -45,6 +53,8 @@ func (n *Node) storeProblem() string {
 		return v1.StoreReadOnly
 	case n.failover.OldSchema():
 		return v1.StoreOldSchema
+	case n.journal.Replay().Status().Waiting:
+		return v1.StoreHeld
 	case n.journal.Stats().Retention.Replaying:
 		return v1.StoreReplaying
 	}
@@ -52,22 +62,9 @@ func (n *Node) storeProblem() string {
 }
 
 func (n *Node) failoverMetrics(gauge, counter metric) {
-	stats := func() journal.RetentionStats { return n.journal.Stats().Retention }
 	gauge("store_refused", "1 while the only database servers that answer are read-only or superseded.",
 		func() float64 { return flag(n.breaker.Open() && n.store.Fence().Refusal() != nil) })
-	counter("store_rewinds_total", "Times that the database has lost commits, by a promotion or a restore.",
-		func() float64 { return float64(stats().Rewinds) })
-	gauge("journal_replaying", "1 while records that the database has lost are delivered again.",
-		func() float64 { return flag(stats().Replaying) })
-	counter("journal_replayed_total", "Journal records that were replayed.", func() float64 { return float64(stats().Replayed) })
-	gauge("journal_retained_bytes", "Size of the delivered records that are kept.", func() float64 { return float64(stats().Bytes) })
-	gauge("journal_retained_seconds", "How far back the delivered records reach.", func() float64 {
-		if since := stats().Since; !since.IsZero() {
-			return max(n.clock.Since(since).Seconds(), 0)
-		}
-		return 0
-	})
-	counter("journal_retention_failures_total", "Failed writes of delivered records.", func() float64 { return float64(stats().Failed) })
+	n.mirror.Metrics(gauge, counter, n.journal, n.clock)
 }
 
 // retainedStore is the store, with the writes of money that the journal is to deliver again.

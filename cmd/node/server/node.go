@@ -47,6 +47,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
 	"github.com/conclave-voice/conclave/cmd/node/office"
 	"github.com/conclave-voice/conclave/cmd/node/speech"
 	"github.com/conclave-voice/conclave/cmd/node/video"
@@ -91,6 +92,7 @@ type Node struct {
 	reader     *replica.Reader
 	distance   *distance.Gauge
 	coherence  *coherence.Coordinator
+	mirror     *dbfailover.Copies
 	intake     *intake.Queue
 	leases     *lease.Keeper
 	credit     *billing.Credit
@@ -297,7 +299,7 @@ func (n *Node) makeParts(ctx context.Context, s settings) error {
 		n.cluster.Leasing().Serve(n.leases.Yield)
 		n.coherence.Join(n.cluster.Coherence())
 		n.cluster.CallUsage().Serve(n.billing.Usage)
-		return n.openCallFailover(s)
+		return errors.Join(n.mirror.Join(n.cluster.Coherence(), n.journal.Copies()), n.openCallFailover(s))
 	}
 	return nil
 }

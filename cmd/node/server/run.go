@@ -78,7 +78,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	if n.cluster != nil {
 		parts = append(parts, part{name: "cluster", run: func(ctx context.Context) error {
 			return n.cluster.Run(ctx, n.seats)
-		}}, part{name: "joining", run: n.join}, part{name: "evacuation", run: n.evacuate})
+		}}, part{name: "copies of journals", run: n.mirror.Run}, part{name: "joining", run: n.join}, part{name: "evacuation", run: n.evacuate})
 	}
 	if n.voices != nil {
 		parts = append(parts, part{name: "voices", run: n.voices.Run})

@@ -159,6 +159,16 @@ func (l *Log) Read(after, upTo uint64, each func(Entry) bool) error {
 	return nil
 }
 
+// Before returns a position that all entries follow which were written at or after a time.
+func (l *Log) Before(t time.Time) (position uint64) {
+	for _, s := range l.list() {
+		if s.created.Add(time.Second).Before(t) {
+			position = s.first - 1
+		}
+	}
+	return position
+}
+
 func (l *Log) list() []segment {
 	l.mu.Lock()
 	defer l.mu.Unlock()

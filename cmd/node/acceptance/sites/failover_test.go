@@ -57,7 +57,7 @@ func TestTheDatabaseGoesBackInTime(t *testing.T) {
 func TestDatabaseScenarios(t *testing.T) {
 	testenv.Long(t)
 	tools.NeedNamespaces(t)
-	for _, name := range []string{"database-promoted", "database-restored", "database-site-lost"} {
+	for _, name := range []string{"database-promoted", "database-restored", "database-site-lost", "database-and-disk-lost"} {
 		t.Run(name, func(t *testing.T) {
 			s, err := scenarios.Find(name)
 			if err != nil {

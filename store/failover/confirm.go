@@ -1,0 +1,61 @@
+package failover
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// replayWait is how long a full refresh of the replica waits for the journal's first look at a server.
+const replayWait = 2 * time.Second
+
+// Confirm returns an error unless the database's answers so far came from a server that has all that this node knows. The journal
+// notices another server only with its next checkpoint, and until then a revoked password must not work. It takes a round trip
+// only after the store has opened a connection.
+func (c *Coordinator) Confirm(ctx context.Context) error {
+	opened := c.config.Store.Opened()
+	if opened == c.confirmed.Load() && !c.replaying.Load() {
+		return nil
+	}
+	if err := c.config.Journal().Verify(ctx); err != nil {
+		return fmt.Errorf("%w: %w", store.ErrUnreached, err)
+	}
+	c.confirmed.Store(opened)
+	return nil
+}
+
+// confirmAhead spares calls that round trip.
+func (c *Coordinator) confirmAhead(ctx context.Context) {
+	if !c.config.Breaker.Open() {
+		ctx, cancel := context.WithTimeout(ctx, exchangeInterval)
+		defer cancel()
+		_ = c.Confirm(ctx) // the next reader tries again
+	}
+}
+
+// AwaitConfirmation is Confirm for those who can wait a moment, as at the node's start.
+func (c *Coordinator) AwaitConfirmation(ctx context.Context) error {
+	waiting, cancel := context.WithTimeout(ctx, replayWait)
+	defer cancel()
+	select {
+	case <-c.config.Journal().Current():
+	case <-waiting.Done():
+	}
+	return c.Confirm(ctx)
+}
+
+// Do is the breaker's for a read, whose answer counts only if it is confirmed.
+func (c *Coordinator) Do(ctx context.Context, read func(context.Context) error) error {
+	var doubt error
+	err := c.config.Breaker.Do(ctx, func(ctx context.Context) error {
+		err := read(ctx)
+		if store.Answered(err) {
+			doubt = c.Confirm(ctx)
+		}
+		return err
+	})
+	return cmp.Or(doubt, err)
+}

@@ -1,0 +1,133 @@
+package losses
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Evidence is what the database knows of its lost commits.
+type Evidence struct {
+	// Rewinds are those that no operator has acknowledged, by their beginning.
+	Rewinds []store.Rewind
+	// Checkpoints has the times of each node's checkpoints in ascending order. A node has one for each disk that it has had.
+	Checkpoints map[string][]time.Time
+	Copies      []Copy // by their beginning
+	Conflicts   []Conflict
+}
+
+// Copy says that another node has delivered the charges that a node recorded in a period.
+type Copy struct {
+	Node, Holder string
+	From, Until  time.Time
+}
+
+// Conflict is a configuration change that was not replayed, or not wholly.
+type Conflict struct {
+	At           time.Time
+	Node, Reason string // of its dead letter
+}
+
+// Span is one loss of commits.
+type Span struct {
+	store.Rewind
+	// Incomplete nodes have replayed journals that do not cover the span.
+	Incomplete []string
+	// Absent nodes have not replayed their journals yet, and Replaced ones have lost them.
+	Absent, Replaced []Stranded
+	Conflicts        []Conflict
+}
+
+// Stranded is a node whose journal is not replayed.
+type Stranded struct {
+	Node string
+	// Copied is the time up to which the database has its charges all the same; zero: it has none of the span.
+	Copied time.Time
+}
+
+// Spans has one for the rewinds that overlap: each node reports the same event.
+func (e Evidence) Spans() (spans []Span) {
+	for list := e.Rewinds; len(list) > 0; {
+		s := Span{Rewind: list[0]}
+		for first := true; len(list) > 0 && (first || !list[0].From.After(s.To)); list, first = list[1:], false {
+			if w := list[0]; w.Incomplete {
+				s.Incomplete = append(s.Incomplete, w.Journal.Node)
+			}
+			s.To = slices.MaxFunc([]time.Time{s.To, list[0].To}, time.Time.Compare)
+			s.NoticedAt = slices.MinFunc([]time.Time{s.NoticedAt, list[0].NoticedAt}, time.Time.Compare)
+		}
+		for _, node := range slices.Sorted(maps.Keys(e.Checkpoints)) {
+			times := e.Checkpoints[node]
+			switch i := slices.IndexFunc(times, s.Strands); {
+			case i < 0:
+			case s.Strands(times[len(times)-1]):
+				s.Absent = append(s.Absent, e.stranded(node, times[i]))
+			default: // a later journal is up to date
+				s.Replaced = append(s.Replaced, e.stranded(node, times[i]))
+			}
+		}
+		for _, c := range e.Conflicts {
+			if c.At.After(s.From.Add(-store.CheckpointSlack)) && c.At.Before(s.To.Add(store.CheckpointSlack)) {
+				s.Conflicts = append(s.Conflicts, c)
+			}
+		}
+		spans = append(spans, s)
+	}
+	return spans
+}
+
+// stranded follows the copies of a node from its last checkpoint to their first gap.
+func (e Evidence) stranded(node string, checkpoint time.Time) Stranded {
+	s, reached := Stranded{Node: node}, checkpoint
+	for _, c := range e.Copies {
+		if c.Node == node && !c.From.After(reached) && c.Until.After(reached) {
+			s.Copied, reached = c.Until, c.Until
+		}
+	}
+	return s
+}
+
+// Layout is that of the times in messages.
+const Layout = time.DateTime + " UTC"
+
+// namedConflicts is how many conflicts Lost names.
+const namedConflicts = 10
+
+// Pending has a sentence for each node whose records may still come back.
+func (s Span) Pending() (sentences []string) {
+	for _, n := range s.Absent {
+		text := "The records of " + n.Node + " are not replayed yet"
+		if !n.Copied.IsZero() {
+			text += ", except its charges until " + n.Copied.UTC().Format(Layout)
+		}
+		sentences = append(sentences, text+"; exports of new xDRs wait for them.")
+	}
+	return sentences
+}
+
+// Lost has a sentence for each thing that does not come back by itself.
+func (s Span) Lost() (sentences []string) {
+	for _, n := range s.Replaced {
+		if n.Copied.IsZero() {
+			sentences = append(sentences, "The charges of "+n.Node+" in that period are lost with a disk, and so are its payments and "+
+				"changes if it reached no other node.")
+		} else {
+			sentences = append(sentences, fmt.Sprintf("%s has lost a disk; its charges until %s are back from a copy, and any later ones "+
+				"on that disk are lost.", n.Node, n.Copied.UTC().Format(Layout)))
+		}
+	}
+	if len(s.Incomplete) > 0 {
+		sentences = append(sentences, "Charges are lost: the journal of "+strings.Join(s.Incomplete, ", ")+" does not cover the whole period.")
+	}
+	for _, c := range s.Conflicts[:min(len(s.Conflicts), namedConflicts)] {
+		sentences = append(sentences, fmt.Sprintf("Not replayed (a dead letter at %s): %s.", c.Node, c.Reason))
+	}
+	if more := len(s.Conflicts) - namedConflicts; more > 0 {
+		sentences = append(sentences, fmt.Sprintf("%d more changes are dead letters.", more))
+	}
+	return sentences
+}

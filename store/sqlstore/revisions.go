@@ -1,0 +1,69 @@
+package sqlstore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/conclave-voice/conclave/store/revision"
+)
+
+const revisionColumns = "id, number, at, state, fields, node, reason"
+
+// The states of a revision in the database.
+const (
+	stateMade     = "made"
+	stateReplayed = "replayed"
+	statePartial  = "partial"  // replayed, except for the objects that later changes have taken
+	stateRefused  = "refused"  // not replayed; a node that has other revisions may succeed
+	stateLeftOut  = "left-out" // by an operator
+)
+
+// Revisions records the changes of the configuration, and replays those that the database has lost.
+type Revisions struct {
+	s    *Store
+	node string
+}
+
+// Revisions returns the store's, for one node.
+func (s *Store) Revisions(node string) Revisions { return Revisions{s, node} }
+
+// Record has all further changes recorded, except those within Once and Together.
+func (v Revisions) Record(r Recorder) { v.s.recorder.Store(&r) }
+
+// Missing returns those revisions that the node should replay. All that are made afterwards get higher numbers.
+func (v Revisions) Missing(ctx context.Context, list []revision.Header) (missing []revision.Header, err error) {
+	ids, highest := make([]revision.ID, len(list)), int64(0)
+	for i, h := range list {
+		ids[i], highest = h.ID, max(highest, h.Number)
+	}
+	settled := map[revision.ID]bool{}
+	err = v.s.pipelined(ctx, "look for lost configuration changes", func(r runner) error {
+		p := v.s.newPipeline()
+		if p.remote {
+			p.exec("SELECT setval('revision_number', $1) FROM revision_number WHERE last_value <= $1", highest)
+		}
+		queryAmong(p, func(r scanner) error {
+			var id revision.ID
+			var state, node string
+			err := r.Scan(&id, &state, &node)
+			settled[id] = state != stateRefused || node == v.node
+			return err
+		}, "SELECT id, state, node FROM revision WHERE id", ids)
+		return r.run(ctx, p)
+	})
+	return slices.DeleteFunc(slices.Clone(list), func(h revision.Header) bool { return settled[h.ID] }), err
+}
+
+// LeaveOut keeps all nodes from replaying some revisions.
+func (v Revisions) LeaveOut(ctx context.Context, list []revision.Header) error {
+	return v.s.pipelined(ctx, fmt.Sprintf("leave out %d configuration changes", len(list)), func(r runner) error {
+		var rows [][]any
+		for _, h := range list {
+			rows = append(rows, []any{h.ID, h.Number, micros(h.At), stateLeftOut, "", "", ""})
+		}
+		p := v.s.newPipeline()
+		p.insert("revision", revisionColumns, "ON CONFLICT (id) DO NOTHING", rows)
+		return r.run(ctx, p)
+	})
+}

@@ -1,0 +1,265 @@
+package sqlstore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/revision"
+)
+
+// revisionLog has the revisions of a store.
+type revisionLog struct {
+	mu   sync.Mutex
+	list []revision.Revision
+}
+
+func record(s *Store) *revisionLog {
+	l := new(revisionLog)
+	s.Revisions("").Record(func() func(context.Context, revision.Revision) {
+		return func(_ context.Context, r revision.Revision) {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.list = append(l.list, r)
+		}
+	})
+	return l
+}
+
+// take returns the revisions since its last call, in order.
+func (l *revisionLog) take() []revision.Revision {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	list := l.list
+	l.list = nil
+	slices.SortFunc(list, func(a, b revision.Revision) int { return cmp.Compare(a.Number, b.Number) })
+	return list
+}
+
+// replayed is a store whose revisions must give an empty database the same configuration, at the end of a test. So a write that lacks
+// tx.watch fails the test of its operation.
+type replayed struct {
+	*Store
+	unrecorded atomic.Bool
+}
+
+func (r *replayed) Once(ctx context.Context, name string, seed func(context.Context, store.Store) error) (bool, error) {
+	r.unrecorded.Store(true)
+	return r.Store.Once(ctx, name, seed)
+}
+
+func (r *replayed) Together(ctx context.Context, do func(context.Context, store.Store) error) error {
+	r.unrecorded.Store(true)
+	return r.Store.Together(ctx, do)
+}
+
+func replaying(t *testing.T, s *Store) *replayed {
+	into := onSQLite.Copy
+	if !testing.Short() && s.dialect.pipelines {
+		into = onPostgreSQL.Copy
+	}
+	r, log, twin := &replayed{Store: s}, record(s), openMigrated(t, into(t))
+	t.Cleanup(func() {
+		const many = 100
+		list := log.take()
+		if r.unrecorded.Load() || testing.Short() && len(list) > many {
+			return
+		}
+		for _, rev := range list {
+			if err := twin.Revisions("n").Redo(context.Background(), rev); err != nil {
+				t.Fatalf("replay: %v", err)
+			}
+		}
+		sameConfiguration(t, s, twin)
+	})
+	return r
+}
+
+func sameConfiguration(t *testing.T, original, replayed *Store) {
+	t.Helper()
+	for _, table := range revisedTables {
+		if table.name == "ledger_entry" || table.name == trailTable { // other writes add to these
+			continue
+		}
+		rows := images{shape: table.currentShape(), before: rowsOf(t, original, table), after: rowsOf(t, replayed, table)}
+		if differ := rows.changes(); len(differ) > 0 {
+			t.Errorf("%d rows of %s differ: one is %v, and after a replay %v", len(differ), table.name, differ[0].Before, differ[0].After)
+		}
+	}
+}
+
+func rowsOf(t *testing.T, s *Store, table *revisedTable) map[string]revision.Row {
+	found := map[string]revision.Row{}
+	if err := s.readAll(context.Background(), "read", func(p *pipeline) {
+		table.currentShape().read(p, []string{"'all'"}, [][]any{{"all"}}, "", found)
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+// rewound is a database, and its twin that has lost all changes since the world was made.
+type rewound struct {
+	*testing.T
+	*world
+	log  *revisionLog
+	twin *Store
+}
+
+func onRewound(t *testing.T, run func(r rewound, ctx context.Context)) {
+	for name, dsn := range databases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := openMigrated(t, dsn(t))
+			r := rewound{T: t, log: record(s), twin: openMigrated(t, dsn(t))}
+			r.world = newWorld(t, s)
+			r.must(r.replay("n", r.log.take()))
+			record(r.twin)
+			run(r, t.Context())
+		})
+	}
+}
+
+func (r rewound) must(err error) {
+	r.Helper()
+	if err != nil {
+		r.Fatal(err)
+	}
+}
+
+func (r rewound) missing(node string, list []revision.Revision) []revision.Header {
+	var headers []revision.Header
+	for _, rev := range list {
+		headers = append(headers, rev.Header)
+	}
+	missing, err := r.twin.Revisions(node).Missing(r.Context(), headers)
+	r.must(err)
+	return missing
+}
+
+func (r rewound) replay(node string, list []revision.Revision) (err error) {
+	r.missing(node, list)
+	for _, rev := range list {
+		err = errors.Join(err, r.twin.Revisions(node).Redo(r.Context(), rev))
+	}
+	return err
+}
+
+func (r rewound) limit(s *Store, credit money.Amount, blocked bool) {
+	r.Helper()
+	r.must(s.SetAccountLimits(r.Context(), store.Scope{}, r.account.ID, credit, 0, blocked))
+}
+
+func (r rewound) hasLimits(credit money.Amount, blocked bool) {
+	r.Helper()
+	a, err := r.twin.Account(r.Context(), store.Scope{}, r.account.ID)
+	if err != nil || a.CreditLimit != credit || a.Blocked != blocked || a.Balance != r.account.Balance {
+		r.Errorf("credit %s, blocked %v, balance %s: %v", a.CreditLimit, a.Blocked, a.Balance, err)
+	}
+}
+
+func TestNodesReplayTogether(t *testing.T) {
+	onRewound(t, func(r rewound, ctx context.Context) {
+		audited := store.WithClerk(ctx, func(_, _ any) (store.TrailEntry, bool) {
+			return store.TrailEntry{ID: store.NewTrailID(), At: t0, Operation: "edit"}, true
+		})
+		a := r.account
+		a.Name = "again"
+		for _, a.Balance = range []money.Amount{0, 0, 300} {
+			a.ID = store.NewAccountID()
+			if r.must(r.s.CreateAccount(audited, a, "test")); a.Balance == 0 {
+				r.must(r.s.DeleteAccount(audited, a.ID, t0))
+			}
+		}
+		lost := r.log.take()
+		var nodes errgroup.Group
+		for _, node := range []string{"a", "b", "c"} {
+			nodes.Go(func() error { return r.replay(node, lost) })
+		}
+		r.must(nodes.Wait())
+		sameConfiguration(r.T, r.s, r.twin)
+		for _, name := range []string{"ledger_entry", trailTable} {
+			if want, got := rowsOf(r.T, r.s, revised(name)), rowsOf(r.T, r.twin, revised(name)); !maps.EqualFunc(want, got, slices.Equal) {
+				r.Errorf("%s has %v, want %v", name, got, want)
+			}
+		}
+		if audit, err := r.twin.Audit(ctx); err != nil || len(audit.Wrong) > 0 || len(r.missing("d", lost)) > 0 {
+			r.Errorf("%+v, %v", audit, err)
+		}
+	})
+}
+
+func TestALaterChangeWins(t *testing.T) {
+	onRewound(t, func(r rewound, ctx context.Context) {
+		r.limit(r.s, 0, true)
+		lost := r.log.take()
+		r.limit(r.twin, 5, false) // another field
+		r.must(r.replay("a", lost))
+		r.hasLimits(5, true)
+
+		r.limit(r.s, 0, false)
+		lost = r.log.take()
+		r.missing("a", lost)
+		r.limit(r.twin, 5, false)
+		r.limit(r.twin, 5, true) // the value is the one that the lost change expects
+		if r.twin.dialect.pipelines {
+			err := r.replay("a", lost)
+			if !errors.Is(err, store.ErrConflict) || !strings.Contains(err.Error(), `account "`+r.account.Name) {
+				r.Errorf("the conflict is %v", err)
+			}
+			r.must(r.replay("b", lost)) // one dead letter is enough
+			r.hasLimits(5, true)
+		}
+	})
+}
+
+func TestReplayOutOfOrder(t *testing.T) {
+	onRewound(t, func(r rewound, _ context.Context) {
+		r.limit(r.s, 0, true)
+		r.limit(r.s, 0, false)
+		lost := r.log.take()
+		r.must(r.replay("knows the last", lost[1:]))
+		r.must(r.replay("knows both", lost))
+		r.hasLimits(0, false)
+	})
+}
+
+func TestLeftOutChangeStaysOut(t *testing.T) {
+	onRewound(t, func(r rewound, ctx context.Context) {
+		r.limit(r.s, 9000, false)
+		r.limit(r.s, 9000, true)
+		lost := r.log.take()
+		r.must(r.twin.Revisions("a").LeaveOut(ctx, []revision.Header{lost[0].Header}))
+		r.must(r.replay("b", lost))
+		r.hasLimits(0, true)
+	})
+}
+
+func TestReplayOfATakenName(t *testing.T) {
+	onRewound(t, func(r rewound, ctx context.Context) {
+		lostOne := store.Customer{ID: store.NewCustomerID(), Name: "Acme", CreatedAt: t0}
+		other := store.Customer{ID: store.NewCustomerID(), Name: "Acme", CreatedAt: t0}
+		r.must(errors.Join(r.s.CreateCustomer(ctx, lostOne), r.twin.CreateCustomer(ctx, other)))
+		lost := r.log.take()
+		if err := r.replay("a", lost); !errors.Is(err, store.ErrConflict) || !strings.Contains(err.Error(), "Acme") {
+			r.Errorf("the conflict is %v", err)
+		}
+		if len(r.missing("a", lost)) != 0 || len(r.missing("b", lost)) != 1 {
+			r.Error("the node with the dead letter would make another, or the others would not try")
+		}
+		_, err := r.twin.RenameCustomer(ctx, other.ID, "Other")
+		r.must(errors.Join(err, r.replay("a", lost)))
+		_, err = r.twin.Customer(ctx, store.Scope{}, lostOne.ID)
+		r.must(err)
+	})
+}
