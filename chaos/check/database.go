@@ -101,8 +101,7 @@ func (w *world) discarded(f fault) (s span) {
 	return s
 }
 
-// alarm: an alarm names a span that covers the payments whose commits were discarded. They stand for the changes that
-// no node can deliver again.
+// alarm: an alarm names a span that covers the payments whose commits were discarded.
 func (w *world) alarm() Verdict {
 	v := Verdict{Name: Alarm, Says: "An alarm names the span in which changes may be lost", Of: "promotions and restores"}
 	for _, f := range w.faults {

@@ -210,7 +210,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "The database has lost commits of {{ $labels.node }}, by a promotion or a restore"
-          runbook: "The journal replays the money records by itself. conclave cluster alarms names the period whose other changes may be lost."
+          runbook: "The journals replay charges, payments and configuration changes by themselves. conclave cluster alarms names what has not come back."
       - alert: DatabaseRefused
         expr: conclave_store_refused == 1
         for: 1m

@@ -1,0 +1,28 @@
+shows: A node loses its disk just as a lagging replica is promoted, and a backup is restored later. Its payments and charges come back from another site.
+sites: {a: 1, b: 2}
+wan: delay 20ms
+database: {primary: db, replica: b}
+rooms:
+  red:
+    home: b
+    callers: 2 speakers at b
+users:
+  endpoints:
+    ann: acme at a-1
+    bob: acme at a-1
+    out: outside at a-1
+    cleo: acme at b-1
+    far: outside at b-2
+  episodes:
+    - at 10s: out dials ann, ann answers, 3s, out hangs up
+    - at 12s: far dials cleo, cleo answers, 25s, far hangs up
+    - at 18s: bob dials out, out answers, 3s, bob hangs up
+  prices: every 5s
+payments: every 1s
+lasts: 1m40s
+faults:
+  - at 5s: backup
+  - at 8s for 23s: lag
+  - at 30s for 20s: kill a-1, new disk
+  - at 30s: promote, after 3s
+  - at 1m10s: restore, dump
