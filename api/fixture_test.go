@@ -148,9 +148,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.must(f.store.PutCarrier(t.Context(), store.Carrier{ID: store.NewCarrierID(), Name: "gateway", Address: "192.0.2.1", Transport: "udp"}))
 	f.fill(&f.one, "one", "18001", tariff.ID)
 	f.fill(&f.two, "two", "18002", tariff.ID)
-	retention := &journal.Retention{Store: f.store.Checkpoints(), Node: "n1", Keep: time.Hour, Interval: time.Second,
-		NewAccounts: f.store.NewAccounts().Next}
-	f.journal, err = journal.Open(journal.Config{Config: wal.Config{Dir: t.TempDir()}, Retention: retention}, f.store, direct{}, f.clock, hclog.NewNullLogger())
+	f.journal, err = journal.Open(journal.Config{Config: wal.Config{Dir: t.TempDir()}}, f.store, direct{}, f.clock, hclog.NewNullLogger())
 	f.must(err)
 	t.Cleanup(func() { f.journal.Close() })
 	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), f.clock)
@@ -159,7 +157,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.config = Config{Store: f.store, Copy: f.store, Switchboard: f.calls, Events: events.New(events.Config{Site: "here", Clock: f.clock}),
 		Ledger: billing.NewLedger(f.store, f.clock), Losses: billing.NewLosses(f.store, f.clock, hclog.NewNullLogger()), Rewinds: f.store.Checkpoints(),
 		Database: NewDatabase(f.store.Ping, f.clock), Focus: func(store.Place) Focus { return f.focus }, Media: f.media,
-		Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Replay: f.journal.Replay(),
+		Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Replay: f.replay(),
 		Codecs:    Codecs(codec.NewRegistry(codec.PCMU(), absent())),
 		Hosted:    func(store.Scope, store.ConferenceID) (store.Conference, bool) { return store.Conference{}, false },
 		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewBook(f.store, f.clock), Carriers: trunk.NewDesk(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
@@ -338,4 +336,13 @@ func (failingCarriers) Call(_ context.Context, ways []routing.Way, _ trunk.Call)
 		r.Tries = append(r.Tries, trunk.Try{Carrier: w.Carrier.Name, Outcome: trunk.Failed, Status: 503})
 	}
 	return r, nil
+}
+
+// replay is that of a second journal. With retention, the fixture's own would wait for its clock.
+func (f *fixture) replay() Replay {
+	c := journal.Config{Config: wal.Config{Dir: f.TempDir()}, Retention: &journal.Retention{Node: "n1"}}
+	j, err := journal.Open(c, f.store, direct{}, f.clock, hclog.NewNullLogger())
+	f.must(err)
+	f.Cleanup(func() { j.Close() })
+	return j.Replay()
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/journal"
 )
 
 // ErrNotNow: the cluster is not in a state in which this can be done.
@@ -66,6 +67,7 @@ func statuses() []struct {
 		{control.ErrNoCall, http.StatusNotFound},
 		{control.ErrNotNow, http.StatusConflict},
 		{control.ErrUnsure, http.StatusServiceUnavailable},
+		{journal.ErrNotHeld, http.StatusConflict},
 		{ErrNotNow, http.StatusConflict},
 		{radius.ErrNoAnswer, http.StatusServiceUnavailable},
 		{errAway, http.StatusServiceUnavailable},

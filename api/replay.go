@@ -8,7 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/membership"
-	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/losses"
 	"github.com/conclave-voice/conclave/store/revision"
@@ -35,7 +34,7 @@ func (r replayResource) register(s *server) {
 		doc: "When the database next goes back in time, all nodes work without it until the replay is released."}, r.hold)
 	register(s, endpoint{method: http.MethodPost, path: "/journal/replay/release", id: "release-replay", tag: "Journal",
 		summary: "Release the replay", access: auth.Operator, errors: []int{http.StatusConflict},
-		doc: "Charges and payments cannot be left out."}, r.release)
+		doc: "Only configuration changes can be left out."}, r.release)
 }
 
 func (r replayResource) get(context.Context, *empty) (*reply[v1.Replay], error) {
@@ -45,14 +44,15 @@ func (r replayResource) get(context.Context, *empty) (*reply[v1.Replay], error) 
 		v.HeldBy, v.HeldAt = status.Holds[0].By, status.Holds[0].At
 	}
 	for _, h := range status.Lost {
-		v.Changes = append(v.Changes, v1.LostChange{ID: string(h.ID), At: h.At, Who: h.Author, Operation: h.Operation, Object: h.Object})
+		v.Changes = append(v.Changes, v1.LostChange{ID: string(h.ID), At: h.At, Who: h.Author, Operation: h.Operation,
+			Object: h.Object, Fields: h.Fields})
 	}
 	return &reply[v1.Replay]{v}, nil
 }
 
 func (r replayResource) hold(ctx context.Context, _ *empty) (*reply[v1.ReplayOrdered], error) {
 	if err := r.cluster.Supports(membership.JournalCopies); err != nil {
-		return nil, fmt.Errorf("%w: %w", store.ErrConflict, err)
+		return nil, fmt.Errorf("%w: %w", ErrNotNow, err)
 	}
 	unreached, err := r.replay.Hold(ctx, auth.CallerOf(ctx).Name)
 	return &reply[v1.ReplayOrdered]{v1.ReplayOrdered{Unreached: unreached}}, err

@@ -60,6 +60,7 @@ type LostChange struct {
 	Who       string    `json:"who,omitempty"`
 	Operation string    `json:"operation" doc:"As in the audit trail"`
 	Object    string    `json:"object,omitempty"`
+	Fields    string    `json:"fields,omitempty" doc:"The changed fields with their new values, shortened and without secrets"`
 }
 
 // ReplayRelease ends the hold of a replay.

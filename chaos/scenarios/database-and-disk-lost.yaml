@@ -1,12 +1,13 @@
-shows: A node loses its disk just as a lagging replica is promoted, and a backup is restored later. Its payments and charges come back from another site.
+shows: A node loses its disk during a lagging promotion, and a backup is restored. Its money comes back from another site.
 sites: {a: 1, b: 2}
 wan: delay 20ms
-database: {primary: db, replica: b}
+database: {replica: b}
 rooms:
   red:
     home: b
     callers: 2 speakers at b
 users:
+  prices: every 5s
   endpoints:
     ann: acme at a-1
     bob: acme at a-1
@@ -17,7 +18,6 @@ users:
     - at 10s: out dials ann, ann answers, 3s, out hangs up
     - at 12s: far dials cleo, cleo answers, 25s, far hangs up
     - at 18s: bob dials out, out answers, 3s, bob hangs up
-  prices: every 5s
 payments: every 1s
 lasts: 1m40s
 faults:

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -13,6 +14,9 @@ import (
 	"github.com/conclave-voice/conclave/store/durable"
 	"github.com/conclave-voice/conclave/store/revision"
 )
+
+// ErrNotHeld is the error of a release without a hold.
+var ErrNotHeld = errors.New("the replay is not held")
 
 // Hold is an operator's order not to replay until it is released.
 type Hold struct {
@@ -67,6 +71,12 @@ func (o *orders) add(more replayOrdered, now time.Time) error {
 
 func hasRevision(list []revision.Header, id revision.ID) bool {
 	return slices.ContainsFunc(list, func(h revision.Header) bool { return h.ID == id })
+}
+
+func (o *orders) leavesOut() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.sum.LeftOut) > 0
 }
 
 // holds reports whether the replay of some revisions must wait. If not, it returns all that are left out.
@@ -138,7 +148,7 @@ func (p Replay) Hold(ctx context.Context, by string) (unreached []string, err er
 func (p Replay) Release(ctx context.Context, leaveOut []revision.ID) (unreached []string, err error) {
 	status, release := p.Status(), replayOrdered{}
 	if len(status.Holds) == 0 {
-		return nil, fmt.Errorf("%w: the replay is not held", store.ErrConflict)
+		return nil, ErrNotHeld
 	}
 	for _, h := range status.Holds {
 		release.Released = append(release.Released, h.ID)

@@ -129,7 +129,10 @@ func (b *accountCreated) deliver(ctx context.Context, s Store) error {
 }
 
 func (b *entryPosted) deliver(ctx context.Context, s Store) error {
-	return s.RepostEntry(ctx, b.Entry)
+	if err := s.RepostEntry(ctx, b.Entry); err != nil {
+		return fmt.Errorf("%s of %s by %s: %w", b.Entry.Kind, b.Entry.Amount, b.Entry.Author, err)
+	}
+	return nil
 }
 
 func (b *exportBatched) deliver(ctx context.Context, s Store) error {

@@ -319,6 +319,9 @@ func (r *retention) awaits(rec record, err error) bool {
 	if r == nil || !errors.Is(err, store.ErrNotFound) {
 		return false
 	}
+	if _, payment := rec.body.(*entryPosted); payment && r.orders.leavesOut() { // its account may be among them
+		return false
+	}
 	return strings.HasPrefix(rec.Key, replayedKey) || r.replayedLately()
 }
 

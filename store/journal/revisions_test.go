@@ -98,6 +98,8 @@ func TestAnotherNodeDeliversCopiedCharges(t *testing.T) {
 	a.config.Retention.Charged = func(x store.XDR) { copied = append(copied, x) }
 	goBack := a.dump()
 	a.business()
+	b.checkpointed() // two checkpoints show it the loss
+	b.checkpointed()
 	a.stop()
 	a.must(goBack())
 	b.until(func() bool { return b.replayed.Load() > 0 })
@@ -167,6 +169,27 @@ func TestHeldReplayLeavesAMistakeOut(t *testing.T) {
 		if got := a.accountOf(a.account.ID); got.CreditLimit != 0 || !got.Blocked {
 			t.Errorf("after restore %d: credit limit %d, blocked %v", restores+1, got.CreditLimit, got.Blocked)
 		}
+	}
+}
+
+func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
+	t.Parallel()
+	a, b := revising(t)
+	goBack := a.dump()
+	a.loseAccount()()
+	_, err := a.journal.Direct().PostEntry(t.Context(), store.LedgerEntry{ID: store.NewEntryID(), AccountID: a.account.ID, At: t0,
+		Kind: store.EntryTopUp, Amount: 11 * money.Unit, Author: "ann"})
+	a.must(err)
+	_, err = a.journal.Replay().Hold(t.Context(), "ann")
+	a.must(err)
+	a.must(goBack())
+	b.until(func() bool { return b.journal.Replay().Status().Waiting })
+	_, err = b.journal.Replay().Release(t.Context(), []revision.ID{b.journal.Replay().Status().Lost[0].ID})
+	b.must(err)
+	b.until(func() bool { return b.journal.Stats().DeadLetters > 0 })
+	letters, err := b.journal.DeadLetters(1)
+	if err != nil || !strings.Contains(letters[0].Reason, "top-up of 11.00 by ann") || b.journal.Stats().Failed > mostStrikes/2 {
+		t.Errorf("%+v, %v; %+v", letters, err, b.journal.Stats())
 	}
 }
 

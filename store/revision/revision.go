@@ -22,7 +22,7 @@ type Header struct {
 	Number int64
 	At     time.Time
 	// These are from its audit entries, if it has any.
-	Author, Operation, Object string `json:",omitempty"`
+	Author, Operation, Object, Fields string `json:",omitempty"`
 }
 
 // String names the revision for an operator.

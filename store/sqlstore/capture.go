@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -195,6 +196,11 @@ func (c *capture) describe(first revision.Table) {
 	if more := len(c.trail) - 1; more > 0 {
 		h.Object += fmt.Sprintf(" and %d more", more)
 	}
+	var fields []string
+	for _, f := range e.Fields {
+		fields = append(fields, strings.TrimSpace(fmt.Sprintf("%s %.30s", f.Name, f.New))) // a secret has no value
+	}
+	h.Fields = fmt.Sprintf("%.200s", strings.Join(fields, ", "))
 }
 
 func (s shape) describe(r revision.Row) string {

@@ -89,7 +89,7 @@ func (r *redo) refuse(ctx context.Context, q tx, cause error) error {
 	case errors.Is(cause, store.ErrConflict):
 		r.conclude(q.later, stateRefused, "", "something else has its name, number or code now")
 	case errors.Is(cause, store.ErrNotFound):
-		r.conclude(q.later, stateRefused, "", "it needs something that is gone, or removes something that is in use")
+		r.conclude(q.later, stateRefused, "", "it refers to something that is gone or was left out, or removes something that is in use")
 	default:
 		r.conclude(q.later, stateRefused, "", cause.Error())
 	}

@@ -37,7 +37,8 @@ func TestSDKClients(t *testing.T) {
 	c.caller, c.carrier, c.bob = startAgent(t, ctx), startAgent(t, ctx), startAgent(t, ctx)
 	routeTo(t, ctx, c.node, "acme-1", "4989", c.carrier.sip.Addrs()[0].Addr.String())
 	addUser(t, ctx, c.node, "bob", "acme-1")
-	registration := c.bob.sip.Registration("sip:"+cluster.nodes["a2"].SIP(), signaling.Credentials{Username: "bob", Password: userPassword})
+	registration := c.bob.sip.Registration(signaling.DialRequest{Target: "sip:" + cluster.nodes["a2"].SIP(),
+		Credentials: &signaling.Credentials{Username: "bob", Password: userPassword}})
 	await(t, ctx, "bob registers", func() (error, bool) { _, err := registration.Renew(ctx); return err, err == nil })
 	hasPhones(t, ctx, c.node, "bob", 1)
 

@@ -44,8 +44,8 @@ func listLostChanges(c *connection) *cobra.Command {
 			case !r.Waiting:
 				return errors.New("the replay is held, but this node has not found a restored database yet; restore it, or try again in a moment")
 			}
-			return table(t.printer, each(r.Changes), "ID AT WHO OPERATION OBJECT", func(l v1.LostChange) []any {
-				return []any{l.ID, l.At, l.Who, l.Operation, l.Object}
+			return table(t.printer, each(r.Changes), "ID AT WHO OPERATION OBJECT FIELDS", func(l v1.LostChange) []any {
+				return []any{l.ID, l.At, l.Who, l.Operation, l.Object, l.Fields}
 			})
 		})}
 }

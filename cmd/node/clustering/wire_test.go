@@ -23,9 +23,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
-	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/sites/coherence"
+	"github.com/conclave-voice/conclave/sites/journalcopies"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
@@ -71,7 +71,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)
 	new(coherence.Coordinator).Join(c.Coherence())
-	dbfailover.Serve(c.server, nil, nil)
+	journalcopies.Serve(c.server, nil, nil)
 	c.Office().Replicator(nil, nil)
 	c.Office().ServePhones(nil)
 	new(park.Application).Join(park.Cluster{}, c.server)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/sites/coherence"
+	"github.com/conclave-voice/conclave/sites/journalcopies"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/durable"
 	"github.com/conclave-voice/conclave/store/journal"
@@ -41,7 +42,7 @@ type Config struct {
 // Copies is a node's part in the copies of journals. Open it before the journal. In a cluster, call Join and Run.
 type Copies struct {
 	config    Config
-	transport transport
+	transport journalcopies.Transport
 	broadcast *mirror.Broadcast
 	shipper   *mirror.Shipper
 	journal   journal.Copies
@@ -91,8 +92,8 @@ func (c *Copies) Join(cluster coherence.Cluster, j journal.Copies) (err error) {
 	if err != nil {
 		return err
 	}
-	c.transport.cluster, c.journal = cluster, j
-	Serve(cluster.Server, &mirror.Inbox{Receive: j.Receive}, c.vault)
+	c.transport.Cluster, c.journal = cluster, j
+	journalcopies.Serve(cluster.Server, &mirror.Inbox{Receive: j.Receive}, c.vault)
 	return nil
 }
 

@@ -1,4 +1,4 @@
-package dbfailover
+package journalcopies
 
 import (
 	"cmp"
@@ -19,19 +19,19 @@ const (
 	methodShip  = "journal.charges"
 )
 
-// transport implements mirror.Transport. It has no peers until the node has a cluster, nor beside a node of an older release.
-type transport struct{ cluster coherence.Cluster }
+// Transport implements mirror.Transport. It has no peers until the node has a cluster, nor beside a node of an older release.
+type Transport struct{ Cluster coherence.Cluster }
 
-func (t *transport) supported() bool {
-	return t.cluster.View != nil && t.cluster.View.Supports(membership.JournalCopies) == nil
+func (t *Transport) supported() bool {
+	return t.Cluster.View != nil && t.Cluster.View.Supports(membership.JournalCopies) == nil
 }
 
 // Peers begins with the other sites.
-func (t *transport) Peers() (peers []mirror.Peer) {
+func (t *Transport) Peers() (peers []mirror.Peer) {
 	if !t.supported() {
 		return nil
 	}
-	view, reachable := t.cluster.View, t.cluster.Reachable()
+	view, reachable := t.Cluster.View, t.Cluster.Reachable()
 	self := view.Self()
 	for _, m := range view.Members() {
 		if node := view.Identity(m.Site, m.Node); node != self && !view.Revoked(m) {
@@ -57,13 +57,13 @@ func pairHash(a, b string) string {
 	return string(sum[:])
 }
 
-func (t *transport) Share(ctx context.Context, to store.Place, p mirror.Piece) error {
-	_, err := rpc.Ask[mirror.Piece, struct{}](ctx, t.cluster.Client, t.cluster.View.Identity(to.Site, to.Node), methodShare, p)
+func (t *Transport) Share(ctx context.Context, to store.Place, p mirror.Piece) error {
+	_, err := rpc.Ask[mirror.Piece, struct{}](ctx, t.Cluster.Client, t.Cluster.View.Identity(to.Site, to.Node), methodShare, p)
 	return err
 }
 
-func (t *transport) Ship(ctx context.Context, to store.Place, c mirror.Charges) error {
-	_, err := rpc.Ask[mirror.Charges, struct{}](ctx, t.cluster.Client, t.cluster.View.Identity(to.Site, to.Node), methodShip, c)
+func (t *Transport) Ship(ctx context.Context, to store.Place, c mirror.Charges) error {
+	_, err := rpc.Ask[mirror.Charges, struct{}](ctx, t.Cluster.Client, t.Cluster.View.Identity(to.Site, to.Node), methodShip, c)
 	return err
 }
 

@@ -1,0 +1,2 @@
+// Package journalcopies carries the copies of journals (store/journal/mirror) between nodes by RPC, and orders the standbys.
+package journalcopies
