@@ -195,7 +195,8 @@ func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
 
 func TestOrdersAddUpInAnyOrder(t *testing.T) {
 	o := orders{file: storetest.Folder(t) + "/hold.json"}
-	for _, more := range []replayOrdered{{Released: []string{"first"}}, {Holds: []Hold{{ID: "first"}, {ID: "second"}}}, {Holds: []Hold{{ID: "second"}}}} {
+	for _, more := range []replayOrdered{{Released: []string{"first"}},
+		{Holds: []Hold{{ID: "first"}, {ID: "second"}}}, {Holds: []Hold{{ID: "second"}}}} {
 		if err := o.add(more, time.Now()); err != nil {
 			t.Fatal(err)
 		}

@@ -7,7 +7,8 @@
 //
 // Times are BIGINT microseconds, money is BIGINT, ids are text, and Go generates them all. There are no arrays, now(),
 // generated keys or divisions. [dialect] has the few differences. There are four exceptions. Only PostgreSQL is asked
-// which server it is (fence.go, checkpoints.go). SQLite has no sequence for the numbers of revisions (capture.go). A [pipeline] locks rows and fails its guards by SQL that only
+// which server it is (fence.go, checkpoints.go). SQLite has no sequence for the numbers of revisions (capture.go).
+// A [pipeline] locks rows and fails its guards by SQL that only
 // PostgreSQL and CockroachDB know; SQLite has one writer, and needs neither. And only CockroachDB is asked about
 // regions (regions.go), schema locks (schemalock.go) and its licence (licence.go).
 //

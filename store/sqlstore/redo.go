@@ -157,7 +157,11 @@ func (r *redo) read(ctx context.Context, q tx) (map[string]revision.Later, error
 			keys = append(keys, t.keyOf(c.Row()))
 		}
 		t.current = map[string]revision.Row{}
-		t.read(p, t.keyColumns, keys, lock, t.current)
+		columns := t.keyColumns
+		if t.entity == rates && len(keys) > maxFieldRows { // a price list, as in watchRateList
+			columns, keys = columns[:1], [][]any{keys[0][:1]}
+		}
+		t.read(p, columns, keys, lock, t.current)
 	}
 	later := map[string]revision.Later{}
 	p.query(func(row scanner) error {

@@ -123,6 +123,10 @@ func (s shape) objectOf(r revision.Row) string {
 
 // read adds queries for the rows that have one of the tuples in some columns, and keeps them by their addresses.
 func (s shape) read(p *pipeline, columns []string, tuples [][]any, suffix string, into map[string]revision.Row) {
+	s.each(p, columns, tuples, suffix, func(address string, row revision.Row) { into[address] = row })
+}
+
+func (s shape) each(p *pipeline, columns []string, tuples [][]any, suffix string, found func(address string, row revision.Row)) {
 	for condition, args := range p.matchingTuples(columns, tuples) {
 		p.query(func(r scanner) error {
 			row := make(revision.Row, len(s.Columns))
@@ -133,7 +137,7 @@ func (s shape) read(p *pipeline, columns []string, tuples [][]any, suffix string
 			if err := r.Scan(targets...); err != nil {
 				return err
 			}
-			into[s.addressOf(row)] = row
+			found(s.addressOf(row), row)
 			return nil
 		}, "SELECT "+strings.Join(s.Columns, ", ")+" FROM "+s.name+" WHERE "+condition+suffix, args...)
 	}

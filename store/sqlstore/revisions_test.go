@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -242,6 +244,21 @@ func TestLeftOutChangeStaysOut(t *testing.T) {
 		r.must(r.twin.Revisions("a").LeaveOut(ctx, []revision.Header{lost[0].Header}))
 		r.must(r.replay("b", lost))
 		r.hasLimits(0, true)
+	})
+}
+
+func TestReplayOfLongPriceLists(t *testing.T) {
+	onRewound(t, func(r rewound, ctx context.Context) {
+		for round, size := range []int{maxFieldRows + 200, maxFieldRows + 100} {
+			list := make([]store.Rate, size)
+			for i := range list {
+				list[i] = store.Rate{TariffID: r.account.TariffID, Service: store.ServiceOutgoing, Prefix: fmt.Sprint(4900000 + i),
+					Price: store.Price{PerMinute: money.Amount(1 + round*(i%2)), First: time.Second, Next: time.Second}}
+			}
+			r.must(r.s.PutRates(ctx, list))
+		}
+		r.must(r.replay("a", r.log.take()))
+		sameConfiguration(r.T, r.s, r.twin)
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 const tariffColumns = "id, name, currency, free_waiting" + removalColumns
@@ -83,7 +84,7 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 		return fmt.Errorf("put rate: %w", err)
 	}
 	return s.transact(ctx, "put rate", func(q tx) error {
-		q.watchRates(ctx, r)
+		q.watchRate(ctx, r)
 		old, err := was(ctx, q, scanRate, "SELECT "+rateColumns+" FROM tariff_rate"+oneRate, r.TariffID, r.Service, r.Prefix, micros(r.From))
 		if err != nil {
 			return err
@@ -125,7 +126,7 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 		all = append(all, rateRow(r))
 	}
 	return s.transact(ctx, "put rates", func(q tx) error {
-		q.watchRates(ctx, list...)
+		q.watchRateList(ctx, all)
 		if err := enter(ctx, q, nil, store.RateList(list)); err != nil {
 			return err
 		}
@@ -144,17 +145,42 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 	})
 }
 
-func (t tx) watchRates(ctx context.Context, list ...store.Rate) {
-	keys := make([][]any, len(list))
-	for i, r := range list {
-		keys[i] = []any{r.TariffID, r.Service, micros(r.From), r.Prefix}
+func (t tx) watchRate(ctx context.Context, r store.Rate) {
+	t.watchAll(ctx, "tariff_rate", rateKeyColumns, [][]any{{r.TariffID, r.Service, micros(r.From), r.Prefix}})
+}
+
+// watchRateList is watch for rows of one tariff that are written whole, and so need not be read again. A long list reads the tariff
+// once: without fresh statistics, PostgreSQL would scan it for each part of the keys.
+func (t tx) watchRateList(ctx context.Context, list [][]any) {
+	c := t.capture
+	if c == nil || c.inherited {
+		return
 	}
-	t.watchAll(ctx, "tariff_rate", rateKeyColumns, keys)
+	rows := c.of(revised("tariff_rate"))
+	var keys [][]any
+	for _, row := range list {
+		address := rows.addressOf(clean(row))
+		rows.after[address], keys = row, append(keys, rows.keyOf(row))
+		if len(c.fields) <= maxFieldRows {
+			c.fields[address] = revision.Fields{revision.Whole}
+		}
+	}
+	columns := rows.keyColumns
+	if len(keys) > maxFieldRows {
+		columns, keys = columns[:1], [][]any{keys[0][:1]}
+	}
+	p := &pipeline{manyRows: t.manyRows}
+	rows.each(p, columns, keys, "", func(address string, row revision.Row) {
+		if rows.after[address] != nil {
+			rows.before[address] = row
+		}
+	})
+	c.failed = t.session.precede(ctx, p)
 }
 
 func (s *Store) DeleteRate(ctx context.Context, r store.Rate) error {
 	return s.transact(ctx, "delete rate", func(q tx) error {
-		q.watchRates(ctx, r)
+		q.watchRate(ctx, r)
 		old, err := scanRate(queryRow(ctx, q, "DELETE FROM tariff_rate"+oneRate+" RETURNING "+rateColumns, r.TariffID, r.Service, r.Prefix, micros(r.From)))
 		if err != nil {
 			return err
