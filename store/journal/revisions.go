@@ -28,9 +28,9 @@ type Sealer interface {
 }
 
 const (
-	// maxRevision is the size of the largest compressed rows that are retained. The largest price list has a fifth of it.
+	// maxRevision is the size of the largest compressed rows that are retained.
 	maxRevision = 32 << 20
-	// redoTime allows for such a list.
+	// redoTime allows for a large price list.
 	redoTime = 10 * time.Minute
 )
 

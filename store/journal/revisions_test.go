@@ -138,7 +138,7 @@ func TestConflictIsOneNamedDeadLetter(t *testing.T) {
 	}
 }
 
-func TestHeldReplayLeavesAMistakeOut(t *testing.T) {
+func TestHeldReplayLeavesAChangeOut(t *testing.T) {
 	t.Parallel()
 	a, b := revising(t)
 	goBack := a.dump()

@@ -70,7 +70,7 @@ const forgetAtOnce = 1000
 
 // ForgetChanges removes notes of changes from before t, some of them at a time, and says
 // how many: ask again until none is left. Copies that have not been refreshed since then
-// have to be made anew. Revisions that can no longer be replayed go with them.
+// have to be made anew. It also removes expired revisions.
 func (s *Store) ForgetChanges(ctx context.Context, t time.Time) (forgotten int, err error) {
 	err = s.transact(ctx, fmt.Sprint("prune the change log before ", t.UTC()), func(q tx) error {
 		r, err := q.ExecContext(ctx, "DELETE FROM change WHERE (at, id) IN (SELECT at, id FROM change WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce)

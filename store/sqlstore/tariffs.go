@@ -150,7 +150,7 @@ func (t tx) watchRate(ctx context.Context, r store.Rate) {
 }
 
 // watchRateList is watch for rows of one tariff that are written whole, and so need not be read again. A long list reads the tariff
-// once: without fresh statistics, PostgreSQL would scan it for each part of the keys.
+// once: without fresh statistics, PostgreSQL may scan it for each part of the keys.
 func (t tx) watchRateList(ctx context.Context, list [][]any) {
 	c := t.capture
 	if c == nil || c.inherited {

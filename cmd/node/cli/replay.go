@@ -14,7 +14,7 @@ import (
 
 func holdReplay(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "hold", Short: "Hold the replay at all nodes, before a restore that is to undo a change", Args: cobra.NoArgs,
-		Long: `After a restore, the nodes replay all changes that the backup lacks, a mistake too. With a hold they
+		Long: `After a restore, the nodes replay all changes that the backup lacks, unwanted ones too. With a hold they
 work without the database instead, until conclave journal release. Calls continue meanwhile.`,
 		RunE: c.run(func(t task) error {
 			var o v1.ReplayOrdered
