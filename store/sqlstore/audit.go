@@ -53,7 +53,7 @@ var checks = []struct{ what, statement string }{
 // Audit adds up in the database. Each sum and what it is compared with are read by one
 // statement, hence of one instant, whatever goes on meanwhile.
 func (s *Store) Audit(ctx context.Context) (a store.Audit, err error) {
-	err = s.query(ctx, "audit the ledgers", func(q querier) error {
+	err = s.report(ctx, "audit the ledgers", func(q querier) error {
 		a = store.Audit{}
 		if err := q.QueryRowContext(ctx, "SELECT (SELECT COUNT(*) FROM account), (SELECT COUNT(*) FROM xdr)").Scan(&a.Accounts, &a.Records); err != nil {
 			return err

@@ -39,8 +39,10 @@ func (s *Store) OpenConference(ctx context.Context, c store.Conference) error {
 			}
 			supersede(p, []store.Conference{c})
 		}
+		rows := [][]any{conferenceRow(c)}
+		p.referToAccounts("conference", columnNames(conferenceColumns), rows)
 		// Two nodes may tell of it at once: its own, and one that has a stay in it.
-		p.insert("conference", conferenceColumns, "ON CONFLICT (id) DO NOTHING", [][]any{conferenceRow(c)})
+		p.insert("conference", conferenceColumns, "ON CONFLICT (id) DO NOTHING", rows)
 		err := r.run(ctx, p)
 		switch {
 		case errors.Is(err, errGuard):

@@ -16,6 +16,12 @@ import (
 // whileLocked runs write while another transaction holds locks, and commits that one as soon as write waits for it.
 func whileLocked(t *testing.T, s *Store, statement string, write func() error) error {
 	t.Helper()
+	return whileLockedThen(t, s, statement, write, func() {})
+}
+
+// whileLockedThen is whileLocked, and calls meanwhile while write waits.
+func whileLockedThen(t *testing.T, s *Store, statement string, write func() error, meanwhile func()) error {
+	t.Helper()
 	other, err := s.write.BeginTx(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -32,6 +38,7 @@ func whileLocked(t *testing.T, s *Store, statement string, write func() error) e
 			t.Fatal(err)
 		}
 	}
+	meanwhile()
 	if err := other.Commit(); err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"strings"
@@ -120,7 +119,11 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 	noted := map[string]int64{}
 	var paying []string
 	edits, counted := c.from.Edits(), newCensus(now)
-	err := c.transfer(ctx, "full refresh of the replica", func(ctx context.Context, from, to querier) error {
+	const what = "full refresh of the replica"
+	if err := c.from.awaitPast(ctx); err != nil {
+		return c.from.wrap(what, err)
+	}
+	err := c.transfer(ctx, what, true, func(ctx context.Context, from, to querier) error {
 		// What is noted by now is in what is read below.
 		list, err := notes(ctx, from, now.Add(-c.overlap), -1)
 		if err != nil {
@@ -203,18 +206,13 @@ func stamp(ctx context.Context, to querier, now time.Time, what ...string) error
 
 // transfer runs do between one snapshot of the source and one transaction of the copy.
 // do reads with the context that it is given: it ends when the source is silent for long.
-func (c *Copier) transfer(ctx context.Context, what string, do func(ctx context.Context, from, to querier) error) error {
+func (c *Copier) transfer(ctx context.Context, what string, past bool, do func(ctx context.Context, from, to querier) error) error {
 	ctx, heard, stop := unlessSilent(ctx, c.silence)
 	defer stop()
 	err := c.from.retry(ctx, what, func() (class, error) {
-		source, err := c.from.snapshot(ctx)
-		if err != nil {
-			return c.from.dialect.classify(err), err
-		}
-		defer source.Rollback()
-		heard()
-		err = c.to.withoutReferences(ctx, func(to querier) error {
-			return do(ctx, texts{source, c.from.dialect.unprepared}, telling{to, heard})
+		err := c.from.snapshot(ctx, past, func(source querier) error {
+			heard()
+			return c.to.withoutReferences(ctx, func(to querier) error { return do(ctx, source, telling{to, heard}) })
 		})
 		return c.from.dialect.classify(err), err
 	})
@@ -222,18 +220,6 @@ func (c *Copier) transfer(ctx context.Context, what string, do func(ctx context.
 		return fmt.Errorf("%w: %w", err, context.Cause(ctx))
 	}
 	return err
-}
-
-// snapshot begins a transaction that reads, and sees one instant.
-func (s *Store) snapshot(ctx context.Context) (*sql.Tx, error) {
-	if s.tx != nil {
-		return nil, errors.New("refresh the replica: not allowed within a transaction")
-	}
-	options := &sql.TxOptions{ReadOnly: true}
-	if s.dialect.isolation.Isolation != sql.LevelDefault {
-		options.Isolation = sql.LevelRepeatableRead // a snapshot; nothing is written that could conflict with others
-	}
-	return s.read.BeginTx(ctx, options)
 }
 
 // withoutReferences runs do in one transaction that checks no foreign keys and carries

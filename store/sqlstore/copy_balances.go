@@ -21,7 +21,7 @@ const (
 // written.
 func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 	var paying []string
-	err := c.transfer(ctx, "replicate balances", func(ctx context.Context, from, to querier) (err error) {
+	err := c.transfer(ctx, "replicate balances", false, func(ctx context.Context, from, to querier) (err error) {
 		if paying, err = rows(ctx, from, scanID, payingQuery); err != nil {
 			return err
 		}

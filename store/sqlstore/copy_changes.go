@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -19,7 +20,7 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 		}
 	}
 	var found []note
-	err = c.transfer(ctx, "replicate changes", func(ctx context.Context, source, to querier) error {
+	err = c.transfer(ctx, "replicate changes", false, func(ctx context.Context, source, to querier) error {
 		var err error
 		if found, err = c.unapplied(ctx, source, since); err != nil {
 			return err
@@ -159,6 +160,12 @@ func (p part) about(changes []note) (all []where) {
 	var whole []string
 	var single [][]string
 	seen := map[string]bool{}
+	if p.entity == rates {
+		for tariff, r := range changedRanges(changes) {
+			seen[tariff] = true
+			all = append(all, where{[]string{"tariff_id = $1 AND prefix >= $2 AND prefix <= $3"}, []any{tariff, r.first, r.last}})
+		}
+	}
 	for _, n := range changes {
 		if n.entity == p.entity && !seen[n.name] && len(p.keyOf(n)) == 1 {
 			seen[n.name] = true
@@ -199,4 +206,32 @@ func (p part) keyOf(n note) []string {
 		return key[:1]
 	}
 	return key
+}
+
+// prefixRange is the part of a tariff that a list of rates has changed. Prefixes are digits, which all collations sort alike.
+type prefixRange struct{ first, last string }
+
+// detail is that of a note. It has no blank, so older nodes take it for the whole tariff.
+func (r prefixRange) detail() string { return r.first + ".." + r.last }
+
+// changedRanges returns one range for each tariff that has a note with a range, and none about all its rates.
+func changedRanges(changes []note) map[string]prefixRange {
+	hulls, ranged, whole := map[string]prefixRange{}, map[string]bool{}, map[string]bool{}
+	for _, n := range changes {
+		if n.entity != rates {
+			continue
+		}
+		first, last, isRange := strings.Cut(n.detail, "..")
+		if _, prefix, single := strings.Cut(n.detail, " "); single {
+			first, last = prefix, prefix
+		} else if !isRange {
+			whole[n.name] = true
+		}
+		if hull, has := hulls[n.name]; has {
+			first, last = min(first, hull.first), max(last, hull.last)
+		}
+		hulls[n.name], ranged[n.name] = prefixRange{first, last}, ranged[n.name] || isRange
+	}
+	maps.DeleteFunc(hulls, func(tariff string, _ prefixRange) bool { return whole[tariff] || !ranged[tariff] })
+	return hulls
 }

@@ -359,7 +359,7 @@ func TestCopyIsAlwaysWhole(t *testing.T) {
 		c.change(rng)
 		before := dump(t, c.copy)
 		cut, cancel := context.WithCancel(ctx)
-		err := c.copier.transfer(cut, "half", func(ctx context.Context, from, to querier) error {
+		err := c.copier.transfer(cut, "half", false, func(ctx context.Context, from, to querier) error {
 			c.must(follow(cut, from, to, []note{{entity: customers, name: string(c.account.CustomerID)}}))
 			if _, err := to.ExecContext(cut, "DELETE FROM room"); err != nil {
 				return err
@@ -377,5 +377,33 @@ func TestCopyIsAlwaysWhole(t *testing.T) {
 		}
 		close(stop)
 		wg.Wait()
+	})
+}
+
+// A price list that comes in parts is not copied whole after each.
+func TestCopyFollowsRangesOfRates(t *testing.T) {
+	onEach(t, func(t *testing.T, dsn string) {
+		c := newCopying(t, dsn)
+		put := func(from, price int) {
+			var list []store.Rate
+			for i := range notedSingly + 1 {
+				list = append(list, c.rate(fmt.Sprint(from+i), price))
+			}
+			c.must(c.s.PutRates(t.Context(), list))
+		}
+		put(1000, 1)
+		c.must(c.copier.All(t.Context(), time.Now()))
+		put(2000, 2)
+		put(2030, 3)
+		c.must(c.s.PutRate(t.Context(), c.rate("9", 4)))
+		c.follow()
+		c.same("after overlapping lists and a single rate")
+		_, err := c.copy.write.ExecContext(t.Context(), "DELETE FROM tariff_rate WHERE prefix = '1000'")
+		c.must(err)
+		put(3000, 5)
+		c.follow()
+		if n, err := count(t.Context(), c.copy.read, "SELECT COUNT(*) FROM tariff_rate WHERE prefix IN ('1000', '3000', '3050')"); n != 2 {
+			t.Errorf("%d rates, want only the two of the last list; %v", n, err)
+		}
 	})
 }

@@ -1,8 +1,8 @@
 package sqlstore
 
 import (
-	"database/sql"
 	"io/fs"
+	"sync/atomic"
 
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
@@ -10,14 +10,15 @@ import (
 
 // dialect is what differs between the databases.
 type dialect struct {
-	name      string
-	isolation *sql.TxOptions
+	name string
 	// unprepared, as the first argument, has a statement carried out without preparing it;
 	// nil: there is no such thing.
 	unprepared any
 	// pipelines: a [pipeline] can be sent as one message.
 	pipelines bool
 	manyRows  manyRows
+	// postgres is set as soon as a connection has led to PostgreSQL itself; nil: SQLite.
+	postgres *atomic.Bool
 	// classify says what an error means; none for nil.
 	classify func(error) class
 
@@ -29,6 +30,9 @@ type dialect struct {
 	// baseline, unless it is empty, creates the schema of an empty database without the steps that led to it.
 	baseline string
 }
+
+// cockroach reports whether the server is CockroachDB. It is also true before the first connection.
+func (d dialect) cockroach() bool { return d.postgres != nil && !d.postgres.Load() }
 
 // class is what an error of a database means.
 type class uint8

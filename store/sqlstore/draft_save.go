@@ -34,7 +34,7 @@ func (d *draft) save(ctx context.Context) error {
 	}
 	unsure, revised := false, d.capture()
 	err = s.retry(ctx, "write", func() (class, error) {
-		committing, err := s.attempt(ctx, readCommitted, false, revised, func(q tx) error {
+		committing, err := s.attempt(ctx, readCommitted, false, func() *capture { return revised }, func(q tx) error {
 			*q.later = *p
 			q.later.statements = slices.Clip(p.statements) // each attempt appends its own
 			return nil
@@ -120,10 +120,13 @@ func (d *draft) plan() (*pipeline, error) {
 	d.references.offices.write(p)
 	d.references.links.write(p)
 	d.references.links.remove(p)
-	// After the writes: their foreign keys have locked these rows against removal ([kind.remove]).
+	// Last, because on CockroachDB this lock against a removal ([kind.remove]) also blocks an account's calls.
 	for _, e := range []entity{customers, tariffs, accounts} {
 		for part := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(d.referred[e]))), p.parameters) {
 			condition, args := among("id", part)
+			if p.remote {
+				p.exec("SELECT 1 FROM "+string(e)+" WHERE "+condition+" ORDER BY id"+forKeyShare, args...)
+			}
 			p.require("NOT EXISTS (SELECT 1 FROM "+string(e)+" WHERE "+condition+" AND removed_at > 0)", args...)
 		}
 	}

@@ -27,16 +27,22 @@ const migrateFix = "a node migrates the database when it starts"
 
 // Migrate brings the schema up to this program's version. If it is there already, or
 // newer, nothing is written, so that a node needs no right to make tables then. It
-// waits for others who migrate, up to 5 minutes. What broke off is begun anew.
+// waits for others who migrate. What broke off is begun anew.
 func (s *Store) Migrate(ctx context.Context) error {
 	if s.tx != nil {
 		return errors.New("migrate: not allowed within a transaction")
 	}
-	if err := s.CheckSchema(ctx); err == nil || !errors.Is(err, store.ErrSchema) {
+	missing, all, err := s.missing(ctx)
+	if err == nil && len(missing) == 0 || err != nil && !errors.Is(err, store.ErrSchema) {
 		return err
 	}
 	if err := s.migrate(ctx, tellEvery); err != nil {
 		return fmt.Errorf("migrate %s: %w", s.dialect.name, err)
+	}
+	if len(missing) == all { // no older node has used this database
+		if err := s.AccountKeys().Drop(ctx); err != nil {
+			return err
+		}
 	}
 	return s.CheckSchema(ctx)
 }

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"database/sql"
 	"fmt"
 	"testing"
 
@@ -55,7 +56,7 @@ func TestNewsOfALongTransaction(t *testing.T) {
 	if err := w.s.BeginStay(t.Context(), p, 0); err != nil {
 		t.Fatal(err)
 	}
-	long, err := w.s.write.BeginTx(t.Context(), w.s.dialect.isolation)
+	long, err := w.s.write.BeginTx(t.Context(), &sql.TxOptions{Isolation: sql.LevelSerializable})
 	if err != nil {
 		t.Fatal(err)
 	}

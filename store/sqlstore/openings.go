@@ -203,6 +203,7 @@ func insertConferences(p *pipeline, conferences []store.Conference) {
 	for _, c := range conferences {
 		rows = append(rows, conferenceRow(c))
 	}
+	p.referToAccounts("conference", columnNames(conferenceColumns), rows)
 	stale := "v.epoch < (SELECT epoch FROM room_epoch WHERE room_id = v.room_id) OR"
 	if fault.Planted(fault.EpochUnchecked) {
 		stale = ""

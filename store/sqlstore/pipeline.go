@@ -17,7 +17,7 @@ import (
 
 // pipeline is a list of statements that do not depend on one another's results in Go.
 //
-// PostgreSQL and CockroachDB get it as one message of the simple protocol, which is one implicit transaction and one
+// PostgreSQL and CockroachDB get it as one message of the simple protocol, which is one transaction and one
 // round trip. The server reads the whole message before it runs any of it, so no lock is ever held while the network
 // is waited for, not even when the link is cut. One that writes runs at READ COMMITTED: a statement waits for a row's other
 // writer and goes on, where a serializable one would fail, and on CockroachDB reading waits for nobody. So a pipeline that was
@@ -27,6 +27,7 @@ import (
 type pipeline struct {
 	manyRows
 	remote     bool // the database has concurrent writers, and can lock rows
+	cockroach  bool // as in dialect
 	writes     bool
 	statements []statement
 	trail      []store.TrailEntry // that the statements insert
@@ -45,7 +46,7 @@ type statement struct {
 var errGuard = errors.New("the rows have changed since they were read")
 
 func (s *Store) newPipeline() *pipeline {
-	return &pipeline{manyRows: s.dialect.manyRows, remote: s.dialect.pipelines}
+	return &pipeline{manyRows: s.dialect.manyRows, remote: s.dialect.pipelines, cockroach: s.dialect.cockroach()}
 }
 
 // exec adds a statement that writes.
@@ -74,8 +75,8 @@ func (p *pipeline) add(s statement) {
 	p.statements = append(p.statements, s)
 }
 
-// lockRows locks rows of a table in the order of their keys, so that two pipelines do not deadlock. Rows that refer to
-// them can still be inserted.
+// lockRows locks rows of a table in the order of their keys, so that two pipelines do not deadlock. On PostgreSQL, rows that
+// refer to them can still be inserted.
 func lockRows[ID ~string](p *pipeline, table, key string, ids []ID) {
 	if len(ids) > 0 {
 		condition, args := among(key, ids)
@@ -255,9 +256,17 @@ func (s *Store) send(ctx context.Context, p *pipeline) error {
 	if len(p.statements) == 0 {
 		return nil
 	}
-	if parts := slices.Collect(p.messages()); len(parts) > 1 {
-		return s.sendInParts(ctx, p)
+	conn, err := s.write.Conn(ctx)
+	if err != nil {
+		return err
 	}
+	// CockroachDB ignores SET LOCAL without BEGIN, and would run a pipeline that only reads at SERIALIZABLE.
+	if s.dialect.cockroach() || len(slices.Collect(p.messages())) > 1 {
+		t := newRemoteSession(conn, readCommitted)
+		defer t.close(ctx)
+		return t.commit(ctx, p)
+	}
+	defer conn.Close()
 	var batch pgx.Batch
 	if p.writes {
 		batch.Queue(transactionMark + "SET TRANSACTION ISOLATION LEVEL " + string(readCommitted))
@@ -267,26 +276,11 @@ func (s *Store) send(ctx context.Context, p *pipeline) error {
 			q.Query(st.read)
 		}
 	}
-	conn, err := s.write.Conn(ctx)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
 	err = conn.Raw(func(c any) error { return c.(*stdlib.Conn).Conn().SendBatch(ctx, &batch).Close() })
 	if dividedByZero(err) {
 		return errGuard
 	}
 	return err
-}
-
-// sendInParts runs a pipeline that is too large for one message.
-func (s *Store) sendInParts(ctx context.Context, p *pipeline) error {
-	t, err := s.begin(ctx, readCommitted)
-	if err != nil {
-		return err
-	}
-	defer t.close(ctx)
-	return t.commit(ctx, p)
 }
 
 func (s statement) read(r pgx.Rows) error {

@@ -72,8 +72,8 @@ func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error
 	db.SetMaxIdleConns(o.connections)
 	db.SetConnMaxLifetime(30 * time.Minute) // so that they spread again over what is behind a balancer
 	s.write, s.read = db, db
-	s.dialect = dialect{name: postgreSQL, classify: classifyPostgreSQL, isolation: &sql.TxOptions{Isolation: sql.LevelSerializable},
-		unprepared: mode, pipelines: true, manyRows: manyRows{parameters: 30_000}, // of 65,535
+	s.dialect = dialect{name: postgreSQL, classify: classifyPostgreSQL,
+		unprepared: mode, pipelines: true, postgres: &s.fence.postgres, manyRows: manyRows{parameters: 30_000}, // of 65,535
 		goose: goose.DialectPostgres, migrations: func(files fs.FS) fs.FS { return files }, locker: tableLocker}
 	if o.unasked {
 		return nil
@@ -132,7 +132,7 @@ func classifySQLState(code string) class {
 	switch code {
 	case "23505":
 		return uniqueViolation
-	case "23503":
+	case "23503", "2201F": // a foreign key, and pipeline.referToAccounts in its place
 		return referenceViolation
 	case "23514", "23502", "22003", "22021": // CHECK, NOT NULL, number out of range, bytes that are not text
 		return valueRefused
@@ -163,10 +163,10 @@ func broken(err error) bool {
 }
 
 // tableLocker lets one node migrate at a time. It is a row with a lease, because
-// CockroachDB has no advisory locks.
+// CockroachDB has no advisory locks. The others wait for long, because a new column of a large table can take hours there.
 func tableLocker() (lock.Locker, error) {
 	return lock.NewPostgresTableLocker(
-		lock.WithTableLockTimeout(200*time.Millisecond, 1500), // 5 minutes
+		lock.WithTableLockTimeout(200*time.Millisecond, 5*3600*12), // 12 hours
 		lock.WithTableUnlockTimeout(200*time.Millisecond, 150),
 		lock.WithTableLogger(silent()))
 }

@@ -42,10 +42,10 @@ func (conflictError) Unwrap() error   { return store.ErrConflict }
 // redo is the replay of one revision.
 type redo struct {
 	Revisions
-	header revision.Header
-	tables []*redoTable // in the order of revisedTables
-	trail  revision.Table
-	mark   struct{ state, node, reason string } // the revision's row
+	header             revision.Header
+	tables             []*redoTable // in the order of revisedTables
+	trail, transcripts revision.Table
+	mark               struct{ state, node, reason string } // the revision's row
 }
 
 type redoTable struct {
@@ -65,9 +65,12 @@ func (r *redo) unpack(packed []byte) error {
 		if known == nil || slices.ContainsFunc(t.Columns, func(c string) bool { return !slices.Contains(columnNames(known.columns), c) }) {
 			return fmt.Errorf("a later version has made it, with other columns of %q", t.Name)
 		}
-		if t.Name == trailTable {
+		switch t.Name {
+		case trailTable:
 			r.trail = t
-		} else {
+		case transcriptTable:
+			r.transcripts = t
+		default:
 			r.tables = append(r.tables, &redoTable{shape: known.shape(t.Columns), changes: t.Changes})
 		}
 	}
@@ -123,6 +126,7 @@ func (r *redo) apply(ctx context.Context, q tx) error {
 	}
 	fields, conflicts := r.merge(later)
 	r.write(q)
+	removeTranscriptsAgain(q.later, r.transcripts)
 	switch {
 	case len(conflicts) == 0:
 		r.conclude(q.later, stateReplayed, fields.encode(), "")
@@ -220,6 +224,7 @@ func (r *redo) write(q tx) {
 		}
 	}
 	for _, t := range r.tables {
+		t.checkAccounts(q.later)
 		t.update(q.later)
 		t.insert(q.later)
 		t.note(q)
@@ -229,6 +234,16 @@ func (r *redo) write(q tx) {
 			t.remove(q.later)
 		}
 	}
+}
+
+func (t *redoTable) checkAccounts(p *pipeline) {
+	var rows [][]any
+	for _, w := range t.writes {
+		if w.After != nil {
+			rows = append(rows, w.After)
+		}
+	}
+	p.referToAccounts(t.name, t.Columns, rows)
 }
 
 func (t *redoTable) remove(p *pipeline) {

@@ -293,7 +293,7 @@ func TestTheNearestReplicaIsAsked(t *testing.T) {
 func TestCockroachDB(t *testing.T) {
 	server := cockroach.Start(t)
 	t.Run("store", func(t *testing.T) {
-		storetest.Run(t, func(t *testing.T) store.Store { return openMigrated(t, postgres.At(t, server)) })
+		storetest.Run(t, func(t *testing.T) store.Store { return lagging(openMigrated(t, postgres.At(t, server))) })
 	})
 	t.Run("regions", func(t *testing.T) {
 		s := openMigrated(t, postgres.At(t, server))

@@ -43,7 +43,7 @@ func (s *Store) LedgerTotals(ctx context.Context, sc store.Scope, from, to time.
 		account store.AccountID
 		store.EntrySum
 	}
-	sums, err := all(ctx, s, what, func(r scanner) (x row, err error) {
+	sums, err := reportAll(ctx, s, what, func(r scanner) (x row, err error) {
 		var book store.Book
 		err = r.Scan(&x.account, &x.Kind, &book, &x.Service, &x.Count, span{&x.Billed, time.Second}, &x.Late, &x.Amount)
 		x.Kind = kindOf(x.Kind, book)
@@ -68,7 +68,7 @@ func (s *Store) ManualEntries(ctx context.Context, sc store.Scope, from, to time
 	w := where{args: scope.args}
 	w.is("account_id IN (SELECT id FROM account"+scope.text()+")").between("at", from, to)
 	w.is("kind <> 'usage'").is("book <> 'revenue'")
-	return all(ctx, s, "list manual ledger entries", scanEntry,
+	return reportAll(ctx, s, "list manual ledger entries", scanEntry,
 		fmt.Sprintf("SELECT %s FROM ledger_entry%s ORDER BY at, id LIMIT %d", entryColumns, w.text(), limit), w.args...)
 }
 
@@ -80,7 +80,7 @@ func (s *Store) Revenue(ctx context.Context, sc store.Scope, from, to time.Time,
 		customer = "customer_id, (SELECT CASE WHEN removed_at > 0 THEN removed_name ELSE name END FROM customer WHERE id = xdr.customer_id)"
 		groups = "customer_id, " + groups
 	}
-	return all(ctx, s, "sum the revenue", func(r scanner) (u store.RevenueSum, err error) {
+	return reportAll(ctx, s, "sum the revenue", func(r scanner) (u store.RevenueSum, err error) {
 		err = r.Scan(&u.CustomerID, &u.CustomerName, &u.Currency, &u.CostCurrency, &u.Records, &u.Carried, span{&u.Duration, time.Second},
 			&u.Amount, &u.Cost)
 		return u, err

@@ -28,7 +28,12 @@ type revisedTable struct {
 	revocable          bool
 }
 
-const trailTable = "trail_entry"
+// The rows of these tables are replayed without a merge.
+const (
+	trailTable = "trail_entry"
+	// transcriptTable has only removed transcripts. Journals replay the others, before or after their removal.
+	transcriptTable = "transcript"
+)
 
 // revisedTables are in the order of their foreign keys. A transaction that changes one must call [tx.watch] first, or be a draft.
 var revisedTables = []*revisedTable{
@@ -62,6 +67,7 @@ var revisedTables = []*revisedTable{
 	{name: "brand_logo", columns: logoColumns, key: "customer_id", entity: brands},
 	{name: "webhook", columns: webhookColumns},
 	{name: "skipped_setup_step", columns: "step", key: "step"},
+	{name: transcriptTable, columns: removedTranscriptColumns},
 	{name: trailTable, columns: trailColumns},
 }
 

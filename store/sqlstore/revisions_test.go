@@ -90,7 +90,7 @@ func replaying(t *testing.T, s *Store) *replayed {
 func sameConfiguration(t *testing.T, original, replayed *Store) {
 	t.Helper()
 	for _, table := range revisedTables {
-		if table.name == "ledger_entry" || table.name == trailTable { // other writes add to these
+		if table.name == "ledger_entry" || table.name == trailTable || table.name == transcriptTable { // other writes add to these
 			continue
 		}
 		rows := images{shape: table.currentShape(), before: rowsOf(t, original, table), after: rowsOf(t, replayed, table)}

@@ -31,8 +31,9 @@ type session interface {
 	run(ctx context.Context, p *pipeline) error
 	// precede runs a pipeline before the next statement, without a round trip of its own.
 	precede(ctx context.Context, p *pipeline) error
-	// commit runs a last pipeline, and commits.
-	commit(ctx context.Context, last *pipeline) error
+	// transact runs body, and commits with the pipeline that it returns. It may do so several times.
+	// committing is set if an error came from COMMIT, or from the writes sent with it.
+	transact(ctx context.Context, body func() (last *pipeline, err error)) (committing bool, err error)
 	// close rolls back what was not committed, and releases the connection.
 	close(ctx context.Context)
 }
@@ -43,7 +44,10 @@ func (s *Store) begin(ctx context.Context, level isolation) (session, error) {
 		return localSession{t.Tx, t}, err
 	}
 	conn, err := s.write.Conn(ctx)
-	return &remoteSession{Conn: conn, ahead: []statement{{text: "BEGIN ISOLATION LEVEL " + string(level)}}}, err
+	if level == serializable && s.dialect.cockroach() {
+		return restartingSession{newRemoteSession(conn, level)}, err
+	}
+	return newRemoteSession(conn, level), err
 }
 
 // localSession is a transaction of SQLite.
@@ -58,11 +62,15 @@ func (l localSession) run(ctx context.Context, p *pipeline) error {
 
 func (l localSession) precede(ctx context.Context, p *pipeline) error { return l.run(ctx, p) }
 
-func (l localSession) commit(ctx context.Context, last *pipeline) error {
-	if err := l.run(ctx, last); err != nil {
-		return err
+func (l localSession) transact(ctx context.Context, body func() (*pipeline, error)) (committing bool, err error) {
+	last, err := body()
+	if err != nil {
+		return false, err
 	}
-	return l.Commit()
+	if err := l.run(ctx, last); err != nil {
+		return true, err
+	}
+	return true, l.Commit()
 }
 
 func (l localSession) close(context.Context) { _ = l.Rollback() } // does nothing after a commit
@@ -72,6 +80,10 @@ func (l localSession) close(context.Context) { _ = l.Rollback() } // does nothin
 type remoteSession struct {
 	*sql.Conn
 	ahead []statement // go with the next message
+}
+
+func newRemoteSession(conn *sql.Conn, level isolation) *remoteSession {
+	return &remoteSession{Conn: conn, ahead: []statement{{text: "BEGIN ISOLATION LEVEL " + string(level)}}}
 }
 
 // errAborted is the error of a commit after a failed statement, whose error was dropped.
@@ -91,6 +103,15 @@ func (r *remoteSession) precede(_ context.Context, p *pipeline) error {
 	return nil
 }
 
+func (r *remoteSession) transact(ctx context.Context, body func() (*pipeline, error)) (committing bool, err error) {
+	last, err := body()
+	if err != nil {
+		return false, err
+	}
+	return true, r.commit(ctx, last)
+}
+
+// commit runs a last pipeline, and commits.
 func (r *remoteSession) commit(ctx context.Context, last *pipeline) error {
 	if r.status() == 'E' {
 		return errAborted

@@ -43,7 +43,7 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 	}
 	s.writes = newPreparedWrites(s.write)
 	s.lookups = &lookups{DB: s.read, prepared: map[string]*sql.Stmt{}}
-	s.dialect = dialect{name: "SQLite", classify: classifySQLite, isolation: &sql.TxOptions{},
+	s.dialect = dialect{name: "SQLite", classify: classifySQLite,
 		manyRows: manyRows{parameters: 500, fewSizes: true, unnumbered: true}, // their cost grows with their square
 		goose:    goose.DialectSQLite3, migrations: func(files fs.FS) fs.FS { return strict{files} },
 		locker: func() (lock.Locker, error) { return &fileLocker{path: path + ".migrating"}, nil }, baseline: sqliteBaseline}

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/contract"
 	"github.com/conclave-voice/conclave/store/storetest"
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
@@ -95,8 +96,10 @@ func TestSQLite(t *testing.T) {
 // TestExternal runs on the server that CONCLAVE_TEST_DSN names.
 func TestExternal(t *testing.T) {
 	postgres.External(t)
-	storetest.Run(t, func(t *testing.T) store.Store { return openMigrated(t, postgres.External(t)) })
+	storetest.Run(t, func(t *testing.T) store.Store { return lagging(openMigrated(t, postgres.External(t))) })
 }
+
+func lagging(s *Store) store.Store { return contract.Lagging{Store: s, Lag: s.ReportLag()} }
 
 // An error of the DSN names the fault and the fix, and never the password.
 func TestBadDSN(t *testing.T) {

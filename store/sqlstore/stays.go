@@ -26,6 +26,8 @@ type stayRow struct {
 	reserved money.Amount
 	guard    []any // ingress_term, reserved and left_at as they were read; nil: the row is new
 	changed  bool
+	// seatedIn is the conference of a stay that was made from a copy of its usage record while the database lacked that conference.
+	seatedIn store.ConferenceID
 }
 
 func (r *stayRow) open() bool { return r.LeftAt.IsZero() }
@@ -127,6 +129,9 @@ func (b *stayBook) begin(p store.Participant) *stayRow {
 func (b *stayBook) promise(s store.PromisedStay) {
 	p, row := s.Participant, b.begin(s.Participant)
 	if !row.open() {
+		if row.Incarnation == 0 && row.Role == store.RoleSpeaker && p.Role != row.Role { // create has not known the role
+			b.roles[p.ID] = store.RoleChange{ID: p.ID, Role: p.Role, Owner: p.Owner}
+		}
 		return
 	}
 	if p.Waited > 0 && row.Waited < 0 { // it waited at no cost, and pays now
@@ -197,6 +202,9 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 	// An xDR of another stay would charge somebody else, or show one customer's call to another. Its conference is
 	// not compared: the move to another may not have been told yet.
 	fits := x.RoomID == row.RoomID && x.CustomerID == row.CustomerID && x.AccountID == row.AccountID && x.Currency == row.Currency
+	if fits && !row.open() && row.ConferenceID == "" {
+		row.seatedIn = x.ConferenceID
+	}
 	// A partitioned node takes the loss of its caller for the end of an extra service, which continues at the next node.
 	continued := x.Service.Extra() && x.IngressTerm > row.IngressTerm && x.EndedAt.After(row.LeftAt)
 	// A node that has lost a call writes a record without a charge. Any node that has settled the call since knows more.
@@ -226,12 +234,13 @@ const stayColumns = participantColumns + ", reserved"
 
 // insertStays ends the pipeline with errGuard if one of the stays is there already.
 func insertStays(p *pipeline, rows [][]any) {
+	p.referToAccounts("participant", columnNames(stayColumns), rows)
 	p.expect(stayColumns, rows, "INSERT INTO participant ("+stayColumns+") SELECT * FROM v WHERE TRUE ON CONFLICT (id) DO NOTHING")
 }
 
 // write adds the changes to a pipeline. If a stay is not as it was read, the pipeline has no effect.
 func (b *stayBook) write(p *pipeline) {
-	var added, changed, roles [][]any
+	var added, changed, roles, seated [][]any
 	var locked []store.ParticipantID
 	for _, id := range slices.Sorted(maps.Keys(b.stays)) {
 		row := b.stays[id]
@@ -249,7 +258,10 @@ func (b *stayBook) write(p *pipeline) {
 		if newRole {
 			roles = append(roles, []any{id, role.Role, flag(role.Owner)})
 		}
-		if row.changed || newRole {
+		if row.seatedIn != "" {
+			seated = append(seated, []any{id, row.seatedIn})
+		}
+		if row.changed || newRole || row.seatedIn != "" {
 			locked = append(locked, id)
 		}
 	}
@@ -264,6 +276,8 @@ func (b *stayBook) write(p *pipeline) {
 	p.expect(stayColumns+", old_term, old_reserved, old_left_at", changed, "UPDATE participant SET "+strings.Join(set, ", ")+same+
 		" AND participant.ingress_term = v.old_term AND participant.reserved = v.old_reserved AND participant.left_at = v.old_left_at")
 	p.each("id, role, owner", roles, "UPDATE participant SET role = v.role, owner = v.owner"+same)
+	p.each("id, conference_id", seated, "UPDATE participant SET conference_id = v.conference_id"+same+
+		" AND EXISTS (SELECT 1 FROM conference WHERE conference.id = v.conference_id)")
 	b.records.write(p)
 	b.money.write(p)
 }

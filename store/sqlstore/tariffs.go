@@ -3,6 +3,8 @@ package sqlstore
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/fault"
@@ -99,8 +101,7 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 	})
 }
 
-// notedSingly is how many rates that were put at once copies follow one by one. Of more they read the
-// whole tariff: a price list has up to 100,000.
+// notedSingly is how many rates that were put at once copies follow one by one. Of more they read the range of their prefixes.
 const notedSingly = 50
 
 func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
@@ -134,7 +135,8 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 			return err
 		}
 		if len(list) > notedSingly {
-			return changed(ctx, q, rates, tariff)
+			byPrefix := func(a, b store.Rate) int { return strings.Compare(a.Prefix, b.Prefix) }
+			return changed(ctx, q, rates, tariff, prefixRange{slices.MinFunc(list, byPrefix).Prefix, slices.MaxFunc(list, byPrefix).Prefix}.detail())
 		}
 		for _, r := range list {
 			if err := changed(ctx, q, rates, tariff, string(r.Service), r.Prefix); err != nil {

@@ -78,13 +78,16 @@ func (s *Store) transactAt(ctx context.Context, level isolation, what string, do
 	}
 	unsure := false
 	var revised *capture
-	err := s.retry(ctx, what, func() (class, error) {
+	nextCapture := func() *capture {
 		if unsure && revised != nil && revised.keep != nil {
 			revised.inherited = true
 		} else {
 			revised = s.newCapture()
 		}
-		committing, err := s.attempt(ctx, level, unsure, revised, do)
+		return revised
+	}
+	err := s.retry(ctx, what, func() (class, error) {
+		committing, err := s.attempt(ctx, level, unsure, nextCapture, do)
 		c := s.dialect.classify(err)
 		if committing && c != none && !c.aborted() {
 			unsure = true
@@ -98,23 +101,27 @@ func (s *Store) transactAt(ctx context.Context, level isolation, what string, do
 	return s.wrap(what, revised.publish(ctx))
 }
 
-// attempt runs the transaction once, and says whether an error came from COMMIT or from the writes sent with it.
-func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, c *capture, do func(q tx) error) (committing bool, err error) {
+// attempt runs the transaction on one connection, and says whether an error came from COMMIT or from the writes sent with it.
+func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, nextCapture func() *capture, do func(q tx) error,
+) (committing bool, err error) {
 	t, err := s.begin(ctx, level)
 	if err != nil {
 		return false, err
 	}
 	defer t.close(ctx)
-	q := tx{querier: texts{t, s.dialect.unprepared}, unsure: unsure, manyRows: s.dialect.manyRows, edits: new(edits),
-		session: t, capture: c, later: s.newPipeline()}
-	if err := do(q); err != nil {
-		return false, err
+	var q tx
+	committing, err = t.transact(ctx, func() (*pipeline, error) {
+		q = tx{querier: texts{t, s.dialect.unprepared}, unsure: unsure, manyRows: s.dialect.manyRows, edits: new(edits),
+			session: t, capture: nextCapture(), later: s.newPipeline()}
+		if err := do(q); err != nil {
+			return nil, err
+		}
+		return q.later, q.capture.finish(q.later)
+	})
+	if committing {
+		s.noteEdits(*q.edits) // also after an error: the commit may have succeeded
 	}
-	if err := c.finish(q.later); err != nil {
-		return false, err
-	}
-	defer s.noteEdits(*q.edits) // also after an error: the commit may have succeeded
-	return true, t.commit(ctx, q.later)
+	return committing, err
 }
 
 // finish adds the last writes of a method. They go with COMMIT, unless the transaction is a caller's, who may read them.

@@ -4,9 +4,11 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 const (
@@ -39,9 +41,7 @@ func insertSpoken(p *pipeline, spoken []store.SpokenLine) {
 		lines = append(lines, []any{t.ID, l.ID, l.ConferenceID, l.ParticipantID, l.Speaker, micros(l.StartedAt), micros(l.EndedAt), l.Text})
 	}
 	for _, id := range slices.Sorted(maps.Keys(latest)) {
-		t := latest[id]
-		transcripts = append(transcripts, []any{t.ID, t.CustomerID, t.AccountID, t.RoomID, t.ConferenceID, t.RoomName, t.Language,
-			t.Retention, micros(t.StartedAt), t.StartedBy, micros(t.EndedAt)})
+		transcripts = append(transcripts, transcriptRow(latest[id]))
 	}
 	p.insert("transcript", transcriptColumns, `ON CONFLICT (id) DO UPDATE
 		SET ended_at = CASE WHEN excluded.ended_at > transcript.ended_at THEN excluded.ended_at ELSE transcript.ended_at END`, transcripts)
@@ -49,6 +49,11 @@ func insertSpoken(p *pipeline, spoken []store.SpokenLine) {
 	p.each(columns, lines, "INSERT INTO transcript_line ("+columns+`) SELECT * FROM v
 		WHERE EXISTS (SELECT 1 FROM transcript WHERE transcript.id = v.transcript_id AND removed_at = 0)
 		ON CONFLICT (transcript_id, id) DO NOTHING`)
+}
+
+func transcriptRow(t store.Transcript) []any {
+	return []any{t.ID, t.CustomerID, t.AccountID, t.RoomID, t.ConferenceID, t.RoomName, t.Language,
+		t.Retention, micros(t.StartedAt), t.StartedBy, micros(t.EndedAt)}
 }
 
 // keptTranscripts selects those of a scope that have not been removed.
@@ -95,8 +100,23 @@ func (s *Store) RemoveTranscript(ctx context.Context, sc store.Scope, id store.T
 		if err := enter(ctx, q, t, nil); err != nil {
 			return err
 		}
+		if q.capture != nil && !q.capture.inherited {
+			t.RoomName, t.StartedBy = "", ""
+			q.capture.add(transcriptTable, revision.Change{After: clean(append(transcriptRow(t), micros(at)))})
+		}
 		return s.finish(ctx, q, func(p *pipeline) { removeTranscript(p, id, at) })
 	})
+}
+
+const removedTranscriptColumns = transcriptColumns + ", removed_at"
+
+// removeTranscriptsAgain replays removals. It inserts the transcripts that the database lacks, so that their lines stay away.
+func removeTranscriptsAgain(p *pipeline, removed revision.Table) {
+	for _, c := range removed.Changes {
+		p.insert(transcriptTable, strings.Join(removed.Columns, ", "), `ON CONFLICT (id) DO UPDATE
+			SET removed_at = excluded.removed_at, room_name = '', started_by = ''`, [][]any{c.After})
+		p.exec("DELETE FROM transcript_line WHERE transcript_id = $1", c.After[0])
+	}
 }
 
 func removeTranscript(p *pipeline, id store.TranscriptID, at time.Time) {

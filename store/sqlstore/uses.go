@@ -2,6 +2,8 @@ package sqlstore
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -98,17 +100,24 @@ func errUsed(name, fix string, by ...string) error {
 }
 
 // there says whether customers, accounts or tariffs that something new refers to are there, and have not been
-// removed. The tables would take removed ones.
-func there[ID ~string](ctx context.Context, q querier, e entity, id ID) error {
+// removed. The tables would take removed ones. It locks the row against a removal.
+func there[ID ~string](ctx context.Context, q tx, e entity, id ID) error {
 	if id == "" {
 		return nil
 	}
-	n, err := count(ctx, q, "SELECT COUNT(*) FROM "+string(e)+" WHERE id = $1 AND removed_at = 0", id)
-	if err == nil && n == 0 {
+	query := "SELECT id FROM " + string(e) + " WHERE id = $1 AND removed_at = 0"
+	if q.later.remote {
+		query += forKeyShare
+	}
+	_, err := scanID(queryRow(ctx, q, query, id))
+	if errors.Is(err, sql.ErrNoRows) {
 		err = errNotThere(e, id)
 	}
 	return err
 }
+
+// forKeyShare is the lock that a foreign key takes on PostgreSQL. CockroachDB takes it for FOR SHARE.
+const forKeyShare = " FOR KEY SHARE"
 
 func errNotThere[ID ~string](e entity, id ID) error {
 	return fmt.Errorf("%s %s: %w, or it has been removed", e, id, store.ErrNotFound)

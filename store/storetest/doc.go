@@ -1,3 +1,2 @@
-// Package storetest tests implementations of package store. Each must pass all tests, on every
-// database that it supports.
+// Package storetest runs the store's contract in tests, and gives them copies of a prepared SQLite file.
 package storetest

@@ -67,7 +67,7 @@ type ServerStatus struct {
 }
 
 // start starts the servers of a plan, or uses the one at the URL store, and returns the nodes' URL. Call close even if it fails.
-func (d *Database) start(p Plan, n *network, store string) (url string, err error) {
+func (d *Database) start(p Plan, n *network, store string, model *postgres.Cockroach) (url string, err error) {
 	var proxies []*postgres.Proxy
 	for i, host := range p.Servers {
 		site, err := p.Site(host.Site)
@@ -87,6 +87,9 @@ func (d *Database) start(p Plan, n *network, store string) (url string, err erro
 		}
 		if err != nil {
 			return "", err
+		}
+		if model != nil {
+			s.proxy.Model(*model)
 		}
 		proxies = append(proxies, s.proxy)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/disk"
 	"github.com/conclave-voice/conclave/testenv/netns"
+	postgres "github.com/conclave-voice/conclave/testenv/postgres/server"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
@@ -30,6 +31,8 @@ type Spec struct {
 	// Replica is another site, or one that is made for it, with a streaming replica of the database. Nodes are given
 	// both hosts. Empty: there is none.
 	Replica string
+	// Cockroach, unless it is nil, has the database behave as that model of CockroachDB.
+	Cockroach *postgres.Cockroach
 	// Store is the URL of a database that is there already; the site Database is then
 	// where the nodes reach it, over the WAN, by a connection of this program. Empty:
 	// PostgreSQL is started at that site.
@@ -135,7 +138,7 @@ func (l *Lab) start(ctx context.Context) (err error) {
 	}
 	if len(l.Servers) > 0 {
 		l.database = &Database{}
-		if l.Plan.Database, err = l.database.start(l.Plan, l.network, l.spec.Store); err != nil {
+		if l.Plan.Database, err = l.database.start(l.Plan, l.network, l.spec.Store, l.spec.Cockroach); err != nil {
 			return err
 		}
 	}

@@ -25,3 +25,17 @@ func NewProxy(t testing.TB, dsn string) *Proxy {
 	t.Cleanup(func() { _ = p.Close() }) // a test's end closes its sockets
 	return p
 }
+
+// Fault is one that a proxy injects.
+type Fault = server.Fault
+
+// Cockroach is a model of CockroachDB.
+type Cockroach = server.Cockroach
+
+// Modelled is NewProxy with a model of CockroachDB.
+func Modelled(t testing.TB, dsn string, model Cockroach) *Proxy {
+	t.Helper()
+	p := NewProxy(t, dsn)
+	p.Model(model)
+	return p
+}

@@ -103,11 +103,7 @@ func importList(t task, o importFlags) error {
 		}
 		return errors.Join(plan.show(t.printer), fmt.Errorf("%d rows cannot be read: %s; the tariff is unchanged", n, fix))
 	}
-	set := plan.setInParts
-	if o.Replace {
-		set = plan.setAtOnce
-	}
-	if err := set(t, t.args[0]); err != nil {
+	if err := plan.set(t, t.args[0], o.Replace); err != nil {
 		return err
 	}
 	return plan.show(t.printer)
@@ -146,6 +142,21 @@ func tariffWithRates(t task, idOrName string) (tariff v1.Tariff, rates []v1.Rate
 	return tariff, nil, nil
 }
 
+// set uses one transaction where the list's size and the node's release allow it.
+func (p *importPlan) set(t task, tariff string, replace bool) error {
+	if len(p.Changes) > v1.MaxBatchRates {
+		return p.setInParts(t, tariff)
+	}
+	err := p.setAtOnce(t, tariff)
+	switch olderNode := client.IsNotFound(err) || err != nil && strings.Contains(err.Error(), "unknown field"); {
+	case !olderNode:
+		return err
+	case replace:
+		return fmt.Errorf("%w\n--replace needs a node of this release", err)
+	}
+	return p.setInParts(t, tariff)
+}
+
 // setAtOnce sets the rates in one transaction.
 func (p *importPlan) setAtOnce(t task, tariff string) error {
 	if len(p.Changes) == 0 {
@@ -158,11 +169,7 @@ func (p *importPlan) setAtOnce(t task, tariff string) error {
 			return err
 		}
 	}
-	err := t.node.Upload(t, client.Path("tariffs", tariff, "rates", "batch"), nil, &batch, &v1.RatesSet{})
-	if client.IsNotFound(err) {
-		return fmt.Errorf("%w\n--replace needs a node of this release", err)
-	}
-	return err
+	return t.node.Upload(t, client.Path("tariffs", tariff, "rates", "batch"), nil, &batch, &v1.RatesSet{})
 }
 
 // setInParts sets the rates, many with each request. Blocks go first, so that no price is in force without them if it breaks off.

@@ -83,6 +83,9 @@ func database(ctx context.Context, p *patient) {
 	} else if strings.HasPrefix(about.Version, "PostgreSQL") && !s.Fence().Identifies() {
 		p.add("database", Warning, "grant the functions pg_control_system and pg_walfile_name, or keep a former primary from starting",
 			"the server does not report its timeline, so nodes would not recognize a former primary")
+	} else if present, _ := s.AccountKeys().Present(ctx); present {
+		p.add("database", Warning, "when all nodes run this release, run conclave init with this configuration: docs/operator/cockroachdb.md",
+			"foreign keys lock accounts on CockroachDB, so imports delay calls, and nodes deadlock on busy accounts")
 	}
 	licence(ctx, p, s)
 	if p.config.StoreRegion != "" {

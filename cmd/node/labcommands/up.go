@@ -26,6 +26,7 @@ type upFlags struct {
 	sites, nodes, store, replica, logLevel string
 	delay                                  time.Duration
 	background, detached, serviceAddresses bool
+	cockroach                              bool
 }
 
 func upCommand(d *directory) *cobra.Command {
@@ -56,6 +57,7 @@ of three survives the loss of any one node.`,
 	flags.StringVar(&f.store, "store", "", "`URL` of an existing PostgreSQL server; the lab creates its own database there, and "+
 		"drops it at the end")
 	flags.StringVar(&f.replica, "replica", "", "`SITE` that gets a streaming replica of the database; see conclave lab database")
+	flags.BoolVar(&f.cockroach, "cockroachdb-model", false, "have PostgreSQL lock and restart transactions as CockroachDB's manual says")
 	flags.BoolVar(&f.serviceAddresses, "service-addresses", false, "give node N of site S the service address 10.S.1.N, for UDP callers")
 	flags.StringVar(&f.logLevel, "log-level", "info", "`LEVEL` of the nodes' logs: trace, debug, info, warn or error")
 	flags.BoolVar(&f.background, "background", false, "return once the lab is ready, and leave it running")
@@ -107,6 +109,8 @@ func (f *upFlags) run(cmd *cobra.Command, d *directory) error {
 func (f *upFlags) checkReplica(specs []lab.SiteSpec) error {
 	f.replica = strings.ToLower(f.replica)
 	switch {
+	case f.cockroach && (f.replica != "" || f.store != ""):
+		return errors.New("--cockroachdb-model needs the lab's own database, without a replica: leave out --store and --replica")
 	case f.replica == "":
 		return nil
 	case f.store != "":
@@ -172,6 +176,9 @@ func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, 
 	spec, operator := lab.Cluster(lab.Spec{Sites: specs, Database: databaseSite, Replica: f.replica, Store: has.Store, Dir: d.path,
 		Public: true, TLS: !ownTLS(), ServiceAddresses: f.serviceAddresses,
 		WAN: wan.Impairment{Delay: f.delay}, Log: log}, program, "--log-level", f.logLevel)
+	if f.cockroach {
+		spec.Cockroach = new(server.Cockroach)
+	}
 	p.say("starting the network, the database and the nodes (their logs are in %s)", d.path)
 	l, err := lab.Start(ctx, spec)
 	if err != nil {

@@ -42,8 +42,8 @@ API, at http://127.0.0.1:8080 or the URL in --api.`,
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	root.AddGroup(&cobra.Group{ID: "run", Title: "Run a node, or a lab of many:"}, &cobra.Group{ID: "use", Title: "Manage a running node:"})
-	for _, c := range []*cobra.Command{devCommand(), runCommand(), initCommand(), adoptCommand(), doctorCommand(), clusterCommand(),
-		labcommands.Command(), chaoscommands.Command()} {
+	for _, c := range []*cobra.Command{devCommand(), runCommand(), initCommand(), adoptCommand(), checkDatabaseCommand(), doctorCommand(),
+		clusterCommand(), labcommands.Command(), chaoscommands.Command()} {
 		c.GroupID = "run"
 		root.AddCommand(c)
 	}
@@ -187,7 +187,12 @@ func prepare(ctx context.Context, config server.Config, token string) (secret st
 	if err := config.CheckReleases(ctx, s); err != nil {
 		return "", err
 	}
-	if err := s.Migrate(ctx); err != nil {
+	if s.CheckSchema(ctx) == nil {
+		err = s.AccountKeys().Drop(ctx)
+	} else { // older nodes may be running
+		err = s.Migrate(ctx)
+	}
+	if err != nil {
 		return "", err
 	}
 	if config.StoreRegion != "" {

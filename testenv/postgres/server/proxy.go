@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
 	"net/url"
@@ -20,6 +21,7 @@ import (
 type Proxy struct {
 	listener   net.Listener
 	server     atomic.Pointer[pgconn.Config]
+	model      atomic.Pointer[Cockroach]
 	dsn        string
 	pumps      sync.WaitGroup
 	roundTrips atomic.Int64
@@ -146,12 +148,13 @@ func (p *Proxy) accept() {
 			return
 		}
 		config := p.server.Load()
-		server, err := net.Dial(pgconn.NetworkAddress(config.Host, config.Port))
+		network, address := pgconn.NetworkAddress(config.Host, config.Port)
+		server, err := net.Dial(network, address)
 		if err != nil {
 			client.Close()
 			continue
 		}
-		p.add(newLink(client, server))
+		p.add(newLink(client, server, p.model.Load()))
 	}
 }
 
@@ -178,6 +181,7 @@ func (p *Proxy) add(l *link) {
 // link is one connection.
 type link struct {
 	client, server net.Conn
+	model          *Cockroach  // nil: none
 	from           netip.Addr  // the client's
 	asked          atomic.Bool // and not answered yet
 	deaf           atomic.Bool // the client is not to have the next answer
@@ -185,8 +189,8 @@ type link struct {
 	closed         chan struct{}
 }
 
-func newLink(client, server net.Conn) *link {
-	l := &link{client: client, server: server, closed: make(chan struct{})}
+func newLink(client, server net.Conn, model *Cockroach) *link {
+	l := &link{client: client, server: server, model: model, closed: make(chan struct{})}
 	if a, ok := client.RemoteAddr().(*net.TCPAddr); ok {
 		l.from = a.AddrPort().Addr().Unmap()
 	}
@@ -211,8 +215,12 @@ func (p *Proxy) end(l *link) {
 // answer passes answers on until either side has gone.
 func (p *Proxy) answer(l *link) {
 	buf := make([]byte, 64<<10)
+	answers := io.Reader(l.server)
+	if l.model != nil {
+		answers = &modelAnswers{in: bufio.NewReader(l.server)}
+	}
 	for {
-		n, err := l.server.Read(buf)
+		n, err := answers.Read(buf)
 		if err != nil || l.deaf.Load() {
 			return
 		}

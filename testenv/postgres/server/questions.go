@@ -77,11 +77,11 @@ func (q *questions) message(p *Proxy) error {
 	if err != nil {
 		return err
 	}
-	size := 1 + int(binary.BigEndian.Uint32(head[1:]))
-	if head[0] == query || head[0] == syncPoint {
+	kind, size := head[0], 1+int(binary.BigEndian.Uint32(head[1:]))
+	if kind == query || kind == syncPoint {
 		p.roundTrips.Add(1)
 	}
-	switch head[0] {
+	switch kind {
 	case bind:
 		if falls(p.befalls(q.from).Conflict) {
 			return q.instead(size, message(parse, "\x00"+fails+"\x00\x00\x00"), message(bind, "\x00\x00\x00\x00\x00\x00\x00\x00"))
@@ -99,6 +99,9 @@ func (q *questions) message(p *Proxy) error {
 			return q.instead(size, message(query, "ROLLBACK; "+fails+"\x00"))
 		}
 		q.deaf.Store(falls(f.Doubt))
+	}
+	if q.model != nil && (kind == query || kind == parse) {
+		return q.modelled(kind, size)
 	}
 	_, err = io.CopyN(q.out, q.in, int64(size))
 	return err

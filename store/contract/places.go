@@ -1,0 +1,74 @@
+package contract
+
+import (
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// Callers who come at once, at whatever site, do not get more places than their account has.
+func testPlaces(f *fixture) {
+	ctx := f.Context()
+	c := f.open("a")
+	newcomer := func(places int) store.Participant {
+		p := f.participant(c)
+		p.Places = places
+		return p
+	}
+	allLeave := func() {
+		in, err := f.s.ListParticipants(ctx, f.own, c.ID, false, store.Page{})
+		f.must(err)
+		for _, p := range in {
+			_, err := f.s.SettleStay(ctx, record(p, 0))
+			f.must(err)
+		}
+	}
+	for _, amount := range []money.Amount{money.Unit, 0} {
+		var in atomic.Int64
+		parallel(16, func(int) {
+			switch err := f.s.BeginStay(ctx, newcomer(3), amount); {
+			case err == nil:
+				in.Add(1)
+			case !errors.Is(err, store.ErrAccountFull):
+				f.Error(err)
+			}
+		})
+		if in.Load() != 3 {
+			f.Errorf("%d of 16 got 3 places, for %s each", in.Load(), amount)
+		}
+		last := newcomer(4)
+		f.must(f.s.BeginStay(ctx, last, amount)) // the limit was raised
+		f.must(f.s.BeginStay(ctx, last, amount)) // a repetition
+		f.is(f.s.BeginStay(ctx, newcomer(4), amount), store.ErrAccountFull)
+		f.must(f.s.BeginStay(ctx, newcomer(0), amount)) // no limit
+		allLeave()
+		f.must(f.s.BeginStay(ctx, newcomer(1), amount))
+		allLeave()
+	}
+	f.consistent(f.account.ID)
+	// Who is called has a place from then on.
+	called, limits := f.calledOut(c), store.CallLimits{AtOnce: 100, ADay: 100 * money.Unit}
+	called.Places = 1
+	f.must(f.s.BeginCall(ctx, called, money.Unit, limits))
+	f.is(f.s.BeginStay(ctx, newcomer(1), money.Unit), store.ErrAccountFull)
+	other := f.calledOut(c)
+	other.Places = 1
+	f.is(f.s.BeginCall(ctx, other, money.Unit, limits), store.ErrAccountFull)
+	_, err := f.s.SettleStay(ctx, record(called, 0))
+	f.must(err)
+	// A node that is silent, or has stopped, keeps nobody out.
+	run := store.NodeRun{Place: c.Focus, Incarnation: c.Incarnation, StartedAt: time.Now().UTC()}
+	f.must(f.s.StartRun(ctx, run))
+	f.must(f.s.BeginStay(ctx, newcomer(1), 0))
+	f.is(f.s.BeginStay(ctx, newcomer(1), 0), store.ErrAccountFull)
+	one := store.CallLimits{AtOnce: 1, ADay: money.Unit}
+	f.must(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, one))
+	f.is(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, one), store.ErrCallsAtOnce)
+	f.must(f.s.StopRun(ctx, run.Node, run.Incarnation, time.Now()))
+	f.must(f.s.BeginStay(ctx, newcomer(1), 0))
+	f.must(f.s.BeginCall(ctx, f.calledOut(c), money.Unit, one))
+	f.consistent(f.account.ID)
+}
