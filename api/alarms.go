@@ -76,7 +76,8 @@ func (a *alarms) site(s v1.SiteDetail) {
 
 // leaderless reports a site without a Raft leader. Without voters, its Raft group was never founded.
 func (a *alarms) leaderless(site string, voters []string) {
-	cause, fix := "a majority of its voters is missing", "Start the missing voters among "+strings.Join(voters, ", ")+"."
+	cause, fix := "a majority of its voters is missing", "Start the missing voters among "+strings.Join(voters, ", ")+". "+
+		"If they run, a majority may have lost their disks: see docs/operator/operations.md."
 	if len(voters) == 0 {
 		cause = "its founders have not all connected"
 		fix = "Start all nodes listed in founders, with the same list on each, and open the cluster ports between them. " +

@@ -55,7 +55,7 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 	}
 	var alarms []v1.Alarm
 	for _, span := range evidence.Spans() {
-		alarms = append(alarms, lostSpan(span))
+		alarms = append(alarms, lostSpan(span, sites))
 	}
 	if nodes := withoutCheckpoints(sites, evidence.Checkpoints); len(nodes) > 0 {
 		for i := range alarms {
@@ -77,13 +77,13 @@ func withoutCheckpoints(sites []v1.SiteDetail, checkpoints map[string][]time.Tim
 	return nodes
 }
 
-func lostSpan(span losses.Span) v1.Alarm {
+func lostSpan(span losses.Span, sites []v1.SiteDetail) v1.Alarm {
 	from, to := span.From.UTC().Truncate(time.Second), span.To.UTC().Add(time.Second-1).Truncate(time.Second)
 	what := fmt.Sprintf("The database went back in time, and lost its commits from %s to %s.", from.Format(losses.Layout), to.Format(losses.Layout))
 	a := v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: span.NoticedAt, Lost: v1.TimeSpan{From: from, To: to},
 		What: strings.Join(slices.Concat([]string{what}, span.Pending(), span.Lost()), " "),
 		Do:   "The nodes replay configuration changes, charges, payments and recordings; do not enter those again. "}
-	if len(span.Absent) > 0 {
+	if slices.ContainsFunc(span.Absent, func(n losses.Stranded) bool { return !isAlive(sites, n.Node) }) {
 		a.Do = "Start the stopped nodes with their original disks. " + a.Do
 	}
 	if len(span.Lost()) > 0 {
@@ -91,6 +91,12 @@ func lostSpan(span losses.Span) v1.Alarm {
 	}
 	a.Do += "Repeat changes that were made in SQL or through a node of an older release. Then: conclave cluster alarms --acknowledge"
 	return a
+}
+
+func isAlive(sites []v1.SiteDetail, node string) bool {
+	return slices.ContainsFunc(sites, func(s v1.SiteDetail) bool {
+		return slices.ContainsFunc(s.Members, func(n v1.NodeDetail) bool { return n.Node.Node == node && n.Alive })
+	})
 }
 
 // refusedAlarms say why nodes do without a database that answers.

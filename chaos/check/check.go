@@ -56,6 +56,8 @@ const (
 	Ledger     = "ledger"     // only with a load, payments, or a database that goes back in time
 	Replay     = "replay"     // only if the database goes back in time
 	Alarm      = "alarm"      // the same
+	Changes    = "changes"    // the same
+	Revoked    = "revoked"    // the same
 	Fencing    = "fencing"    // only if an old primary returns
 	Recordings = "recordings" // only with a recorded room
 )
@@ -101,6 +103,9 @@ func (w *world) dataVerdicts() (all []Verdict) {
 	}
 	if wentBack && w.Database != nil {
 		all = append(all, w.replay(), w.alarm())
+		if len(w.Database.Changes) > 0 { // the reports of earlier releases have none
+			all = append(all, w.changes(), w.revoked())
+		}
 	}
 	if slices.ContainsFunc(w.faults, func(f fault) bool { return f.Kind == oldPrimaryReturns }) && w.Database != nil {
 		all = append(all, w.fencing())

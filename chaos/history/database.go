@@ -13,6 +13,46 @@ type Database struct {
 	// Alarms are all that the API showed during the run, each text once.
 	Alarms      []Alarm      `json:"alarms,omitempty"`
 	Inspections []Inspection `json:"inspections,omitempty"`
+	Changes     []Change     `json:"changes,omitempty"`
+	// Attempts are the requests with revoked tokens that a node has decided about. Of a node's refusals of a token in a row, there
+	// is only the first.
+	Attempts []Attempt `json:"attempts,omitempty"`
+	// Probes counts all such requests.
+	Probes int `json:"probes,omitempty"`
+}
+
+// ChangeKind is what an administrator does.
+type ChangeKind string
+
+const (
+	AddsToken    ChangeKind = "add token"
+	RevokesToken ChangeKind = "revoke token"
+	AddsRoom     ChangeKind = "add room"
+	RemovesRoom  ChangeKind = "remove room"
+)
+
+// Change is a change of the configuration. One that has failed may have been made or not.
+type Change struct {
+	Kind    ChangeKind `json:"kind"`
+	Object  string     `json:"object"` // its name
+	Node    string     `json:"node"`
+	From    time.Time  `json:"from"`
+	To      time.Time  `json:"to"`
+	Failure string     `json:"failure,omitempty"`
+	// Exists says whether the database has the object at the end, and Audited how many audit entries it has of it.
+	Exists  bool `json:"exists"`
+	Audited int  `json:"audited"`
+}
+
+// Removes reports whether the change takes its object away.
+func (c Change) Removes() bool { return c.Kind == RevokesToken || c.Kind == RemovesRoom }
+
+// Attempt is a request with a token whose revocation had been acknowledged.
+type Attempt struct {
+	Token    string    `json:"token"` // its name
+	Node     string    `json:"node"`
+	At       time.Time `json:"at"`
+	Accepted bool      `json:"accepted,omitempty"`
 }
 
 // Loss is a set of ledger entries that were in the database, and vanished together.

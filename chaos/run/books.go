@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -26,8 +27,8 @@ func (r *runner) readBooks(ctx context.Context) (err error) {
 		r.seen.Users.Charges = b.charges()
 	}
 	r.seen.Locates = locates(r.seen)
-	if b.err != nil {
-		return fmt.Errorf("read the database: %w", b.err)
+	if err := cmp.Or(b.err, r.database.readChanges(ctx)); err != nil {
+		return fmt.Errorf("read the database: %w", err)
 	}
 	if r.seen.Logs, err = r.system.Logs(ctx, r.seen.Began); err != nil {
 		return err

@@ -22,6 +22,7 @@ type databaseWatch struct {
 	*runner
 	stop    context.CancelFunc
 	polling sync.WaitGroup
+	admin   *administrator // nil: the database does not go back
 
 	mu     sync.Mutex
 	found  history.Database
@@ -37,8 +38,28 @@ func (r *runner) watchDatabase(ctx context.Context) *databaseWatch {
 	if w.goesBack() {
 		w.polling.Go(func() { every(ctx, ledgerEvery, func() { w.readLedger(ctx) }) })
 		w.polling.Go(func() { every(ctx, alarmsEvery, func() { w.readAlarms(ctx) }) })
+		w.admin = newAdministrator(r)
+		for _, node := range r.nodes() {
+			nth := 0
+			w.polling.Go(func() { every(ctx, probeEvery, func() { nth++; w.admin.probe(ctx, node, nth) }) })
+		}
 	}
 	return w
+}
+
+// administer returns when the scenario's time is over.
+func (w *databaseWatch) administer(ctx context.Context) {
+	if w != nil && w.admin != nil {
+		w.admin.administer(ctx)
+	}
+}
+
+// readChanges follows end.
+func (w *databaseWatch) readChanges(ctx context.Context) error {
+	if w == nil || w.admin == nil {
+		return nil
+	}
+	return w.admin.report(ctx, &w.found)
 }
 
 func (w *databaseWatch) goesBack() bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -137,6 +138,9 @@ func (r *runner) talk(ctx context.Context, callers *callers) error {
 		defer r.users.Wait()
 	}
 	faults := r.startFaults(ctx)
+	var administering sync.WaitGroup
+	defer administering.Wait()
+	administering.Go(func() { r.database.administer(ctx) })
 	r.seen.Payments = r.payWhileTalking(ctx, callers.choose)
 	err := faults.end()
 	r.Say("all faults have ended; the callers hang up")

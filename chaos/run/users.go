@@ -2,10 +2,8 @@ package run
 
 import (
 	"context"
-	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
-	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/traffic"
 	"github.com/conclave-voice/conclave/chaos/users"
 )
@@ -18,32 +16,7 @@ func (r *runner) openPlayer(ctx context.Context, plan traffic.Plan) (*users.Play
 		Import: func(ctx context.Context, kind string, rows [][]string) error {
 			return r.importRows(ctx, by, kind, rows)
 		},
-		Out: r.breaker.Out, MayConfigure: r.keepsChanges, Partitioned: r.partitioned, OnStep: r.aims.step, Log: r.Log})
-}
-
-// A change of the configuration is not made from so long before a span that the database loses, until so long after it.
-const beforeLoss, afterLoss = 12 * time.Second, 15 * time.Second
-
-// keepsChanges reports whether a change of the configuration that is made now outlasts the scenario's promotions and restores.
-func (r *runner) keepsChanges() bool {
-	now, lostFrom := r.since(), map[scenario.Kind]time.Duration{}
-	for _, f := range r.Faults {
-		switch f.Kind {
-		case scenario.Lag:
-			lostFrom[scenario.Promote] = f.At
-		case scenario.Backup:
-			lostFrom[scenario.Restore] = f.At
-		case scenario.Promote, scenario.Restore:
-			from, lags := lostFrom[f.Kind]
-			if !lags {
-				from = f.At
-			}
-			if now > from-beforeLoss && now < f.At+f.After+afterLoss {
-				return false
-			}
-		}
-	}
-	return true
+		Out: r.breaker.Out, Partitioned: r.partitioned, OnStep: r.aims.step, Log: r.Log})
 }
 
 // loadCalls are the episodes of a load, each of which is one call.

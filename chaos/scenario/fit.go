@@ -73,7 +73,7 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 	for i := range s.Faults {
 		s.Faults[i].On = rename(s.Faults[i].On)
 	}
-	s.Servers = Servers{names[s.Servers.Primary], names[s.Servers.Replica]}
+	s.Servers.Primary, s.Servers.Replica = names[s.Servers.Primary], names[s.Servers.Replica]
 	s.Expect.Lost = rename(s.Expect.Lost)
 	return s, nil
 }

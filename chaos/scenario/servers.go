@@ -17,7 +17,11 @@ import (
 type Servers struct {
 	Primary string // empty: at the place [Database]
 	Replica string // empty: there is none
+	Model   string // empty, or CockroachDB
 }
+
+// CockroachDB is the one model that PostgreSQL can follow.
+const CockroachDB = "cockroachdb"
 
 // PrimaryAt is the place of the primary.
 func (s Servers) PrimaryAt() string { return cmp.Or(s.Primary, Database) }
@@ -30,6 +34,9 @@ func (s Servers) String() string {
 	if s.Replica != "" {
 		pairs = append(pairs, "replica: "+s.Replica)
 	}
+	if s.Model != "" {
+		pairs = append(pairs, "model: "+s.Model)
+	}
 	return "{" + strings.Join(pairs, ", ") + "}"
 }
 
@@ -37,6 +44,7 @@ func readServers(r *document.Reader, n *yaml.Node, s *Servers) {
 	r.Keys(n, "replica: b", map[string]func(*yaml.Node){
 		"primary": document.Scalar(r, &s.Primary, document.Text),
 		"replica": document.Scalar(r, &s.Replica, document.Text),
+		"model":   document.Scalar(r, &s.Model, document.Text),
 	})
 	if s.Primary == Database {
 		s.Primary = ""
@@ -48,6 +56,9 @@ func (s Scenario) checkServers() error {
 		if site != "" && !s.hasSite(site) {
 			return fmt.Errorf("a database server at %q, which is no site: there are %s", site, s.siteNames())
 		}
+	}
+	if model := s.Servers.Model; model != "" && (model != CockroachDB || s.Servers.Replica != "") {
+		return fmt.Errorf("the database's model %q: there is only %s, and it has no replica", model, CockroachDB)
 	}
 	if s.Servers.Replica == s.Servers.PrimaryAt() {
 		return errors.New("primary and replica are at one site: put them at two, as in: database: {primary: a, replica: b}")

@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
+	"github.com/conclave-voice/conclave/testenv/postgres/server"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
@@ -62,6 +63,9 @@ func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 		case scenario.Names:
 			spec.Names = true
 		}
+	}
+	if o.Scenario.Servers.Model == scenario.CockroachDB {
+		spec.Cockroach = new(server.Cockroach)
 	}
 	flags := o.Flags
 	if spec.DiskSize > 0 {

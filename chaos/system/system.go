@@ -36,6 +36,8 @@ type System interface {
 
 	// Get reads a page of a node, such as /metrics. No cut is in its way.
 	Get(ctx context.Context, node, path string) ([]byte, error)
+	// Status returns that of a GET with an API token. No cut is in its way either.
+	Status(ctx context.Context, node, path, token string) (int, error)
 	// Do runs a command of the program, such as "nodes", "list", by a node's API as the
 	// operator, and returns what it printed.
 	Do(ctx context.Context, node string, args ...string) (string, error)

@@ -97,7 +97,7 @@ func (e *episode) prepare(step model.Step) bool {
 			return false
 		}
 	}
-	return !step.Verb.Configures() || e.MayConfigure()
+	return true
 }
 
 // take reports whether a step has led to the next state.

@@ -57,21 +57,16 @@ func (p *Player) rename(ctx context.Context, k *phone) error {
 func (e *episode) restore() {
 	ctx, cancel := context.WithTimeout(e.open, restoreTimeout)
 	defer cancel()
-	configure := func(change func() error) error {
-		return retry(ctx, func() error {
-			return inOrder(func() error { return unless(e.MayConfigure(), "the database would forget it") }, change)
-		})
-	}
 	for i, step := range e.seen.Steps {
 		var err error
 		k, later := e.phones[step.Target], e.seen.Steps[i:]
 		lifted := slices.ContainsFunc(later, func(s history.Step) bool { return s.Verb == model.Unblocks && s.Failure == "" })
 		switch {
 		case step.Verb == model.Blocks && !lifted:
-			err = configure(func() error { return e.unblock(ctx, k) })
+			err = retry(ctx, func() error { return e.unblock(ctx, k) })
 		case step.Verb == model.Renames:
 			if step.Failure != "" {
-				err = configure(func() error { return e.finishRename(ctx, k) })
+				err = retry(ctx, func() error { return e.finishRename(ctx, k) })
 			}
 			if k.renamed++; err == nil {
 				err = k.restart(ctx)
@@ -107,9 +102,6 @@ func (p *Player) changePrices(ctx context.Context) {
 	for i, c := range p.plan.Changes {
 		if !sleep(ctx, time.Until(p.began.Add(c.At))) {
 			return
-		}
-		if !p.MayConfigure() {
-			continue
 		}
 		price := history.Price{Customer: c.Customer, Service: c.Service, PerMinute: c.PerMinute, From: time.Now()}
 		near := p.phones[p.plan.Endpoints[i%len(p.plan.Endpoints)].Name]

@@ -29,8 +29,6 @@ type Options struct {
 	Import    func(ctx context.Context, kind string, rows [][]string) error
 	// Out reports whether a node takes no calls.
 	Out func(node string) bool
-	// MayConfigure is false while the database would forget a change.
-	MayConfigure func() bool
 	// Partitioned reports whether sites have been cut off from each other since a time.
 	Partitioned func(since time.Time) bool
 	// OnStep is called as a step begins, with the nodes of its episode's parties. It must not block.

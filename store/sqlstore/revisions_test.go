@@ -280,3 +280,27 @@ func TestReplayOfATakenName(t *testing.T) {
 		r.must(err)
 	})
 }
+
+// The journal with a transcript's lines may be replayed before its removal, or after it.
+func TestARemovedTranscriptStaysRemoved(t *testing.T) {
+	onRewound(t, func(r rewound, ctx context.Context) {
+		for _, linesFirst := range []bool{true, false} {
+			transcript := store.Transcript{ID: store.NewTranscriptID(), CustomerID: r.account.CustomerID, AccountID: r.account.ID,
+				RoomID: store.NewRoomID(), ConferenceID: store.NewConferenceID(), RoomName: "secret", Language: "de", StartedAt: t0, StartedBy: "ann"}
+			lines := store.Batch{Spoken: []store.SpokenLine{{Transcript: transcript, Line: store.TranscriptLine{ID: "1",
+				ConferenceID: transcript.ConferenceID, ParticipantID: "p", Speaker: "Ann", StartedAt: t0, EndedAt: t0, Text: "secret"}}}}
+			r.must(r.s.Deliver(ctx, lines))
+			r.must(r.s.RemoveTranscript(ctx, store.Scope{}, transcript.ID, t0))
+			if linesFirst {
+				r.must(r.twin.Deliver(ctx, lines))
+			}
+			r.must(r.replay("n", r.log.take()))
+			r.must(r.twin.Deliver(ctx, lines))
+			left, err := count(ctx, r.twin.read, `SELECT (SELECT COUNT(*) FROM transcript_line) +
+				(SELECT COUNT(*) FROM transcript WHERE removed_at = 0 OR room_name <> '')`)
+			if left != 0 || err != nil {
+				r.Errorf("lines first: %v: %d rows are left; %v", linesFirst, left, err)
+			}
+		}
+	})
+}

@@ -42,8 +42,8 @@ expect:
 `
 
 // dataVerdicts judge neither audio nor speed.
-var dataVerdicts = []string{check.Records, check.Money, check.Ledger, check.Replay, check.Alarm, check.Fencing, check.Recordings,
-	check.Leftover, check.Crashes}
+var dataVerdicts = []string{check.Records, check.Money, check.Ledger, check.Replay, check.Alarm, check.Changes, check.Revoked,
+	check.Fencing, check.Recordings, check.Leftover, check.Crashes}
 
 func TestTheDatabaseGoesBackInTime(t *testing.T) {
 	tools.NeedNamespaces(t)

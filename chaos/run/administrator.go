@@ -1,0 +1,153 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
+)
+
+const (
+	changeEvery = 2 * time.Second
+	probeEvery  = 250 * time.Millisecond
+	// probedTokens is how many of the latest revoked tokens are tried.
+	probedTokens = 8
+)
+
+// administrator adds and removes tokens and rooms at random nodes while the database may go back in time. It keeps trying the revoked
+// tokens at all nodes.
+type administrator struct {
+	*runner
+	random *rand.Rand
+	tokens []token  // that are valid, the oldest first
+	spare  []string // rooms
+
+	mu       sync.Mutex
+	changes  []history.Change
+	revoked  []token
+	attempts []history.Attempt
+	refuses  map[[2]string]bool // by node and token: the last attempt was refused
+	probes   int
+}
+
+type token struct{ name, secret string }
+
+// changeCycle adds more than it removes, so that objects of every age are removed.
+var changeCycle = []history.ChangeKind{history.AddsToken, history.AddsToken, history.RevokesToken, history.AddsRoom,
+	history.AddsToken, history.RevokesToken, history.AddsRoom, history.RemovesRoom}
+
+var tokenSecret = regexp.MustCompile(`cv_\S+`)
+
+func newAdministrator(r *runner) *administrator {
+	return &administrator{runner: r, random: rand.New(rand.NewPCG(r.Seed, 3)), refuses: map[[2]string]bool{}}
+}
+
+// administer makes changes until the scenario's time is over. One that fails is not repeated, because that would hide its loss.
+func (a *administrator) administer(ctx context.Context) {
+	for i, end := 0, time.Now().Add(a.Lasts-changeEvery); time.Now().Before(end) && ctx.Err() == nil; i++ {
+		due := time.Now().Add(changeEvery)
+		if nodes := slices.DeleteFunc(a.nodes(), a.breaker.Out); len(nodes) > 0 {
+			a.change(ctx, changeCycle[i%len(changeCycle)], nodes[a.random.IntN(len(nodes))], fmt.Sprintf("%s change %d", a.name, i+1))
+		}
+		pass(ctx, time.Until(due))
+	}
+}
+
+func (a *administrator) change(ctx context.Context, kind history.ChangeKind, node, name string) {
+	switch {
+	case kind == history.AddsToken:
+		if out, ok := a.command(ctx, kind, node, name, "tokens", "add", name); ok {
+			a.tokens = append(a.tokens, token{name, tokenSecret.FindString(out)})
+		}
+	case kind == history.RevokesToken && len(a.tokens) > 0:
+		t := takeOne(a.random, &a.tokens)
+		if _, ok := a.command(ctx, kind, node, t.name, "tokens", "remove", t.name); ok {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			a.revoked = append(a.revoked, t)
+		}
+	case kind == history.AddsRoom:
+		if _, ok := a.command(ctx, kind, node, name, "rooms", "add", name, "--account", a.name, "--code-space", a.number); ok {
+			a.spare = append(a.spare, name)
+		}
+	case kind == history.RemovesRoom && len(a.spare) > 0:
+		name = takeOne(a.random, &a.spare)
+		a.command(ctx, kind, node, name, "rooms", "remove", name)
+	}
+}
+
+func takeOne[T any](random *rand.Rand, from *[]T) T {
+	i := random.IntN(len(*from))
+	taken := (*from)[i]
+	*from = slices.Delete(*from, i, i+1)
+	return taken
+}
+
+func (a *administrator) command(ctx context.Context, kind history.ChangeKind, node, object string, args ...string) (out string, ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, paymentTimeout)
+	defer cancel()
+	c := history.Change{Kind: kind, Object: object, Node: node, From: time.Now()}
+	out, err := a.system.Do(ctx, node, args...)
+	if c.To = time.Now(); err != nil {
+		c.Failure = err.Error()
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.changes = append(a.changes, c)
+	return out, err == nil
+}
+
+// probe tries one revoked token at a node. An answer that is neither 200 nor 401 decides nothing.
+func (a *administrator) probe(ctx context.Context, node string, nth int) {
+	a.mu.Lock()
+	latest := a.revoked[max(0, len(a.revoked)-probedTokens):]
+	a.mu.Unlock()
+	if len(latest) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	defer cancel()
+	t, at := latest[nth%len(latest)], time.Now()
+	status, err := a.system.Status(ctx, node, "/api/v1/cluster", t.secret)
+	if err != nil || status != http.StatusOK && status != http.StatusUnauthorized {
+		return
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.probes++
+	key, accepted := [2]string{node, t.name}, status == http.StatusOK
+	if accepted || !a.refuses[key] {
+		a.attempts = append(a.attempts, history.Attempt{Token: t.name, Node: node, At: at, Accepted: accepted})
+	}
+	a.refuses[key] = !accepted
+}
+
+// report adds what was done and seen, with the objects' final state.
+func (a *administrator) report(ctx context.Context, to *history.Database) error {
+	exists, audited := map[string]bool{}, map[string]int{}
+	b := books{ctx: ctx, db: a.system.Store(), name: a.name + " change %"}
+	b.rows(`SELECT name, FALSE FROM api_token WHERE name LIKE $1 UNION ALL SELECT name, FALSE FROM room WHERE name LIKE $1
+		UNION ALL SELECT object_name, TRUE FROM trail_entry WHERE object_name LIKE $1 AND refused = 0`,
+		func(scan func(...any) error) error {
+			var name string
+			var entry bool
+			err := scan(&name, &entry)
+			if entry {
+				audited[name]++
+			} else {
+				exists[name] = true
+			}
+			return err
+		})
+	for i, c := range a.changes {
+		a.changes[i].Exists, a.changes[i].Audited = exists[c.Object], audited[c.Object]
+	}
+	to.Changes, to.Attempts, to.Probes = a.changes, a.attempts, a.probes
+	return b.err
+}
