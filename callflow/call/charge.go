@@ -175,7 +175,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	if media := c.Leg.Media(); media != nil { // a call that failed over may have got no port
 		q = mediastats.Of(media)
 	}
-	c.Emit(Settling{stay.Participant.ID, &q})
+	c.Emit(Settling{stay.Participant.ID, &q, at})
 	c.Node.Grades.Add(q)
 	ch.SettleConferencing(at, cause)
 	stay.Rated(q.Inbound.Score(), q.Outbound.Score())

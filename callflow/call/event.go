@@ -62,6 +62,7 @@ type (
 	Settling struct {
 		Participant store.ParticipantID
 		Quality     *mediastats.Quality
+		Until       time.Time // the end of an answered call's charge
 	}
 )
 

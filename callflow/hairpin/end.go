@@ -19,9 +19,10 @@ type end struct {
 	call    *call.Call
 	peer    store.CallID // empty while an outbound call rings
 
-	holdsOther bool
-	leftBridge bool         // the party that it has met there is gone, and Ready has yet to see that
-	peerParty  roster.Party // the last one that this call has met in a bridge
+	holdsOther   bool
+	leftBridge   bool         // the party that it has met there is gone, and Ready has yet to see that
+	peerParty    roster.Party // the last one that this call has met in a bridge
+	chargedUntil time.Time    // zero unless its stay has ended in an outage
 
 	// The other end reads or sets the following fields.
 
@@ -29,7 +30,7 @@ type end struct {
 	reinvited call.Latch // after a failover
 	held      atomic.Bool
 	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
-	outage    atomic.Pointer[time.Time]  // as in member.Member.Outage
+	beyond    atomic.Pointer[time.Time]  // the beginning of the other end's outage
 }
 
 func (s *Service) attach(c *call.Call) *end {
@@ -72,11 +73,16 @@ func (e *end) other() *end {
 
 // Handle passes the other party of this call's bridge on to the other end, which then stands for that party.
 func (e *end) Handle(event call.Event) bool {
-	switch event.(type) {
+	switch event := event.(type) {
 	case member.Reset:
 		e.leftBridge = true
 	case call.Tick:
-		e.exchangeOutages()
+		e.tellOutage()
+	case call.Settling:
+		if !event.Until.IsZero() && e.call.Now().Sub(event.Until) >= member.MinOutage {
+			e.chargedUntil = event.Until
+		}
+		e.tellOutage()
 	}
 	changed, is := event.(member.Changed)
 	party, before := changed.State.Peer.Person(), e.peerParty
@@ -100,18 +106,22 @@ func (e *end) Handle(event call.Event) bool {
 	return false
 }
 
-// exchangeOutages keeps either call from being charged for a time in which the other has nobody to talk to.
-func (e *end) exchangeOutages() {
-	m := member.Of(e.call)
-	e.outage.Store(new(m.Outage()))
+// tellOutage keeps the other call from being charged for a time in which this one has nobody to talk to, or is not charged itself.
+func (e *end) tellOutage() {
 	if other := e.other(); other != nil {
-		m.SetOutageBeyond(*cmp.Or(other.outage.Load(), &time.Time{}))
+		other.beyond.Store(new(call.Earliest(member.Of(e.call).Outage(), e.chargedUntil)))
 	}
 }
+
+// OutageBeyond implements member.Hairpin.
+func (e *end) OutageBeyond() time.Time { return *cmp.Or(e.beyond.Load(), &time.Time{}) }
 
 // Ready passes a hold on: while this call is held in its bridge, the other end holds its own conference or bridge. Otherwise a whole
 // room would hear the music on hold.
 func (e *end) Ready() func() {
+	if !e.chargedUntil.IsZero() { // a failover may have restored the other end only now
+		e.tellOutage()
+	}
 	if held := e.held.Load(); held != e.call.Leg.OnHold() {
 		return func() { e.call.Leg.SetHeld(held) }
 	}

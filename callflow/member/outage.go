@@ -14,8 +14,8 @@ import (
 const (
 	// linkTimeout is how long the media link to the other party may be down before that counts.
 	linkTimeout = time.Second
-	// minOutage is the shortest outage that shortens a stay. A move takes less.
-	minOutage = 2 * time.Second
+	// MinOutage is the shortest outage that shortens a stay. A move takes less.
+	MinOutage = 2 * time.Second
 	// steadyTime is how long a caller must be back before the next interruption is a new outage: a new link looks good at first.
 	steadyTime = 2 * linkTimeout
 	// afterTime is how soon a call that an application controls must end after its bridge, for the outage to count.
@@ -35,28 +35,38 @@ type outage struct {
 	saved  bool      // the call's checkpoint has it
 	told   bool      // the other party knows that the bridge has ended
 
-	beyond   time.Time // as in Member.SetOutageBeyond
-	reported bool      // the other party knows of an outage on this call's own side
+	reported bool // the other party knows of an outage on this call's own side
 }
 
 // Outage returns since when the caller has been without its conference or its other party, or zero.
 func (m *Member) Outage() time.Time {
-	if o := &m.outage; o.lasts() && m.call.Now().Sub(o.since) >= minOutage {
+	if o := &m.outage; o.lasts() && m.call.Now().Sub(o.since) >= MinOutage {
 		return o.since
 	}
 	return time.Time{}
 }
 
-// SetOutageBeyond takes the Outage of the other end of the call's hairpin. It counts for this call and for its other party.
-func (m *Member) SetOutageBeyond(since time.Time) { m.outage.beyond = since }
+// Hairpin is the part of a call that is one end of a hairpin.
+type Hairpin interface {
+	call.Part
+	// OutageBeyond returns the beginning of the other end's outage, or zero. It counts for this call and for its other party.
+	OutageBeyond() time.Time
+}
+
+func (o *outage) beyond() time.Time {
+	if h, is := call.Find[Hairpin](o.member.call); is {
+		return h.OutageBeyond()
+	}
+	return time.Time{}
+}
 
 // ownSide returns how long the endpoint may have been gone, or 0. The other party cannot see that, because the bridge works.
 func (o *outage) ownSide() time.Duration {
 	lasted := o.member.call.Failover.Outage()
-	if !o.beyond.IsZero() {
-		lasted = max(lasted, o.member.call.Now().Sub(o.beyond))
+	if since := o.beyond(); !since.IsZero() {
+		lasted = max(lasted, o.member.call.Now().Sub(since))
 	}
-	if lasted < minOutage {
+	if lasted < MinOutage {
 		return 0
 	}
 	return lasted
@@ -98,8 +108,8 @@ func (o *outage) observe() {
 		o.begin(now.Add(-down))
 	case m.Identity.peer.Leg.Outage > 0:
 		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
-	case m.state == joining || m.standing.PeerLost:
-		o.begin(now)
+	case m.state == joining || m.standing.PeerLost: // after a stall, the node learns of it late
+		o.begin(now.Add(-m.call.Failover.Outage()))
 	case o.lasts():
 		o.back = now
 	case now.Sub(o.back) >= steadyTime:
@@ -120,7 +130,7 @@ func (o *outage) peerEnded(r conference.Release) {
 
 // shorten moves the end of the call's stay back to the beginning of the outage.
 func (o *outage) shorten(e *call.Ending) {
-	since := call.Earliest(o.member.Outage(), o.beyond)
+	since := call.Earliest(o.member.Outage(), o.beyond())
 	if since.IsZero() || !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
 		return
 	}

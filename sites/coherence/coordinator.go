@@ -52,8 +52,9 @@ type Coordinator struct {
 	Flush  func(context.Context)
 	Logger hclog.Logger
 
-	cluster   *Cluster    // nil on a standalone node
-	exclusive atomic.Bool // no node outside the cluster uses the database
+	cluster   *Cluster      // nil on a standalone node
+	exclusive atomic.Bool   // no node outside the cluster uses the database
+	announced atomic.Uint64 // Store.OwnEdits up to which Announce has told all
 }
 
 // Join serves the other nodes. Call it before the RPC server runs.
@@ -97,13 +98,30 @@ func (c *Coordinator) supported() bool { return c.cluster.View.Supports(membersh
 // Watch is called before a write. The function that it returns announces the changes that this node has made since.
 func (c *Coordinator) Watch() (announce func(context.Context)) {
 	before := c.Store.OwnEdits()
-	return func(ctx context.Context) {
-		if edits := c.Store.OwnEditsSince(before); len(edits) > 0 {
-			// The rows have changed, even if the client has gone.
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), announceTimeout)
-			defer cancel()
-			askAll(ctx, c, methodAnnounce, edits)()
-		}
+	return func(ctx context.Context) { c.announce(ctx, max(before, c.announced.Load()))() }
+}
+
+// Announce begins to announce this node's changes, for a write that has something else to wait for before it is acknowledged.
+func (c *Coordinator) Announce(ctx context.Context) (wait func()) {
+	from, until := c.announced.Load(), c.Store.OwnEdits()
+	told := c.announce(ctx, from)
+	return func() {
+		told()
+		c.announced.CompareAndSwap(from, until) // if another write was quicker, these are announced twice
+	}
+}
+
+func (c *Coordinator) announce(ctx context.Context, since uint64) (wait func()) {
+	edits := c.Store.OwnEditsSince(since)
+	if len(edits) == 0 {
+		return func() {}
+	}
+	// The rows have changed, even if the client has gone.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), announceTimeout)
+	asked := askAll(ctx, c, methodAnnounce, edits)
+	return func() {
+		defer cancel()
+		asked()
 	}
 }
 

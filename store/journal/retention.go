@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/store/durable"
 	"github.com/conclave-voice/conclave/store/journal/retained"
 	"github.com/conclave-voice/conclave/store/journal/wal"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // Checkpoints is the store's record of how far it has each journal. sqlstore.Checkpoints has the contracts.
@@ -40,6 +41,8 @@ type Retention struct {
 	// is told of each settlement, and must not wait. Both are nil on a single node.
 	Share   func(ctx context.Context, lines []byte) (unreached []string)
 	Charged func(store.XDR)
+	// Revised is told of the configuration changes of all nodes before they are acknowledged. It may be nil.
+	Revised func(revision.Revision)
 	// NewAccounts returns those that it has not returned before. The node's charges need them, and not every node shares its revisions.
 	NewAccounts func(context.Context) ([]store.NewAccount, error)
 	// Keep is how long records are kept, as far as the journal's size allows.

@@ -58,6 +58,12 @@ func (r *retention) seal(rev revision.Revision) record {
 	return record{Key: revisionKey, body: &revised{Revision: rev}}
 }
 
+func (r *retention) announce(rev revision.Revision) {
+	if r.config.Revised != nil {
+		r.config.Revised(rev)
+	}
+}
+
 // revisionKey keeps requeued revisions in their order.
 const revisionKey = "configuration"
 
@@ -66,6 +72,7 @@ func (d Direct) Revise() (keep func(context.Context, revision.Revision)) {
 	r := d.j.retention
 	retain := r.begin()
 	return func(ctx context.Context, rev revision.Revision) {
+		r.announce(rev)
 		if len(rev.Rows) > maxRevision {
 			d.j.logger.Warn("configuration change too large to retain; it cannot be replayed", "change", rev.Header.String())
 			rev.Rows = nil

@@ -46,6 +46,7 @@ func (c Copies) Receive(lines []byte) error {
 				return err
 			}
 		case *revised:
+			r.announce(b.Revision)
 			records = append(records, r.seal(b.Revision))
 		case *entryPosted, *trailEntered:
 			records = append(records, rec)

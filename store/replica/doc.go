@@ -16,6 +16,8 @@
 // authoritative, even "not found". If there is none, the replica answers, unless it is too old: an outage must not reopen a room that
 // was closed a week ago.
 //
+// Revocations hold before the replica has them (revocations.go).
+//
 // Registrations read [Logins], which has the SIP users and call rules in memory.
 //
 // Like the store, the replica holds password hashes, access codes and the passwords of carriers. Only the node's user

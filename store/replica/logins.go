@@ -59,10 +59,15 @@ func (l *Logins) Usable() bool { return l.replica.Usable() == nil }
 func (l *Logins) User(realm, name string) (store.SIPUser, store.CustomerID) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
+	packed := l.users[name]
 	if r, found := l.recentUsers[name]; found {
-		return r.value.find(realm)
+		packed = r.value
 	}
-	return l.users[name].find(realm)
+	u, customer := packed.find(realm)
+	if !l.replica.revocations.user(&u) {
+		return store.SIPUser{}, ""
+	}
+	return u, customer
 }
 
 // Rules returns the call rules in order. The caller must not change them.

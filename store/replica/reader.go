@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // Reads is what calls are decided by. The store and its copy have it.
@@ -150,9 +151,13 @@ func (r *Reader) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
 }
 
 func (r *Reader) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
-	return read(ctx, r, users, func(ctx context.Context, s Reads) (store.SIPUser, error) {
+	u, err := read(ctx, r, users, func(ctx context.Context, s Reads) (store.SIPUser, error) {
 		return s.SIPUser(ctx, realm, username)
 	})
+	if err == nil && !r.replica.revocations.user(&u) {
+		return store.SIPUser{}, errRevoked
+	}
+	return u, err
 }
 
 func (r *Reader) AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error) {
@@ -196,7 +201,9 @@ func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (sto
 }
 
 func (r *Reader) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
-	return read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
+	a, err := read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
+	a.Blocked = a.Blocked || err == nil && r.replica.revocations.has(revision.Account, string(id))
+	return a, err
 }
 
 func (r *Reader) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error) {
@@ -212,10 +219,21 @@ func (r *Reader) RateFor(ctx context.Context, a store.Account, sv store.Service,
 }
 
 func (r *Reader) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
-	return read(ctx, r, tokens, func(ctx context.Context, s Reads) (store.APIToken, error) {
+	if r.replica.revocations.has(revision.Token, hash) {
+		return store.APIToken{}, errRevoked
+	}
+	t, err := read(ctx, r, tokens, func(ctx context.Context, s Reads) (store.APIToken, error) {
 		return s.TokenByHash(ctx, hash)
 	})
+	if errors.Is(err, store.ErrNotFound) { // the database may know of a revocation whose node this one cannot reach
+		if _, err := r.replica.cache.Load().TokenByHash(ctx, hash); err == nil {
+			r.replica.revocations.add([]revision.Grant{{Kind: revision.Token, Key: hash, Revoked: true}}, 0, r.replica.clock.Now())
+		}
+	}
+	return t, err
 }
+
+var errRevoked = fmt.Errorf("%w: it has just been removed", store.ErrNotFound)
 
 func (r *Reader) PromptsOf(ctx context.Context, c store.CustomerID) ([]store.Prompt, error) {
 	return read(ctx, r, anyOf[[]store.Prompt]("customer_prompt"), func(ctx context.Context, s Reads) ([]store.Prompt, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 func (r *Reader) SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error) {
@@ -47,5 +48,8 @@ func (r *Reader) ListGroups(ctx context.Context, sc store.Scope, p store.Page) (
 }
 
 func (r *Reader) CallLink(ctx context.Context, id store.CallLinkID) (store.CallLink, error) {
+	if r.replica.revocations.has(revision.CallLink, string(id)) {
+		return store.CallLink{}, errRevoked
+	}
 	return read(ctx, r, callLinks, func(ctx context.Context, s Reads) (store.CallLink, error) { return s.CallLink(ctx, id) })
 }

@@ -70,15 +70,16 @@ func (c Config) Validate() error {
 
 // Replica is the copy of a store on this node. Make one with Open; call Run.
 type Replica struct {
-	config Config
-	source *sqlstore.Store
-	copy   *sqlstore.Store
-	cache  atomic.Pointer[cache] // of copy
-	copier *sqlstore.Copier      // Run's, once it runs
-	whole  bool                  // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
-	logins *Logins
-	clock  clockwork.Clock
-	logger hclog.Logger
+	config      Config
+	source      *sqlstore.Store
+	copy        *sqlstore.Store
+	cache       atomic.Pointer[cache] // of copy
+	copier      *sqlstore.Copier      // Run's, once it runs
+	whole       bool                  // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
+	logins      *Logins
+	revocations *revocations
+	clock       clockwork.Clock
+	logger      hclog.Logger
 
 	held, restarted atomic.Bool
 
@@ -103,7 +104,7 @@ func Open(ctx context.Context, c Config, source *sqlstore.Store, clock clockwork
 		return nil, err
 	}
 	r := &Replica{config: c, source: source, clock: clock, logger: logger}
-	r.logins = newLogins(r)
+	r.logins, r.revocations = newLogins(r), openRevocations(c.Path+".revocations", logger)
 	if err := r.open(ctx); err != nil {
 		aside := fmt.Sprintf("%s.unusable-%d", c.Path, clock.Now().Unix())
 		logger.Error("failed to open the local replica; creating a new one", "error", err, "kept", aside)
@@ -341,6 +342,9 @@ func (r *Replica) forget(ctx context.Context, t time.Time) error {
 
 // count tells how it went, when that changes.
 func (r *Replica) count(err error) {
+	if err == nil { // on CockroachDB a refresh may have looked at the past
+		r.revocations.forget(r.Stats().Changes.Add(-2 * r.source.ReportLag()))
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	failing := err != nil

@@ -23,6 +23,8 @@ type Header struct {
 	At     time.Time
 	// These are from its audit entries, if it has any.
 	Author, Operation, Object, Fields string `json:",omitempty"`
+	// Grants is set if its rows have any for [Grants].
+	Grants bool `json:",omitempty"`
 }
 
 // String names the revision for an operator.

@@ -178,6 +178,7 @@ func (c *capture) publish(ctx context.Context) error {
 		trail.Changes = append(trail.Changes, revision.Change{After: clean(row)})
 	}
 	c.describe(tables[0])
+	c.header.Grants = len(revision.Grants(tables)) > 0
 	packed, err := revision.Pack(append(tables, trail))
 	if err == nil {
 		c.keep(ctx, revision.Revision{Header: c.header, Rows: packed})

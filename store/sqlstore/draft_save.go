@@ -28,8 +28,8 @@ func (d *draft) save(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer s.noteEdits(edited) // also after an error: the commit may have succeeded
 	if s.tx != nil {
+		s.noteEdits(edited)
 		return s.tx.run(ctx, p)
 	}
 	unsure, revised := false, d.capture()
@@ -46,6 +46,7 @@ func (d *draft) save(ctx context.Context) error {
 		unsure = unsure || committing
 		return c, err
 	})
+	s.noteEdits(edited) // also after an error: the commit may have succeeded
 	if err != nil && unsure {
 		err = d.findCommit(ctx, revised, err)
 	}

@@ -41,6 +41,16 @@ func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote, talks 
 	c.ear.event(time.Now(), fmt.Sprintf("%s calls through %v", c.dial.Number, from))
 }
 
+// Acknowledged reports whether the final response to an incoming call has got its ACK.
+func (c *Call) Acknowledged() bool {
+	select {
+	case <-c.incoming.ack:
+		return true
+	default:
+		return false
+	}
+}
+
 // Peer is the user part of the other party's address: the dialled number, or the caller's.
 func (c *Call) Peer() string { return c.dial.Number }
 

@@ -34,9 +34,8 @@ type Config struct {
 	Retention   *journal.Retention
 	Checkpoints mirror.Checkpoints
 	Clustered   bool
-	// Informed reports whether no node outside the cluster uses the database.
-	Informed func() bool
-	Logger   hclog.Logger
+	Coherence   *coherence.Coordinator
+	Logger      hclog.Logger
 }
 
 // Copies is a node's part in the copies of journals. Open it before the journal. In a cluster, call Join and Run.
@@ -59,11 +58,11 @@ func Open(config Config) (*Copies, error) {
 	c.broadcast, c.shipper = mirror.NewBroadcast(&c.transport, config.Logger), mirror.NewShipper(&c.transport, config.Logger)
 	r.Sealer = envelope.New(func() [][]byte { return [][]byte{key} })
 	if config.Clustered {
-		r.Share, r.Charged = c.broadcast.Share, c.shipper.Add
+		r.Share, r.Charged = c.share, c.shipper.Add
 	}
 	findAccounts := r.NewAccounts
 	r.NewAccounts = func(ctx context.Context) ([]store.NewAccount, error) {
-		if config.Informed() { // the revisions of all nodes arrive here
+		if config.Coherence.Informed() { // the revisions of all nodes arrive here
 			return nil, nil
 		}
 		return findAccounts(ctx)
@@ -72,6 +71,12 @@ func Open(config Config) (*Copies, error) {
 }
 
 // journalKey is the node's own, because the cluster's keys are rotated sooner than a journal expires.
+// share announces a change meanwhile, so that an unresponsive node is waited for once.
+func (c *Copies) share(ctx context.Context, lines []byte) (unreached []string) {
+	defer c.config.Coherence.Announce(ctx)()
+	return c.broadcast.Share(ctx, lines)
+}
+
 func journalKey(file string) ([]byte, error) {
 	key, err := durable.ReadJSON[[]byte](file)
 	if err == nil && len(key) == 0 {

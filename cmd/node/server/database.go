@@ -128,8 +128,9 @@ func (n *Node) openJournal(_ context.Context, s settings) (err error) {
 	n.credit = billing.NewCredit(s.offlineCredit, n.replica.CopiedAt, n.clock)
 	clustered, size, logger := n.config.ClusterDir != "", int64(n.config.JournalSize)<<20, n.logger.Named("journal")
 	retention := n.failover.Retention(n.config.Node, n.config.JournalRetention, clustered)
+	retention.Revised = n.replica.Learn
 	if n.mirror, err = dbfailover.Open(dbfailover.Config{DataDir: n.config.DataDir, JournalSize: size, Retention: retention,
-		Checkpoints: n.store.Checkpoints(), Clustered: clustered, Informed: n.coherence.Informed, Logger: logger}); err != nil {
+		Checkpoints: n.store.Checkpoints(), Clustered: clustered, Coherence: n.coherence, Logger: logger}); err != nil {
 		return fmt.Errorf("--data %q: %w", n.config.DataDir, err)
 	}
 	n.journal, err = journal.Open(journal.Config{Gather: n.config.journalGather, Retention: retention,

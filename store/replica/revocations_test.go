@@ -1,0 +1,96 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/revision"
+)
+
+// learning returns a refreshed replica that is told of the store's changes.
+func (w *world) learning() *Replica {
+	r := w.open()
+	w.must(r.Refresh(w.Context()))
+	w.source.Revisions("n").Record(func() func(context.Context, revision.Revision) {
+		return func(_ context.Context, rev revision.Revision) { r.Learn(rev) }
+	})
+	return r
+}
+
+func (w *world) setPassword(digit string) {
+	w.user.HA1MD5, w.user.HA1SHA256 = strings.Repeat(digit, 32), strings.Repeat(digit, 64)
+	w.must(w.source.PutSIPUser(w.Context(), w.user))
+}
+
+func (w *world) block(on bool) {
+	_, err := w.source.EditAccount(w.Context(), store.Scope{}, w.user.AccountID, store.AccountEdit{Blocked: &on})
+	w.must(err)
+}
+
+// The database goes away before the next refresh, and then the node restarts.
+func TestRevocationsHoldBeforeTheReplicaHasThem(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	first := w.learning()
+	w.must(w.source.DeleteToken(ctx, w.token.ID))
+	w.setPassword("1")
+	w.setPassword("2")
+	w.block(true)
+	w.must(first.Close())
+	r := w.open()
+	reader := NewReader(w.source, r, &guard{away: true})
+	check := func(when string) {
+		_, token := reader.TokenByHash(ctx, w.token.Hash)
+		user, err := reader.SIPUser(ctx, "r", "ann")
+		login, _ := r.Logins().User("r", "ann")
+		account, _ := reader.Account(ctx, store.Scope{}, w.user.AccountID)
+		if !errors.Is(token, store.ErrNotFound) || err != nil || user.HA1MD5 != w.user.HA1MD5 || login != user || !account.Blocked {
+			t.Errorf("%s: token %v; user %+v, %v; login %+v; blocked %v", when, token, user, err, login, account.Blocked)
+		}
+	}
+	check("after a restart")
+	w.clock.Advance(time.Second)
+	w.must(r.Refresh(ctx))
+	check("after a refresh")
+	if _, err := os.Stat(r.revocations.file); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the revocations outlast a refresh: %v", err)
+	}
+}
+
+func TestARevocationCanBeUndone(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	w.setPassword("0")
+	reader := NewReader(w.source, w.learning(), &guard{away: true})
+	w.block(true)
+	w.block(false)
+	if a, err := reader.Account(ctx, store.Scope{}, w.user.AccountID); err != nil || a.Blocked {
+		t.Errorf("blocked %v, %v", a.Blocked, err)
+	}
+	w.must(w.source.DeleteSIPUser(ctx, "r", "ann"))
+	if _, err := reader.SIPUser(ctx, "r", "ann"); !errors.Is(err, store.ErrNotFound) {
+		t.Errorf("a removed user: %v", err)
+	}
+	for _, digit := range []string{"0", "1", "0"} {
+		w.setPassword(digit)
+		if u, err := reader.SIPUser(ctx, "r", "ann"); err != nil || u.HA1MD5 != w.user.HA1MD5 {
+			t.Errorf("password %s: %s, %v", digit, u.HA1MD5, err)
+		}
+	}
+}
+
+// The node has not heard of the revocation from another one.
+func TestATokenThatTheDatabaseHasRefusedStaysRefused(t *testing.T) {
+	w, g := newWorld(t), &guard{}
+	r := w.open()
+	w.must(r.Refresh(t.Context()))
+	w.must(w.source.DeleteToken(t.Context(), w.token.ID))
+	for _, g.away = range []bool{false, true} {
+		if _, err := NewReader(w.source, r, g).TokenByHash(t.Context(), w.token.Hash); !errors.Is(err, store.ErrNotFound) {
+			t.Errorf("away %v: %v", g.away, err)
+		}
+	}
+}
