@@ -51,7 +51,7 @@ func (h *Host) LoseParty(p LostParty) error {
 		over = c.policy.TwoParty
 		_ = c.command(func(r *roster.Roster, now time.Time) (events []roster.Event, _ error) { // fails if it has ended
 			if c.policy.TwoParty {
-				if events = r.LoseParty(now); len(events) > 0 {
+				if events = r.LoseParty(now, p.Participant); len(events) > 0 {
 					c.parting.Outage = p.Outage
 				}
 				over = r.Ended() || len(events) > 0

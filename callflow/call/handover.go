@@ -15,6 +15,8 @@ const (
 	giveTimeout = 10 * time.Second
 	// offerTimeout is how long another node has to reach the endpoint: for an INVITE and two retransmissions.
 	offerTimeout = 2500 * time.Millisecond
+	// settleTime is how long after its answer a drain leaves a call alone. An offer holds the call's turn, which connects its audio.
+	settleTime = time.Second
 	// offerInterval is how often a call that could not be moved is offered again, unless its phone has a new flow.
 	offerInterval = time.Minute
 	// reconnectTime is how long after the close of its connection a phone may still be on its way to another node.
@@ -156,7 +158,7 @@ func (h *handover) tick(now time.Time) {
 		h.tried.Store(uint32(staying))
 		h.stuck.Store(false)
 		return
-	case !c.Answered():
+	case !c.Answered() || mode == draining && now.Sub(c.AnsweredAt()) < settleTime:
 		return
 	case address.IsValid() && (mode == draining || !c.Node.Legs.Ports.Service.Has(address)): // it follows the address
 		if mode == stopping && c.Active() {

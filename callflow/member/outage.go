@@ -115,7 +115,7 @@ func (o *outage) observe() {
 	case now.Sub(o.back) >= steadyTime:
 		o.since, o.back = time.Time{}, time.Time{}
 	}
-	if o.saved && lasted && !o.lasts() {
+	if unsaved := !o.saved && o.hadPeer() && !m.Outage().IsZero(); unsaved || o.saved && lasted && !o.lasts() {
 		m.call.Failover.Save()
 	}
 }
@@ -131,6 +131,9 @@ func (o *outage) peerEnded(r conference.Release) {
 // shorten moves the end of the call's stay back to the beginning of the outage.
 func (o *outage) shorten(e *call.Ending) {
 	since := call.Earliest(o.member.Outage(), o.beyond())
+	if e.At.Before(o.back) && e.At.Sub(o.since) >= MinOutage { // its BYE has waited while it rejoined
+		since = call.Earliest(since, o.since)
+	}
 	if since.IsZero() || !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
 		return
 	}

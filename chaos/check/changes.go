@@ -34,7 +34,8 @@ func (w *world) changes() Verdict {
 	return v
 }
 
-// revoked: a node knows of a revocation once it has acknowledged it or has refused the token, until it loses its disk.
+// revoked: a node knows of a revocation once it has acknowledged it or has refused a token that it used to accept, until
+// it loses its disk.
 func (w *world) revoked() Verdict {
 	v := Verdict{Name: Revoked, Says: "No node that knows of a revocation accepts the token", Checked: w.Database.Probes, Of: "requests"}
 	knows := map[[2]string]time.Time{}
@@ -48,6 +49,7 @@ func (w *world) revoked() Verdict {
 		key := [2]string{a.Node, a.Token}
 		since, knew := knows[key]
 		switch {
+		case a.Valid:
 		case !a.Accepted:
 			knows[key] = a.At
 		case knew && !w.lostDisk(a.Node, span{since, a.At}):

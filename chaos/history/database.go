@@ -14,10 +14,10 @@ type Database struct {
 	Alarms      []Alarm      `json:"alarms,omitempty"`
 	Inspections []Inspection `json:"inspections,omitempty"`
 	Changes     []Change     `json:"changes,omitempty"`
-	// Attempts are the requests with revoked tokens that a node has decided about. Of a node's refusals of a token in a row, there
-	// is only the first.
+	// Attempts are the requests with those tokens that a node has accepted, and the first that it has refused after each. An earlier
+	// refusal may be that of a token that it has never heard of.
 	Attempts []Attempt `json:"attempts,omitempty"`
-	// Probes counts all such requests.
+	// Probes counts the requests with revoked tokens.
 	Probes int `json:"probes,omitempty"`
 }
 
@@ -47,12 +47,13 @@ type Change struct {
 // Removes reports whether the change takes its object away.
 func (c Change) Removes() bool { return c.Kind == RevokesToken || c.Kind == RemovesRoom }
 
-// Attempt is a request with a token whose revocation had been acknowledged.
+// Attempt is a request with a token.
 type Attempt struct {
 	Token    string    `json:"token"` // its name
 	Node     string    `json:"node"`
 	At       time.Time `json:"at"`
 	Accepted bool      `json:"accepted,omitempty"`
+	Valid    bool      `json:"valid,omitempty"` // or else its revocation had been acknowledged
 }
 
 // Loss is a set of ledger entries that were in the database, and vanished together.

@@ -25,15 +25,14 @@ const (
 type administrator struct {
 	*runner
 	random *rand.Rand
-	tokens []token  // that are valid, the oldest first
 	spare  []string // rooms
 
-	mu       sync.Mutex
-	changes  []history.Change
-	revoked  []token
-	attempts []history.Attempt
-	refuses  map[[2]string]bool // by node and token: the last attempt was refused
-	probes   int
+	mu              sync.Mutex
+	changes         []history.Change
+	tokens, revoked []token
+	attempts        []history.Attempt
+	accepts         map[[2]string]bool // by node and token, at the last attempt
+	probes          int
 }
 
 type token struct{ name, secret string }
@@ -45,7 +44,7 @@ var changeCycle = []history.ChangeKind{history.AddsToken, history.AddsToken, his
 var tokenSecret = regexp.MustCompile(`cv_\S+`)
 
 func newAdministrator(r *runner) *administrator {
-	return &administrator{runner: r, random: rand.New(rand.NewPCG(r.Seed, 3)), refuses: map[[2]string]bool{}}
+	return &administrator{runner: r, random: rand.New(rand.NewPCG(r.Seed, 3)), accepts: map[[2]string]bool{}}
 }
 
 // administer makes changes until the scenario's time is over. One that fails is not repeated, because that would hide its loss.
@@ -63,10 +62,14 @@ func (a *administrator) change(ctx context.Context, kind history.ChangeKind, nod
 	switch {
 	case kind == history.AddsToken:
 		if out, ok := a.command(ctx, kind, node, name, "tokens", "add", name); ok {
+			a.mu.Lock()
+			defer a.mu.Unlock()
 			a.tokens = append(a.tokens, token{name, tokenSecret.FindString(out)})
 		}
 	case kind == history.RevokesToken && len(a.tokens) > 0:
+		a.mu.Lock()
 		t := takeOne(a.random, &a.tokens)
+		a.mu.Unlock()
 		if _, ok := a.command(ctx, kind, node, t.name, "tokens", "remove", t.name); ok {
 			a.mu.Lock()
 			defer a.mu.Unlock()
@@ -103,29 +106,43 @@ func (a *administrator) command(ctx context.Context, kind history.ChangeKind, no
 	return out, err == nil
 }
 
-// probe tries one revoked token at a node. An answer that is neither 200 nor 401 decides nothing.
-func (a *administrator) probe(ctx context.Context, node string, nth int) {
+// next returns a valid token that a node has not accepted yet, or else a revoked one.
+func (a *administrator) next(node string, nth int) (t token, valid bool) {
 	a.mu.Lock()
+	defer a.mu.Unlock()
 	latest := a.revoked[max(0, len(a.revoked)-probedTokens):]
-	a.mu.Unlock()
-	if len(latest) == 0 {
+	switch i := slices.IndexFunc(a.tokens, func(t token) bool { return !a.accepts[[2]string{node, t.name}] }); {
+	case i >= 0 && nth%2 == 0:
+		return a.tokens[i], true
+	case len(latest) > 0:
+		return latest[rand.IntN(len(latest))], false
+	}
+	return token{}, false
+}
+
+// probe tries one token at a node. An answer that is neither 200 nor 401 decides nothing.
+func (a *administrator) probe(ctx context.Context, node string, nth int) {
+	t, valid := a.next(node, nth)
+	if t.name == "" {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookTime)
 	defer cancel()
-	t, at := latest[nth%len(latest)], time.Now()
+	at := time.Now()
 	status, err := a.system.Status(ctx, node, "/api/v1/cluster", t.secret)
-	if err != nil || status != http.StatusOK && status != http.StatusUnauthorized {
+	accepted := status == http.StatusOK
+	if err != nil || !accepted && (valid || status != http.StatusUnauthorized) {
 		return
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.probes++
-	key, accepted := [2]string{node, t.name}, status == http.StatusOK
-	if accepted || !a.refuses[key] {
-		a.attempts = append(a.attempts, history.Attempt{Token: t.name, Node: node, At: at, Accepted: accepted})
+	key := [2]string{node, t.name}
+	if accepted || a.accepts[key] {
+		a.attempts = append(a.attempts, history.Attempt{Token: t.name, Node: node, At: at, Accepted: accepted, Valid: valid})
 	}
-	a.refuses[key] = !accepted
+	if a.accepts[key] = accepted; !valid {
+		a.probes++
+	}
 }
 
 // report adds what was done and seen, with the objects' final state.

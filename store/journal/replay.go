@@ -77,6 +77,20 @@ func (r *replay) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	lost, err := r.lostRevisions(ctx, revisions)
+	if err != nil {
+		return err
+	}
+	if found.To.IsZero() { // no checkpoint shows the loss of the last second, or of a time in which the journal was not current
+		lacks, err := r.lacksAny(ctx, entries)
+		if err != nil {
+			return err
+		}
+		if lacks || len(lost) > 0 {
+			r.noticed()
+			found.From, found.To = cmp.Or(found.From, found.NoticedAt), found.NoticedAt
+		}
+	}
 	if !found.To.IsZero() {
 		if repeated { // another rewind may have ended the last attempt, which has left no checkpoint to tell
 			found.To = found.NoticedAt
@@ -88,26 +102,15 @@ func (r *replay) survey(ctx context.Context) error {
 		}
 	}
 	r.surveyed = end
-	if err := r.restoreConfiguration(ctx, revisions, accounts); err != nil {
-		return err
-	}
-	return r.deliverSingly(ctx, entries)
-}
-
-func (r *replay) restoreConfiguration(ctx context.Context, revisions, accounts []record) error {
-	lost, err := r.lostRevisions(ctx, revisions)
-	if err != nil {
-		return err
-	}
-	if len(lost) > 0 { // also in the last second, which no checkpoint shows
-		r.noticed()
-	}
 	if r.rewound.Load() {
 		if err := r.awaitRelease(ctx, lost); err != nil {
 			return err
 		}
 	}
-	return r.redo(ctx, lost, accounts)
+	if err := r.redo(ctx, lost, accounts); err != nil {
+		return err
+	}
+	return r.deliverSingly(ctx, entries)
 }
 
 func goesFirst(text []byte) bool {

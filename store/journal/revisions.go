@@ -17,6 +17,7 @@ import (
 // Revisions replays configuration changes. sqlstore.Revisions has the contracts.
 type Revisions interface {
 	Missing(context.Context, []revision.Header) ([]revision.Header, error)
+	MissingEntries(context.Context, []store.EntryID) ([]store.EntryID, error)
 	Redo(context.Context, revision.Revision) error
 	LeaveOut(context.Context, []revision.Header) error
 }
@@ -106,6 +107,23 @@ func (r *replay) lostRevisions(ctx context.Context, retained []record) ([]record
 		return err
 	})
 	return lost, err
+}
+
+// lacksAny reports whether the store lacks one of some payments.
+func (r *replay) lacksAny(ctx context.Context, entries []record) (lacks bool, err error) {
+	if len(entries) == 0 || r.config.Revisions == nil {
+		return false, nil
+	}
+	var ids []store.EntryID
+	for _, rec := range entries {
+		ids = append(ids, rec.body.(*entryPosted).Entry.ID)
+	}
+	err = within(ctx, batchTime, func(ctx context.Context) error {
+		missing, err := r.config.Revisions.MissingEntries(ctx, ids)
+		lacks = len(missing) > 0
+		return err
+	})
+	return lacks, err
 }
 
 // redo replays revisions, and then the accounts that older nodes have created. A revision that is refused may need one of those.

@@ -205,3 +205,24 @@ func TestOrdersAddUpInAnyOrder(t *testing.T) {
 		t.Errorf("%+v", o.sum)
 	}
 }
+
+// No checkpoint follows the payment.
+func TestALostPaymentRaisesTheAlarm(t *testing.T) {
+	t.Parallel()
+	a, b := revising(t)
+	b.stop()
+	a.stop()
+	b.open()
+	a.open()
+	goBack := a.dump()
+	_, err := a.journal.Direct().PostEntry(t.Context(), store.LedgerEntry{ID: store.NewEntryID(), AccountID: a.account.ID, At: t0,
+		Kind: store.EntryTopUp, Amount: money.Unit, Author: "test"})
+	a.must(errors.Join(err, goBack()))
+	replays := a.replayed.Load()
+	a.run()
+	b.run()
+	a.until(func() bool { return a.replayed.Load() > replays || b.replayed.Load() > 0 })
+	if balance := a.accountOf(a.account.ID).Balance; len(a.rewinds()) == 0 || balance != a.account.Balance+money.Unit {
+		t.Errorf("the balance is %s, after the rewinds %+v", balance, a.rewinds())
+	}
+}

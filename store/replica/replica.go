@@ -126,6 +126,7 @@ func (r *Replica) open(ctx context.Context) error {
 	r.dropCache()
 	if err = r.copy.Migrate(ctx); err == nil {
 		r.copier = sqlstore.NewCopier(r.source, r.copy, r.config.Overlap, r.config.Silence)
+		r.copier.Confirm = r.confirm
 		r.stats.CopyTimes, err = r.copier.Times(ctx)
 	}
 	if err == nil {
@@ -236,8 +237,16 @@ func (r *Replica) Refresh(ctx context.Context) error {
 	return err
 }
 
-// refresh does what is due.
+// refresh does what is due, and drops the revocations that the copy has then.
 func (r *Replica) refresh(ctx context.Context) error {
+	err := r.follow(ctx)
+	if err == nil {
+		r.revocations.forget(r.Stats().Changes.Add(-2 * r.source.ReportLag())) // on CockroachDB it may have looked at the past
+	}
+	return err
+}
+
+func (r *Replica) follow(ctx context.Context) error {
 	r.logins.refreshes.Add(1)
 	have, now := r.Stats().CopyTimes, r.clock.Now()
 	if r.restarted.Swap(false) {
@@ -299,9 +308,6 @@ func due(last, now time.Time, every time.Duration) bool {
 func (r *Replica) all(ctx context.Context, now time.Time) error {
 	slow, cancel := context.WithTimeout(ctx, r.config.Patience)
 	defer cancel()
-	if err := r.confirm(slow); err != nil {
-		return err
-	}
 	if err := r.copier.All(slow, now); err != nil {
 		return err
 	}
@@ -342,9 +348,6 @@ func (r *Replica) forget(ctx context.Context, t time.Time) error {
 
 // count tells how it went, when that changes.
 func (r *Replica) count(err error) {
-	if err == nil { // on CockroachDB a refresh may have looked at the past
-		r.revocations.forget(r.Stats().Changes.Add(-2 * r.source.ReportLag()))
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	failing := err != nil

@@ -94,3 +94,20 @@ func TestATokenThatTheDatabaseHasRefusedStaysRefused(t *testing.T) {
 		}
 	}
 }
+
+// A restored database has the token until this node's journal is replayed.
+func TestARevocationOutlastsAnUnconfirmedRefresh(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	var doubt error
+	w.config.Confirm = func(context.Context) error { return doubt }
+	r := w.learning()
+	w.must(w.source.DeleteToken(ctx, w.token.ID))
+	w.must(w.source.CreateToken(ctx, w.token))
+	doubt = errAway
+	w.clock.Advance(time.Second)
+	refresh := r.Refresh(ctx)
+	_, err := NewReader(w.source, r, &guard{away: true}).TokenByHash(ctx, w.token.Hash)
+	if !errors.Is(refresh, doubt) || !errors.Is(err, store.ErrNotFound) {
+		t.Errorf("the refresh: %v; the token: %v", refresh, err)
+	}
+}

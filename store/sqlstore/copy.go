@@ -22,6 +22,9 @@ import (
 // by hand, or by an older program that does not note it, is found by All, which is therefore to be
 // repeated. Balances are not noted, for they change with every stay; Balances finds them by stays and ledgers.
 type Copier struct {
+	// Confirm, unless it is nil, is asked when the connection of a reading is open. Its error keeps the copy as it is.
+	Confirm func(context.Context) error
+
 	from, to *Store
 	overlap  time.Duration
 	silence  time.Duration
@@ -211,9 +214,17 @@ func (c *Copier) transfer(ctx context.Context, what string, past bool, do func(c
 	defer stop()
 	err := c.from.retry(ctx, what, func() (class, error) {
 		err := c.from.snapshot(ctx, past, func(source querier) error {
+			if c.Confirm != nil {
+				if err := c.Confirm(ctx); err != nil {
+					return unconfirmed{err}
+				}
+			}
 			heard()
 			return c.to.withoutReferences(ctx, func(to querier) error { return do(ctx, source, telling{to, heard}) })
 		})
+		if errors.As(err, new(unconfirmed)) {
+			return other, err
+		}
 		return c.from.dialect.classify(err), err
 	})
 	if err != nil && ctx.Err() != nil {
@@ -221,6 +232,11 @@ func (c *Copier) transfer(ctx context.Context, what string, past bool, do func(c
 	}
 	return err
 }
+
+// unconfirmed is the error of [Copier.Confirm], which is not tried again at once.
+type unconfirmed struct{ error }
+
+func (u unconfirmed) Unwrap() error { return u.error }
 
 // withoutReferences runs do in one transaction that checks no foreign keys and carries
 // out none of their actions: the source has done so, and rows come in any order.

@@ -36,7 +36,7 @@ var alive = net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interval: t
 const surveyTime = 2 * time.Second
 
 func connectorTo(config *pgx.ConnConfig, fence *Fence) *hosts {
-	config.DialFunc = (&net.Dialer{KeepAliveConfig: alive}).DialContext
+	config.DialFunc = (&net.Dialer{KeepAliveConfig: alive, Control: limitRetransmission}).DialContext
 	// With sslmode=prefer a host comes twice in a row: with TLS, and without.
 	ways := append([]*pgconn.FallbackConfig{{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}}, config.Fallbacks...)
 	same := func(a, b *pgconn.FallbackConfig) bool { return a.Host == b.Host && a.Port == b.Port }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
@@ -66,4 +67,11 @@ func (v Revisions) LeaveOut(ctx context.Context, list []revision.Header) error {
 		p.insert("revision", revisionColumns, "ON CONFLICT (id) DO NOTHING", rows)
 		return r.run(ctx, p)
 	})
+}
+
+// MissingEntries returns those of some ledger entries that the database lacks.
+func (v Revisions) MissingEntries(ctx context.Context, ids []store.EntryID) ([]store.EntryID, error) {
+	found, err := selectAmong(ctx, v.s, "look for lost payments", "SELECT id FROM ledger_entry WHERE", ids)
+	slices.Sort(found)
+	return slices.DeleteFunc(slices.Clone(ids), func(id store.EntryID) bool { _, has := slices.BinarySearch(found, id); return has }), err
 }
