@@ -158,10 +158,13 @@ func (c *call) in(t tenure, when span) bool {
 	})
 }
 
-// around is where a call is: at the node that it called, and when that has had a fault, at any
-// of its site, which may have taken it over.
+// around is where a call is: at the node that it called or has last moved to, as it does under overload. When the first has had a
+// fault, it is at any of its site, which may have taken it over.
 func (w *world) around(c *call, t time.Time) scene {
 	at := scene{[]string{c.Site, c.site}, []string{c.Node}}
+	if n, _ := slices.BinarySearchFunc(c.Moves, t, time.Time.Compare); n > 0 && n <= len(c.MovedTo) {
+		at.nodes = append(at.nodes, c.MovedTo[n-1])
+	}
 	moved := len(c.Moves) > 0 && c.Moves[0].Before(t.Add(w.budgets.Calm))
 	if slices.ContainsFunc(w.faults, func(f fault) bool {
 		return f.from.Before(t) && (slices.Contains(f.nodes, c.Node) || moved && f.parts(c.Node))

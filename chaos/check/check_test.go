@@ -271,3 +271,15 @@ func TestAGapAtTheReturnOfAServiceAddressHasAFigure(t *testing.T) {
 		t.Errorf("%+v", figures)
 	}
 }
+
+func TestACallIsWhereItHasLastMovedTo(t *testing.T) {
+	r := healthy()
+	r.Calls[bob-1].Moves, r.Calls[bob-1].MovedTo = []time.Time{at(20), at(30)}, []string{"x-1", "x-2"}
+	w := newWorld(r, Budgets{})
+	c := w.calls[slices.IndexFunc(w.calls, func(c *call) bool { return c.ID == bob })]
+	for second, want := range map[float64][]string{10: {c.Node}, 25: {c.Node, "x-1"}, 35: {c.Node, "x-2"}} {
+		if got := w.around(c, at(second)).nodes; !slices.Equal(got, want) {
+			t.Errorf("at %v s: %v, want %v", second, got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -161,11 +162,11 @@ func (c *Caller) keyed(at time.Time) {
 }
 
 // moved notes that the node wants audio elsewhere.
-func (c *Caller) moved(at time.Time) {
+func (c *Caller) moved(at time.Time, to netip.Addr) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.record.Moves) < maxSpans {
-		c.record.Moves = append(c.record.Moves, at)
+		c.record.Moves, c.record.MovedTo = append(c.record.Moves, at), append(c.record.MovedTo, to.String())
 	}
 }
 
@@ -307,7 +308,7 @@ func (c *Caller) told(now time.Time) history.Call {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.record
-	r.Moves = append([]time.Time(nil), r.Moves...)
+	r.Moves, r.MovedTo = slices.Clone(r.Moves), slices.Clone(r.MovedTo)
 	r.Pauses, r.Sees = slices.Clone(r.Pauses), slices.Clone(r.Sees)
 	r.Hears = c.hearing.all()
 	r.Silent = append([]history.Span{}, c.quiet...)

@@ -35,7 +35,7 @@ func (s *speaker) speak(l *line) bool {
 	now := time.Now()
 	if to != l.to {
 		if l.to.IsValid() {
-			l.caller.moved(now)
+			l.caller.moved(now, to.Addr())
 		}
 		l.to = to
 		l.audio.aim(to)

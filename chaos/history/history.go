@@ -103,6 +103,8 @@ type Call struct {
 	Silent []Span `json:"silent"`
 	// Moves are the times at which the node changed the call by a re-INVITE.
 	Moves []time.Time `json:"moves,omitempty"`
+	// MovedTo has the node of each move, or else its address.
+	MovedTo []string `json:"movedTo,omitempty"`
 }
 
 // Pause is a time for which a caller had muted itself by *6, or held its call.

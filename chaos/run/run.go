@@ -85,6 +85,11 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 	err = r.live(ctx)
 	r.seen.Ended = time.Now()
 	r.seen.Calls = r.crowd.Calls()
+	for _, c := range r.seen.Calls {
+		for i, address := range c.MovedTo {
+			c.MovedTo[i] = system.NodeAt(r.system.Sites(), address)
+		}
+	}
 	if r.system.Store() == nil {
 		return r.seen, err
 	}

@@ -100,3 +100,15 @@ func (s Site) Reachable(kind endpoint.Kind) []Node {
 	}
 	return s.Nodes
 }
+
+// NodeAt returns the node that has an address, or whose service address it is. Any other address is returned as it is.
+func NodeAt(sites []Site, address string) string {
+	for _, site := range sites {
+		for _, n := range site.Nodes {
+			if n.SIP.Addr().String() == address || n.TCP.Addr().String() == address {
+				return n.Name
+			}
+		}
+	}
+	return address
+}

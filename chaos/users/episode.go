@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/crowd"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/model"
+	"github.com/conclave-voice/conclave/chaos/system"
 	"github.com/conclave-voice/conclave/testenv/caller"
 )
 
@@ -208,7 +209,7 @@ func (e *episode) follow(l *leg) {
 	if c == nil || l.phone.Bulk || !c.Over().IsZero() {
 		return
 	}
-	if l.isAt(e.nodeAt(c.Remote().Addr())); l.audio != nil || c.Answered().IsZero() {
+	if l.isAt(system.NodeAt(e.System.Sites(), c.Remote().Addr().String())); l.audio != nil || c.Answered().IsZero() {
 		return
 	}
 	if e.group == nil {

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -182,7 +181,7 @@ func (k *phone) closeLamps() {
 				continue
 			}
 			version = n.Version
-			l.Shown = append(l.Shown, history.Show{At: n.At, Light: model.Light(n.Lamp), Node: k.player.nodeAt(n.From.Addr())})
+			l.Shown = append(l.Shown, history.Show{At: n.At, Light: model.Light(n.Lamp), Node: system.NodeAt(k.player.System.Sites(), n.From.Addr().String())})
 		}
 		l.Until = time.Now()
 		k.pastLamps = append(k.pastLamps, l.Lamp)
@@ -204,16 +203,4 @@ func (k *phone) unsubscribe(ctx context.Context) {
 			}
 		})
 	}
-}
-
-// nodeAt returns the node that has an address, or whose service address it is.
-func (p *Player) nodeAt(address netip.Addr) string {
-	for _, site := range p.System.Sites() {
-		for _, n := range site.Nodes {
-			if n.SIP.Addr() == address || n.TCP.Addr() == address {
-				return n.Name
-			}
-		}
-	}
-	return address.String()
 }
