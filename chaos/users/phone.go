@@ -181,7 +181,8 @@ func (k *phone) closeLamps() {
 				continue
 			}
 			version = n.Version
-			l.Shown = append(l.Shown, history.Show{At: n.At, Light: model.Light(n.Lamp), Node: system.NodeAt(k.player.System.Sites(), n.From.Addr().String())})
+			node := system.NodeAt(k.player.System.Sites(), n.From.Addr().String())
+			l.Shown = append(l.Shown, history.Show{At: n.At, Light: model.Light(n.Lamp), Node: node})
 		}
 		l.Until = time.Now()
 		k.pastLamps = append(k.pastLamps, l.Lamp)

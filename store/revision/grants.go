@@ -47,7 +47,8 @@ func Grants(tables []Table) (grants []Grant) {
 			case kind == Account && c.Before != nil && differs("blocked"):
 				grants = append(grants, Grant{Kind: kind, Key: text(c.Before, "id"), Revoked: value(c.After, "blocked") != int64(0)})
 			case kind == SIPUser && differs("ha1_sha256"):
-				g := Grant{Kind: kind, Revoked: c.After == nil, New: c.Before == nil, HA1MD5: text(c.After, "ha1_md5"), HA1SHA256: text(c.After, "ha1_sha256")}
+				g := Grant{Kind: kind, Revoked: c.After == nil, New: c.Before == nil,
+					HA1MD5: text(c.After, "ha1_md5"), HA1SHA256: text(c.After, "ha1_sha256")}
 				g.Key = cmp.Or(text(c.Before, "ha1_sha256"), g.HA1SHA256)
 				grants = append(grants, g)
 			}

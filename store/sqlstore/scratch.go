@@ -20,13 +20,13 @@ type Scratch struct {
 
 // NewScratch creates and migrates one. It changes nothing in the database of the DSN. Call Drop, also after an error if the result is not nil.
 func NewScratch(ctx context.Context, dsn string) (*Scratch, error) {
+	u, err := url.Parse(dsn)
+	if err != nil || u.Scheme != "postgresql" && u.Scheme != "postgres" { // Open would take it for a file, and create that
+		return nil, errors.New("a scratch database needs the URL of a PostgreSQL or CockroachDB server: postgresql://USER@HOST:PORT/DATABASE")
+	}
 	server, err := Open(ctx, dsn)
 	if err != nil {
 		return nil, err
-	}
-	u, err := url.Parse(dsn)
-	if err != nil || !server.dialect.pipelines {
-		return nil, errors.Join(errors.New("a scratch database needs the URL of a PostgreSQL or CockroachDB server"), server.Close())
 	}
 	s := &Scratch{Name: "conclave_check_" + strings.ToLower(rand.Text()[:8]), server: server}
 	query := u.Query()

@@ -41,17 +41,23 @@ const (
 // ErrFailed is the verdict on a server that has given wrong results.
 var ErrFailed = errors.New("the database has failed the check")
 
+// ErrInterrupted is no context.Canceled, which the program takes for a good end.
+var ErrInterrupted = errors.New("the check was interrupted, and has no verdict")
+
 // Run returns ErrFailed, or the reason why there is no verdict.
 func (c Check) Run(ctx context.Context, dsn string) (err error) {
 	fmt.Fprintln(c.Out, "Creating a scratch database.")
 	scratch, err := sqlstore.NewScratch(ctx, dsn)
-	if scratch != nil {
-		defer func() {
+	defer func() {
+		if ctx.Err() != nil {
+			err = ErrInterrupted
+		}
+		if scratch != nil {
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), dropTimeout)
 			defer cancel()
 			err = errors.Join(err, scratch.Drop(ctx))
-		}()
-	}
+		}
+	}()
 	if err != nil {
 		return err
 	}
@@ -149,11 +155,13 @@ func (r *run) verdict(timings contract.Timings) error {
 	}
 	switch {
 	case len(r.failed) > 0:
-		fmt.Fprintf(r.Out, "\nVerdict: FAILED on %s: %s. Do not use this server; please report this output.\n", r.server, strings.Join(r.failed, ", "))
+		fmt.Fprintf(r.Out, "\nVerdict: FAILED on %s: %s. Do not use this server; please report this output.\n",
+			r.server, strings.Join(r.failed, ", "))
 		return ErrFailed
 	case late > 0:
 		fmt.Fprintf(r.Out, "\nVerdict: correct, but slow on %s. %d of %d admissions and extensions took longer than --store-timeout (%v).\n"+
-			"Such calls use offline credit unless a lease covers them. Name a nearer server, or raise the timeout.\n", r.server, late, awaited, r.Timeout)
+			"Such calls use offline credit unless a lease covers them. Name a nearer server, or raise the timeout.\n",
+			r.server, late, awaited, r.Timeout)
 	default:
 		fmt.Fprintf(r.Out, "\nVerdict: passed on %s.\n", r.server)
 	}

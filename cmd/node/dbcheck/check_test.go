@@ -4,6 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +25,8 @@ func TestVerdicts(t *testing.T) {
 		want    []string
 	}{
 		// The same case twice needs an emptied database.
-		"passed": {append(contract.Cases()[:3:3], contract.Cases()[0]), time.Hour, nil, []string{"4 passed, 0 failed", "Verdict: passed on PostgreSQL"}},
+		"passed": {append(contract.Cases()[:3:3], contract.Cases()[0]), time.Hour, nil,
+			[]string{"4 passed, 0 failed", "Verdict: passed on PostgreSQL"}},
 		"slow":   {nil, time.Nanosecond, nil, []string{"Verdict: correct, but slow", "--store-timeout (1ns)"}},
 		"failed": {[]contract.Case{wrong}, time.Hour, ErrFailed, []string{"FAILED Wrong: got 7", "Verdict: FAILED"}},
 	} {
@@ -43,10 +47,18 @@ func TestAnInterruptedCheckDropsItsDatabase(t *testing.T) {
 	dsn, out := postgres.Start(t), new(strings.Builder)
 	ctx, interrupt := context.WithCancel(t.Context())
 	cases := []contract.Case{{Name: "Interrupted", Run: func(contract.T, store.Store) { interrupt() }}}
-	if err := (Check{Out: out, Cases: cases}).Run(ctx, dsn); !errors.Is(err, context.Canceled) || strings.Contains(out.String(), "Verdict") {
+	if err := (Check{Out: out, Cases: cases}).Run(ctx, dsn); !errors.Is(err, ErrInterrupted) || strings.Contains(out.String(), "Verdict") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	nothingIsLeft(t, dsn)
+}
+
+func TestAPathIsRefusedAndNotCreated(t *testing.T) {
+	dir := t.TempDir()
+	err := Check{Out: io.Discard}.Run(t.Context(), filepath.Join(dir, "postgres", "user:secret@host", "db"))
+	if files, _ := os.ReadDir(dir); err == nil || strings.Contains(err.Error(), "secret") || len(files) > 0 {
+		t.Errorf("%v; %d files", err, len(files))
+	}
 }
 
 func nothingIsLeft(t *testing.T, dsn string) {

@@ -23,7 +23,8 @@ func checkDatabaseCommand() *cobra.Command {
 contention load in it, drops it, and prints a verdict. The database that the URL names is not
 changed, but the server is busy for some minutes. The role needs CREATEDB.
 
-The exit status is 1 if a result was wrong, and 0 if the server was only slow.`,
+The exit status is 1 if a result was wrong or there is no verdict, and 0 if the server was
+only slow.`,
 		Example: "  conclave check-database --store postgresql://root@d1.example:26257/defaultdb",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
