@@ -167,19 +167,24 @@ func (b *Breaker) upgrade(ctx context.Context, f scenario.Fault) error {
 // that are left are given to other nodes.
 const leaveTime = 10 * time.Second
 
+// renewTime bounds the upgrade of one node.
+const renewTime = 2 * time.Minute
+
 // renew drains, stops and starts a node, unless it is down or frozen anyway.
 func (b *Breaker) renew(ctx context.Context, h *host) error {
 	if b.Out(h.name) {
 		return nil
 	}
 	mend, err := b.drain(ctx, scenario.Fault{On: []string{h.name}})
+	mending, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewTime) // the scenario may end meanwhile
+	defer cancel()
 	if err != nil {
-		return errors.Join(err, mend(ctx))
+		return errors.Join(err, mend(mending))
 	}
 	b.awaitNoCalls(ctx, h.name)
-	up, err := b.takeDown(ctx, scenario.Fault{On: []string{h.name}}, b.system.Stop)
+	up, err := b.takeDown(mending, scenario.Fault{On: []string{h.name}}, b.system.Stop)
 	// The drain outlives the node, and another one of its site takes it back.
-	return errors.Join(err, up(ctx), mend(ctx), b.awaitReady(ctx, h.name))
+	return errors.Join(err, up(mending), mend(mending), b.awaitReady(ctx, h.name))
 }
 
 func (b *Breaker) awaitNoCalls(ctx context.Context, node string) {
