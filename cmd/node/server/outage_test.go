@@ -302,14 +302,19 @@ func TestStartWithoutTheStore(t *testing.T) {
 	}
 	proxy.Heal()
 	c := &coast{lab: newLab(t, config), proxy: proxy, config: config}
-	if err := c.node.replica.Refresh(t.Context()); err != nil {
+	c.node.close()
+	// That copy is from before the demo data. A node without one makes it as it starts.
+	if err := os.Remove(filepath.Join(config.DataDir, replicaFile)); err != nil {
 		t.Fatal(err)
 	}
-	c.node.close()
+	restart := func() *lab {
+		again := labConfig(t)
+		again.Store, again.DataDir = config.Store, config.DataDir
+		return newLab(t, again)
+	}
+	restart().node.close()
 	proxy.Cut()
-	again := labConfig(t)
-	again.Store, again.DataDir = config.Store, config.DataDir
-	c.lab = newLab(t, again)
+	c.lab = restart()
 	c.more = 1 // the migration waits for the store
 	c.run()
 	if status, body := c.ready(); status != http.StatusOK || !strings.Contains(body, "store away") {
