@@ -185,9 +185,14 @@ func (r *Reader) OldestApplication(ctx context.Context, account store.AccountID)
 }
 
 func (r *Reader) AccountByName(ctx context.Context, sc store.Scope, name string) (store.Account, error) {
-	return read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) {
-		return s.AccountByName(ctx, sc, name)
-	})
+	return r.account(ctx, func(ctx context.Context, s Reads) (store.Account, error) { return s.AccountByName(ctx, sc, name) })
+}
+
+// account reads one, with a block that the replica may lack.
+func (r *Reader) account(ctx context.Context, ask func(context.Context, Reads) (store.Account, error)) (store.Account, error) {
+	a, err := read(ctx, r, accounts, ask)
+	a.Blocked = a.Blocked || r.replica.revocations.has(revision.Account, string(a.ID))
+	return a, err
 }
 
 func (r *Reader) RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error) {
@@ -201,9 +206,7 @@ func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (sto
 }
 
 func (r *Reader) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
-	a, err := read(ctx, r, accounts, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
-	a.Blocked = a.Blocked || err == nil && r.replica.revocations.has(revision.Account, string(id))
-	return a, err
+	return r.account(ctx, func(ctx context.Context, s Reads) (store.Account, error) { return s.Account(ctx, sc, id) })
 }
 
 func (r *Reader) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error) {

@@ -48,6 +48,9 @@ func TestRevocationsHoldBeforeTheReplicaHasThem(t *testing.T) {
 		user, err := reader.SIPUser(ctx, "r", "ann")
 		login, _ := r.Logins().User("r", "ann")
 		account, _ := reader.Account(ctx, store.Scope{}, w.user.AccountID)
+		if named, err := reader.AccountByName(ctx, store.Scope{}, account.Name); err != nil || !named.Blocked {
+			t.Errorf("%s: by its name, blocked %v, %v", when, named.Blocked, err)
+		}
 		if !errors.Is(token, store.ErrNotFound) || err != nil || user.HA1MD5 != w.user.HA1MD5 || login != user || !account.Blocked {
 			t.Errorf("%s: token %v; user %+v, %v; login %+v; blocked %v", when, token, user, err, login, account.Blocked)
 		}

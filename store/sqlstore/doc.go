@@ -6,11 +6,12 @@
 // # One SQL for all
 //
 // Times are BIGINT microseconds, money is BIGINT, ids are text, and Go generates them all. There are no arrays, now(),
-// generated keys or divisions. [dialect] has the few differences. There are four exceptions. Only PostgreSQL is asked
-// which server it is (fence.go, checkpoints.go). SQLite has no sequence for the numbers of revisions (capture.go).
-// A [pipeline] locks rows and fails its guards by SQL that only
-// PostgreSQL and CockroachDB know; SQLite has one writer, and needs neither. And only CockroachDB is asked about
-// regions (regions.go), schema locks (schemalock.go) and its licence (licence.go).
+// generated keys or divisions. [dialect] has the few differences. The exceptions:
+//   - Only PostgreSQL is asked which server it is (fence.go, checkpoints.go).
+//   - SQLite has no sequence for the numbers of revisions (capture.go). It has one writer, so a [pipeline] needs no row locks there,
+//     and no SQL that fails its guards.
+//   - Only CockroachDB is asked about regions (regions.go), schema locks (schemalock.go) and its licence (licence.go). Its transactions
+//     restart at a savepoint (restarting.go), its long reads see the past (snapshots.go), and it lacks some foreign keys (accountkeys.go).
 //
 // # Changing the schema
 //
