@@ -150,12 +150,12 @@ func (s *story) end(b model.Bill, i int) (ends span) {
 			legs = append(legs, leg)
 		}
 	}
-	return s.shiftEnd(ends, state, legs)
+	return s.shiftEnd(ends, last, legs)
 }
 
 // shiftEnd: an outage is not billed as talk time, and a node's last sign of life is known to a heartbeat.
-func (s *story) shiftEnd(ends span, state model.State, legs []int) span {
-	exposure, hungUp, silent := s.exposure(legs...), ends.to, s.fellSilent(state, legs)
+func (s *story) shiftEnd(ends span, last int, legs []int) span {
+	exposure, hungUp, silent := s.exposure(legs...), ends.to, s.fellSilent(last, legs)
 	var sites, nodes []string
 	for _, leg := range legs {
 		sites, nodes = append(sites, s.siteOfParty(s.Legs[leg].Party)), append(nodes, s.Legs[leg].Nodes...)
@@ -178,10 +178,15 @@ func (s *story) shiftEnd(ends span, state model.State, legs []int) span {
 	return span{earlier(ends.from, ends.to), ends.to}
 }
 
-// fellSilent is the last time at which all of some legs had heard anything, or zero if none has to.
-func (s *story) fellSilent(state model.State, legs []int) (at time.Time) {
+// fellSilent is the last time at which all of some legs of the nth state had heard anything, or zero if none has to. A step in doubt
+// may have taken a leg out of its call, as parking does. The other legs show whether the call went on.
+func (s *story) fellSilent(n int, legs []int) (at time.Time) {
+	state := s.states[n]
 	for _, leg := range legs {
 		if must, _ := state.Hears(leg); len(must) == 0 || len(s.Legs[leg].Hears) == 0 || state.Room(leg) != "" {
+			continue
+		}
+		if n == s.done && n < len(s.Steps) && s.leavesLiveCall(n, leg, legs) {
 			continue
 		}
 		last := slices.MaxFunc(s.Legs[leg].Hears, func(a, b history.Span) int { return a.To.Compare(b.To) }).To
@@ -190,6 +195,15 @@ func (s *story) fellSilent(state model.State, legs []int) (at time.Time) {
 		}
 	}
 	return at
+}
+
+// leavesLiveCall reports whether the nth step ends a leg, while another one of its call must still hear something.
+func (s *story) leavesLiveCall(n, leg int, legs []int) bool {
+	after := s.states[n+1]
+	return after.Legs[leg].Phase == model.Ended && slices.ContainsFunc(legs, func(other int) bool {
+		must, _ := after.Hears(other)
+		return len(must) > 0
+	})
 }
 
 // prices are those that a node may have known during a time. Its replica lags while it has no database, and after its own faults.

@@ -232,6 +232,24 @@ func TestCharges(t *testing.T) {
 	})
 }
 
+// The node of ann fails while she parks the call, and nothing tells her phone whether that has worked.
+func TestChargeOfACallWhoseParkingIsInDoubt(t *testing.T) {
+	for parked, want := range map[bool]int{true: 0, false: 1} {
+		r := played(t, "out dials ann, ann answers, ann parks",
+			model.Endpoint{Name: "out", Node: "a-1"}, model.Endpoint{Name: "ann", Customer: "acme", Node: "a-2"})
+		e := &r.Users.Episodes[0]
+		e.Steps[2].Failure, e.Ended = "no NOTIFY", at(90)
+		withFault("kill", 60, 100, "a-2")(&r, e)
+		withCharges(incoming(30, 90))(&r, e)
+		if !parked {
+			withGap(0, 60, 90)(&r, e)
+		}
+		if got := newWorld(r, Budgets{}).newDay().charges().Broken; len(got) != want {
+			t.Errorf("parked: %t: %+v", parked, got)
+		}
+	}
+}
+
 // twoSites has a call from site b to ann at site a, from 30 to 60.
 func twoSites(via string) func(*testing.T) history.Run {
 	return func(t *testing.T) history.Run {

@@ -14,10 +14,10 @@ const replayWait = 2 * time.Second
 
 // Confirm returns an error unless the database's answers so far came from a server that has all that this node knows. The journal
 // notices another server only with its next checkpoint, and until then a revoked password must not work. It takes a round trip
-// only after the store has opened a connection.
+// only after the store has opened a connection, or behind a pooler.
 func (c *Coordinator) Confirm(ctx context.Context) error {
 	opened := c.config.Store.Opened()
-	if opened == c.confirmed.Load() && !c.replaying.Load() {
+	if opened == c.confirmed.Load() && !c.replaying.Load() && !c.config.Store.Fence().Pooled() {
 		return nil
 	}
 	if err := c.config.Journal().Verify(ctx); err != nil {
@@ -29,7 +29,7 @@ func (c *Coordinator) Confirm(ctx context.Context) error {
 
 // confirmAhead spares calls that round trip.
 func (c *Coordinator) confirmAhead(ctx context.Context) {
-	if !c.config.Breaker.Open() {
+	if !c.config.Breaker.Open() && !c.config.Store.Fence().Pooled() {
 		ctx, cancel := context.WithTimeout(ctx, exchangeInterval)
 		defer cancel()
 		_ = c.Confirm(ctx) // the next reader tries again

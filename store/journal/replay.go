@@ -212,6 +212,12 @@ func (r *replay) deliverOne(ctx context.Context, rec record) error {
 	if err := r.storeFailed(ctx, err); err != nil {
 		return err
 	}
+	if b, pays := rec.body.(*entryPosted); pays && r.config.Revisions != nil {
+		name := func(ctx context.Context) error { return r.config.Revisions.RefuseEntry(ctx, b.Entry, err.Error()) }
+		if err := within(ctx, attemptTime, name); err != nil {
+			return err
+		}
+	}
 	return r.handOver(rec)
 }
 

@@ -20,6 +20,7 @@ type Revisions interface {
 	MissingEntries(context.Context, []store.EntryID) ([]store.EntryID, error)
 	Redo(context.Context, revision.Revision) error
 	LeaveOut(context.Context, []revision.Header) error
+	RefuseEntry(ctx context.Context, e store.LedgerEntry, reason string) error
 }
 
 // Sealer encrypts the rows of revisions on this node's disk.

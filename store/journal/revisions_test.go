@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/losses"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/revision"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -175,10 +176,10 @@ func TestHeldReplayLeavesAChangeOut(t *testing.T) {
 func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
 	t.Parallel()
 	a, b := revising(t)
-	goBack := a.dump()
+	goBack, kept := a.dump(), a.account.ID
 	a.loseAccount()()
-	_, err := a.journal.Direct().PostEntry(t.Context(), store.LedgerEntry{ID: store.NewEntryID(), AccountID: a.account.ID, At: t0,
-		Kind: store.EntryTopUp, Amount: 11 * money.Unit, Author: "ann"})
+	entry, err := a.journal.Direct().PostEntry(t.Context(), store.LedgerEntry{ID: store.NewEntryID(), AccountID: a.account.ID,
+		At: time.Now().UTC(), Kind: store.EntryTopUp, Amount: 11 * money.Unit, Author: "ann"})
 	a.must(err)
 	_, err = a.journal.Replay().Hold(t.Context(), "ann")
 	a.must(err)
@@ -190,6 +191,19 @@ func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
 	letters, err := b.journal.DeadLetters(1)
 	if err != nil || !strings.Contains(letters[0].Reason, "top-up of 11.00 by ann") || b.journal.Stats().Failed > mostStrikes/2 {
 		t.Errorf("%+v, %v; %+v", letters, err, b.journal.Stats())
+	}
+	conflicts := func() []losses.Conflict {
+		evidence, err := b.Store.Checkpoints().Losses(t.Context())
+		b.must(err)
+		return evidence.Conflicts
+	}
+	if got := conflicts(); len(got) != 1 || !strings.Contains(got[0].Reason, "top-up of 11.00 by ann") {
+		t.Errorf("the alarm names %+v", got)
+	}
+	entry.AccountID = kept
+	b.must(b.Store.RepostEntry(t.Context(), entry))
+	if got := conflicts(); len(got) > 0 {
+		t.Errorf("the ledger has the payment, and the alarm names %+v", got)
 	}
 }
 

@@ -26,7 +26,7 @@ type Copy struct {
 	From, Until  time.Time
 }
 
-// Conflict is a configuration change that was not replayed, or not wholly.
+// Conflict is a configuration change or a payment that was not replayed, or not wholly.
 type Conflict struct {
 	At           time.Time
 	Node, Reason string // of its dead letter
@@ -117,7 +117,7 @@ func (s Span) Lost() (sentences []string) {
 				"changes if it reached no other node.")
 		} else {
 			sentences = append(sentences, fmt.Sprintf("%s has lost a disk; its charges until %s are back from a copy, and any later ones "+
-				"on that disk are lost.", n.Node, n.Copied.UTC().Format(Layout)))
+				"on that disk are lost. So are its calls in progress, if its whole site failed.", n.Node, n.Copied.UTC().Format(Layout)))
 		}
 	}
 	if len(s.Incomplete) > 0 {
@@ -127,7 +127,7 @@ func (s Span) Lost() (sentences []string) {
 		sentences = append(sentences, fmt.Sprintf("Not replayed (a dead letter at %s): %s.", c.Node, c.Reason))
 	}
 	if more := len(s.Conflicts) - namedConflicts; more > 0 {
-		sentences = append(sentences, fmt.Sprintf("%d more changes are dead letters.", more))
+		sentences = append(sentences, fmt.Sprintf("%d more changes or payments are dead letters.", more))
 	}
 	return sentences
 }

@@ -145,7 +145,8 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 		p.query(collect(&e.Conflicts, func(r scanner) (v losses.Conflict, err error) {
 			err = r.Scan(instant{&v.At}, &v.Node, &v.Reason)
 			return v, err
-		}), "SELECT at, node, reason FROM revision WHERE reason <> '' AND at"+since+" ORDER BY number", slack)
+		}), `SELECT at, node, reason FROM revision WHERE reason <> '' AND NOT EXISTS (SELECT 1 FROM ledger_entry WHERE id = revision.id)
+			AND at`+since+" ORDER BY number, at", slack)
 	})
 	return e, err
 }

@@ -31,6 +31,7 @@ type Fence struct {
 	hosts      *hosts
 	postgres   atomic.Bool   // the server is not CockroachDB
 	identifies atomic.Bool   // the server answers identityQuery
+	pooled     atomic.Bool   // a connection has led to a pooler
 	epoch      atomic.Uint64 // connections that were admitted in an earlier one are closed
 
 	mu       sync.Mutex
@@ -113,6 +114,9 @@ func (f *Fence) Refusal() error {
 // Identifies reports whether the server has told what a former primary is recognized by.
 func (f *Fence) Identifies() bool { return f != nil && f.identifies.Load() }
 
+// Pooled reports whether a pooler may switch servers behind the store's open connections.
+func (f *Fence) Pooled() bool { return f != nil && f.pooled.Load() }
+
 // Rivals reports whether the URL names several PostgreSQL servers, of which one could supersede another.
 func (f *Fence) Rivals() bool { return f != nil && f.hosts.rivals() }
 
@@ -120,7 +124,7 @@ func (f *Fence) Rivals() bool { return f != nil && f.hosts.rivals() }
 func (f *Fence) Survey(ctx context.Context) { f.hosts.survey(ctx) }
 
 const (
-	readOnlyQuery = "SELECT current_setting('transaction_read_only')"
+	readOnlyQuery = "SELECT current_setting('transaction_read_only'), pg_backend_pid()"
 	// thisServer begins with the timeline, which is the first part of a WAL file's name. A standby may not ask for that.
 	thisServer = `CASE WHEN pg_is_in_recovery() THEN '' ELSE substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) END
 		|| '/' || (SELECT system_identifier FROM pg_control_system()) || '/' || tableoid`
@@ -138,7 +142,8 @@ type identity struct {
 
 func (f *Fence) identify(ctx context.Context, c *pgconn.PgConn) (id identity, err error) {
 	var row []string
-	if c.ParameterStatus("crdb_version") == "" {
+	postgres := c.ParameterStatus("crdb_version") == ""
+	if postgres {
 		f.postgres.Store(true)
 		row, err = oneRow(ctx, c, identityQuery)
 	}
@@ -149,13 +154,17 @@ func (f *Fence) identify(ctx context.Context, c *pgconn.PgConn) (id identity, er
 		return id, err
 	}
 	id.readOnly = len(row) > 0 && row[0] == "on"
-	if len(row) == 5 {
+	// A pooler gives its clients process ids of its own, because their cancel requests must reach it.
+	if postgres && len(row) > 1 && row[1] != strconv.FormatUint(uint64(c.PID()), 10) {
+		f.pooled.Store(true)
+	}
+	if len(row) == 6 {
 		origin := fnv.New32a()
-		origin.Write([]byte(row[1]))
-		id.generation.Database, id.replaced = uint64(origin.Sum32()), row[3] != "t"
-		id.generation.Number, err = strconv.ParseUint(row[2], 10, 64)
+		origin.Write([]byte(row[2]))
+		id.generation.Database, id.replaced = uint64(origin.Sum32()), row[4] != "t"
+		id.generation.Number, err = strconv.ParseUint(row[3], 10, 64)
 		f.identifies.Store(true)
-		c.CustomData()[runKey] = row[2] + "/" + row[4]
+		c.CustomData()[runKey] = row[3] + "/" + row[5]
 	}
 	return id, err
 }

@@ -102,6 +102,18 @@ func TestAFormerPrimaryIsNoProblemWhileTheNewOneIsInUse(t *testing.T) {
 	}
 }
 
+func TestAPoolerIsDetected(t *testing.T) {
+	t.Parallel()
+	_, dsn := migrated(t)
+	for url, want := range map[string]bool{dsn: false, pgbouncer.Start(t, postgres.NewProxy(t, dsn).DSN()): true} {
+		s := startNode(t, url, store.Generation{})
+		succeed(t, s.CheckSchema(t.Context()))
+		if got := s.Fence().Pooled(); got != want {
+			t.Errorf("%s: pooled: %t", url, got)
+		}
+	}
+}
+
 // The pooler keeps the store's idle connection open while it switches to the former primary.
 func TestIdleConnectionsFollowARefusalBehindAPooler(t *testing.T) {
 	t.Parallel()

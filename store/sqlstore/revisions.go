@@ -75,3 +75,12 @@ func (v Revisions) MissingEntries(ctx context.Context, ids []store.EntryID) ([]s
 	slices.Sort(found)
 	return slices.DeleteFunc(slices.Clone(ids), func(id store.EntryID) bool { _, has := slices.BinarySearch(found, id); return has }), err
 }
+
+// RefuseEntry lists a payment among the conflicts of a replay, until the ledger has it.
+func (v Revisions) RefuseEntry(ctx context.Context, e store.LedgerEntry, reason string) error {
+	return v.s.pipelined(ctx, "record the refusal of ledger entry "+string(e.ID), func(r runner) error {
+		p := v.s.newPipeline()
+		p.insert("revision", revisionColumns, "ON CONFLICT (id) DO NOTHING", [][]any{{e.ID, 0, micros(e.At), stateRefused, "", v.node, reason}})
+		return r.run(ctx, p)
+	})
+}

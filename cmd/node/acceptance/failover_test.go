@@ -3,13 +3,16 @@ package acceptance
 import (
 	"context"
 	"database/sql"
+	"net/http"
 	"net/netip"
 	"os/exec"
 	"regexp"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/node"
@@ -51,9 +54,13 @@ func TestFailoverBehindPgBouncer(t *testing.T) {
 			return got, got == [3]int{records, 15_000_000, 2 + records}
 		})
 	}
+	var token v1.TokenSecret
+	must(t, n.Read(ctx, &token, "tokens", "add", "leaver", "--role", "operator"))
 	must(t, replica.CatchUp())
 	must(t, replica.Pause())
 	paused := time.Now()
+	command(t, ctx, n, "tokens", "remove", "leaver")
+	stopTrying := keepTrying(t, ctx, n, token.Secret)
 	command(t, ctx, n, "accounts", "top-up", "acme-1", "5")
 	must(t, enter(1).HangUp(ctx))
 	books(dsn, 1)
@@ -67,6 +74,7 @@ func TestFailoverBehindPgBouncer(t *testing.T) {
 	if lost := awaitAlarm(t, ctx, n, "went back in time").Lost; lost.From.After(paused) || lost.To.Before(paused) {
 		t.Errorf("the replica was paused at %v, and the alarm says %+v", paused, lost)
 	}
+	stopTrying()
 	var left []v1.Alarm
 	must(t, n.Read(ctx, &left, "cluster", "alarms", "--acknowledge"))
 	if slices.ContainsFunc(left, func(a v1.Alarm) bool { return a.Code == v1.AlarmDatabaseWentBack }) {
@@ -87,6 +95,25 @@ func TestFailoverBehindPgBouncer(t *testing.T) {
 	books(dsn, 2)
 	must(t, n.AwaitMetric(ctx, "conclave_store_away", nil, func(v float64) bool { return v == 0 })) // the replay ends after its last row
 	command(t, ctx, n, "billing", "verify")
+}
+
+// keepTrying uses a revoked token until stop. The test fails if that works.
+func keepTrying(t *testing.T, ctx context.Context, n *node.Node, secret string) (stop func()) {
+	c, err := client.New(n.API(), secret)
+	must(t, err)
+	ctx, cancel := context.WithCancel(ctx)
+	var trying sync.WaitGroup
+	trying.Go(func() {
+		for tick := time.Tick(20 * time.Millisecond); ctx.Err() == nil; <-tick {
+			if err := client.Send(ctx, c, http.MethodGet, "/accounts", nil, nil); err == nil {
+				t.Error("the revoked token has worked")
+				return
+			}
+		}
+	})
+	stop = func() { cancel(); trying.Wait() }
+	t.Cleanup(stop)
+	return stop
 }
 
 // checkpointAfter waits until a node has made two checkpoints after a time: then it knows that the first has arrived.

@@ -70,13 +70,13 @@ func Open(config Config) (*Copies, error) {
 	return c, nil
 }
 
-// journalKey is the node's own, because the cluster's keys are rotated sooner than a journal expires.
 // share announces a change meanwhile, so that an unresponsive node is waited for once.
 func (c *Copies) share(ctx context.Context, lines []byte) (unreached []string) {
 	defer c.config.Coherence.Announce(ctx)()
 	return c.broadcast.Share(ctx, lines)
 }
 
+// journalKey is the node's own, because the cluster's keys are rotated sooner than a journal expires.
 func journalKey(file string) ([]byte, error) {
 	key, err := durable.ReadJSON[[]byte](file)
 	if err == nil && len(key) == 0 {

@@ -35,6 +35,8 @@ type Network struct {
 	*testing.T
 	Authority string           // the CA's directory
 	Nodes     map[string]*Node // the nodes that AwaitMembers expects
+	// Serve, unless it is nil, adds RPC methods to each node before it starts.
+	Serve func(*Node)
 
 	join string
 	log  syncLog
@@ -147,6 +149,9 @@ func (n *Network) Start(node *Node) {
 	node.Guard, err = screening.NewGuard(screening.DefaultGuardConfig(), clock)
 	n.Must(err)
 	c.ShareGuesses(node.Guard)
+	if n.Serve != nil {
+		n.Serve(node)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- c.Run(ctx, func() int { return 0 }) }()

@@ -1,0 +1,33 @@
+package member
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A BYE waits while its call rejoins, so the outage may seem to be over when the call ends.
+func TestAByeDuringAnOutageEndsTheStayAtItsBeginning(t *testing.T) {
+	for name, c := range map[string]struct{ bye, back, want time.Duration }{
+		"during the outage":  {bye: 8 * time.Second, back: 10 * time.Second, want: 0},
+		"after the outage":   {bye: 11 * time.Second, back: 10 * time.Second, want: 11 * time.Second},
+		"during a mere move": {bye: time.Second, back: 1500 * time.Millisecond, want: time.Second},
+	} {
+		clock := clockwork.NewFakeClock()
+		node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
+		m, began := New(node, Config{}).Attach(node.NewCall(store.Call{})), clock.Now()
+		m.standing.Connected = true
+		m.outage.since, m.outage.back = began, began.Add(c.back)
+		clock.Advance(max(c.bye, c.back))
+		end := call.Ending{At: began.Add(c.bye), Cause: store.CauseHangup}
+		m.outage.shorten(&end)
+		if got := end.At.Sub(began); got != c.want || (end.Cause == store.CausePeerLost) != (c.want == 0) {
+			t.Errorf("%s: the stay ends after %v (%s), want %v", name, got, end.Cause, c.want)
+		}
+	}
+}
