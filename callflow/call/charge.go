@@ -178,6 +178,11 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c.Emit(Settling{stay.Participant.ID, &q, at})
 	c.Node.Grades.Add(q)
 	ch.SettleConferencing(at, cause)
+	if c.Leg.MissedAnswer() {
+		ch.Stay = nil
+		ch.settled(stay.Unanswered(at, cause))
+		return
+	}
 	stay.Rated(q.Inbound.Score(), q.Outbound.Score())
 	encoded, err := json.Marshal(q)
 	if err != nil {

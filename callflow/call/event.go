@@ -90,6 +90,8 @@ type (
 	Disconnected struct {
 		Cause store.ReleaseCause
 		At    time.Time
+		// Silence is how long the endpoint of a lost dialog had been gone. At is before it.
+		Silence time.Duration
 	}
 	// MediaTimeout comes before a call is released whose endpoint has fallen silent.
 	MediaTimeout struct{ Silence time.Duration }

@@ -147,13 +147,32 @@ func (c legEvents) Ended(end signaling.End, at time.Time) {
 	}
 	c.Step("bye", end.By.String(), strings.TrimSpace(string(end.Cause)+" "+end.Reason))
 	c.Row.Q850 = store.Q850(end.Q850())
-	c.Emit(Disconnected{cause, at})
+	silence := c.silenceBefore(end)
+	if silence > 0 {
+		at = Earliest(at, c.Now().Add(-silence))
+	}
+	c.Emit(Disconnected{cause, at, silence})
 	c.Charge.Settle(at, cause)
 	c.Row.Cause = cmp.Or(c.Row.Cause, cause)
 	if end.Cause == signaling.CauseCancelled {
 		c.Row.SIPStatus = 487
 	}
 	c.state = ended
+}
+
+// ackTime is how long a 200 waits for its ACK (RFC 3261, section 13.3.1.4).
+const ackTime = 32 * time.Second
+
+// silenceBefore returns how long the endpoint had been gone when its dialog failed. That time is not charged. Without a media timeout,
+// silence alone means nothing.
+func (c legEvents) silenceBefore(end signaling.End) time.Duration {
+	switch end.Cause {
+	case signaling.CauseNoACK:
+		return c.Leg.Absence(ackTime)
+	case signaling.CauseGone, signaling.CauseSessionExpired, signaling.CauseTransport:
+		return c.Leg.Absence(c.Node.MediaTimeout)
+	}
+	return 0
 }
 
 // Gone releases a caller who has been silent for a time. That time is not charged.

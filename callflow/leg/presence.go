@@ -36,6 +36,28 @@ func (l *Leg) Watch(limit time.Duration) {
 	}
 }
 
+// Absence returns how long an endpoint that should send RTP has given no sign of life, or 0. It is at most limit.
+func (l *Leg) Absence(limit time.Duration) time.Duration {
+	if !l.HasStopped() || l.Live() == nil {
+		return 0
+	}
+	quiet, _ := l.presence.quiet()
+	return min(quiet, limit)
+}
+
+// ackDelay is how long an ACK may be on its way: the 200 has been sent three times by then.
+const ackDelay = 2 * time.Second
+
+// MissedAnswer reports whether a caller has sent neither an ACK nor media since PickUp. It may have been gone before.
+func (l *Leg) MissedAnswer() bool {
+	if d := l.Dialog(); d == nil || d.Confirmed() {
+		return false
+	}
+	quiet, rightly := l.Quiet()
+	since := l.config.Clock.Now().Sub(l.presence.known)
+	return since > ackDelay && (rightly || quiet >= since)
+}
+
 // quiet is how long there was no sign of life, and whether there need not be one by RTP.
 func (p *presence) quiet() (quiet time.Duration, rightly bool) {
 	l := p.leg

@@ -254,7 +254,7 @@ func (m part) disconnected(e call.Disconnected) {
 	if m.cancelPeer(); !m.Joined() {
 		return
 	}
-	m.seat.PassOn(conference.Parting{Q850: m.call.Row.Q850, Outage: m.call.Failover.Outage()})
+	m.seat.PassOn(conference.Parting{Q850: m.call.Row.Q850, Outage: max(m.call.Failover.Outage(), e.Silence)})
 	m.seat.Leave(e.Cause)
 	r := <-m.released
 	if e.At.Before(r.At) {

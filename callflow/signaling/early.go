@@ -211,6 +211,13 @@ func (d *Dialog) AwaitACK(ctx context.Context) error {
 	}
 }
 
+// Confirmed reports whether the dialog's 200 has been acknowledged. Answer returns before that.
+func (d *Dialog) Confirmed() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.early == nil
+}
+
 func (uas *dialogServer) answerEarly() {
 	d := uas.dialog
 	if !d.early.answering || d.early.answered || d.early.unpracked != nil {

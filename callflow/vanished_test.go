@@ -1,0 +1,73 @@
+package callflow
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/testenv"
+)
+
+// callWithoutACK calls the room by a number with early media. It returns when the 200 has come so many times.
+func (h *handset) callWithoutACK(answers int) {
+	h.Helper()
+	h.must(h.store.CreateAccessNumber(h.Context(), store.AccessNumber{ID: store.NewAccessNumberID(), Number: earlyNumber,
+		Application: store.ApplicationConference, CodeSpace: "x", Language: "en", EarlyMedia: true, RoomID: h.room.ID}))
+	node := h.nodes["a"].sip.Addrs()[0].Addr
+	conn, err := net.Dial("udp", node.String())
+	h.must(err)
+	h.Cleanup(func() { conn.Close() })
+	offer, err := h.LocalOffer()
+	h.must(err)
+	_, err = fmt.Fprintf(conn, "INVITE sip:%[1]s@%[2]s SIP/2.0\r\nVia: SIP/2.0/UDP %[3]s;branch=z9hG4bK1\r\nMax-Forwards: 70\r\n"+
+		"From: <sip:caller@%[3]s>;tag=1\r\nTo: <sip:%[1]s@%[2]s>\r\nCall-ID: without-ack\r\nCSeq: 1 INVITE\r\n"+
+		"Contact: <sip:caller@%[3]s>\r\nContent-Type: application/sdp\r\nContent-Length: %[4]d\r\n\r\n%[5]s",
+		earlyNumber, node, conn.LocalAddr(), len(offer), offer)
+	h.must(err)
+	h.must(conn.SetReadDeadline(time.Now().Add(time.Minute)))
+	for buffer, agreed := make([]byte, 4096), false; answers > 0; {
+		n, err := conn.Read(buffer)
+		h.must(err)
+		if _, sdp, _ := bytes.Cut(buffer[:n], []byte("\r\n\r\n")); len(sdp) > 0 && !agreed {
+			h.must(h.RemoteAnswer(sdp))
+			agreed = true
+		}
+		if bytes.HasPrefix(buffer, []byte("SIP/2.0 200")) {
+			answers--
+		}
+	}
+}
+
+func (p *pair) onlyRecord() store.XDR {
+	p.Helper()
+	p.eventually("the stay is settled", func() bool { return len(p.xdrs()) == 1 })
+	return p.xdrs()[0]
+}
+
+func TestACallerWhoMissesTheAnswerPaysNothing(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	h := p.handset(1, 0)
+	h.set(func() { h.gone = true })
+	h.callWithoutACK(1)
+	if x := p.onlyRecord(); x.Total() != 0 || x.Duration != 0 {
+		t.Errorf("%s for %v (%s)", x.Total(), x.Duration, x.Cause)
+	}
+}
+
+func TestALostDialogIsChargedUntilItsLastRTP(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	h := p.handset(1, 0)
+	h.callWithoutACK(9) // 8.5 s before the node gives the ACK up, which is less than the media timeout
+	h.set(func() { h.gone = true })
+	gone := time.Now()
+	if x := p.onlyRecord(); x.Total() == 0 || x.Cause != store.CauseLost || x.EndedAt.Sub(gone).Abs() > 4*time.Second {
+		t.Errorf("%s, until %v after the last RTP (%s)", x.Total(), x.EndedAt.Sub(gone), x.Cause)
+	}
+}
