@@ -121,7 +121,7 @@ func (a *alarms) node(s v1.SiteDetail, n v1.NodeDetail) {
 	if n.DeadLetters > 0 {
 		a.add(false, site, name, time.Time{},
 			fmt.Sprintf("The database has permanently rejected %d journal records of node %s.", n.DeadLetters, name),
-			"Run conclave journal show against this node to see the reasons, then requeue the records.")
+			"Run conclave journal show against this node to see the reasons, then requeue or discard the records.")
 	}
 	if n.Store != "away" && n.JournalRecords > longWaiting && !journalBehind(n.NodeStatus) {
 		a.add(false, site, name, time.Time{}, fmt.Sprintf("%d journal records of node %s are queued although the database is available.",

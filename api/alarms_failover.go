@@ -87,7 +87,7 @@ func lostSpan(span losses.Span, sites []v1.SiteDetail) v1.Alarm {
 		a.Do = "Start the stopped nodes with their original disks. " + a.Do
 	}
 	if len(span.Lost()) > 0 {
-		a.Do += "Check the audit trail and the ledger for the losses named here, and repeat what is missing. "
+		a.Do += "The losses named here are the exception: find them in the audit trail by their time, and repeat those that you want. "
 	}
 	a.Do += "Repeat changes that were made in SQL or through a node of an older release. Then: conclave cluster alarms --acknowledge"
 	return a

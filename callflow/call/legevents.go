@@ -168,9 +168,9 @@ const ackTime = 32 * time.Second
 func (c legEvents) silenceBefore(end signaling.End) time.Duration {
 	switch end.Cause {
 	case signaling.CauseNoACK:
-		return c.Leg.Absence(ackTime)
+		return c.Leg.Presence().Absence(ackTime)
 	case signaling.CauseGone, signaling.CauseSessionExpired, signaling.CauseTransport:
-		return c.Leg.Absence(c.Node.MediaTimeout)
+		return c.Leg.Presence().Absence(c.Node.MediaTimeout)
 	}
 	return 0
 }

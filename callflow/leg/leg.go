@@ -105,7 +105,7 @@ type Leg struct {
 
 	// Owned by the goroutine that handles what happens.
 	audio        audio
-	presence     presence
+	presence     Presence
 	referDecided <-chan struct{} // see DelayAccept
 }
 

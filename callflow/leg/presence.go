@@ -14,14 +14,17 @@ import (
 // section 17.1.2.2, timer F).
 const answerTime = 32 * time.Second
 
-// presence probes a silent endpoint with OPTIONS.
-type presence struct {
+// Presence tells whether the endpoint is still there, and probes a silent one with OPTIONS.
+type Presence struct {
 	leg     *Leg
 	probes  sync.WaitGroup
 	asked   bool      // and has not answered yet
 	known   time.Time // when it last knew the call; zero: it was never asked
 	doubted time.Time // when it was last asked whether it talks to another node
 }
+
+// Presence returns the leg's. The call's turn owns it.
+func (l *Leg) Presence() *Presence { return &l.presence }
 
 // Watch looks whether the telephone is still there, and tells the application by Gone when it has given no
 // sign of life for limit. It is to be called about once a second.
@@ -37,11 +40,11 @@ func (l *Leg) Watch(limit time.Duration) {
 }
 
 // Absence returns how long an endpoint that should send RTP has given no sign of life, or 0. It is at most limit.
-func (l *Leg) Absence(limit time.Duration) time.Duration {
-	if !l.HasStopped() || l.Live() == nil {
+func (p *Presence) Absence(limit time.Duration) time.Duration {
+	if !p.leg.HasStopped() || p.leg.Live() == nil {
 		return 0
 	}
-	quiet, _ := l.presence.quiet()
+	quiet, _ := p.quiet()
 	return min(quiet, limit)
 }
 
@@ -49,24 +52,25 @@ func (l *Leg) Absence(limit time.Duration) time.Duration {
 const ackDelay = 2 * time.Second
 
 // MissedAnswer reports whether a caller has sent neither an ACK nor media since PickUp. It may have been gone before.
-func (l *Leg) MissedAnswer() bool {
+func (p *Presence) MissedAnswer() bool {
+	l := p.leg
 	if d := l.Dialog(); d == nil || d.Confirmed() {
 		return false
 	}
 	quiet, rightly := l.Quiet()
-	since := l.config.Clock.Now().Sub(l.presence.known)
+	since := l.config.Clock.Now().Sub(p.known)
 	return since > ackDelay && (rightly || quiet >= since)
 }
 
 // quiet is how long there was no sign of life, and whether there need not be one by RTP.
-func (p *presence) quiet() (quiet time.Duration, rightly bool) {
+func (p *Presence) quiet() (quiet time.Duration, rightly bool) {
 	l := p.leg
 	quiet, rightly = l.media.Quiet(l.config.Media.Now())
 	return min(quiet, l.config.Clock.Now().Sub(p.known)), rightly
 }
 
 // ask asks the telephone whether it knows the call, unless it is being asked.
-func (p *presence) ask(limit time.Duration) {
+func (p *Presence) ask(limit time.Duration) {
 	l := p.leg
 	if p.asked {
 		return
@@ -82,7 +86,7 @@ func (p *presence) ask(limit time.Duration) {
 }
 
 // answered takes what came of the question.
-func (p *presence) answered(err error, limit time.Duration) {
+func (p *Presence) answered(err error, limit time.Duration) {
 	l := p.leg
 	p.asked = false
 	quiet, rightly := p.quiet()

@@ -89,7 +89,7 @@ func TestImpossibleSteps(t *testing.T) {
 	for text, want := range map[string]string{
 		"ann answers":                     "a phone that rings",
 		"ann dials eve":                   "no endpoint eve",
-		"ann dials trunk":                 "takes calls",
+		"ann dials trunk":                 "without a via",
 		"ann blocks bob":                  "ann cannot do that",
 		"ann sings":                       "one of the verbs",
 		"out joins the room of ann":       "its owner",

@@ -9,7 +9,7 @@ type rule struct {
 }
 
 var rules = map[Verb]rule{
-	Dials:     {(*State).dials, "a free party that takes calls; during a held call, a colleague or an outside one"},
+	Dials:     {(*State).dials, "a free user, or an outside party without a via; during a held call, a colleague or an outside one"},
 	Answers:   {(*State).answers, "a phone that rings"},
 	Declines:  {(*State).declines, "a phone without a mailbox that rings for a plain call or a transfer"},
 	Cancels:   {(*State).cancels, "a call that it has dialled, and that still rings"},

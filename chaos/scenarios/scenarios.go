@@ -74,10 +74,10 @@ func read(file string) (scenario.Scenario, error) {
 	return scenario.Parse(file, text)
 }
 
-// Find is the scenario of a name or, where the name is a path or ends with .yaml, that of a
+// Find is the scenario of a name or, where the name is a path or ends with .yaml or .yml, that of a
 // file.
 func Find(name string) (scenario.Scenario, error) {
-	if strings.ContainsRune(name, os.PathSeparator) || strings.HasSuffix(name, scenario.Extension) {
+	if strings.ContainsRune(name, os.PathSeparator) || strings.HasSuffix(name, scenario.Extension) || strings.HasSuffix(name, ".yml") {
 		return scenario.Load(name)
 	}
 	s, err := read(cmp.Or(aliases[name], name) + scenario.Extension)

@@ -117,6 +117,12 @@ func (c *Coordinator) Probe(ctx context.Context) error {
 	return err
 }
 
+// Recovering reports whether the node does without the database only because that has just lost commits.
+func (c *Coordinator) Recovering() bool {
+	at := c.rewoundAt.Load()
+	return at != nil && c.config.Breaker.Open() && c.config.Clock.Since(*at).Abs() < 2*rewindGrace // the next probe may be late
+}
+
 // OldSchema reports whether the last Probe found an outdated schema.
 func (c *Coordinator) OldSchema() bool { return c.oldSchema.Load() }
 

@@ -130,7 +130,7 @@ func (b *accountCreated) deliver(ctx context.Context, s Store) error {
 
 func (b *entryPosted) deliver(ctx context.Context, s Store) error {
 	if err := s.RepostEntry(ctx, b.Entry); err != nil {
-		return fmt.Errorf("%s of %s by %s: %w", b.Entry.Kind, b.Entry.Amount, b.Entry.Author, err)
+		return fmt.Errorf("%s of %s by %s at %s UTC: %w", b.Entry.Kind, b.Entry.Amount, b.Entry.Author, b.Entry.At.UTC().Format(time.DateTime), err)
 	}
 	return nil
 }

@@ -2,6 +2,9 @@ package chaoscommands
 
 import (
 	"bytes"
+	"context"
+	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/check"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenarios"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // node runs `conclave chaos` with arguments and returns what it printed.
@@ -43,6 +47,7 @@ func TestMistakes(t *testing.T) {
 		"name the scenarios to run":      {"run"},
 		`there is no scenario "storm"`:   {"run", "storm"},
 		"mine.yaml, line 1: it does not": {"run", file},
+		"mine.yml: no such file":         {"run", "mine.yml"},
 		"--minutes 0":                    {"random", "--minutes", "0"},
 		"--endpoints 3: write 8":         {"random", "--endpoints", "3"},
 		"--nodes: write 1 to 8":          {"random", "--nodes", "3"},
@@ -51,6 +56,19 @@ func TestMistakes(t *testing.T) {
 		if out, err := node(args...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: error %v, want %s\n%s", args, err, want, out)
 		}
+	}
+}
+
+func TestAnInterruptedRunFails(t *testing.T) {
+	tools.NeedNamespaces(t)
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	cmd := Command()
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(io.Discard)
+	cmd.SetArgs([]string{"run", "calm", "--report", t.TempDir()})
+	if err := cmd.ExecuteContext(ctx); !errors.Is(err, errInterrupted) || errors.Is(err, context.Canceled) {
+		t.Errorf("got %v", err)
 	}
 }
 

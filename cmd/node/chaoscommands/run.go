@@ -65,12 +65,18 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (outcome, err
 		Say: func(format string, args ...any) {
 			fmt.Fprintf(out, "%6.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
 		}})
+	if cmd.Context().Err() != nil {
+		err = errInterrupted
+	}
 	if err := errors.Join(err, tidy(dir)); err != nil {
 		return outcome{}, err
 	}
 	seen.Program = f.program
 	return conclude(out, dir, seen, run.Budgets(s))
 }
+
+// errInterrupted is no context.Canceled, for which the program's exit code is 0.
+var errInterrupted = errors.New("the run was interrupted, and has no report")
 
 // conclude judges a run, writes its report, and prints its verdicts.
 func conclude(out io.Writer, dir string, seen history.Run, budgets check.Budgets) (outcome, error) {

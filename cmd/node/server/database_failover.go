@@ -55,7 +55,7 @@ func (n *Node) storeProblem() string {
 		return v1.StoreOldSchema
 	case n.journal.Replay().Status().Waiting:
 		return v1.StoreHeld
-	case n.journal.Stats().Retention.Replaying:
+	case n.journal.Stats().Retention.Replaying || n.failover.Recovering():
 		return v1.StoreReplaying
 	}
 	return ""
