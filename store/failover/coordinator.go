@@ -68,8 +68,10 @@ type Coordinator struct {
 	replayed  chan struct{}
 	oldSchema atomic.Bool
 	replaying atomic.Bool
-	rewoundAt atomic.Pointer[time.Time]
-	confirmed atomic.Uint64 // of the store's connections
+	// recovering lasts beyond the replay, until the next probe.
+	recovering atomic.Bool
+	rewoundAt  atomic.Pointer[time.Time]
+	confirmed  atomic.Uint64 // of the store's connections
 }
 
 // New returns a Coordinator. Give Retention to the journal and Probe to the breaker, then call Run.
@@ -94,6 +96,7 @@ func (c *Coordinator) onRewind() {
 	now := c.config.Clock.Now()
 	c.rewoundAt.Store(&now)
 	c.replaying.Store(true)
+	c.recovering.Store(true)
 	c.config.Replica.Hold() // its balances are newer than the database's
 	_ = c.config.Breaker.Do(context.Background(), func(context.Context) error { return journal.ErrReplaying })
 }
@@ -113,15 +116,15 @@ func (c *Coordinator) Probe(ctx context.Context) error {
 		return journal.ErrReplaying
 	}
 	err := c.config.Journal().Verify(ctx)
+	if !errors.Is(err, journal.ErrReplaying) {
+		c.recovering.Store(false)
+	}
 	c.oldSchema.Store(errors.Is(err, store.ErrSchema))
 	return err
 }
 
 // Recovering reports whether the node does without the database only because that has just lost commits.
-func (c *Coordinator) Recovering() bool {
-	at := c.rewoundAt.Load()
-	return at != nil && c.config.Breaker.Open() && c.config.Clock.Since(*at).Abs() < 2*rewindGrace // the next probe may be late
-}
+func (c *Coordinator) Recovering() bool { return c.recovering.Load() && c.config.Breaker.Open() }
 
 // OldSchema reports whether the last Probe found an outdated schema.
 func (c *Coordinator) OldSchema() bool { return c.oldSchema.Load() }

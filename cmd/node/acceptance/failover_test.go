@@ -71,8 +71,10 @@ func TestFailoverBehindPgBouncer(t *testing.T) {
 	must(t, replica.Promote())
 	must(t, name.Redirect(replica))
 	books(replica.Same(dsn), 1)
-	if lost := awaitAlarm(t, ctx, n, "went back in time").Lost; lost.From.After(paused) || lost.To.Before(paused) {
-		t.Errorf("the replica was paused at %v, and the alarm says %+v", paused, lost)
+	var alarms []v1.Alarm // at once, because an operator may acknowledge them next
+	must(t, n.Read(ctx, &alarms, "cluster", "alarms"))
+	if !slices.ContainsFunc(alarms, func(a v1.Alarm) bool { return !a.Lost.From.After(paused) && !a.Lost.To.Before(paused) }) {
+		t.Errorf("the replica was paused at %v, and the alarms say %+v", paused, alarms)
 	}
 	stopTrying()
 	var left []v1.Alarm
