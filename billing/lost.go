@@ -30,6 +30,7 @@ type Losses struct {
 type LossStore interface {
 	RunStore
 	LastRun(ctx context.Context, node string) (store.NodeRun, error)
+	LoseRun(ctx context.Context, node string, incarnation int64, at time.Time) error
 	DropCreditPart(ctx context.Context, node string) error
 }
 
@@ -53,7 +54,7 @@ func (l *Losses) Silent(ctx context.Context, node string) (store.NodeRun, error)
 
 // Settle ends the open stays of a lost node at its last heartbeat, charges at most their reservations, and releases the rest. It
 // returns the number of stays. The node's conferences, calls and leases end too, and its part of the site's offline credit goes to
-// the other nodes.
+// the other nodes. Its standby then settles the stays that the database has lost.
 //
 // The xDRs are provisional: if the node or its disk comes back, its journal corrects them. Settle also returns the errors of
 // Silent. The caller must know that the node has not merely lost the database, because its calls would still be active.
@@ -80,7 +81,7 @@ func (l *Losses) Settle(ctx context.Context, node string) (settled int, err erro
 	}
 	_, closing := l.store.CloseConferencesOfDeadRuns(ctx, node, 0)
 	_, calls := l.store.CloseCallsOfDeadRuns(ctx, node, now.UnixMicro()) // those that began before now
-	closing = errors.Join(closing, calls)
+	closing = errors.Join(closing, calls, l.store.LoseRun(ctx, node, run.Incarnation, now))
 	if len(failed) == 0 {
 		closing = errors.Join(closing, l.store.DropCreditPart(ctx, node), l.store.DropLeasesOfDeadRuns(ctx, node, 0))
 	}

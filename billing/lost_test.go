@@ -30,9 +30,18 @@ func TestLostNode(t *testing.T) {
 	call := store.Call{ID: store.NewCallID(), Node: i.run.Place, Direction: "in", StartedAt: micros(began)}
 	i.must(i.db.PutCall(t.Context(), call))
 	losses := NewLosses(i.db, i.clock, hclog.NewNullLogger())
+	isAbandoned := func(silent time.Time) bool {
+		abandoned, err := i.db.Checkpoints().Abandoned(t.Context(), store.JournalID{Node: i.run.Node}, silent)
+		i.must(err)
+		return abandoned
+	}
+	before := isAbandoned(began)
 	n, err := losses.Settle(t.Context(), i.run.Node)
 	if err != nil || n != 1 {
 		t.Fatalf("%d settled, %v", n, err)
+	}
+	if before || !isAbandoned(began) || isAbandoned(ended.Add(time.Hour)) {
+		t.Error("the standby is not told that the journal is abandoned until its node is heard again")
 	}
 	x := i.xdrs()[0]
 	if !x.Provisional || x.Duration != 90*time.Second || x.Amount != money.MustParse("0.06") || x.Cause != store.CauseNodeFailure {

@@ -184,9 +184,14 @@ func settleDead(ctx context.Context, s RunStore, d store.DeadStay, names map[sto
 		// Without its conference a stay is settled all the same: it is money.
 		name, names[id] = c.RoomName, c.RoomName
 	}
-	x := atMost(d, name, logger)
+	return s.SettleStay(ctx, ProvisionalRecord(d, name, now, logger))
+}
+
+// ProvisionalRecord rates the stay of a dead run until its last sign of life.
+func ProvisionalRecord(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR {
+	x := atMost(d, roomName, logger)
 	x.RecordedAt, x.Provisional = micros(now), true
-	return s.SettleStay(ctx, x)
+	return x
 }
 
 // atMost rates the stay of a dead run, for no more than it had reserved: the node would

@@ -62,6 +62,7 @@ type Service struct {
 
 	external External
 	witness  func(store.XDR) // nil: there is none
+	standby  Standby         // nil: the node is alone
 }
 
 // WithWitness calls tell with the xDR of each stay that this node charges. tell must not block.

@@ -32,6 +32,7 @@ type Stay struct {
 	lack        error        // why the last extension was refused; nil: it was not
 	half        bool         // it is one of two calls that end together
 	unpaid      bool         // the store knows nothing of it: see Service.Unpaid
+	copied      standbyCopy
 
 	// The sessions at an external billing system.
 	callStarted bool      // this node has sent the call's Start record
@@ -69,6 +70,7 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	for {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
+			s.copied.update(s, now)
 			if s.countOffline(now); a.Kind == End && errors.Is(s.lack, store.ErrCallsADay) {
 				s.service.alarm(ctx, s.Account, calledNumber(s.Participant), store.ErrCallsADay)
 			}
@@ -290,6 +292,7 @@ func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
 	if credit := s.service.credit; credit != nil {
 		credit.ended(s.Participant.ID, 0)
 	}
+	s.copied.forget(s)
 	s.service.refuse(s.Participant)
 }
 

@@ -49,7 +49,10 @@ func (s *Stay) Disown() store.XDR {
 }
 
 // HandedOver ends the stay at this node without a record, because another node has resumed it.
-func (s *Stay) HandedOver() { s.service.calls.remove(s) }
+func (s *Stay) HandedOver() {
+	s.service.calls.remove(s)
+	s.copied.forget(s)
+}
 
 // Resume continues a stay whose call has failed over to this node. From now on it is metered and settled here, and later writes of
 // an earlier owner are ignored (store.Usage, TakeStay). kept is the time of the checkpoint by this node's clock; if it is zero, the
@@ -90,6 +93,15 @@ func (s *Service) SettleLost(st StayState, kept, lastAlive time.Time) store.XDR 
 	x := atMost(store.DeadStay{Participant: stay.Participant, LastSeen: stay.recorded(lastAlive), Reserved: st.Reserved}, st.RoomName, s.logger)
 	x.Provisional = true
 	return stay.end(x)
+}
+
+// SettleUnanswered ends the stay of a call that was ringing at a lost node, without a charge. The xDR is provisional as in SettleLost,
+// because the call may have been answered at that node.
+func (s *Service) SettleUnanswered(st StayState, lastAlive time.Time) store.XDR {
+	stay, _ := s.restore(st, time.Time{})
+	p := stay.Participant
+	p.JoinedAt = lastAlive
+	return stay.end(unknown(p, st.RoomName, p.JoinedAt, store.CauseNodeFailure))
 }
 
 // restore returns the stay of a checkpoint, and its start by this node's clock.

@@ -27,7 +27,8 @@ type Batch struct {
 	// Spoken adds lines to transcripts, and creates these. The lines of a removed transcript are dropped.
 	Spoken []SpokenLine
 
-	// CreateStays has an end whose stay is missing create it. Otherwise that is ErrNotFound.
+	// CreateStays is for ends from a copy. One whose stay is missing creates it; otherwise that is ErrNotFound. A provisional one
+	// corrects a provisional record that knows less of the stay.
 	CreateStays bool
 
 	// Receipt, if it is not nil, is filled in when the batch has been delivered.

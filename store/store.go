@@ -476,6 +476,8 @@ type Nodes interface {
 	LastRun(ctx context.Context, node string) (NodeRun, error)
 	// StopRun records an orderly end. Stopping twice keeps the first end.
 	StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error
+	// LoseRun records that an operator has declared the node of a run lost.
+	LoseRun(ctx context.Context, node string, incarnation int64, at time.Time) error
 	// OpenStaysOfDeadRuns returns the open participants whose ingress is a run of
 	// node other than incarnation, each with the last heartbeat of its run and what it
 	// has reserved.
@@ -500,6 +502,14 @@ type Nodes interface {
 	TakeCreditPart(ctx context.Context, at Place, parts int) (given bool, err error)
 	// DropCreditPart forgets a node that will not come back: the others may have its part.
 	DropCreditPart(ctx context.Context, node string) error
+}
+
+// OpenStay is a stay in progress, as its node copies it to a standby. Its JSON is the format between nodes.
+type OpenStay struct {
+	Participant Participant   `json:"participant"`
+	RoomName    string        `json:"roomName"`
+	Reserved    money.Amount  `json:"reserved"`
+	Lasted      time.Duration `json:"lasted"` // so far; negative while its call rings
 }
 
 // DeadStay is an open stay whose node has died.

@@ -12,12 +12,18 @@ users:
     ann: acme at a-1
     bob: acme at a-1
     out: outside at a-1
+    dan: acme at a-1
+    near: outside at a-1
+    eve: acme at a-1
+    next: outside at a-1
     cleo: acme at b-1
     far: outside at b-2
   episodes:
     - at 10s: out dials ann, ann answers, 3s, out hangs up
     - at 12s: far dials cleo, cleo answers, 25s, far hangs up
     - at 18s: bob dials out, out answers, 3s, bob hangs up
+    - at 3s: dan dials near, near answers, 40s, dan hangs up
+    - at 20s: eve dials next, next answers, 40s, eve hangs up
 payments: every 1s
 lasts: 1m40s
 faults:

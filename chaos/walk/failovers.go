@@ -10,7 +10,7 @@ import (
 const replaying = time.Minute
 
 // addFailovers adds promotions and restores, one after the other, beside the other faults. No node gets a new disk meanwhile:
-// its disk has the only other copy of what the database loses.
+// the checkers need the histories of its conferences, which have no copy.
 func (w *walker) addFailovers(s *scenario.Scenario) {
 	for at := calm + w.between(0, 20*time.Second); ; {
 		steps := one(w, w.failover, w.restore)(at)

@@ -14,6 +14,7 @@ import (
 
 var batchTests = []test{
 	{"AStayFromACopyIsCompleted", testCopiedStay},
+	{"ACopyCorrectsAProvisionalRecord", testCopiedOpenStay},
 	{"ABatchIsAsItsRecordsOneByOne", testBatchIsAsOneByOne},
 	{"ABatchIsDeliveredWholeOrNot", testBatchWholeOrNot},
 	{"BatchesOfManyNodes", testBatchesOfManyNodes},
@@ -263,5 +264,26 @@ func testCopiedStay(f *fixture) {
 	got, err := f.s.Participant(ctx, everything, p.ID)
 	f.equal([]any{got.ConferenceID, got.Role, got.LeftAt}, err, []any{c.ID, p.Role, x.EndedAt})
 	f.equal(f.read(f.account.ID).Balance, nil, f.account.Balance-x.Amount)
+	f.consistent(f.account.ID)
+}
+
+// A node has settled a stay at the last heartbeat that the database had kept. The stay's copy has lasted longer.
+func testCopiedOpenStay(f *fixture) {
+	ctx, c := f.Context(), f.conference(f.createRoom(f.room("lost", "", "")), 1)
+	p := f.participant(c)
+	provisional := func(minutes int) store.XDR {
+		x := record(p, minutes)
+		x.Provisional, x.Cause = true, store.CauseNodeFailure
+		return x
+	}
+	f.must(f.s.Deliver(ctx, store.Batch{Opened: []store.Conference{c}, Stays: []store.PromisedStay{{Participant: p, Total: money.Unit}},
+		Ends: []store.XDR{provisional(2)}}))
+	for _, step := range []struct {
+		minutes, charged int
+		copied           bool
+	}{{3, 2, false}, {1, 2, true}, {2, 2, true}, {4, 4, true}, {4, 4, true}} {
+		f.must(f.s.Deliver(ctx, store.Batch{Ends: []store.XDR{provisional(step.minutes)}, CreateStays: step.copied}))
+		f.equal(f.read(f.account.ID).Balance, nil, f.account.Balance-provisional(step.charged).Amount)
+	}
 	f.consistent(f.account.ID)
 }

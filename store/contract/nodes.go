@@ -64,6 +64,7 @@ func testHeartbeats(f *fixture) {
 	f.must(f.s.StopRun(ctx, "n1", r.Incarnation, t0.Add(time.Minute)))
 	f.must(f.s.StopRun(ctx, "n1", r.Incarnation, t0.Add(time.Hour)))
 	f.is(f.s.StopRun(ctx, "n1", 7, t0), store.ErrNotFound)
+	f.must(f.s.LoseRun(ctx, "n1", r.Incarnation, t0.Add(time.Hour)))
 	f.is(f.s.StartRun(ctx, store.NodeRun{StartedAt: t0}), store.ErrInvalid)
 }
 

@@ -116,8 +116,8 @@ func (s Span) Lost() (sentences []string) {
 			sentences = append(sentences, "The charges of "+n.Node+" in that period are lost with a disk, and so are its payments and "+
 				"changes if it reached no other node.")
 		} else {
-			sentences = append(sentences, fmt.Sprintf("%s has lost a disk; its charges until %s are back from a copy, and any later ones "+
-				"on that disk are lost. So are its calls in progress, if its whole site failed.", n.Node, n.Copied.UTC().Format(Layout)))
+			sentences = append(sentences, fmt.Sprintf("%s has lost a disk; its charges until %s are back from a copy, those of calls in "+
+				"progress too. Any later ones on that disk are lost.", n.Node, n.Copied.UTC().Format(Layout)))
 		}
 	}
 	if len(s.Incomplete) > 0 {

@@ -26,8 +26,8 @@ func TestSpansNameWhatIsLost(t *testing.T) {
 		"The records of a2 are not replayed yet; exports of new xDRs wait for them.",
 		"Not replayed (a dead letter at b1): edit-room Sales.",
 	}, {
-		"c1 has lost a disk; its charges until 2026-01-02 15:02:09 UTC are back from a copy, and any later ones on that disk are lost. " +
-			"So are its calls in progress, if its whole site failed.",
+		"c1 has lost a disk; its charges until 2026-01-02 15:02:09 UTC are back from a copy, those of calls in progress too. " +
+			"Any later ones on that disk are lost.",
 		"The charges of c2 in that period are lost with a disk, and so are its payments and changes if it reached no other node.",
 		"Charges are lost: the journal of b1 does not cover the whole period.",
 	}}

@@ -109,6 +109,17 @@ func (c Checkpoints) Time(ctx context.Context, j store.JournalID) (at time.Time,
 	return at, err
 }
 
+// Abandoned reports whether a journal that fell silent at a time will not be delivered: since then its node has run on another disk,
+// or an operator has declared the node lost.
+func (c Checkpoints) Abandoned(ctx context.Context, j store.JournalID, silent time.Time) (abandoned bool, err error) {
+	err = c.s.readAll(ctx, "look for a successor to the journal of node "+j.Node, func(p *pipeline) {
+		p.query(func(scanner) error { abandoned = true; return nil }, `
+			SELECT node FROM journal_checkpoint WHERE node = $1 AND journal <> $2 AND at > $3
+			UNION ALL SELECT node FROM node_run WHERE node = $1 AND lost_at > $3`, j.Node, j.ID, micros(silent))
+	})
+	return abandoned, err
+}
+
 // RecordCopy records that the database has a node's charges of a period.
 func (c Checkpoints) RecordCopy(ctx context.Context, delivered losses.Copy) error {
 	return c.s.pipelined(ctx, "record the copied charges of node "+delivered.Node, func(r runner) error {

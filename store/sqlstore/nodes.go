@@ -99,6 +99,13 @@ func (s *Store) StopRun(ctx context.Context, node string, incarnation int64, at 
 	})
 }
 
+// LoseRun records that an operator has declared the node of a run lost.
+func (s *Store) LoseRun(ctx context.Context, node string, incarnation int64, at time.Time) error {
+	return s.transact(ctx, "record the loss of node "+node, func(q tx) error {
+		return advanceRun(ctx, q, node, incarnation, "UPDATE node_run SET lost_at = $3 WHERE node = $1 AND incarnation = $2", micros(at))
+	})
+}
+
 // advanceRun changes a run where the condition of update holds; that it does not is no
 // error, but a run that was never started is.
 func advanceRun(ctx context.Context, q querier, node string, incarnation int64, update string, to ...any) error {

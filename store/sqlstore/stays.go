@@ -105,7 +105,7 @@ func (b *stayBook) apply(batch store.Batch, charges [][]store.LedgerEntry, recei
 		}
 	}
 	for i, x := range batch.Ends {
-		settled, err := b.settle(x, charges[i])
+		settled, err := b.settle(x, charges[i], batch.CreateStays)
 		if err != nil {
 			return fmt.Errorf("stay %s: %w", x.ID, err)
 		}
@@ -194,7 +194,7 @@ func (b *stayBook) close(row *stayRow, at time.Time, cause store.ReleaseCause) {
 }
 
 // settle is SettleStay.
-func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled bool, err error) {
+func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool) (settled bool, err error) {
 	row := b.stays[x.ID]
 	if row == nil {
 		return false, store.ErrNotFound
@@ -209,6 +209,10 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry) (settled boo
 	continued := x.Service.Extra() && x.IngressTerm > row.IngressTerm && x.EndedAt.After(row.LeftAt)
 	// A node that has lost a call writes a record without a charge. Any node that has settled the call since knows more.
 	supersedes := !x.Provisional || x.Cause == store.CauseNodeFailure && row.Cause == store.CauseMoved
+	// The database may have lost the stay's answer, or the last heartbeats of its node.
+	if copied && x.Cause == store.CauseNodeFailure && (x.IngressTerm > row.IngressTerm || x.EndedAt.Sub(row.LeftAt) >= time.Second) {
+		supersedes = true
+	}
 	switch {
 	case row.open() && !fits:
 		return false, fmt.Errorf("%w xDR: its room, customer, account or currency is not the stay's; copy them from the participant", store.ErrInvalid)

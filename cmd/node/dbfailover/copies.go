@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/sites/journalcopies"
@@ -70,6 +71,14 @@ func Open(config Config) (*Copies, error) {
 	return c, nil
 }
 
+// Standby returns nil on a single node.
+func (c *Copies) Standby() billing.Standby {
+	if !c.config.Clustered {
+		return nil
+	}
+	return c.shipper
+}
+
 // share announces a change meanwhile, so that an unresponsive node is waited for once.
 func (c *Copies) share(ctx context.Context, lines []byte) (unreached []string) {
 	defer c.config.Coherence.Announce(ctx)()
@@ -93,7 +102,8 @@ func journalKey(file string) ([]byte, error) {
 // Join accepts the copies of other nodes. Call it before the RPC server runs.
 func (c *Copies) Join(cluster coherence.Cluster, j journal.Copies) (err error) {
 	c.vault, err = mirror.OpenVault(mirror.VaultConfig{Dir: filepath.Join(c.config.DataDir, copiesDir), Keep: c.config.Retention.Keep,
-		MaxBytes: c.config.JournalSize / 4, Journal: j, Checkpoints: c.config.Checkpoints, Logger: c.config.Logger})
+		MaxBytes: c.config.JournalSize / 4, Journal: j, Checkpoints: c.config.Checkpoints, Rate: billing.ProvisionalRecord,
+		Logger: c.config.Logger})
 	if err != nil {
 		return err
 	}

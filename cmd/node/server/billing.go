@@ -85,7 +85,7 @@ func list(text string) (parts []string) {
 func (n *Node) makeBilling(s settings) (err error) {
 	n.makeLeases()
 	options := []billing.Option{billing.WithJournal(n.journal, n.credit), billing.WithLeases(n.leases),
-		billing.WithCountry(s.country.Code()), billing.WithWitness(n.events.Charged)}
+		billing.WithCountry(s.country.Code()), billing.WithWitness(n.events.Charged), billing.WithStandby(n.mirror.Standby())}
 	if n.config.ClusterDir != "" {
 		options = append(options, billing.WithSite(func(ctx context.Context, account store.AccountID) billing.CallUsage {
 			return n.cluster.CallUsage().Usage(ctx, account)

@@ -7,5 +7,8 @@
 // one. The standby's [Vault] delivers them to the database only when their node has fallen silent. A copy is the usage record alone,
 // so the node's own journal, which also has the stay and its conference, gets time to go first.
 //
+// The standby also gets the stays in progress. It settles them as of the last shipment, but only when their journal will never be
+// delivered, because a silent node's calls may go on.
+//
 // All waits use the system clock, because the network is real.
 package mirror

@@ -33,6 +33,8 @@ type peer struct {
 	checkpoint time.Time
 	charged    []store.ParticipantID
 	periods    []losses.Copy
+	abandoned  bool
+	lasted     map[store.ParticipantID]time.Duration // of the open stays that it has settled
 }
 
 // network reaches the peers. Tests change them while the other goroutines wait (synctest.Wait).
@@ -46,10 +48,10 @@ func newNetwork(t *testing.T, names ...string) *network {
 	for _, name := range names {
 		p := &peer{Peer: Peer{Place: store.Place{Node: name}, Remote: strings.HasPrefix(name, "far"), Reachable: true}}
 		p.inbox.Receive = func(lines []byte) error { p.lines = append(p.lines, lines...); return nil }
-		p.state = journal.State{ID: store.JournalID{Node: name}, Current: true}
+		p.state, p.lasted = journal.State{ID: store.JournalID{Node: name}, Current: true}, map[store.ParticipantID]time.Duration{}
 		var err error
 		if p.vault, err = OpenVault(VaultConfig{Dir: t.TempDir(), Keep: time.Hour, MaxBytes: 1 << 30, Journal: p, Checkpoints: p,
-			Logger: hclog.NewNullLogger()}); err != nil {
+			Rate: p.rate, Logger: hclog.NewNullLogger()}); err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { p.vault.Close() })
@@ -107,6 +109,15 @@ func (p *peer) Deliver(_ context.Context, charges []store.XDR) error {
 		p.charged = append(p.charged, x.ID)
 	}
 	return nil
+}
+
+func (p *peer) Abandoned(context.Context, store.JournalID, time.Time) (bool, error) {
+	return p.abandoned, nil
+}
+
+func (p *peer) rate(d store.DeadStay, _ string, _ time.Time, _ hclog.Logger) store.XDR {
+	p.lasted[d.Participant.ID] = d.LastSeen.Sub(d.Participant.JoinedAt)
+	return store.XDR{ID: d.Participant.ID}
 }
 
 func (p *peer) RecordCopy(_ context.Context, c losses.Copy) error {

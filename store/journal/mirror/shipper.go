@@ -3,8 +3,10 @@ package mirror
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -16,9 +18,9 @@ import (
 const (
 	// maxWaiting charges wait for a standby. Beyond that the oldest are dropped, and the copies have a gap.
 	maxWaiting = 20_000
-	// recordSize is above that of a usage record as JSON, without its quality report.
+	// recordSize is above that of a stay or a usage record as JSON, without its quality report.
 	recordSize = 3 << 10
-	// idleInterval is the pause between shipments without charges, by which a standby knows that none is missing.
+	// idleInterval is the pause between the shipments of a node without stays, by which a standby knows that none is missing.
 	idleInterval = 3 * time.Second
 	// retryStandby is how long a standby that has failed is passed over.
 	retryStandby = time.Minute
@@ -26,18 +28,24 @@ const (
 	lastTime = time.Second
 )
 
-// Shipper sends charges to a standby. Make one with NewShipper; call Run. It is safe for concurrent use.
+// Shipper sends charges and open stays to a standby. Make one with NewShipper; call Run. It is safe for concurrent use.
 type Shipper struct {
 	transport Transport
 	logger    hclog.Logger
-	// The last standby that did not answer; owned by Run.
-	failed   string
+	started   time.Time
+	round     atomic.Uint64
+	// Owned by Run.
+	failed   string // the last standby that did not answer
 	failedAt time.Time
+	holder   store.Place // of the current round
+	roundAt  time.Time
+	openAt   time.Time // when an open stay was last sent
 
 	mu      sync.Mutex
 	waiting []charge
 	removed int       // from waiting, ever
 	from    time.Time // all charges since then are waiting
+	changed map[store.ParticipantID]*change
 }
 
 type charge struct {
@@ -45,9 +53,19 @@ type charge struct {
 	at time.Time
 }
 
+// change is the latest state of a stay, if the standby lacks it.
+type change struct {
+	store.OpenStay
+	at    time.Time
+	moved bool
+}
+
 // NewShipper returns one.
 func NewShipper(t Transport, logger hclog.Logger) *Shipper {
-	return &Shipper{transport: t, logger: logger, from: time.Now().UTC()}
+	s := &Shipper{transport: t, logger: logger, started: time.Now(), changed: map[store.ParticipantID]*change{}}
+	s.from = s.started
+	s.round.Store(1)
+	return s
 }
 
 // Add queues a charge.
@@ -56,8 +74,29 @@ func (s *Shipper) Add(x store.XDR) {
 	defer s.mu.Unlock()
 	if len(s.waiting) == maxWaiting {
 		s.remove(1, s.waiting[0].at)
+		s.round.Add(1) // the standby does not know which stays have ended in the gap
 	}
-	s.waiting = append(s.waiting, charge{x, time.Now().UTC()})
+	delete(s.changed, x.ID)
+	s.waiting = append(s.waiting, charge{x, time.Now()})
+}
+
+// Round, Open and Forget are billing.Standby.
+func (s *Shipper) Round() uint64 { return s.round.Load() }
+
+// Open queues the state of a stay, in place of an earlier one.
+func (s *Shipper) Open(stay store.OpenStay) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.changed[stay.Participant.ID] = &change{OpenStay: stay, at: time.Now()}
+}
+
+// Forget queues the removal of a stay. If too many wait, the standby keeps it, and the database refuses its record as outdated.
+func (s *Shipper) Forget(id store.ParticipantID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if delete(s.changed, id); len(s.changed) < maxWaiting {
+		s.changed[id] = &change{moved: true}
+	}
 }
 
 // remove drops the oldest charges. The lock is held.
@@ -87,17 +126,27 @@ func (s *Shipper) Run(ctx context.Context, state func() journal.State) error {
 
 // ship sends one shipment, an empty one only after some idle time. It reports whether another is due at once.
 func (s *Shipper) ship(ctx context.Context, state journal.State, idle time.Duration) (more bool) {
-	c, records, end, more := s.next()
-	if len(records) == 0 && c.Until.Sub(c.From) < idle {
-		return false
-	}
 	standby, found := s.standby()
 	if !found {
 		return false
 	}
+	if standby != s.holder || time.Since(s.roundAt) > roundTime {
+		s.holder, s.roundAt = standby, time.Now()
+		s.round.Add(1)
+	}
+	next := s.next()
+	if len(next.Open) > 0 {
+		s.openAt = time.Now()
+	}
+	// Each shipment says that the open stays have lasted until then.
+	if len(next.records)+len(next.changes) == 0 && next.Until.Sub(next.From) < idle && time.Since(s.openAt) > roundTime+idle {
+		return false
+	}
+	c := next.Charges
 	c.Node, c.Journal, c.Database, c.Oldest = state.ID.Node, state.ID.ID, state.Database, state.Oldest
-	if len(records) > 0 {
-		c.Records, _ = json.Marshal(records) // the journal has encoded them before
+	c.From, c.Until, c.Uptime = c.From.UTC(), c.Until.UTC(), c.Until.Sub(s.started)
+	if len(next.records) > 0 {
+		c.Records, _ = json.Marshal(next.records) // the journal has encoded them before
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
@@ -108,25 +157,49 @@ func (s *Shipper) ship(ctx context.Context, state journal.State, idle time.Durat
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if end >= s.removed { // else an overflow has taken them, and more
-		s.remove(end-s.removed, c.Until)
+	if next.end >= s.removed { // else an overflow has taken them, and more
+		s.remove(next.end-s.removed, next.Until)
 	}
-	return more
+	maps.DeleteFunc(s.changed, func(id store.ParticipantID, latest *change) bool { return next.changes[id] == latest })
+	return next.more
 }
 
-// next returns the oldest charges that fit into an RPC, and the value of removed without them.
-func (s *Shipper) next() (c Charges, records []store.XDR, end int, more bool) {
+// shipment is as much as fits into an RPC.
+type shipment struct {
+	Charges
+	records []store.XDR
+	end     int // the value of Shipper.removed without them
+	changes map[store.ParticipantID]*change
+	more    bool
+}
+
+// next takes the oldest charges, and open stays if all charges fit.
+func (s *Shipper) next() shipment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	c, size := Charges{From: s.from, Until: time.Now().UTC()}, 0
+	next, size := shipment{Charges: Charges{From: s.from, Until: time.Now()}, changes: map[store.ParticipantID]*change{}}, 0
 	for i, waiting := range s.waiting {
 		if size += recordSize + len(waiting.Quality); size > pieceSize && i > 0 {
-			c.Until, more = s.waiting[i-1].at, true
+			next.Until, next.more = s.waiting[i-1].at, true
 			break
 		}
-		records = append(records, waiting.XDR)
+		next.records = append(next.records, waiting.XDR)
 	}
-	return c, records, s.removed + len(records), more
+	next.end = s.removed + len(next.records)
+	for id, c := range s.changed {
+		if size += recordSize; size > pieceSize {
+			next.more = true
+			break
+		}
+		if next.changes[id] = c; c.moved {
+			next.Moved = append(next.Moved, id)
+			continue
+		}
+		stay := c.OpenStay
+		stay.Lasted += next.Until.Sub(c.at)
+		next.Open = append(next.Open, stay)
+	}
+	return next
 }
 
 // standby is the first reachable peer. After a failure it is the next one, for a while.

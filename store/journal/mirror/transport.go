@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -42,6 +43,28 @@ type Charges struct {
 	Oldest time.Time `json:"oldest,omitzero"`
 	// Records is a list of store.XDR in the format of the journal, which later releases read.
 	Records json.RawMessage `json:"records,omitempty"`
+	// Open are stays in progress that are new or have changed, as of Until. Moved are those that this node will not settle.
+	Open  []store.OpenStay      `json:"open,omitempty"`
+	Moved []store.ParticipantID `json:"moved,omitempty"`
+	// Uptime is Until by the sender's monotonic clock.
+	Uptime time.Duration `json:"uptime,omitzero"`
+}
+
+func (c Charges) journal() store.JournalID { return store.JournalID{Node: c.Node, ID: c.Journal} }
+
+func (c Charges) records() (records []store.XDR, err error) {
+	if len(c.Records) == 0 {
+		return nil, nil
+	}
+	if err := json.Unmarshal(c.Records, &records); err != nil {
+		return nil, fmt.Errorf("read the charges of node %s: %w", c.Node, err)
+	}
+	for i, x := range records {
+		if string(x.Quality) == "null" {
+			records[i].Quality = nil
+		}
+	}
+	return records, nil
 }
 
 const (
@@ -51,4 +74,6 @@ const (
 	rpcTimeout = 5 * time.Second
 	// interval is the pause between shipments, and between retries.
 	interval = time.Second
+	// roundTime is how often all open stays are sent, so that a standby finds them among its last shipments.
+	roundTime = 10 * time.Minute
 )

@@ -43,6 +43,7 @@ type Journal interface {
 // Checkpoints are the database's. sqlstore.Checkpoints has the contracts.
 type Checkpoints interface {
 	Time(context.Context, store.JournalID) (time.Time, error)
+	Abandoned(ctx context.Context, j store.JournalID, silent time.Time) (bool, error)
 	RecordCopy(context.Context, losses.Copy) error
 }
 
@@ -54,7 +55,9 @@ type VaultConfig struct {
 	MaxBytes    int64
 	Journal     Journal
 	Checkpoints Checkpoints
-	Logger      hclog.Logger
+	// Rate is billing.ProvisionalRecord.
+	Rate   func(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR
+	Logger hclog.Logger
 }
 
 // Vault keeps other nodes' charges, and delivers those of silent nodes. Make one with OpenVault; call Run. It is safe for concurrent use.
@@ -73,6 +76,7 @@ type source struct {
 	log           *retained.Log
 	heard, synced time.Time // guarded by the vault's lock
 	delivered     delivery  // owned by Run
+	open          openStays // likewise
 }
 
 // delivery identifies one: it is due again after another shipment, and when the database may have lost it.
@@ -116,7 +120,7 @@ func (v *Vault) Take(c Charges) error {
 	now := time.Now()
 	v.mu.Lock()
 	s, err := v.source(c.Journal)
-	due := len(c.Records) > 0 || now.Sub(s.synced) > idleSync
+	due := len(c.Records)+len(c.Open)+len(c.Moved) > 0 || now.Sub(s.synced) > idleSync
 	if s.heard = now; due {
 		s.synced = now
 	}
@@ -168,13 +172,20 @@ func (v *Vault) tend(ctx context.Context, now time.Time) {
 		heard := s.heard
 		v.mu.Unlock()
 		next := delivery{s.log.Last(), state.Resumes}
-		if now.Sub(heard) > wait && now.Sub(v.current) > wait && s.delivered != next {
-			if err := v.deliver(ctx, s.log, state, now); err != nil {
-				v.config.Logger.Warn("delivering the copy of a silent node's charges failed; retrying", "journal", id, "error", err)
-				v.current = now
-				continue
+		silence := min(now.Sub(heard), now.Sub(v.current))
+		var err error
+		if silence > afterRewind {
+			err = s.open.settle(ctx, v.config, s.log, state, now)
+		}
+		if err == nil && s.delivered != next && (silence > wait || s.open.abandoned && s.open.of == next) {
+			if err = v.deliver(ctx, s.log, state, now); err == nil {
+				s.delivered = next
 			}
-			s.delivered = next
+		}
+		if err != nil {
+			v.config.Logger.Warn("delivering the copy of a silent node's charges failed; retrying", "journal", id, "error", err)
+			v.current = now
+			continue
 		}
 		if err := v.prune(id, s, now, s.delivered == next); err != nil {
 			v.config.Logger.Debug("pruning the copy of a node's charges failed", "journal", id, "error", err)
@@ -203,19 +214,9 @@ func (v *Vault) prune(id string, s *source, now time.Time, delivered bool) error
 func (v *Vault) deliver(ctx context.Context, log *retained.Log, state journal.State, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, deliveryTime)
 	defer cancel()
-	var last Charges
-	if err := errors.Join(log.Sync(now), read(log, now.Add(clockMargin), func(c Charges) error { last = c; return nil })); err != nil {
+	last, since, err := lastShipment(ctx, v.config, log, now)
+	if err != nil || last.Database != state.Database {
 		return err
-	}
-	if last.Database != state.Database {
-		return nil
-	}
-	since, err := v.config.Checkpoints.Time(ctx, store.JournalID{Node: last.Node, ID: last.Journal})
-	if err != nil {
-		return err
-	}
-	if !last.Oldest.IsZero() && last.Oldest.Before(since) {
-		since = last.Oldest
 	}
 	r := rescue{config: v.config, period: losses.Copy{Node: last.Node, Holder: state.ID.Node}}
 	return errors.Join(read(log, since.Add(-clockMargin), func(c Charges) error {
@@ -224,6 +225,18 @@ func (v *Vault) deliver(ctx context.Context, log *retained.Log, state journal.St
 		}
 		return r.add(ctx, c)
 	}), r.flush(ctx))
+}
+
+// lastShipment returns that of a journal, and the time since which the database may lack the journal's records.
+func lastShipment(ctx context.Context, config VaultConfig, log *retained.Log, now time.Time) (last Charges, since time.Time, err error) {
+	if err := errors.Join(log.Sync(now), read(log, now.Add(clockMargin), func(c Charges) error { last = c; return nil })); err != nil {
+		return last, since, err
+	}
+	since, err = config.Checkpoints.Time(ctx, last.journal())
+	if !last.Oldest.IsZero() && last.Oldest.Before(since) {
+		since = last.Oldest
+	}
+	return last, since, err
 }
 
 // read calls each for the shipments that have arrived since a time, and for some earlier ones.
@@ -256,19 +269,9 @@ func (r *rescue) add(ctx context.Context, c Charges) error {
 		r.period.From = c.From
 	}
 	r.period.Until = c.Until
-	var records []store.XDR
-	if len(c.Records) > 0 {
-		if err := json.Unmarshal(c.Records, &records); err != nil {
-			return fmt.Errorf("read the charges of node %s: %w", c.Node, err)
-		}
-	}
-	for _, x := range records {
-		if string(x.Quality) == "null" {
-			x.Quality = nil
-		}
-		r.charges = append(r.charges, x)
-	}
-	return nil
+	records, err := c.records()
+	r.charges = append(r.charges, records...)
+	return err
 }
 
 func (r *rescue) flush(ctx context.Context) error {

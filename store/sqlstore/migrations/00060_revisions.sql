@@ -28,3 +28,6 @@ CREATE TABLE IF NOT EXISTS journal_copy (
     copied_until BIGINT NOT NULL,
     PRIMARY KEY (node, holder, copied_from)
 ) /* STRICT */;
+
+-- When an operator has declared the node lost; 0: never. Its standby then settles the stays that were in progress.
+ALTER TABLE node_run ADD COLUMN IF NOT EXISTS lost_at BIGINT NOT NULL DEFAULT 0;

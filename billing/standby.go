@@ -1,0 +1,48 @@
+package billing
+
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// Standby keeps a node's open stays at another node, in case the database loses them together with this node's disk. Its methods
+// must not wait.
+type Standby interface {
+	// Round changes when all open stays are to be copied again. It is never 0.
+	Round() uint64
+	// Open replaces the copy of a stay. Its usage record ends that, or else Forget.
+	Open(store.OpenStay)
+	Forget(store.ParticipantID)
+}
+
+// WithStandby has Stay.Tick copy each stay. s may be nil.
+func WithStandby(s Standby) Option { return func(service *Service) { service.standby = s } }
+
+// standbyCopy tells whether the standby's copy of a stay is outdated. The zero value means that there is none.
+type standbyCopy struct {
+	round, term uint64
+	reserved    money.Amount
+	waited      time.Duration
+	conference  store.ConferenceID
+}
+
+func (c *standbyCopy) update(s *Stay, now time.Time) {
+	standby, p := s.service.standby, &s.Participant
+	if standby == nil || s.unpaid {
+		return
+	}
+	if current := (standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.Waited, p.ConferenceID}); current != *c {
+		*c = current
+		standby.Open(store.OpenStay{Participant: reserving(*p, c.reserved), RoomName: s.RoomName, Reserved: c.reserved,
+			Lasted: now.Sub(s.meter.start)})
+	}
+}
+
+// forget is for a stay that ends here without a usage record.
+func (c *standbyCopy) forget(s *Stay) {
+	if c.round != 0 {
+		s.service.standby.Forget(s.Participant.ID)
+	}
+}

@@ -1,0 +1,44 @@
+package billing
+
+import (
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+type standbyLog struct {
+	round     uint64
+	copies    []store.OpenStay
+	forgotten []store.ParticipantID
+}
+
+func (l *standbyLog) Round() uint64                 { return l.round }
+func (l *standbyLog) Open(s store.OpenStay)         { l.copies = append(l.copies, s) }
+func (l *standbyLog) Forget(id store.ParticipantID) { l.forgotten = append(l.forgotten, id) }
+
+func TestStandbyGetsEachChangeOfAStay(t *testing.T) {
+	w, standby := newWorld(t, openSQLite(t), byMinute, 10*money.Unit, 0), &standbyLog{round: 1}
+	defer w.stop()
+	s, err := w.join()
+	w.must(err)
+	s.service.standby = standby
+	began, reservations := w.clock.Now(), map[money.Amount]bool{}
+	for range 3600 {
+		w.clock.Advance(time.Second)
+		s.Tick(t.Context(), w.clock.Now())
+		reservations[s.Reserved()] = true
+	}
+	if len(reservations) < 2 || len(standby.copies) != len(reservations) {
+		t.Errorf("%d copies of %d reservations", len(standby.copies), len(reservations))
+	}
+	standby.round, standby.copies = 2, nil
+	s.Tick(t.Context(), w.clock.Now())
+	if c := standby.copies; len(c) != 1 || c[0].Lasted != w.clock.Since(began) || c[0].Reserved != s.Reserved() {
+		t.Errorf("in the next round: %+v", c)
+	}
+	if s.HandedOver(); len(standby.forgotten) != 1 {
+		t.Error("the standby keeps a stay that has moved")
+	}
+}
