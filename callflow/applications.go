@@ -169,7 +169,7 @@ func (e *Engine) Reclaimed(id store.CallID) { e.Node.Reclaimed(id) }
 func PlacementOf(checkpoint []byte) custody.Placement {
 	p := custody.Placement{Affinity: string(member.BridgeOf(checkpoint))}
 	if cp, err := call.ReadCheckpoint(checkpoint); err == nil {
-		p.Address = cp.ServiceAddress
+		p.Address, p.Pinned = cp.ServiceAddress, cp.Ringing != nil || cp.Forked
 	}
 	return p
 }

@@ -122,8 +122,8 @@ type Cluster struct {
 	EncryptsTo func(store.Place) bool
 	// FocusTimeout returns how long a focus at a site may be silent before it counts as lost. The default is 1.5 s.
 	FocusTimeout func(site string) time.Duration
-	// Watch returns a test for whether another node has been lost since now.
-	Watch func(store.Place) (lost func() bool)
+	// Watch returns a test for whether another node has fallen silent since now, or has stopped or restarted.
+	Watch func(store.Place) func() (silent, gone bool)
 }
 
 // Applications has the customer applications.

@@ -178,7 +178,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c.Emit(Settling{stay.Participant.ID, &q, at})
 	c.Node.Grades.Add(q)
 	ch.SettleConferencing(at, cause)
-	if c.Leg.Presence().MissedAnswer() {
+	if c.Leg.Presence().MissedAnswer() || c.Failover.stall.hidesAnswer() {
 		ch.Stay = nil
 		ch.settled(stay.Unanswered(at, cause))
 		return

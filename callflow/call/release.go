@@ -47,7 +47,9 @@ func (c *Call) hangUp() {
 // Abort ends an outbound call that was not answered, with the cause in Row. Close must follow.
 func (c *Call) Abort() {
 	c.withdrawActivity()
-	if stay := c.Charge.Stay; stay != nil {
+	if stay := c.Charge.Stay; stay != nil && c.Failover.over.Load() { // the node that has ended the call has settled it
+		_ = c.Contain(func() { stay.Disown() })
+	} else if stay != nil {
 		_ = c.Contain(func() { stay.Unanswered(c.Now(), c.Row.Cause) })
 	}
 	c.state = ended

@@ -13,10 +13,15 @@ import (
 )
 
 // A call that is not answered yet cannot fail over, because its peer sends the rest of the INVITE transaction to the lost node. Its
-// checkpoint lets another node end it instead: stop the ringing, release the reservation, and complete the record.
+// checkpoint lets another node end it instead: stop the ringing, release the reservation, and complete the record. That node first
+// waits for StallGrace, because a node that has only stalled takes its calls back.
 
-// terminateTimeout bounds the wait for the endpoint of a lost node's call.
-const terminateTimeout = 4 * time.Second
+const (
+	// StallGrace is how long ringing calls wait for a node that counts as failed.
+	StallGrace = 5 * time.Second
+	// terminateTimeout bounds the wait for the endpoint of a lost node's call.
+	terminateTimeout = 4 * time.Second
+)
 
 // ringingCheckpoint replicates the states of a call until it is stopped. Any goroutine may use it.
 type ringingCheckpoint struct {
@@ -31,6 +36,13 @@ func (r *ringingCheckpoint) set(n *Node, id store.CallID, state []byte) {
 		n.Replication.Custody.Keep(id, state)
 		r.replicated = true
 	}
+}
+
+// isOwn reports whether the call has rung at this node, and is not the copy of another node's call.
+func (r *ringingCheckpoint) isOwn() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.replicated
 }
 
 // stop reports whether a state was replicated.
@@ -94,16 +106,21 @@ func (r *ringing) save(invite signaling.PendingInvite) {
 	r.checkpoint.set(c.Node, c.Row.ID, data)
 }
 
-// terminate ends a restored call that was ringing at a lost node.
+// terminate ends a restored call that was ringing at a lost node, unless that node takes it back.
 func (r *ringing) terminate(s *Snapshot) {
 	c := r.call
+	if !c.Node.awaitAbandoned(s, c.Failover.Superseded.Done(), c.Stopping.Done()) {
+		c.Failover.vanish("it has been left to the node at which it rings")
+		return
+	}
 	c.Row.Cause, c.state = store.CauseNodeFailure, ended
 	if !c.Outgoing() {
 		c.Row.SIPStatus = 503
 	}
 	if s.Stay != nil {
-		c.Failover.resumeStays(s, c.Now())
-		c.Charge.Settle(c.Now(), c.Row.Cause)
+		for _, stay := range s.stays() {
+			c.Node.Billing.SettleUnanswered(stay, c.Failover.lastAlive)
+		}
 	}
 	c.Emit(Interrupted{})
 	ctx, cancel := context.WithTimeout(context.Background(), terminateTimeout)
@@ -116,6 +133,28 @@ func (r *ringing) terminate(s *Snapshot) {
 	c.Step("take-over", outcome, detail)
 }
 
+// awaitAbandoned reports whether a ringing call is this node's to end, because its own node has not come back for it. It returns false
+// as soon as one of the channels is closed.
+func (n *Node) awaitAbandoned(s *Snapshot, superseded, stopping <-chan struct{}) bool {
+	tick := n.Clock.NewTicker(routePollInterval)
+	defer tick.Stop()
+	for began := n.Clock.Now(); n.Replication.mayReturn(s, n.Clock.Since(began)); {
+		select {
+		case <-tick.Chan():
+		case <-superseded:
+			return false
+		case <-stopping:
+			return false
+		}
+	}
+	return n.Replication.Custody.Confirm(s.Call.ID)
+}
+
+func (r Replication) mayReturn(s *Snapshot, waited time.Duration) bool {
+	run := r.Run(s.Call.Node, s.Run)
+	return !run.Restarted && (waited < StallGrace || run.Alive && waited < StallGrace+reclaimTime)
+}
+
 // KeepForked replicates the stay of a call that rings several phones, which belongs to none of their calls until one is answered.
 // Call release by then; it may be called more than once. stay may be nil.
 func (n *Node) KeepForked(stay *billing.Stay) (release func()) {
@@ -123,7 +162,9 @@ func (n *Node) KeepForked(stay *billing.Stay) (release func()) {
 		return func() {}
 	}
 	id := store.CallID(stay.Participant.ID)
-	state, err := EncodeCheckpoint(Snapshot{Call: store.Call{ID: id}, Stay: new(stay.State(n.Clock.Now())), Forked: true})
+	state, err := EncodeCheckpoint(Snapshot{
+		Call: store.Call{ID: id, Node: n.Place}, Run: n.Incarnation, Stay: new(stay.State(n.Clock.Now())), Forked: true,
+	})
 	if err != nil {
 		n.Logger.Error("encoding the checkpoint of a ringing call failed", "call", stay.Participant.CallID, "error", err)
 		return func() {}
@@ -132,14 +173,13 @@ func (n *Node) KeepForked(stay *billing.Stay) (release func()) {
 	return sync.OnceFunc(func() { n.Replication.Custody.Release(id) })
 }
 
-// EndForked ends such a stay of a lost node, without a charge.
+// EndForked ends such a stay of a lost node without a charge, unless that node takes it back. It does not wait.
 func (n *Node) EndForked(cp *Checkpoint) {
-	defer n.Replication.Custody.Release(cp.Call.ID)
-	ctx, cancel := n.StoreContext(context.Background())
-	defer cancel()
-	stay, err := n.Billing.Resume(ctx, *cp.Stay, time.Time{}, n.Place, n.Incarnation)
-	if err != nil {
-		n.Logger.Warn("recording the stay's new node in the database failed", "call", stay.Participant.CallID, "error", err)
-	}
-	stay.Unanswered(n.Clock.Now(), store.CauseNodeFailure)
+	lost := n.Clock.Now()
+	n.Tasks.Go("failover", func() {
+		if n.awaitAbandoned(&cp.Snapshot, nil, n.Tasks.Closing()) {
+			n.Billing.SettleUnanswered(*cp.Stay, lost)
+			n.Replication.Custody.Release(cp.Call.ID)
+		}
+	})
 }

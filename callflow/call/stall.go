@@ -26,7 +26,26 @@ type stall struct {
 	call  *Call
 	since time.Time // zero once the call is known to have survived
 	until time.Time
+	awake time.Time // in real time; see Awake
 }
+
+// StallInterval is how often an outbound call that rings must call Failover.Awake.
+const StallInterval = time.Second
+
+// Awake notes that the node runs. An outbound call has no turn until its answer, and would miss a stall in which another node has
+// ended it. Only the goroutine that waits for the answer may call it.
+func (f *Failover) Awake() {
+	s, now := &f.stall, time.Now()
+	if gap := now.Sub(s.awake); !s.awake.IsZero() && gap > StallGrace {
+		s.until = f.call.Now()
+		s.since = Earliest(s.since, s.until.Add(-gap))
+	}
+	s.awake = now
+}
+
+// hidesAnswer reports whether the call was answered during or after a stall that it is not known to have survived. The answer may
+// have waited in the socket while another node ended the call.
+func (s *stall) hidesAnswer() bool { return !s.since.IsZero() && s.since.Before(s.call.answeredAt) }
 
 // Outage returns how long ago a stall of this node began, or 0 if the call is known to have survived all.
 func (f *Failover) Outage() time.Duration {

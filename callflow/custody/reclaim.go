@@ -90,7 +90,7 @@ func (c *Custody) Confirm(call store.CallID) bool {
 type findings struct {
 	gone      bool // the site still counts this node as failed, and gives it no calls
 	lost      []store.CallID
-	reclaimed []store.CallID
+	reclaimed []registry.Dialog
 	contested []contest
 }
 
@@ -121,7 +121,8 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 			e.from, e.known = registry.Instance{}, true
 		}
 		if !e.contested.IsZero() {
-			e.contested, e.pause, e.refused, news.reclaimed = time.Time{}, time.Time{}, false, append(news.reclaimed, call)
+			d.Call = string(call)
+			e.contested, e.pause, e.refused, news.reclaimed = time.Time{}, time.Time{}, false, append(news.reclaimed, d)
 			e.notify()
 		}
 		return true
@@ -143,13 +144,15 @@ func (c *Custody) settle(news findings, calls Calls) (reclaim []registry.Dialog)
 		c.config.Logger.Warn("call failed over to another node", "call", call)
 		calls.Lost(call, false)
 	}
-	for _, call := range news.reclaimed {
-		calls.Reclaimed(call)
+	for _, d := range news.reclaimed {
+		if !c.placementOf(d).Pinned {
+			calls.Reclaimed(store.CallID(d.Call))
+		}
 	}
 	for _, k := range news.contested {
 		call, due := store.CallID(k.dialog.Call), c.config.Clock.Since(k.since) >= reclaimDelay
 		switch {
-		case !k.ended && !calls.Keeps(call, k.over && due):
+		case !k.ended && !calls.Keeps(call, k.over && due) && !c.placementOf(k.dialog).Pinned:
 			c.forget(call)
 			c.config.Logger.Warn("call failed over to another node", "call", call)
 			calls.Lost(call, k.over)

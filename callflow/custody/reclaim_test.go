@@ -209,3 +209,31 @@ func TestCallsWaitForTheirServiceAddress(t *testing.T) {
 		})
 	}
 }
+
+// The other node can only end such a call, and its endpoint has noticed nothing.
+func TestStalledNodeTakesARingingCallBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, "a", "b")
+		a, b := s.nodes["a"], s.nodes["b"]
+		b.shutOut.Store(true)
+		a.unanswered.Store(true)
+		a.custody.Keep("1", []byte("ringing"))
+		a.run()
+		time.Sleep(lookEvery)
+		a.stop()
+		s.do(registry.NodeGone{Instance: a.self})
+		b.run()
+		time.Sleep(2 * time.Second)
+		s.is("1", "b:ringing")
+		a.custody.stopped = false
+		a.custody.Keep("1", []byte("answered"))
+		synctest.Wait()
+		a.thaw()
+		s.is("1", "a:answered")
+		if len(a.lost) != 0 || len(a.reclaimed) != 0 || b.custody.Confirm("1") {
+			t.Errorf("a lost %v, and has re-INVITEd %v", a.lost, a.reclaimed)
+		}
+		a.stop()
+		b.stop()
+	})
+}

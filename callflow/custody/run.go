@@ -16,18 +16,18 @@ import (
 func (c *Custody) failed(call store.CallID, e *entry, state []byte, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch {
-	case errors.Is(err, registry.NotOwner): // Run tells the call, or reclaims it
-		e.refused, e.pause = true, c.config.Clock.Now().Add(retryTime)
-	case errors.Is(err, registry.Invalid) || errors.Is(err, contain.ErrPanic):
+	if errors.Is(err, registry.Invalid) || errors.Is(err, contain.ErrPanic) {
 		c.config.Logger.Error("call state replication failed; this call cannot fail over", "call", call, "bytes", len(state), "error", err)
-	default:
-		c.config.Logger.Debug("call state replication failed; retrying", "call", call, "error", err)
-		if e.state == nil && !e.ended {
-			e.state = state
-		}
-		e.pause = c.config.Clock.Now().Add(retryTime)
+		c.rest(call, e, false)
+		return
 	}
+	if e.refused = errors.Is(err, registry.NotOwner); !e.refused { // else Run tells the call, or reclaims it
+		c.config.Logger.Debug("call state replication failed; retrying", "call", call, "error", err)
+	}
+	if e.state == nil && !e.ended {
+		e.state = state
+	}
+	e.pause = c.config.Clock.Now().Add(retryTime)
 	c.rest(call, e, false)
 }
 

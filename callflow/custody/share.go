@@ -24,6 +24,8 @@ type Placement struct {
 	Affinity string
 	// Address is the call's service address, or the zero value.
 	Address netip.Addr
+	// Pinned is set if another node can only end the call. So its node always takes it back, and the endpoint has noticed nothing.
+	Pinned bool
 }
 
 // orphan is a call whose node is gone.

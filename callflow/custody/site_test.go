@@ -49,6 +49,7 @@ type node struct {
 	lost    []store.CallID
 	// shutOut is set if no endpoint answers it. fresh is set if its endpoints still send it audio.
 	shutOut, fresh atomic.Bool
+	unanswered     atomic.Bool // so it has no calls that it could keep by a re-INVITE
 	reclaimed      []store.CallID
 	cancel         context.CancelFunc
 	done           chan error
@@ -77,6 +78,7 @@ func placementOf(state []byte) (p Placement) {
 	_, p.Affinity, _ = strings.Cut(string(state), "in bridge ")
 	_, address, _ := strings.Cut(string(state), "at address ")
 	p.Address, _ = netip.ParseAddr(address)
+	p.Pinned = string(state) == "ringing"
 	return p
 }
 
@@ -196,7 +198,9 @@ func (n *node) Lost(call store.CallID, _ bool) {
 	delete(n.has, call)
 }
 
-func (n *node) Keeps(_ store.CallID, over bool) bool { return !over || n.fresh.Load() }
+func (n *node) Keeps(_ store.CallID, over bool) bool {
+	return !n.unanswered.Load() && (!over || n.fresh.Load())
+}
 
 func (n *node) Reclaimed(call store.CallID) {
 	n.mu.Lock()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -152,21 +153,16 @@ func (a *attempt) ring() (answered bool) {
 	if !a.in.Parallel && a.in.Role != store.RoleModerator { // nobody waits for the first party of a bridge
 		defer a.dialer.config.EarlyMedia.Play(c, a.in.Room)()
 	}
+	c.Failover.Awake()
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		defer cancel(nil)
-		select {
-		case <-c.Stopping.Done():
-		case <-c.Cancelled.Done():
-		case <-c.Failover.Superseded.Done():
-		case <-a.in.Over:
-			cancel(signaling.Cancellation{Reason: a.in.cancelReason()})
-		case <-ctx.Done():
-		}
+		a.watch(ctx, cancel)
 	})
 	answered = a.ringTarget(ctx)
 	cancel(nil)
 	watcher.Wait()
+	c.Failover.Awake()
 	switch {
 	case answered:
 		c.Row.Source = c.Leg.Dialog().State().Peer.String()
@@ -184,6 +180,26 @@ func (a *attempt) ring() (answered bool) {
 		}
 	}
 	return answered
+}
+
+// watch returns when the ringing is to stop.
+func (a *attempt) watch(ctx context.Context, cancel context.CancelCauseFunc) {
+	c, tick := a.call, time.NewTicker(call.StallInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			c.Failover.Awake()
+			continue
+		case <-c.Stopping.Done():
+		case <-c.Cancelled.Done():
+		case <-c.Failover.Superseded.Done():
+		case <-a.in.Over:
+			cancel(signaling.Cancellation{Reason: a.in.cancelReason()})
+		case <-ctx.Done():
+		}
+		return
+	}
 }
 
 func (a *attempt) ringTarget(ctx context.Context) (answered bool) {

@@ -65,8 +65,8 @@ type Config struct {
 
 	Sites   Sites
 	Ringers Ringers
-	// Watch returns a test for whether another node has been lost since now.
-	Watch func(store.Place) (lost func() bool)
+	// Watch returns a test for whether another node has fallen silent since now, or has stopped or restarted.
+	Watch func(store.Place) func() (silent, gone bool)
 	// Video is offered to the phones of a user whose caller has offered it.
 	Video phonevideo.Service
 }

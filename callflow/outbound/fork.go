@@ -395,6 +395,8 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		timeout, outlives := rpcTimeout, r.Transfer && progress.Answered
 		if outlives {
 			timeout /= 2 // the bridge's next focus would call the target again
+		} else if progress.Answered {
+			timeout = call.StallGrace
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,11 +32,19 @@ func (d *Dialer) when(over, due func() bool, then func()) {
 	d.watches.list = append(d.watches.list, watch{over, due, then, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
 }
 
-// whenLost is when for another node's failure, restart or stop.
+// whenLost is when for another node's restart or stop, or its silence for call.StallGrace.
 func (d *Dialer) whenLost(node store.Place, over func() bool, then func()) {
-	if node != d.node.Place && d.config.Watch != nil {
-		d.when(over, d.config.Watch(node), then)
+	if node == d.node.Place || d.config.Watch == nil {
+		return
 	}
+	state, heard := d.config.Watch(node), d.node.Clock.Now()
+	d.when(over, func() bool {
+		silent, gone := state()
+		if !silent {
+			heard = d.node.Clock.Now()
+		}
+		return gone || d.node.Clock.Since(heard) > call.StallGrace
+	}, then)
 }
 
 // Poll checks the calls that involve other nodes. Call it about once a second.

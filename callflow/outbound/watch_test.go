@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
@@ -68,6 +69,35 @@ func TestALostFinalReportIsRepeated(t *testing.T) {
 			}
 			if len(link.arrived) != want || want > 0 && link.arrived[0].Cause != store.CauseCancelled || len(d.watches.list) > 0 {
 				t.Errorf("after %d losses: %+v arrived, %d are still due", loses, link.arrived, len(d.watches.list))
+			}
+		})
+	}
+}
+
+func TestASilentNodeIsWaitedFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		silent time.Duration
+		gone   bool
+		lostAt time.Duration
+	}{
+		"a stall":   {silent: call.StallGrace},
+		"a crash":   {silent: time.Hour, lostAt: call.StallGrace + time.Second},
+		"a restart": {gone: true, lostAt: time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began, lostAt := time.Now(), time.Duration(0)
+			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{
+				Watch: func(store.Place) func() (bool, bool) {
+					return func() (bool, bool) { return time.Since(began) <= c.silent, c.gone }
+				}})
+			d.whenLost(store.Place{Site: "b", Node: "b-1"}, func() bool { return false }, func() { lostAt = time.Since(began) })
+			for range 20 {
+				time.Sleep(time.Second)
+				d.Poll()
+				synctest.Wait()
+			}
+			if lostAt != c.lostAt {
+				t.Errorf("%s: the node was given up after %v, want %v", name, lostAt, c.lostAt)
 			}
 		})
 	}

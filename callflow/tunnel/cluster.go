@@ -57,7 +57,10 @@ func (c Cluster) others() (list []store.Place) {
 	return list
 }
 
-func (c Cluster) watch(node store.Place) func() bool { return c.Topology.Watch(node) }
+func (c Cluster) watch(node store.Place) func() bool {
+	state := c.Topology.Watch(node)
+	return func() bool { silent, gone := state(); return silent || gone }
+}
 
 func (c Cluster) serves(ctx context.Context, node store.Place, app store.ApplicationID) bool {
 	serves, err := rpc.Ask[store.ApplicationID, bool](ctx, c.Client, c.Topology.Identity(node), methodServes, app)

@@ -54,15 +54,24 @@ func (d day) mayFail(s *story, step history.Step) bool {
 	if !step.To.IsZero() {
 		during.to = earlier(during.to, step.To)
 	}
+	hindered := s.hindered
+	if lost := step.Verb == "" || step.Verb == model.Answers && step.Failure != ""; lost && s.ringsForItsCaller() {
+		hindered = s.mayStopRinging
+	}
 	switch {
 	case s.Certain:
 		return false
-	case s.hindered(during), step.Failure == history.LeftToMerge:
+	case hindered(during), step.Failure == history.LeftToMerge:
 		return true
 	case step.Verb.Configures():
 		return d.withoutDatabase(during)
 	}
 	return d.withoutDatabase(during) && d.hasStaleRows(s, during.from)
+}
+
+// ringsForItsCaller reports whether the last complete step has dialled the story's only call, and nobody has answered.
+func (s *story) ringsForItsCaller() bool {
+	return s.done == 1 && s.Steps[0].Verb == model.Dials && s.states[1].Act.Refused == 0
 }
 
 // hasStaleRows reports whether the operator has changed a party as the database went away, so that a replica may lack the change.

@@ -16,6 +16,8 @@ import (
 const (
 	// shortFault is the longest stall or partition that every call survives.
 	shortFault = 30 * time.Second
+	// briefStall is the longest stall that a ringing call survives. A node keeps its service addresses for less.
+	briefStall, addressStall = 4 * time.Second, 3 * time.Second
 	// restart is how long a node needs from its start until it has its calls again.
 	restart = 10 * time.Second
 )
@@ -34,6 +36,15 @@ func (f fault) down() (s span, is bool) {
 		return span{f.to.Add(-time.Second), f.to}, true
 	}
 	return f.span, f.isOneOf(crashing...) || f.isOneOf(stopping...)
+}
+
+// isBrief reports whether a fault is a stall that ringing calls survive.
+func (w *world) isBrief(f fault) bool {
+	longest := briefStall
+	if w.ServiceAddresses {
+		longest = addressStall
+	}
+	return f.Kind == "freeze" && f.length().Truncate(100*time.Millisecond) <= longest
 }
 
 // hits reports whether a fault is done to one of some nodes, or to their links within their site.
@@ -133,7 +144,7 @@ func (w *world) anyDown(site string, during span) bool {
 func (s *story) exposeLeg(e *exposure, f fault, leg int, forever time.Time) {
 	l := s.Legs[leg]
 	down, isDown := f.down()
-	if f.isOneOf(silencing...) && f.hits(l.Nodes) && f.from.Sub(l.Answered).Abs() < copying {
+	if f.isOneOf(silencing...) && !s.isBrief(f) && f.hits(l.Nodes) && f.from.Sub(l.Answered).Abs() < copying {
 		e.doom(f.from, forever) // only its own node knew of the call
 	}
 	kind := endpoint.Kind(s.Users.Endpoints[l.Party].Via)
@@ -163,9 +174,16 @@ func (s *story) renameOf(party string) int {
 
 // hindered reports whether a fault explains that a step has failed or was late, or that a phone has stopped ringing. Ringing calls
 // and requests in flight do not fail over, and each side of a partition serves its own callers.
-func (s *story) hindered(during span) bool {
+func (s *story) hindered(during span) bool { return s.hinderedBy(s.faults, during) }
+
+// mayStopRinging is hindered for a call whose caller has dialled, and waits for the answer.
+func (s *story) mayStopRinging(during span) bool {
+	return s.hinderedBy(slices.DeleteFunc(slices.Clone(s.faults), s.isBrief), during)
+}
+
+func (s *story) hinderedBy(faults []fault, during span) bool {
 	overlaps := func(from, to time.Time) bool { return !from.After(during.to) && to.After(during.from) }
-	for _, f := range s.faults {
+	for _, f := range faults {
 		if !s.noticed(f) || !f.touches(s.at) {
 			continue
 		}

@@ -307,3 +307,20 @@ func TestTotalsCountWhatTheManualGivesUpToo(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 }
+
+func TestRingingCallsSurviveABriefStall(t *testing.T) {
+	type changes = []usersChange
+	ringing := func(t *testing.T) history.Run {
+		r := played(t, "bob dials ann, ann answers", model.Endpoint{Name: "ann", Customer: "acme", Node: "a-2"},
+			model.Endpoint{Name: "bob", Customer: "acme", Node: "a-3"})
+		e := &r.Users.Episodes[0]
+		e.Steps[1].Failure, e.Loss = "the call of bob has ended", &history.CallLoss{At: at(31), Reason: "INVITE: 480"}
+		e.Legs[0].Hears, e.Legs[1].Hears = nil, nil
+		return r
+	}
+	judgeUsers(t, ringing, []usersCase{
+		{"a brief stall", changes{withFault("freeze", 29, 33, "a-2")}, []string{"office: ann answers. That failed"}},
+		{"a long one", changes{withFault("freeze", 25, 33, "a-2")}, nil},
+		{"a crash", changes{withFault("kill", 29, 33, "a-2")}, nil},
+	})
+}

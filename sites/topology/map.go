@@ -57,13 +57,16 @@ func (t Map) Alive(node store.Place) bool {
 	return known && m.Alive
 }
 
-// Watch returns a test for whether a live node has failed, restarted or stopped since now. It is never true of a node that gossip has
-// yet to find, as after a partition.
-func (t Map) Watch(node store.Place) (lost func() bool) {
+// Watch returns a test for whether a live node has fallen silent since now, or is gone for certain because it has stopped or restarted.
+// Neither is ever true of a node that gossip has yet to find, as after a partition.
+func (t Map) Watch(node store.Place) func() (silent, gone bool) {
 	was, known := t.View.Find(node.Site, node.Node)
-	return func() bool {
+	return func() (silent, gone bool) {
+		if !known || !was.Alive {
+			return false, false
+		}
 		is, _ := t.View.Find(node.Site, node.Node)
-		return known && was.Alive && (!is.Alive || is.Incarnation != was.Incarnation)
+		return !is.Alive, is.Left || is.Incarnation != was.Incarnation
 	}
 }
 
