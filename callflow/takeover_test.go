@@ -28,6 +28,7 @@ type keeping struct {
 	owner  map[store.CallID]string
 	states map[store.CallID][]byte
 	lost   func(node string, call store.CallID) // tells a node that another one has claimed its call
+	offer  atomic.Pointer[func(context.Context) error]
 }
 
 type keeper struct {
@@ -69,7 +70,12 @@ func (k keeper) Claim(ctx context.Context, calls custody.Calls, call store.CallI
 	return found, nil
 }
 
-func (k keeper) Offer(context.Context, store.CallID) error { return custody.ErrNotOffered }
+func (k keeper) Offer(ctx context.Context, _ store.CallID) error {
+	if offer := k.offer.Load(); offer != nil {
+		return (*offer)(ctx)
+	}
+	return custody.ErrNotOffered
+}
 
 func (k keeper) Confirm(call store.CallID) bool {
 	return k.Owner(context.Background(), call) == custody.Mine

@@ -51,6 +51,7 @@ type Conference struct {
 	moved     bool        // it goes on from another conference
 	next      *store.Room // where who is left of two is to go; nil: nowhere
 	transfer  *transfer   // of a bridge; nil if it has had none
+	abandoned bool        // see Seat.LeaveAtShutdown
 	watched   bool        // it has been asked for its active speakers
 	homeward  bool        // it goes on in the main conference of its room
 	summoned  bool        // whom the room calls has been called

@@ -82,6 +82,16 @@ func (s *Seat) Untold() time.Duration {
 	return 0
 }
 
+// LeaveAtShutdown ends the seat of another node's caller, because this node stops. The nodes of a room are told nothing more. As after
+// a crash, their callers then hear one another until they have a new focus.
+func (s *Seat) LeaveAtShutdown() {
+	c := s.conference
+	c.mu.Lock()
+	c.abandoned = !c.policy.TwoParty
+	c.mu.Unlock()
+	s.Leave(store.CauseShutdown)
+}
+
 // unfollowed is when a caller of a node has gone. The lock is held.
 func (c *Conference) unfollowed(node store.Place) {
 	if f := c.followers[node]; f != nil {
@@ -130,7 +140,7 @@ func (c *Conference) tell(f *follower) {
 func (c *Conference) newsFor(f *follower) (n News, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !f.news || c.roster == nil {
+	if !f.news || c.roster == nil || c.abandoned {
 		f.busy = false
 		return n, false
 	}

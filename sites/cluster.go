@@ -49,6 +49,8 @@ type Config struct {
 	// Reachable reports whether callers who are already in a conference may be moved to another site. Welcomes reports whether new
 	// callers may go there, which is true sooner after the site has come back.
 	Reachable, Welcomes func(site string) bool
+	// Established reports whether a site runs. A new caller may try any; a merge that fails parts the callers of a local conference.
+	Established func(site string) bool
 	// Returning reports whether a site that was down answers again, and is not trusted yet.
 	Returning func(site string) bool
 	// HasQuorum reports whether this node knows a leader of its site's Raft group.
@@ -142,7 +144,7 @@ func (c *Cluster) Healed(room store.Room, alone bool) bool {
 	if home == c.config.Self.Site {
 		return alone && c.config.HasQuorum()
 	}
-	return c.unlessSilent(c.config.Welcomes)(home)
+	return c.config.Established(home) && c.unlessSilent(c.config.Welcomes)(home)
 }
 
 // Healing reports whether a room's home site answers again after a partition. On a link that flaps, Healed follows much later.

@@ -134,7 +134,8 @@ func (s *site) known() []Node {
 // cluster is the locator of a node of the site.
 func (s *site) cluster(node string) *Cluster {
 	return NewCluster(Config{Self: store.Place{Site: s.name, Node: node}, Incarnation: 1000, Registry: s, Peers: s, Epochs: s,
-		Nodes: s.known, Reachable: func(site string) bool { return !s.verdict[site] }, Welcomes: func(site string) bool { return !s.verdict[site] || s.returning[site] },
+		Established: func(string) bool { return true },
+		Nodes:       s.known, Reachable: func(site string) bool { return !s.verdict[site] }, Welcomes: func(site string) bool { return !s.verdict[site] || s.returning[site] },
 		Mixers: func(store.RoomID) []store.Place { return s.mixers() }, Learn: s.learn, Clock: s.clock, Logger: hclog.NewNullLogger()})
 }
 

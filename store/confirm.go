@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"sync/atomic"
+	"time"
 )
 
 // Confirm runs a decision, and runs it again if it refuses by what a replica said: the missing rule, number or price
@@ -38,3 +39,19 @@ func stalenessOf(ctx context.Context) *staleness {
 	s, _ := ctx.Value(stalenessKey{}).(*staleness)
 	return s
 }
+
+// WithAge returns a context for one read, and a function that returns how old its answer is: 0, unless a replica has answered because
+// the store has not.
+func WithAge(ctx context.Context) (_ context.Context, age func() time.Duration) {
+	noted := new(time.Duration)
+	return context.WithValue(ctx, ageKey{}, noted), func() time.Duration { return *noted }
+}
+
+// NoteAge is called by a reader that falls back on a replica.
+func NoteAge(ctx context.Context, age time.Duration) {
+	if noted, asked := ctx.Value(ageKey{}).(*time.Duration); asked {
+		*noted = age
+	}
+}
+
+type ageKey struct{}

@@ -27,16 +27,18 @@ func (b *Blocks) Poll(n *Node) {
 	n.Tasks.Notify(func(ctx context.Context) {
 		defer b.reading.Store(false)
 		asked := n.Clock.Now()
+		ctx, age := store.WithAge(ctx)
 		accounts, err := b.Catalogue.AccountsEndingCalls(ctx)
 		if err != nil {
 			n.Logger.Debug("reading the blocked accounts failed", "error", err)
 		} else if len(accounts) > 0 {
-			endCalls(n, accounts, asked)
+			endCalls(n, accounts, asked.Add(-age()))
 		}
 	})
 }
 
-// endCalls spares the calls that have begun since the accounts were read, because a block may have been lifted meanwhile.
+// endCalls spares the calls that have begun since the accounts were read, because a block may have been lifted meanwhile. A call
+// that fails over to a node with an old replica was admitted by one that knew better.
 func endCalls(n *Node, accounts []store.AccountID, asked time.Time) {
 	blocked := map[store.AccountID]bool{}
 	for _, id := range accounts {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -187,7 +188,7 @@ func (f *Failover) Shed() {
 
 func (h *handover) possible() bool {
 	c := h.call
-	return c.Failover.custody() != nil && c.Active() && c.Answered() && !c.Failover.forbidden.Load()
+	return c.Failover.custody() != nil && c.Active() && c.Answered() && !c.Leg.HungUp() && !c.Failover.forbidden.Load()
 }
 
 // offer hands the call over if another node reaches its endpoint by a re-INVITE. It reports whether the call has moved.
@@ -198,9 +199,7 @@ func (h *handover) offer(why string) bool {
 	}
 	h.flow = h.otherFlow()
 	f.Save()
-	ctx, cancel := context.WithTimeout(context.Background(), offerTimeout)
-	defer cancel()
-	err := f.custody().Offer(ctx, c.Row.ID)
+	err := h.offerUntilHangup()
 	if h.offered = c.Now(); err == nil {
 		h.depart(why)
 	} else if h.unreached = errors.Is(err, custody.ErrNotReached); h.unreached || h.hidden() {
@@ -208,6 +207,25 @@ func (h *handover) offer(why string) bool {
 		h.disconnect()
 	}
 	return err == nil
+}
+
+// offerUntilHangup holds the call's turn. A BYE must not wait for that, because the other party pays until it is passed on.
+func (h *handover) offerUntilHangup() error {
+	c := h.call
+	ctx, cancel := context.WithTimeout(context.Background(), offerTimeout)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer cancel()
+	if d := c.Leg.Dialog(); d != nil {
+		watcher.Go(func() {
+			select {
+			case <-d.Done():
+				cancel()
+			case <-ctx.Done():
+			}
+		})
+	}
+	return c.Failover.custody().Offer(ctx, c.Row.ID)
 }
 
 // disconnect makes a registered phone look for another node while a stopping one still carries its audio. Without an instance id,

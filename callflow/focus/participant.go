@@ -145,7 +145,7 @@ func (p *participant) Ready() func() {
 	}
 	if !p.stopHandled && p.Stopping.IsSet() {
 		p.stopHandled = true
-		return func() { p.seat.Leave(store.CauseShutdown) }
+		return p.seat.LeaveAtShutdown
 	}
 	return nil
 }

@@ -15,6 +15,9 @@ import (
 // claimTime is how long a Claim lasts. By then the focus has given the transfer up.
 const claimTime = conference.ArrivalTimeout + 2*time.Second
 
+// watchInterval is how often a Claim looks for a new focus. Until that is told, the two parties hear the hairpin's music too.
+const watchInterval = 100 * time.Millisecond
+
 // ErrNoBridge means that a hairpin is changing its node or its focus, or is ending.
 var ErrNoBridge = errors.New("the call is not in its bridge just now")
 
@@ -65,6 +68,14 @@ func (k *Claim) beginTransfer(c *call.Call, m *member.Member) error {
 		k.ClaimedIn, k.ClaimedUntil = m.Conference(), c.Now().Add(claimTime)
 	}
 	return err
+}
+
+// NextWatch returns when Watch is due, or the zero time.
+func (k *Claim) NextWatch(now time.Time) time.Time {
+	if !k.IsClaimed() {
+		return time.Time{}
+	}
+	return now.Add(watchInterval)
 }
 
 // Watch ends a claim whose party has not come, and reports that. A new focus knows nothing of the transfer, and would keep the hairpin

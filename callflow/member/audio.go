@@ -56,6 +56,13 @@ func (a *audioPath) detach() {
 	a.leaveLingering()
 }
 
+// restoreIfDropped is for a caller who lingers. The focus's last update may follow its BYE, and take the caller out of the mixer.
+func (a *audioPath) restoreIfDropped() {
+	if a.lingering != nil && a.mixed != nil && !a.mixed.Sits() {
+		a.restore()
+	}
+}
+
 // restore makes the caller hear this node's prompts and nothing else.
 func (a *audioPath) restore() {
 	a.detach()

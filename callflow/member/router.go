@@ -99,6 +99,7 @@ func (r *router) attempt() {
 			step = r.journey.Failed(c.Now(), failure, err)
 			r.endVoided(step.Kind == journey.Wait && !c.Leg.HungUp())
 		case journey.Wait:
+			m.audio.restoreIfDropped()
 			if step.Err != nil && c.Now().Sub(r.loggedAt) >= logInterval {
 				r.loggedAt = c.Now()
 				c.Log().Info("joining the conference failed; retrying", "step", reached, "error", step.Err)

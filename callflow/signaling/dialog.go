@@ -106,6 +106,9 @@ type Dialog struct {
 	farewell atomic.Pointer[Farewell]
 }
 
+// Done returns a channel that is closed when the dialog's end is decided. Its handler may learn of that later.
+func (d *Dialog) Done() <-chan struct{} { return d.over }
+
 // event is something that a dialog has to deal with: a request (tx is nil for an ACK),
 // or a call of the handler.
 type event struct {

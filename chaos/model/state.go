@@ -158,6 +158,13 @@ func (s State) Rings(call int) bool {
 	return s.calls[call].at == menuRings || slices.ContainsFunc(s.legsIn(call), func(i int) bool { return !s.Legs[i].Phase.Answered() })
 }
 
+// Prompts reports whether a menu or a mailbox waits for a caller, and so will hang up after a while.
+func (s State) Prompts() bool {
+	return slices.ContainsFunc(s.Legs, func(l Leg) bool {
+		return l.Phase != Ended && slices.Contains([]service{menu, mailbox, playback}, s.calls[l.Call].at)
+	})
+}
+
 // Room returns the owner of the room that a leg is in, or "".
 func (s State) Room(leg int) string {
 	if c := s.calls[s.Legs[leg].Call]; c.at == room {

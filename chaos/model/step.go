@@ -83,7 +83,7 @@ type Episode struct {
 	Name  string        `json:"name,omitempty"`
 	At    time.Duration `json:"at"`
 	Steps []Step        `json:"plan"`
-	// Patient parties sit an audio gap out before their next step.
+	// Patient parties sit an audio gap out before their next step, unless a menu or a mailbox would not wait.
 	Patient bool `json:"patient,omitempty"`
 	// Certain is set if the scenario's faults keep clear of its steps, so that none may fail.
 	Certain bool `json:"certain,omitempty"`

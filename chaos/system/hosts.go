@@ -260,7 +260,8 @@ func (h *Hosts) Feed(ctx context.Context, node, input string, args ...string) (s
 	if err != nil {
 		return "", err
 	}
-	cmd := exec.CommandContext(ctx, h.program, args...)
+	// An operator has a machine of its own. Here the start of each command would take the CPU from the nodes' audio.
+	cmd := exec.CommandContext(ctx, "nice", append([]string{"-n", "10", h.program}, args...)...)
 	cmd.Env, cmd.Stdin = append(os.Environ(), "CONCLAVE_API="+n.API), strings.NewReader(input)
 	if h.inventory.Token != "" {
 		cmd.Env = append(cmd.Env, "CONCLAVE_TOKEN="+h.inventory.Token)

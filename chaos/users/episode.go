@@ -73,7 +73,7 @@ func (e *episode) pause(ctx context.Context, next model.Step) bool {
 	for e.seen.Loss = e.lost(e.state); e.seen.Loss == nil; e.seen.Loss = e.lost(e.state) {
 		wait, deaf := time.Until(due), e.deaf(e.state)
 		switch {
-		case wait <= 0 && (!e.plan.Patient || deaf == model.None):
+		case wait <= 0 && (!e.plan.Patient || deaf == model.None || e.state.Prompts()):
 			return ctx.Err() == nil
 		case wait < -patience:
 			e.seen.Loss = &history.CallLoss{At: time.Now(), Leg: deaf, Silent: true, Reason: "its party gave up"}

@@ -257,6 +257,22 @@ func TestKeysAreChangedWhileRunning(t *testing.T) {
 	}
 }
 
+// Its keys can be fetched long before it counts as failed.
+func TestAMemberWithOtherKeysIsMissing(t *testing.T) {
+	network := newCuts()
+	a1, c := start(t, config("a", 1, network)), config("b", 2, network)
+	c.Wide.Seeds = []string{wideSeed(a1)}
+	b2 := start(t, c)
+	awaitAlive(t, b2, "a/a1")
+	if missing := b2.Missing(t.Context()); len(missing) > 0 {
+		t.Fatalf("missing: %v", missing)
+	}
+	_, err := (&memberlistLog{b2.notes}).Write([]byte("[ERR] memberlist: Decrypt packet failed: no installed keys could decrypt the message"))
+	if missing := b2.Missing(t.Context()); err != nil || len(missing) != 1 || missing[0].String() != wideSeed(a1) {
+		t.Errorf("missing: %v, %v", missing, err)
+	}
+}
+
 func TestKeysThatCannotBeChangedSo(t *testing.T) {
 	g := start(t, config("a", 1, newCuts()))
 	third := bytes.Repeat([]byte{3}, 16)

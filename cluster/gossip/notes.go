@@ -23,6 +23,8 @@ type notes struct {
 	quit   chan struct{}
 	done   chan struct{} // run has ended
 	logger hclog.Logger
+	// undecrypted is set by a message with an unknown key; see Gossip.Missing.
+	undecrypted atomic.Bool
 }
 
 type note struct {
@@ -102,13 +104,15 @@ func (n *notes) debug(text string, args ...any) {
 	}
 }
 
+const decryption = "decrypt"
+
 // advice is what to do about some of memberlist's messages, by a part of their text.
 var advice = []struct{ part, text string }{
 	{`stream with unacceptable label ""`, "gossip connection failed before its cluster label arrived: the other node or this one was " +
 		"too slow, or the other cluster has no name"},
 	{"unacceptable label", "gossip from another cluster, or from the other pool, arrives at this port: correct the sender's cluster " +
 		"name or the port in its seeds"},
-	{"decrypt", "gossip decryption failed: give the sender the cluster's key, or add its key here"},
+	{decryption, "gossip decryption failed: give the sender the cluster's key, or add its key here"},
 	{"plaintext", "unencrypted gossip rejected: give the sender the cluster's key"},
 	{"ignoring alive message", "node rejected"},
 	{"push/pull merge", "joining node rejected"},
@@ -126,6 +130,9 @@ func (l *memberlistLog) Write(line []byte) (int, error) {
 	_, text, _ = strings.Cut(text, "memberlist: ")
 	for _, a := range advice {
 		if strings.Contains(strings.ToLower(text), a.part) {
+			if a.part == decryption {
+				l.notes.undecrypted.Store(true)
+			}
 			l.notes.warn(a.text, "detail", withoutPort(text))
 			return len(line), nil
 		}

@@ -104,8 +104,12 @@ func (g *Gossip) Introduce(addr netip.AddrPort) {
 }
 
 // Missing returns a few wide-pool addresses, of seeds and former members, at which no live member is known. Each call returns
-// different ones. It may do DNS lookups.
+// different ones. It may do DNS lookups. After a message with an unknown key all count as missing: members with newer keys are
+// taken for alive for many seconds.
 func (g *Gossip) Missing(ctx context.Context) []netip.AddrPort {
+	if g.notes.undecrypted.Swap(false) {
+		return g.wide.someMissing(ctx, nil)
+	}
 	alive := g.wide.members.addresses()
 	for _, m := range g.local.members.list() { // the local pool finds a failure many seconds sooner
 		if !m.Alive {

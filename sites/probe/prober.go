@@ -101,6 +101,13 @@ func (p *Prober) Welcomes(site string) bool {
 	return p.machine.Welcomes(p.config.Clock.Now(), site)
 }
 
+// Established is reach.Machine's.
+func (p *Prober) Established(site string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.machine.Established(p.config.Clock.Now(), site)
+}
+
 // Cut reports a partition: the site is Down by both the probes and the verdict, so calls through it are lost or one-way. A site
 // that responds, but that an operator has forced down, is not cut.
 func (p *Prober) Cut(site string) bool {

@@ -12,6 +12,7 @@ type site struct {
 	own  Verdict // by the probes
 	// since is when own became what it is.
 	since time.Time
+	met   time.Time // when own last ceased to be Unknown
 	mode  Mode
 	// told is the verdict last seen from outside.
 	told   Verdict
@@ -139,7 +140,12 @@ func (s *site) step(now time.Time, c Config) {
 	}
 }
 
-func (s *site) move(now time.Time, to Verdict) { s.own, s.since = to, now }
+func (s *site) move(now time.Time, to Verdict) {
+	if s.own == Unknown {
+		s.met = now
+	}
+	s.own, s.since = to, now
+}
 
 // fall is the way from trust to Down.
 func (s *site) fall(now time.Time, c Config) {

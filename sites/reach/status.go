@@ -57,6 +57,13 @@ func (m *Machine) Welcomes(now time.Time, site string) bool {
 	return s == nil || s.welcomes(now, m.config)
 }
 
+// Established reports whether the site has had nodes for a moment. One whose nodes have all stopped is Unknown, and one that starts
+// answers probes before it can assign rooms.
+func (m *Machine) Established(now time.Time, site string) bool {
+	s := m.sites[site]
+	return s != nil && s.own != Unknown && now.Sub(s.met) >= m.config.Calm
+}
+
 // Own returns the verdict of the probes alone, ignoring an operator's override.
 func (m *Machine) Own(site string) Verdict {
 	if s := m.sites[site]; s != nil {

@@ -14,6 +14,7 @@ import (
 
 var batchTests = []test{
 	{"AStayFromACopyIsCompleted", testCopiedStay},
+	{"AStaySettledByAnotherNodeIsCompleted", testStaySettledAhead},
 	{"ACopyCorrectsAProvisionalRecord", testCopiedOpenStay},
 	{"ABatchIsAsItsRecordsOneByOne", testBatchIsAsOneByOne},
 	{"ABatchIsDeliveredWholeOrNot", testBatchWholeOrNot},
@@ -252,15 +253,23 @@ func testLargeBatch(f *fixture) {
 }
 
 // Another node has delivered the copy of a usage record before the stay's own node replays its journal.
-func testCopiedStay(f *fixture) {
+func testCopiedStay(f *fixture) { completeCopiedStay(f, true) }
+
+// Or that node had failed, and the other one has settled the stay.
+func testStaySettledAhead(f *fixture) { completeCopiedStay(f, false) }
+
+func completeCopiedStay(f *fixture, withEnd bool) {
 	ctx, c := f.Context(), f.conference(f.createRoom(f.room("lost", "", "")), 1)
 	p := f.participant(c)
 	p.Role = store.RoleModerator
 	x := record(p, 2)
 	f.must(f.s.Deliver(ctx, store.Batch{Ends: []store.XDR{x}, CreateStays: true}))
 	f.must(f.s.Deliver(ctx, store.Batch{Ends: []store.XDR{x}})) // the conference is still missing
-	f.must(f.s.Deliver(ctx, store.Batch{Opened: []store.Conference{c}, Stays: []store.PromisedStay{{Participant: p, Total: money.Unit}},
-		Ends: []store.XDR{x}}))
+	own := store.Batch{Opened: []store.Conference{c}, Stays: []store.PromisedStay{{Participant: p, Total: money.Unit}}}
+	if withEnd {
+		own.Ends = []store.XDR{x}
+	}
+	f.must(f.s.Deliver(ctx, own))
 	got, err := f.s.Participant(ctx, everything, p.ID)
 	f.equal([]any{got.ConferenceID, got.Role, got.LeftAt}, err, []any{c.ID, p.Role, x.EndedAt})
 	f.equal(f.read(f.account.ID).Balance, nil, f.account.Balance-x.Amount)

@@ -101,6 +101,7 @@ type Journal struct {
 	// rooms says under which key conferences and stays are kept, while they go on.
 	rooms    map[string]string
 	payers   map[store.ParticipantID]store.AccountID // of the stays in rooms
+	beats    map[int64]time.Time                     // the last heartbeats of earlier runs
 	promises map[store.ParticipantID]Promise         // found when it was opened
 
 	letters                             sync.Mutex // the file of dead letters
@@ -141,7 +142,7 @@ func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger
 	j := &Journal{config: c, store: s, guard: g, log: log, dead: deadLetters{filepath.Join(c.Dir, "dead-letters.jsonl")},
 		clock: clock, logger: logger, wake: make(chan struct{}, 1),
 		pending: tally{}, ahead: tally{}, charges: tally{}, rooms: map[string]string{}, promises: map[store.ParticipantID]Promise{},
-		payers: map[store.ParticipantID]store.AccountID{}}
+		payers: map[store.ParticipantID]store.AccountID{}, beats: map[int64]time.Time{}}
 	for _, d := range damages {
 		if d.Torn {
 			logger.Warn("dropped the journal's last record, which a crash truncated; it had not been acknowledged",
@@ -220,6 +221,10 @@ func (j *Journal) remember(r record) {
 		p := j.promises[b.Participant.ID]
 		p.Participant, p.Total, p.Known = b.Participant, max(p.Total, b.Total), b.Known
 		j.promises[b.Participant.ID] = p
+	case *runBeat:
+		if b.At.After(j.beats[b.Incarnation]) {
+			j.beats[b.Incarnation] = b.At
+		}
 	case *stayTaken:
 		j.rooms[string(b.Participant.ID)] = r.Key
 	case *staySettled:

@@ -68,6 +68,9 @@ type retention struct {
 	id      store.JournalID
 	wake    chan struct{}
 	orders  orders
+	// inherited are the positions of the last segment of earlier runs.
+	inherited struct{ after, last uint64 }
+	readBeats sync.Once
 
 	mu       sync.Mutex
 	origin   string        // written by run
@@ -91,6 +94,7 @@ func openRetention(j *Journal, c Retention) (r *retention, err error) {
 	if r.log, err = retained.Open(dir); err != nil {
 		return nil, err
 	}
+	r.inherited.after, r.inherited.last = r.log.Before(j.clock.Now()), r.log.Last()
 	kept := identity{ID: uuid.NewString()}
 	text, err := os.ReadFile(r.file)
 	if err == nil {

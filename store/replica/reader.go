@@ -139,6 +139,8 @@ func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Cont
 	found, err = ask(ctx, r.replica.cache.Load())
 	if err == nil || store.Answered(err) {
 		r.copied.Add(1)
+		age, _ := r.replica.Age()
+		store.NoteAge(ctx, age)
 		return found, err
 	}
 	return found, errors.Join(away, fmt.Errorf("local replica: %w", err))

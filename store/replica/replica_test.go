@@ -326,3 +326,16 @@ func TestCallbackPhonesAreReplicated(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAgeOfAnAnswer(t *testing.T) {
+	w := newWorld(t)
+	r := w.open()
+	w.must(r.Refresh(t.Context()))
+	w.clock.Advance(time.Minute)
+	for away, want := range map[bool]time.Duration{false: 0, true: time.Minute} {
+		ctx, age := store.WithAge(t.Context())
+		if _, err := NewReader(w.source, r, &guard{away: away}).AccountsEndingCalls(ctx); err != nil || age() != want {
+			t.Errorf("the store is away: %v; the answer is %v old, %v", away, age(), err)
+		}
+	}
+}

@@ -129,6 +129,9 @@ func (b *stayBook) begin(p store.Participant) *stayRow {
 func (b *stayBook) promise(s store.PromisedStay) {
 	p, row := s.Participant, b.begin(s.Participant)
 	if !row.open() {
+		if row.ConferenceID == "" {
+			row.seatedIn = p.ConferenceID
+		}
 		if row.Incarnation == 0 && row.Role == store.RoleSpeaker && p.Role != row.Role { // create has not known the role
 			b.roles[p.ID] = store.RoleChange{ID: p.ID, Role: p.Role, Owner: p.Owner}
 		}

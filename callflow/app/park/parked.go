@@ -80,6 +80,11 @@ func (p *parked) Describe(v *control.Call) {
 func (p *parked) Save() any { return Saved{&p.state} }
 
 func (p *parked) Due() time.Time {
+	return call.Earliest(p.ringingDue(), p.state.NextWatch(p.call.Now()))
+}
+
+// ringingDue is when the parker's phones begin or stop to ring.
+func (p *parked) ringingDue() time.Time {
 	switch {
 	case p.ring != nil:
 		return p.ring.until
@@ -104,7 +109,7 @@ func (p *parked) tick(now time.Time) {
 	if p.state.IsClaimed() && p.state.Watch(p.call, now) {
 		p.call.Step("retrieve", call.Failed, "the retriever has not joined")
 	}
-	switch due := p.Due(); {
+	switch due := p.ringingDue(); {
 	case due.IsZero() || now.Before(due):
 	case p.ring != nil:
 		p.ring.stop()

@@ -94,7 +94,7 @@ func (w *waiting) Due() time.Time {
 	if w.offer != nil && !w.offer.rings {
 		return w.offer.began.Add(refusalTime)
 	}
-	return time.Time{}
+	return w.state.NextWatch(w.call.Now())
 }
 
 func (w *waiting) Handle(e call.Event) bool {

@@ -22,6 +22,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/store/breaker"
+	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
@@ -47,6 +48,7 @@ type Config struct {
 	Host      *conference.Host
 	Store     *sqlstore.Store
 	Breaker   *breaker.Breaker
+	Journal   *journal.Journal
 	// Endpoint returns the node's SIP endpoint, which exists before Run.
 	Endpoint func() *signaling.Endpoint
 	// Draining reports whether the node drains or stops, and Accepts whether it takes new calls.
@@ -98,9 +100,15 @@ func New(c Config) (*System, error) {
 	return s, nil
 }
 
-// lastHeartbeat asks the other nodes, and else the database. It returns the zero time if neither knows.
+// lastHeartbeat asks the other nodes, then this node's disk, and then the database. It returns the zero time if none knows.
 func (s *System) lastHeartbeat(node store.Place, incarnation int64) time.Time {
-	if heard := s.witnesses.LastHeard(peers.NodeRun{Node: node.Node, Incarnation: incarnation}); !heard.IsZero() || s.config.Breaker.Open() {
+	heard := s.witnesses.LastHeard(peers.NodeRun{Node: node.Node, Incarnation: incarnation})
+	if node == s.config.Calls.Place {
+		if own := s.config.Journal.LastHeartbeat(incarnation); own.After(heard) {
+			heard = own
+		}
+	}
+	if !heard.IsZero() || s.config.Breaker.Open() {
 		return heard
 	}
 	ctx, cancel := s.config.Calls.StoreContext(context.Background())

@@ -57,7 +57,8 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle, view: c.View}
 	c.Credentials = b.newTrust()
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
-		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Mixers: c.mixers, Learn: c.Admin.Poll,
+		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Established: c.prober.Established,
+		Mixers: c.mixers, Learn: c.Admin.Poll,
 		Returning: func(site string) bool { return c.prober.Verdict(site) == reach.Returning },
 		HasQuorum: func() bool { return c.Raft().Leader != "" }, Clock: clock, Logger: logger.Named("sites")})
 	return c, nil
