@@ -13,6 +13,8 @@ import (
 type CallOut struct {
 	// Progress takes the provisional responses of a bridge's second party. It may be nil.
 	Progress func(status int)
+	// Answered is set if its first party has been answered already, as by a menu.
+	Answered bool
 	Room     store.Room
 	Number   string // as the moderator dialled it; a number from the room's list has a plus sign
 	// By is the requesting participant. It is empty if the room dials its list at the start of the conference.

@@ -46,6 +46,8 @@ type Snapshot struct {
 	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
 	// ServiceAddress is set if the call uses one. It then fails over to the node that takes the address.
 	ServiceAddress netip.Addr `json:"ServiceAddress,omitzero"`
+	// NoGrace is Failover.NoGrace, for a call that rings.
+	NoGrace bool `json:"NoGrace,omitempty"`
 	// Forked is set if the checkpoint has only the Stay of a call to several phones.
 	Forked bool `json:"Forked,omitempty"`
 

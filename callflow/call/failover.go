@@ -66,6 +66,8 @@ type Failover struct {
 	Phone Phone
 	// Superseded is set as soon as another node is known to own the call.
 	Superseded Latch
+	// NoGrace is set for a call that rings for an answered caller of this node. That one fails over without it.
+	NoGrace bool
 
 	call      *Call
 	saved     mark
@@ -136,6 +138,9 @@ func (f *Failover) discard() {
 
 // Gone reports whether another node continues the call.
 func (f *Failover) Gone() bool { return f.gone }
+
+// EndedElsewhere reports whether another node has ended the call.
+func (f *Failover) EndedElsewhere() bool { return f.over.Load() }
 
 // Disown notes that another node has the call and its stay.
 func (f *Failover) Disown() {

@@ -70,7 +70,7 @@ func (f *Failover) Lose(why string) {
 	for stay := range c.Charge.stays {
 		stay.Disown()
 	}
-	if f.over.Load() && (f.reclaimable.Load() || !c.Answered() && f.ringing.checkpoint.isOwn()) {
+	if f.over.Load() && f.reclaimable.Load() || !c.Answered() && f.ringing.checkpoint.isOwn() {
 		c.Leg.Disconnect(signaling.NodeLost)
 	}
 	f.vanish(why)

@@ -97,7 +97,7 @@ func (r *ringing) save(invite signaling.PendingInvite) {
 		return
 	}
 	s := c.snapshot(leg.State{})
-	s.Ringing = &invite
+	s.Ringing, s.NoGrace = &invite, c.Failover.NoGrace
 	data, err := c.checkpoint(s)
 	if err != nil {
 		c.Log().Error("encoding the checkpoint of a ringing call failed", "error", err)
@@ -152,7 +152,7 @@ func (n *Node) awaitAbandoned(s *Snapshot, superseded, stopping <-chan struct{})
 
 func (r Replication) mayReturn(s *Snapshot, waited time.Duration) bool {
 	run := r.Run(s.Call.Node, s.Run)
-	return !run.Restarted && (waited < StallGrace || run.Alive && waited < StallGrace+reclaimTime)
+	return !run.Restarted && !s.NoGrace && (waited < StallGrace || run.Alive && waited < StallGrace+reclaimTime)
 }
 
 // KeepForked replicates the stay of a call that rings several phones, which belongs to none of their calls until one is answered.

@@ -12,6 +12,8 @@ const (
 	freshTime = 500 * time.Millisecond
 	// backlogTime is how long after a stall the packets that have waited in the sockets may still be read.
 	backlogTime = time.Second
+	// drainTime is how long that takes as a rule.
+	drainTime = 100 * time.Millisecond
 	// silentTime is how long after a stall a BYE may still arrive that a silent endpoint has sent during it.
 	silentTime = 5 * time.Second
 	// ownerTimeout bounds one query for a call's owner, and ownerPause is between two.
@@ -66,9 +68,18 @@ func (s *stall) thawed(since time.Time) {
 	}
 }
 
-// awaitOwner holds the call's turn until the call is known to be this node's, or drops it. Its audio goes on meanwhile.
+// awaitOwner holds the call's turn until the call is known to be this node's, or drops it. Meanwhile only an endpoint that
+// sends audio here gets any, because a second stream would garble that of the call's new node.
 func (s *stall) awaitOwner() {
 	c, f := s.call, &s.call.Failover
+	if media := c.Leg.Live(); media != nil {
+		media.Withhold(c.Node.Legs.Media.Now() + drainTime)
+		defer func() {
+			if !f.Gone() {
+				media.Withhold(0)
+			}
+		}()
+	}
 	for {
 		ctx, cancel := context.WithTimeout(context.Background(), ownerTimeout)
 		owner := f.custody().Owner(ctx, c.Row.ID)

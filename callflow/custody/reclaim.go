@@ -89,7 +89,7 @@ func (c *Custody) Confirm(call store.CallID) bool {
 // findings are what a look at the group's state has shown about the calls of this node.
 type findings struct {
 	gone      bool // the site still counts this node as failed, and gives it no calls
-	lost      []store.CallID
+	lost      []registry.Dialog
 	reclaimed []registry.Dialog
 	contested []contest
 }
@@ -134,15 +134,16 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 		return false
 	}
 	c.remove(call)
-	news.lost = append(news.lost, call)
+	d.Call = string(call)
+	news.lost = append(news.lost, d)
 	return false
 }
 
 // settle tells the calls of the findings, and returns those that are to be taken back now.
 func (c *Custody) settle(news findings, calls Calls) (reclaim []registry.Dialog) {
-	for _, call := range news.lost {
-		c.config.Logger.Warn("call failed over to another node", "call", call)
-		calls.Lost(call, false)
+	for _, d := range news.lost {
+		c.config.Logger.Warn("call failed over to another node", "call", d.Call)
+		calls.Lost(store.CallID(d.Call), c.placementOf(d).Pinned)
 	}
 	for _, d := range news.reclaimed {
 		if !c.placementOf(d).Pinned {

@@ -55,6 +55,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 			call.SetLogin(c, user)
 		}
 	}
+	c.Failover.NoGrace = in.Waiting.answered
 	c.Step("invitation", call.OK, in.By)
 	if c.Charge.Stay = permit.Stay(); c.Charge.Stay == nil {
 		c.Charge.Stay = d.node.Billing.Unpaid(d.Participant(in.Room, in.id, in.Role, c.Row.From, c.Row.To))
@@ -110,6 +111,11 @@ func (a *attempt) Handle(e call.Event) bool {
 	case call.Closing:
 		if a.free != nil {
 			a.free()
+		}
+	case call.Vanishing:
+		if a.call.Failover.EndedElsewhere() { // no other node will report it
+			a.call.Row.Cause = store.CauseNodeFailure
+			a.reportFailure()
 		}
 	case call.Completed:
 		a.reportFailure()

@@ -26,7 +26,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 		Reason: CancelReason(want.Q850, nil),
 	}
 	if conference.PolicyOf(want.Room).TwoParty {
-		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress}
+		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered}
 		forward(&in, want.Caller)
 	}
 	if want.By != "" {

@@ -104,12 +104,20 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.Step("telephone", string(trunk.Answered), phone.Flow.Remote.String())
-	if !a.in.forked.isFirst() {
-		c.Row.Cause = store.CauseCancelled
-		c.Leg.Hangup(200, "Call completed elsewhere")
+	if !a.winsFork() {
 		return false
 	}
 	a.dialer.config.Registrar.Track(c, phone.User, phone.Flow)
 	a.endpointAnswered(ctx)
 	return true
+}
+
+// winsFork reports an answer to the call's fork, and hangs up if the call is not wanted any more.
+func (a *attempt) winsFork() bool {
+	why := a.in.forked.refusal()
+	if why != nil {
+		a.call.Row.Cause = store.CauseCancelled
+		a.call.Leg.Disconnect(*why)
+	}
+	return why == nil
 }

@@ -47,6 +47,8 @@ type Ringing struct {
 	RingTime time.Duration          `json:"RingTime,omitzero"` // as in Waiting; the sender then wants the call's progress too
 	// Transfer is set if the caller is a transferee, who outlives the sender.
 	Transfer bool `json:"Transfer,omitempty"`
+	// Answered is set if the caller fails over without this call, which then does not wait for a silent sender.
+	Answered bool `json:"Answered,omitempty"`
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -213,7 +215,7 @@ func (d *Dialer) ringBranches(
 			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
 			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
 		}
-		r.Room.Forward.Hops = in.hops()
+		r.Room.Forward.Hops, r.Answered = in.hops(), in.Waiting.answered || in.forked.claim != nil
 		r.Parallel = in.Parallel || len(branches) > 1
 		if stay := permit.Stay(); stay != nil {
 			r.Stay = new(stay.State(d.node.Clock.Now()))
@@ -378,15 +380,16 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 	}
 	a, err := d.newAttempt(gate.Delegated(target), in)
 	if err == nil {
+		a.call.Failover.NoGrace = r.Answered && from == d.node.Place
 		d.dialUntilUnring(a)
-		d.unringIfLost(from, r.Call)
+		d.unringIfLost(from, r.Call, r.Answered)
 	}
 	return err
 }
 
 // branchInvitation returns the invitation of a call that reports to a fork of the node from. amend adds to each report.
 func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)) Invitation {
-	var hasStay, orphaned atomic.Bool
+	var hasStay, orphaned, unreached atomic.Bool
 	report := func(progress Rung) bool {
 		amend(&progress)
 		if progress.Call, progress.HasStay = r.Call, hasStay.Load(); from == d.node.Place {
@@ -395,7 +398,7 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		timeout, outlives := rpcTimeout, r.Transfer && progress.Answered
 		if outlives {
 			timeout /= 2 // the bridge's next focus would call the target again
-		} else if progress.Answered {
+		} else if progress.Answered && !r.Answered {
 			timeout = call.StallGrace
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
@@ -411,12 +414,22 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 				return err
 			})
 		}
+		unreached.Store(err != nil)
 		return wanted && err == nil
+	}
+	refusal := func() *signaling.Reason {
+		switch {
+		case report(Rung{Answered: true}):
+			return nil
+		case unreached.Load():
+			return new(signaling.NodeLost)
+		}
+		return new(answeredElsewhere)
 	}
 	in := Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Steering: r.Steering, id: r.Call, shown: identity.Presentation{Number: r.Caller},
 		Parallel: r.Parallel, Waiting: waitingAt(d, from, r.Call, r.RingTime),
-		forked: forkedCall{phone: r.Phone, isFirst: func() bool { return report(Rung{Answered: true}) }},
+		forked: forkedCall{phone: r.Phone, refusal: refusal},
 		Joined: func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
 		Told:   func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
 	}
@@ -458,9 +471,13 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 	}()
 }
 
-// unringIfLost cancels such a call if the node that waits for it is lost.
-func (d *Dialer) unringIfLost(node store.Place, id store.CallID) {
-	d.whenLost(node, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
+// unringIfLost cancels such a call if the node that waits for it is lost, or atOnce when that falls silent.
+func (d *Dialer) unringIfLost(node store.Place, id store.CallID, atOnce bool) {
+	grace := call.StallGrace
+	if atOnce {
+		grace = 0
+	}
+	d.whenSilent(node, grace, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 }
 
 // Unring cancels a call that this node makes for another, if it still rings.

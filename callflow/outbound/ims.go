@@ -53,9 +53,7 @@ func (a *attempt) ringIMS(ctx context.Context) bool {
 		return false
 	}
 	c.Step("ims", string(trunk.Answered), r.Target)
-	if toUser && !a.in.forked.isFirst() { // it has been diverted or picked up meanwhile
-		c.Row.Cause = store.CauseCancelled
-		c.Leg.Hangup(answeredElsewhere.Cause, answeredElsewhere.Text)
+	if toUser && !a.winsFork() { // it has been diverted or picked up meanwhile
 		return false
 	}
 	a.endpointAnswered(ctx)

@@ -78,6 +78,8 @@ type Waiting struct {
 	dialled bool // as in dialplan.Target
 	// transferee is set if the caller is answered, and so outlives this node.
 	transferee bool
+	// answered is set if the caller fails over without this call. A callee who answered after that would hear nobody.
+	answered bool
 }
 
 func (w Waiting) ringTime() time.Duration { return cmp.Or(w.RingTime, RingTimeout) }
@@ -109,8 +111,9 @@ type history struct {
 
 // forkedCall is what one call of a fork has. It is the zero value for any other call.
 type forkedCall struct {
-	phone   *registrar.Binding // that is called for the user in Invitation.Contact
-	isFirst func() bool        // reports whether no other phone of that user has answered
+	phone *registrar.Binding // that is called for the user in Invitation.Contact
+	// refusal reports the answer. It returns why the call must end, as when another phone has been first, or nil.
+	refusal func() *signaling.Reason
 	// takeStay moves the stay of a fork to the call that has been answered. It may be nil, or return nil.
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
 	branch   *Branch         // for a pickup; nil unless a phone is called

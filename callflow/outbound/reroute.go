@@ -219,7 +219,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	d.dialUntilUnring(a)
 	if r.Asked && conference.PolicyOf(r.Room).TwoParty { // any other callee has somewhere to go without that node
-		d.unringIfLost(from, r.Call.ID)
+		d.unringIfLost(from, r.Call.ID, false)
 	}
 	return nil
 }

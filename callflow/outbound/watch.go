@@ -34,6 +34,10 @@ func (d *Dialer) when(over, due func() bool, then func()) {
 
 // whenLost is when for another node's restart or stop, or its silence for call.StallGrace.
 func (d *Dialer) whenLost(node store.Place, over func() bool, then func()) {
+	d.whenSilent(node, call.StallGrace, over, then)
+}
+
+func (d *Dialer) whenSilent(node store.Place, grace time.Duration, over func() bool, then func()) {
 	if node == d.node.Place || d.config.Watch == nil {
 		return
 	}
@@ -43,7 +47,7 @@ func (d *Dialer) whenLost(node store.Place, over func() bool, then func()) {
 		if !silent {
 			heard = d.node.Clock.Now()
 		}
-		return gone || d.node.Clock.Since(heard) > call.StallGrace
+		return gone || silent && d.node.Clock.Since(heard) > grace
 	}, then)
 }
 

@@ -59,8 +59,8 @@ func TestALostFinalReportIsRepeated(t *testing.T) {
 			link := &lossyLink{loses: loses}
 			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
 			in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c"}, func(*Rung) {})
-			if in.forked.isFirst() {
-				t.Error("an answer counts although its report was lost")
+			if why := in.forked.refusal(); why == nil || *why != signaling.NodeLost {
+				t.Errorf("an answer whose report was lost is refused with %v", why)
 			}
 			in.Told(store.Ending{Cause: store.CauseCancelled})
 			for range 2 * maxRepeats {

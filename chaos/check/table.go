@@ -17,7 +17,7 @@ const (
 	// shortFault is the longest stall or partition that every call survives.
 	shortFault = 30 * time.Second
 	// briefStall is the longest stall that a ringing call survives. A node keeps its service addresses for less.
-	briefStall, addressStall = 4 * time.Second, 3 * time.Second
+	briefStall, addressStall = 4 * time.Second, 2500 * time.Millisecond
 	// restart is how long a node needs from its start until it has its calls again.
 	restart = 10 * time.Second
 )

@@ -64,7 +64,14 @@ func (s *Session) catchUp(by *Traffic) {
 // sending says whether the peer is to hear us, and it is known where.
 func (s *Session) sending() bool {
 	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(&s.agreed) && !s.source.to.Addr().IsUnspecified() &&
-		(!s.encrypted() || s.encryption.Ready())
+		(!s.encrypted() || s.encryption.Ready()) && s.last >= s.withheld
+}
+
+// Withhold sends nothing until a packet of the peer is taken at or after a time. 0 ends that.
+func (s *Session) Withhold(until time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.withheld = until
 }
 
 // heldByAddress is hold as in RFC 2543: there is nowhere to send to (RFC 3264 section 8.4).

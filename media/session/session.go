@@ -50,6 +50,7 @@ type Session struct {
 	encryption *encryption   // nil: it has always been plain
 	later      *later        // nil: none had to wait yet
 	last       time.Duration // when the last packet was taken, or the format agreed
+	withheld   time.Duration // see Withhold
 	rating     time.Duration // when what has arrived is rated next
 	followAt   time.Duration // from when the peer's codec may be followed again; 0 if it never was
 

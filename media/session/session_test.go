@@ -238,6 +238,22 @@ func TestHoldStopsSendingAndTheClockRunsOn(t *testing.T) {
 	}
 }
 
+func TestAudioIsWithheldUntilThePeerIsHeard(t *testing.T) {
+	s, _ := open(t)
+	p := newPeer(t)
+	apply(t, s, p.media(offeranswer.SendRecv), 0)
+	for i, step := range []struct {
+		withheld, heard time.Duration
+		sent            int
+	}{{tick(5), tick(1), 0}, {tick(5), tick(5), 1}, {tick(9), tick(5), 0}, {0, tick(5), 1}} {
+		s.Withhold(step.withheld)
+		s.last = step.heard
+		if s.Send(make([]int16, 160)); len(p.receive(p.rtp)) != step.sent {
+			t.Errorf("step %d: want %d packets", i, step.sent)
+		}
+	}
+}
+
 // Digits by RFC 4733, each once.
 func TestTelephoneEvents(t *testing.T) {
 	s, _ := open(t)

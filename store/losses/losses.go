@@ -16,8 +16,10 @@ type Evidence struct {
 	Rewinds []store.Rewind
 	// Checkpoints has the times of each node's checkpoints in ascending order. A node has one for each disk that it has had.
 	Checkpoints map[string][]time.Time
-	Copies      []Copy // by their beginning
-	Conflicts   []Conflict
+	// Removed has the times at which an operator has declared nodes lost.
+	Removed   map[string]time.Time
+	Copies    []Copy // by their beginning
+	Conflicts []Conflict
 }
 
 // Copy says that another node has delivered the charges that a node recorded in a period.
@@ -37,9 +39,9 @@ type Span struct {
 	store.Rewind
 	// Incomplete nodes have replayed journals that do not cover the span.
 	Incomplete []string
-	// Absent nodes have not replayed their journals yet, and Replaced ones have lost them.
-	Absent, Replaced []Stranded
-	Conflicts        []Conflict
+	// Absent nodes have not replayed their journals yet. Replaced ones have lost them, and so have Removed ones.
+	Absent, Replaced, Removed []Stranded
+	Conflicts                 []Conflict
 }
 
 // Stranded is a node whose journal is not replayed.
@@ -64,6 +66,8 @@ func (e Evidence) Spans() (spans []Span) {
 			times := e.Checkpoints[node]
 			switch i := slices.IndexFunc(times, s.Strands); {
 			case i < 0:
+			case s.Strands(times[len(times)-1]) && e.Removed[node].After(times[len(times)-1]):
+				s.Removed = append(s.Removed, e.stranded(node, times[i]))
 			case s.Strands(times[len(times)-1]):
 				s.Absent = append(s.Absent, e.stranded(node, times[i]))
 			default: // a later journal is up to date
@@ -112,13 +116,10 @@ func (s Span) Pending() (sentences []string) {
 // Lost has a sentence for each thing that does not come back by itself.
 func (s Span) Lost() (sentences []string) {
 	for _, n := range s.Replaced {
-		if n.Copied.IsZero() {
-			sentences = append(sentences, "The charges of "+n.Node+" in that period are lost with a disk, and so are its payments and "+
-				"changes if it reached no other node.")
-		} else {
-			sentences = append(sentences, fmt.Sprintf("%s has lost a disk; its charges until %s are back from a copy, those of calls in "+
-				"progress too. Any later ones on that disk are lost.", n.Node, n.Copied.UTC().Format(Layout)))
-		}
+		sentences = append(sentences, n.loss("has lost a disk"))
+	}
+	for _, n := range s.Removed {
+		sentences = append(sentences, n.loss("was declared lost")+" Exports of new xDRs wait until the alarm is acknowledged.")
 	}
 	if len(s.Incomplete) > 0 {
 		sentences = append(sentences, "Charges are lost: the journal of "+strings.Join(s.Incomplete, ", ")+" does not cover the whole period.")
@@ -130,4 +131,12 @@ func (s Span) Lost() (sentences []string) {
 		sentences = append(sentences, fmt.Sprintf("%d more changes or payments are dead letters.", more))
 	}
 	return sentences
+}
+
+func (n Stranded) loss(event string) string {
+	if n.Copied.IsZero() {
+		return "The charges of " + n.Node + " in that period are lost with a disk, and so are its payments and changes if it reached no other node."
+	}
+	return fmt.Sprintf("%s %s; its charges until %s are back from a copy, those of calls in progress too. Any later ones on that disk are lost.",
+		n.Node, event, n.Copied.UTC().Format(Layout))
 }

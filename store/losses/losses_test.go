@@ -40,3 +40,18 @@ func TestSpansNameWhatIsLost(t *testing.T) {
 		}
 	}
 }
+
+func TestARemovedNodeIsNotWaitedFor(t *testing.T) {
+	at := time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
+	span := Evidence{
+		Rewinds:     []store.Rewind{{From: at, To: at.Add(time.Minute), NoticedAt: at.Add(time.Minute)}},
+		Checkpoints: map[string][]time.Time{"gone": {at}, "returned": {at}},
+		Removed:     map[string]time.Time{"gone": at.Add(time.Hour), "returned": at.Add(-time.Hour)},
+		Copies:      []Copy{{"gone", "b1", at, at.Add(time.Second)}},
+	}.Spans()[0]
+	want := "gone was declared lost; its charges until 2026-01-02 15:00:01 UTC are back from a copy, those of calls in progress too. " +
+		"Any later ones on that disk are lost. Exports of new xDRs wait until the alarm is acknowledged."
+	if lost := span.Lost(); len(lost) != 1 || lost[0] != want || len(span.Absent) != 1 || span.Absent[0].Node != "returned" {
+		t.Errorf("lost: %q; absent: %v", lost, span.Absent)
+	}
+}

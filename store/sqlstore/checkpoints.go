@@ -137,7 +137,7 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 	const since = " > (SELECT MIN(lost_from) FROM database_rewind WHERE acknowledged_at = 0) - $1"
 	slack := store.CheckpointSlack.Microseconds()
 	err = c.s.readAll(ctx, "list the database's lost commits", func(p *pipeline) {
-		e = losses.Evidence{Checkpoints: map[string][]time.Time{}}
+		e = losses.Evidence{Checkpoints: map[string][]time.Time{}, Removed: map[string]time.Time{}}
 		p.query(collect(&e.Rewinds, func(r scanner) (w store.Rewind, err error) {
 			err = r.Scan(&w.Journal.Node, &w.Journal.ID, instant{&w.From}, instant{&w.To}, instant{&w.NoticedAt}, &w.Incomplete)
 			return w, err
@@ -149,6 +149,13 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 			e.Checkpoints[node] = append(e.Checkpoints[node], at)
 			return err
 		}, "SELECT node, at FROM journal_checkpoint ORDER BY at")
+		p.query(func(r scanner) error {
+			var node string
+			var at time.Time
+			err := r.Scan(&node, instant{&at})
+			e.Removed[node] = at
+			return err
+		}, "SELECT node, lost_at FROM node_run WHERE lost_at <> 0 ORDER BY lost_at")
 		p.query(collect(&e.Copies, func(r scanner) (v losses.Copy, err error) {
 			err = r.Scan(&v.Node, &v.Holder, instant{&v.From}, instant{&v.Until})
 			return v, err

@@ -100,7 +100,7 @@ certificate if the old one was revoked.`,
 				t.printer.json = false
 				return errors.Join(err, revokeRemoved(t, dir, v.Site))
 			}
-			t.done("Node %s is removed; its %d open stays were charged.", t.args[0], v.Stays)
+			t.done("Node %s is removed; its %d open stays were charged. Its standby charges any that the database lacks.", t.args[0], v.Stays)
 			return revokeRemoved(t, dir, v.Site)
 		})}
 	cmd.Flags().StringVar(&dir, "authority", authorityDir, "`DIRECTORY` of the cluster's certificate authority, if it is on this machine")
