@@ -59,6 +59,11 @@ type transfer struct {
 	ringing  chan struct{}          // closed to cancel the call to the target; nil if there is none
 }
 
+// isOf accepts nil for both.
+func (t *transfer) isOf(a *Attempt) bool {
+	return t != nil && a != nil && t.ID == a.ID && t.Transferor == a.Transferor
+}
+
 // stopRinging cancels the call to the target, unless that is answered. t may be nil.
 func (t *transfer) stopRinging() {
 	if t != nil && t.ringing != nil {
@@ -74,6 +79,8 @@ func (s *Seat) Transfer(to Transfer) error {
 		switch {
 		case c.policy.Refer != ReferTransfers && to.Out != "":
 			return s.remove(r, now, to.Out)
+		case r.Transferring() && c.transfer.isOf(to.Attempt): // the request has been repeated
+			return nil, nil
 		case c.policy.Refer != ReferTransfers || s.state != seatIn || c.next != nil || r.Transferring():
 			return nil, roster.ErrForbidden
 		case to.Both:

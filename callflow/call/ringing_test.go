@@ -1,9 +1,12 @@
 package call
 
 import (
+	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 
+	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -29,4 +32,26 @@ func TestRingingIsReplicatedAtOnce(t *testing.T) {
 	if want := []string{"trying", "ringing"}; !slices.Equal(writes.kept, want) {
 		t.Errorf("the writes are %q, want %q", writes.kept, want)
 	}
+}
+
+func TestALampGoesDarkWhenAnUnansweredInviteIsCancelled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newTestCall(store.Call{ID: "1", Direction: Outbound})
+		c.Party.Customer, c.Party.User = "acme", "ann"
+		var request signaling.DialRequest
+		c.ShowCallee(&request)
+		ctx, cancel := context.WithCancel(t.Context())
+		silent := func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+			r.Pending(signaling.PendingInvite{})
+			before := len(c.Node.Activity.Of(c.Party.user()))
+			cancel()
+			if synctest.Wait(); before != 1 || len(c.Node.Activity.Of(c.Party.user())) != 0 {
+				t.Errorf("the user had %d calls, and has %v", before, c.Node.Activity.Of(c.Party.user()))
+			}
+			return nil, nil, ctx.Err()
+		}
+		if _, _, err := c.Failover.ringing.dials(silent)(ctx, request, nil); err == nil {
+			t.Error("the call was not dialled")
+		}
+	})
 }

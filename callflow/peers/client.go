@@ -66,9 +66,15 @@ func (c *Client) notify(ctx context.Context, node store.Place, method string, a 
 	return err
 }
 
+// notifyIdempotent retries once, because a firewall may have forgotten the idle connection.
+func (c *Client) notifyIdempotent(ctx context.Context, node store.Place, method string, a seatRequest) error {
+	_, err := rpc.Ask[seatRequest, empty](ctx, c.rpc, c.identity(node), method, a)
+	return err
+}
+
 // Cancel releases a reserved seat.
 func (c *Client) Cancel(ctx context.Context, node store.Place, p store.ParticipantID) error {
-	return c.notify(ctx, node, methodCancel, seatRequest{Participant: p})
+	return c.notifyIdempotent(ctx, node, methodCancel, seatRequest{Participant: p})
 }
 
 // Key forwards a DTMF digit that came by SIP INFO.
@@ -78,7 +84,7 @@ func (c *Client) Key(ctx context.Context, node store.Place, p store.ParticipantI
 
 // Hold reports that the caller's phone has put the call on hold, or has resumed it.
 func (c *Client) Hold(ctx context.Context, node store.Place, p store.ParticipantID, held bool) error {
-	return c.notify(ctx, node, methodHold, seatRequest{Participant: p, Held: held})
+	return c.notifyIdempotent(ctx, node, methodHold, seatRequest{Participant: p, Held: held})
 }
 
 // Say plays prompts to the caller.
@@ -88,7 +94,7 @@ func (c *Client) Say(ctx context.Context, node store.Place, p store.ParticipantI
 
 // Transfer replaces one party of a two-party bridge by a new call.
 func (c *Client) Transfer(ctx context.Context, node store.Place, p store.ParticipantID, to conference.Transfer) error {
-	return c.notify(ctx, node, methodTransfer, seatRequest{Participant: p, To: to})
+	return c.notifyIdempotent(ctx, node, methodTransfer, seatRequest{Participant: p, To: to})
 }
 
 // PeerReport tells a focus about the call to the second party of a bridge.

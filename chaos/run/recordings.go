@@ -94,7 +94,7 @@ func (w *recordingWatch) read(ctx context.Context) (listed []history.Recording, 
 				return err
 			}
 			listed = append(listed, r)
-			if known := w.known(r); known.Stopped.IsZero() {
+			if known := w.known(r); r.Stopped.After(known.Stopped) { // the other side of a partition may stop it later
 				known.Stopped = r.Stopped
 			}
 			return nil

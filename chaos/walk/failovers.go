@@ -1,6 +1,8 @@
 package walk
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/scenario"
@@ -14,6 +16,7 @@ const replaying = time.Minute
 func (w *walker) addFailovers(s *scenario.Scenario) {
 	for at := calm + w.between(0, 20*time.Second); ; {
 		steps := one(w, w.failover, w.restore)(at)
+		returnAfterCuts(steps, s.Faults)
 		end := steps[len(steps)-1].At
 		if end > w.ends {
 			break
@@ -25,6 +28,23 @@ func (w *walker) addFailovers(s *scenario.Scenario) {
 		}
 		s.Faults = append(s.Faults, steps...)
 		at = end + w.between(10*time.Second, time.Minute)
+	}
+}
+
+// returnAfterCuts delays the former primary's return until each site can have learnt of the promotion. One that cannot writes to it.
+func returnAfterCuts(steps, faults []scenario.Step) {
+	const learning = 5 * time.Second
+	i := slices.IndexFunc(steps, func(s scenario.Step) bool { return s.Kind == scenario.OldPrimary })
+	if i < 1 {
+		return
+	}
+	informed := steps[i-1].At + steps[i-1].After + learning
+	for _, f := range slices.SortedFunc(slices.Values(faults), func(a, b scenario.Step) int { return cmp.Compare(a.At, b.At) }) {
+		if f.Kind == scenario.Cut && f.At < informed && f.At+f.For > steps[i-1].At {
+			informed = max(informed, f.At+f.For+learning)
+			delay := max(informed-steps[i].At, 0)
+			steps[i].At, steps[i+1].At = steps[i].At+delay, steps[i+1].At+delay
+		}
 	}
 }
 
