@@ -267,7 +267,7 @@ func (m *Member) changed(st roster.Standing) {
 	c.Emit(Changed{st})
 	c.Failover.Save()
 	c.Publish()
-	if st.Leaving {
+	if m.route.deferredMove = nil; st.Leaving {
 		m.route.followMove(st.Homeward)
 	}
 }

@@ -59,7 +59,11 @@ func (r *router) rejoin(where sites.Assignment) error {
 // followMove follows a planned move, which may be a merge into the main conference.
 func (r *router) followMove(merge bool) {
 	m, c := r.member, r.member.call
-	if !m.Joined() || r.previous != nil || c.Charge.Stay == nil || m.audio.mixed == nil {
+	if !m.Joined() || c.Charge.Stay == nil || m.audio.mixed == nil {
+		return
+	}
+	if r.previous != nil {
+		r.deferredMove = func() { r.followMove(merge) }
 		return
 	}
 	began, old := c.Now(), m.seat
@@ -93,9 +97,16 @@ func (r *router) overlap(merge bool) error {
 	return r.moveTo(where, r.readmission(where), false)
 }
 
+func (r *router) endOverlap() {
+	next := r.deferredMove
+	if r.leavePrevious(); next != nil {
+		next()
+	}
+}
+
 func (r *router) leavePrevious() {
 	if old := r.previous; old != nil {
-		r.previous, r.leavePreviousAt = nil, time.Time{}
+		r.previous, r.leavePreviousAt, r.deferredMove = nil, time.Time{}, nil
 		old.vacate(nil)
 		old.close()
 	}

@@ -186,10 +186,8 @@ func (m part) tick(now time.Time) {
 		m.route.attempt()
 	case joined:
 		m.seat.tick()
-		if m.route.previous != nil && !now.Before(m.route.leavePreviousAt) {
-			if m.route.leavePrevious(); m.standing.Leaving { // the new conference has begun to move, too
-				m.route.followMove(m.standing.Homeward)
-			}
+		if !now.Before(m.route.leavePreviousAt) {
+			m.route.endOverlap()
 		}
 	}
 	if m.call.Active() {

@@ -55,6 +55,8 @@ type router struct {
 	// previous is the old seat during a planned move.
 	previous        seat
 	leavePreviousAt time.Time
+	// deferredMove follows a planned move that has begun meanwhile; nil if none has.
+	deferredMove func()
 	// voided is the stay of the attempt that has just failed, or nil.
 	voided    *billing.Stay
 	voidCause store.ReleaseCause
