@@ -234,7 +234,7 @@ func (d *Dialer) ringBranches(
 	defer d.forks.remove(f)
 	var sent sync.WaitGroup
 	for _, r := range requests {
-		d.whenLost(f.nodes[r.Call], f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
+		d.whenLost(f.nodes[r.Call], call.StallGrace, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
 		sent.Go(func() {
 			if err := d.ringAt(ctx, f.nodes[r.Call], r); err != nil {
 				d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", f.nodes[r.Call].Node, "error", err)
@@ -353,7 +353,8 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 	}
 	switch {
 	case r.Answered && r.Picks != "":
-		d.whenLost(r.Picker, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}) })
+		lost := Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}
+		d.whenLost(r.Picker, call.StallGrace, f.over.IsSet, func() { d.Rung(lost) })
 		fallthrough
 	case r.Answered:
 		f.winner = r.Call
@@ -477,7 +478,7 @@ func (d *Dialer) unringIfLost(node store.Place, id store.CallID, atOnce bool) {
 	if atOnce {
 		grace = 0
 	}
-	d.whenSilent(node, grace, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
+	d.whenLost(node, grace, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 }
 
 // Unring cancels a call that this node makes for another, if it still rings.

@@ -175,7 +175,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 // watchRerouted reports a call as failed if its new node is lost, and passes a cancellation on to that node.
 func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation) {
 	over := func() bool { return !d.rerouted.has(id) }
-	d.whenLost(node, over, func() { d.Fate(id, store.Ending{Cause: store.CauseNodeFailure}) })
+	d.whenLost(node, call.StallGrace, over, func() { d.Fate(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
 		d.when(over, func() bool { return call.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}

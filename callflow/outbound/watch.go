@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -32,12 +31,8 @@ func (d *Dialer) when(over, due func() bool, then func()) {
 	d.watches.list = append(d.watches.list, watch{over, due, then, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
 }
 
-// whenLost is when for another node's restart or stop, or its silence for call.StallGrace.
-func (d *Dialer) whenLost(node store.Place, over func() bool, then func()) {
-	d.whenSilent(node, call.StallGrace, over, then)
-}
-
-func (d *Dialer) whenSilent(node store.Place, grace time.Duration, over func() bool, then func()) {
+// whenLost is when for another node's restart or stop, or its silence for longer than grace.
+func (d *Dialer) whenLost(node store.Place, grace time.Duration, over func() bool, then func()) {
 	if node == d.node.Place || d.config.Watch == nil {
 		return
 	}

@@ -90,7 +90,7 @@ func TestASilentNodeIsWaitedFor(t *testing.T) {
 				Watch: func(store.Place) func() (bool, bool) {
 					return func() (bool, bool) { return time.Since(began) <= c.silent, c.gone }
 				}})
-			d.whenLost(store.Place{Site: "b", Node: "b-1"}, func() bool { return false }, func() { lostAt = time.Since(began) })
+			d.whenLost(store.Place{Site: "b", Node: "b-1"}, call.StallGrace, func() bool { return false }, func() { lostAt = time.Since(began) })
 			for range 20 {
 				time.Sleep(time.Second)
 				d.Poll()
