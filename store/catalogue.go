@@ -194,6 +194,11 @@ type CallRule struct {
 	Action    RuleAction
 }
 
+// MatchSource says whether the rule's source network takes in addr.
+func (r CallRule) MatchSource(addr netip.Addr) bool {
+	return !r.Source.IsValid() || r.Source.Contains(addr.Unmap())
+}
+
 // SIPUser may call by digest authentication (RFC 3261 section 22, RFC 8760).
 // Passwords are not kept, only their hashes with name and realm (HA1).
 type SIPUser struct {

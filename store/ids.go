@@ -62,3 +62,8 @@ func NewUserID() UserID                 { return UserID(newID()) }
 func NewCallLinkID() CallLinkID         { return CallLinkID(newID()) }
 func NewGroupID() GroupID               { return GroupID(newID()) }
 func NewPersonID() PersonID             { return PersonID(newID()) }
+
+// SupplementID is the id of the usage record that supplements a corrected one. It is derived, so that a replay gives the same.
+func SupplementID(record ParticipantID) ParticipantID {
+	return ParticipantID(uuid.NewSHA1(uuid.NameSpaceOID, []byte("supplement "+record)).String())
+}

@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"net/netip"
 	"time"
 
 	"github.com/conclave-voice/conclave/store/money"
@@ -401,7 +400,8 @@ type Usage interface {
 	// may be a later one of the room, which the stay has gone on in. Where a later
 	// node has taken the call over (TakeStay), that one settles, and this is false.
 	// A stay whose record is provisional is settled a second time, by a record that is
-	// not: it becomes the Correction, and the difference a ledger entry.
+	// not: it becomes the Correction, and the difference a ledger entry. If that correction was itself made for a failed
+	// node, the final record adds a supplement: a record of the remaining difference, with the id [SupplementID].
 	SettleStay(ctx context.Context, x XDR) (settled bool, err error)
 	// SetParticipantRole records a role or ownership changed in the conference.
 	SetParticipantRole(ctx context.Context, id ParticipantID, r Role, owner bool) error
@@ -464,62 +464,4 @@ type Trail interface {
 	ListTrail(ctx context.Context, s Scope, f TrailFilter, p Page) ([]TrailEntry, error)
 	// ForgetTrail deletes entries from before t, some of them, and says how many.
 	ForgetTrail(ctx context.Context, t time.Time) (int, error)
-}
-
-// Nodes keeps the lives of nodes, from which stays are closed after a crash.
-type Nodes interface {
-	// StartRun records a new run of a node, with StartedAt as its first heartbeat.
-	StartRun(ctx context.Context, r NodeRun) error
-	// Heartbeat moves the run's HeartbeatAt forward, never back.
-	Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error
-	// LastRun is the latest run of a node; ErrNotFound if it has had none.
-	LastRun(ctx context.Context, node string) (NodeRun, error)
-	// StopRun records an orderly end. Stopping twice keeps the first end.
-	StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error
-	// LoseRun records that an operator has declared the node of a run lost.
-	LoseRun(ctx context.Context, node string, incarnation int64, at time.Time) error
-	// OpenStaysOfDeadRuns returns the open participants whose ingress is a run of
-	// node other than incarnation, each with the last heartbeat of its run and what it
-	// has reserved.
-	OpenStaysOfDeadRuns(ctx context.Context, node string, incarnation int64) ([]DeadStay, error)
-	// CloseConferencesOfDeadRuns ends the open conferences of such runs, each at
-	// its run's last heartbeat, with reason "node-failure", and returns how many.
-	CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error)
-	// CloseConferenceOfDeadRun ends one, if a later run of its node has begun.
-	CloseConferenceOfDeadRun(ctx context.Context, id ConferenceID) error
-	// CloseCallsOfDeadRuns ends the open calls of a node that started before
-	// the current run, each at the last heartbeat of the run that it began in,
-	// with cause "node-failure", and returns how many.
-	CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error)
-
-	// CreditParts says how the nodes of a site share out what an account may use there while
-	// the store cannot be asked: into how many equal parts each divides it, to have one of
-	// them; 0: the node is counted, and has none yet.
-	CreditParts(ctx context.Context, site string) (map[string]int, error)
-	// TakeCreditPart gives a node one of so many parts, or 0: none. A smaller part than it has
-	// is always given; any other, if there are no more nodes than parts and none has a larger
-	// one, so that all together never have more than the whole. given is false otherwise.
-	TakeCreditPart(ctx context.Context, at Place, parts int) (given bool, err error)
-	// DropCreditPart forgets a node that will not come back: the others may have its part.
-	DropCreditPart(ctx context.Context, node string) error
-}
-
-// OpenStay is a stay in progress, as its node copies it to a standby. Its JSON is the format between nodes.
-type OpenStay struct {
-	Participant Participant   `json:"participant"`
-	RoomName    string        `json:"roomName"`
-	Reserved    money.Amount  `json:"reserved"`
-	Lasted      time.Duration `json:"lasted"` // so far; negative while its call rings
-}
-
-// DeadStay is an open stay whose node has died.
-type DeadStay struct {
-	Participant Participant
-	LastSeen    time.Time    // the later of JoinedAt and the run's last heartbeat
-	Reserved    money.Amount // what the stay may cost at most
-}
-
-// MatchSource says whether the rule's source network takes in addr.
-func (r CallRule) MatchSource(addr netip.Addr) bool {
-	return !r.Source.IsValid() || r.Source.Contains(addr.Unmap())
 }

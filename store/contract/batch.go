@@ -16,6 +16,7 @@ var batchTests = []test{
 	{"AStayFromACopyIsCompleted", testCopiedStay},
 	{"AStaySettledByAnotherNodeIsCompleted", testStaySettledAhead},
 	{"ACopyCorrectsAProvisionalRecord", testCopiedOpenStay},
+	{"AFinalRecordSupplementsACopy", testSupplement},
 	{"ABatchIsAsItsRecordsOneByOne", testBatchIsAsOneByOne},
 	{"ABatchIsDeliveredWholeOrNot", testBatchWholeOrNot},
 	{"BatchesOfManyNodes", testBatchesOfManyNodes},
@@ -273,6 +274,48 @@ func completeCopiedStay(f *fixture, withEnd bool) {
 	got, err := f.s.Participant(ctx, everything, p.ID)
 	f.equal([]any{got.ConferenceID, got.Role, got.LeftAt}, err, []any{c.ID, p.Role, x.EndedAt})
 	f.equal(f.read(f.account.ID).Balance, nil, f.account.Balance-x.Amount)
+	f.consistent(f.account.ID)
+}
+
+// A node was declared lost, its standby has corrected the provisional record, and then the node returns with the final one.
+func testSupplement(f *fixture) {
+	ctx := f.Context()
+	for name, c := range map[string]struct {
+		minutes  int
+		together bool
+	}{"longer": {30, false}, "shorter": {3, false}, "in one batch": {30, true}} {
+		before, conference := f.read(f.account.ID).Balance, f.open(name)
+		p := withCall(f, f.participant(conference))
+		f.must(f.s.BeginStay(ctx, p, money.Unit))
+		guess, copied, truth := recordWithCall(p, 2), recordWithCall(p, 4), recordWithCall(p, c.minutes)
+		guess.Provisional, guess.Cause, copied.Provisional, copied.Cause = true, store.CauseNodeFailure, true, store.CauseNodeFailure
+		ends := []store.XDR{guess, copied, truth, truth, recordWithCall(p, 50), guess}
+		if c.together {
+			f.must(f.s.Deliver(ctx, store.Batch{Ends: ends, CreateStays: true}))
+		}
+		for _, x := range ends {
+			f.must(f.s.Deliver(ctx, store.Batch{Ends: []store.XDR{x}, CreateStays: true}))
+			_, err := f.s.NewCorrections(ctx, store.Scope{}, store.XDRFilter{}, store.Page{})
+			f.must(err)
+		}
+		f.equal(before-f.read(f.account.ID).Balance, nil, truth.Total())
+		rest, err := f.s.XDR(ctx, store.Scope{}, store.SupplementID(p.ID))
+		f.equal(rest.StartedAt, err, copied.EndedAt)
+		f.equal(rest.Duration+rest.Correction.Duration, nil, truth.Duration-copied.Duration)
+	}
+	var exported money.Amount
+	records, err := f.s.NewXDRs(ctx, store.Scope{}, store.XDRFilter{}, store.Page{})
+	f.must(err)
+	for _, x := range records {
+		exported += x.Amount
+	}
+	corrected, err := f.s.NewCorrections(ctx, store.Scope{}, store.XDRFilter{}, store.Page{})
+	for _, x := range corrected {
+		exported += x.Correction.Amount - x.Amount
+	}
+	f.equal(exported, err, f.account.Balance-f.read(f.account.ID).Balance)
+	audit, err := f.s.Audit(ctx)
+	f.equal(len(audit.Wrong), err, 0)
 	f.consistent(f.account.ID)
 }
 

@@ -335,7 +335,7 @@ func TestTheAgeOfAnAnswer(t *testing.T) {
 	for away, want := range map[bool]time.Duration{false: 0, true: time.Minute} {
 		ctx, age := store.WithAge(t.Context())
 		if _, err := NewReader(w.source, r, &guard{away: away}).AccountsEndingCalls(ctx); err != nil || age() != want {
-			t.Errorf("the store is away: %v; the answer is %v old, %v", away, age(), err)
+			t.Errorf("database unavailable: %v; the answer is %v old, %v", away, age(), err)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -19,9 +20,12 @@ type recordBook struct {
 type recordRow struct {
 	service     store.Service
 	amount      money.Amount
+	cost        money.Amount
 	provisional bool
-	corrected   bool
+	correction  store.Correction
 }
+
+func (r *recordRow) corrected() bool { return !r.correction.At.IsZero() }
 
 func readRecords(p *pipeline, ends []store.XDR, m *postings) *recordBook {
 	b := &recordBook{known: map[store.ParticipantID]*recordRow{}, money: m}
@@ -34,18 +38,16 @@ func readRecords(p *pipeline, ends []store.XDR, m *postings) *recordBook {
 	queryAmong(p, func(r scanner) error {
 		var id store.ParticipantID
 		var row recordRow
-		var correctedAt int64
-		err := r.Scan(&id, &row.service, &row.amount, &row.provisional, &correctedAt)
-		row.corrected = correctedAt != 0
+		err := r.Scan(append([]any{&id, &row.service, &row.amount, &row.cost, &row.provisional}, correctionTo(&row.correction)...)...)
 		b.known[id] = &row
 		return err
-	}, "SELECT id, service, amount, provisional, corrected_at FROM xdr WHERE id", ids)
+	}, "SELECT id, service, amount, cost, provisional, "+correctionColumns+" FROM xdr WHERE id", ids)
 	return b
 }
 
 // add records and charges a usage record.
 func (b *recordBook) add(x store.XDR, charge store.LedgerEntry) {
-	b.known[x.ID] = &recordRow{service: x.Service, amount: x.Amount, provisional: x.Provisional}
+	b.known[x.ID] = &recordRow{service: x.Service, amount: x.Amount, cost: x.Cost, provisional: x.Provisional}
 	b.added = append(b.added, xdrRow(x))
 	b.money.post(charge)
 	b.money.spend(x, x.Amount)
@@ -53,12 +55,16 @@ func (b *recordBook) add(x store.XDR, charge store.LedgerEntry) {
 
 // correct puts the provisional records of a stay right, when the node that had the call tells what it knows, and
 // charges or gives back the difference. It reports whether there was anything to correct. With evenFinal, the records
-// need not be provisional.
-func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry, evenFinal bool) (corrected bool) {
+// need not be provisional. leftAt is the end of the stay as it stands.
+func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry, leftAt time.Time, evenFinal bool) (corrected bool) {
 	records, charges := x.Records(), slices.Clone(charges)
+	first := b.known[x.ID]
+	// A supplement moves the stay's end off the correction's, so there is only one.
+	supplements := first != nil && first.correction.Cause == store.CauseNodeFailure && first.correction.EndedAt.Equal(kept(leftAt)) &&
+		!x.Provisional && !kept(x.EndedAt).Equal(kept(leftAt))
 	// The provisional record is of the call if it was made before the called person was in a conference. Then the
 	// call's record gets the stay's id, so that each record is corrected by one of its own kind.
-	if first := b.known[x.ID]; len(records) == 2 && first != nil && first.service == records[1].Service {
+	if len(records) == 2 && first != nil && first.service == records[1].Service {
 		records[0].ID, records[1].ID = records[1].ID, records[0].ID
 		charges[0].XDR, charges[1].XDR = records[0].ID, records[1].ID
 		slices.Reverse(records)
@@ -66,18 +72,51 @@ func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry, evenFinal
 	}
 	for i, r := range records {
 		switch row := b.known[r.ID]; {
-		case row != nil && !row.corrected && (row.provisional || evenFinal):
-			row.corrected, corrected = true, true
-			b.corrected = append(b.corrected, []any{r.ID, micros(r.RecordedAt), micros(r.EndedAt), seconds(r.Duration), seconds(r.Billed),
-				r.Amount, r.Cause, r.Cost, seconds(r.Waited)})
-			charges[i].Kind, charges[i].Amount = store.EntryCorrection, row.amount-r.Amount
-			b.money.post(charges[i])
-			b.money.spend(r, r.Amount-row.amount)
+		case row != nil && !row.corrected() && (row.provisional || evenFinal):
+			b.amend(r, charges[i])
+			corrected = true
+		case row != nil && row.corrected() && supplements:
+			b.supplement(r, charges[i])
+			corrected = true
 		case row == nil && corrected:
 			b.add(r, charges[i])
 		}
 	}
 	return corrected
+}
+
+// amend makes x the correction of the record with its id.
+func (b *recordBook) amend(x store.XDR, charge store.LedgerEntry) {
+	row := b.known[x.ID]
+	row.cost = x.Cost
+	row.correction = store.Correction{At: x.RecordedAt, EndedAt: kept(x.EndedAt), Duration: x.Duration, Billed: x.Billed, Amount: x.Amount,
+		Cause: x.Cause}
+	b.corrected = append(b.corrected, []any{x.ID, micros(x.RecordedAt), micros(x.EndedAt), seconds(x.Duration), seconds(x.Billed),
+		x.Amount, x.Cause, x.Cost, seconds(x.Waited)})
+	charge.Kind, charge.Amount = store.EntryCorrection, row.amount-x.Amount
+	b.money.post(charge)
+	b.money.spend(x, x.Amount-row.amount)
+}
+
+// supplement adds a record for the difference between x and the correction that its record has already. A second correction is
+// impossible, because exports of corrections resume after a record's id.
+func (b *recordBook) supplement(x store.XDR, charge store.LedgerEntry) {
+	row := b.known[x.ID]
+	before := row.correction
+	x.ID, x.StartedAt, x.Waited = store.SupplementID(x.ID), before.EndedAt, 0
+	x.Duration, x.Billed, x.Amount, x.Cost = x.Duration-before.Duration, x.Billed-before.Billed, x.Amount-before.Amount, x.Cost-row.cost
+	charge.XDR, charge.Amount = x.ID, -x.Amount
+	if x.Duration >= 0 && x.Billed >= 0 && x.Amount >= 0 {
+		b.add(x, charge)
+		return
+	}
+	// No record is negative, so a credit is the correction of an empty one.
+	empty := x
+	empty.EndedAt, empty.Duration, empty.Billed, empty.Amount, empty.Provisional = x.StartedAt, 0, 0, 0, true
+	charge.Amount = 0
+	b.add(empty, charge)
+	charge.ID = store.NewEntryID()
+	b.amend(x, charge)
 }
 
 func (b *recordBook) write(p *pipeline) {

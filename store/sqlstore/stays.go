@@ -225,7 +225,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool)
 		for i, r := range x.Records() {
 			b.records.add(r, charges[i])
 		}
-	case !fits || !supersedes || !b.records.correct(x, charges, continued):
+	case !fits || !supersedes || !b.records.correct(x, charges, row.LeftAt, continued):
 		return false, nil
 	}
 	b.close(row, x.EndedAt, x.Cause)

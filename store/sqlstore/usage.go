@@ -50,6 +50,10 @@ const xdrColumns = `id, conference_id, room_id, room_name, customer_id, account_
 // correctionColumns are read with xdrColumns, and written later.
 const correctionColumns = "corrected_at, corrected_ended_at, corrected_duration_s, corrected_billed_s, corrected_amount, corrected_cause"
 
+func correctionTo(c *store.Correction) []any {
+	return []any{instant{&c.At}, instant{&c.EndedAt}, span{&c.Duration, time.Second}, span{&c.Billed, time.Second}, &c.Amount, &c.Cause}
+}
+
 func scanXDR(r scanner) (x store.XDR, err error) {
 	var quality string
 	to := append([]any{&x.ID, &x.ConferenceID, &x.RoomID, &x.RoomName, &x.CustomerID, &x.AccountID, &x.CallID, &x.Service, &x.Caller, &x.Called,
@@ -57,10 +61,9 @@ func scanXDR(r scanner) (x store.XDR, err error) {
 		span{&x.Duration, time.Second}, span{&x.Billed, time.Second}, &x.Amount, &x.Currency, &x.Cause, &quality, instant{&x.RecordedAt},
 		&x.Inbound.MOS, &x.Inbound.WorstMOS, &x.Inbound.Loss, &x.Outbound.MOS, &x.Outbound.WorstMOS, &x.Outbound.Loss,
 		&x.Rate.TariffID, &x.Rate.Prefix}, priceTo(&x.Rate.Price, &x.Rate.From)...)
-	c := &x.Correction
 	var arrived int64
-	err = r.Scan(append(to, &x.Provisional, &arrived, &x.Carrier, &x.Cost, &x.CostCurrency, span{&x.Waited, time.Second}, &x.Concealed,
-		instant{&c.At}, instant{&c.EndedAt}, span{&c.Duration, time.Second}, span{&c.Billed, time.Second}, &c.Amount, &c.Cause)...)
+	to = append(to, &x.Provisional, &arrived, &x.Carrier, &x.Cost, &x.CostCurrency, span{&x.Waited, time.Second}, &x.Concealed)
+	err = r.Scan(append(to, correctionTo(&x.Correction)...)...)
 	x.Rate.Service, x.Quality = x.Service, object(quality)
 	return x, err
 }
