@@ -96,7 +96,8 @@ func (l *lab) eventually(what string, is func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			l.Fatalf("never: %s; the breaker has opened %d times; journal %+v", what, l.node.breaker.Trips(), l.node.journal.Stats())
+			l.Fatalf("never: %s; the breaker is open: %v, and has opened %d times\njournal %+v", what, l.node.breaker.Open(), l.node.breaker.Trips(),
+				l.node.journal.Stats())
 		}
 	}
 }

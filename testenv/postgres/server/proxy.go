@@ -147,6 +147,11 @@ func (p *Proxy) accept() {
 		if err != nil {
 			return
 		}
+		// The server forks for each connection. On a busy machine, those of a long cut would keep it from answering afterwards.
+		if p.refusing(client) {
+			client.Close()
+			continue
+		}
 		config := p.server.Load()
 		network, address := pgconn.NetworkAddress(config.Host, config.Port)
 		server, err := net.Dial(network, address)
@@ -158,7 +163,13 @@ func (p *Proxy) accept() {
 	}
 }
 
-// add lets bytes through a new connection, unless it is refused.
+func (p *Proxy) refusing(client net.Conn) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.refuses || p.worst(addressOf(client)).Refuse
+}
+
+// add lets bytes through a new connection, unless it is refused by now.
 func (p *Proxy) add(l *link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -190,11 +201,14 @@ type link struct {
 }
 
 func newLink(client, server net.Conn, model *Cockroach) *link {
-	l := &link{client: client, server: server, model: model, closed: make(chan struct{})}
+	return &link{client: client, server: server, model: model, from: addressOf(client), closed: make(chan struct{})}
+}
+
+func addressOf(client net.Conn) netip.Addr {
 	if a, ok := client.RemoteAddr().(*net.TCPAddr); ok {
-		l.from = a.AddrPort().Addr().Unmap()
+		return a.AddrPort().Addr().Unmap()
 	}
-	return l
+	return netip.Addr{}
 }
 
 func (l *link) close() {
