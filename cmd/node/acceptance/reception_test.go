@@ -79,7 +79,7 @@ func TestReceptionistsDay(t *testing.T) {
 	must(t, cat.Transfer(ctx, "sip:104@"+n.SIP()))
 	rings(t, ctx, dan)
 	closedByNode(t, ctx, dan)
-	words.hears(ctx, outside, prompt.MailExtension)
+	words.hearsGreeting(ctx, outside, "104")
 	r.shows(row, nil)
 
 	t.Log("the caller leaves a message")

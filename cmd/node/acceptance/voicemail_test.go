@@ -53,7 +53,7 @@ func messageLamp(t *testing.T, ctx context.Context, p *baresip.Phone, counts str
 func leaveMessage(t *testing.T, ctx context.Context, p *baresip.Phone, n *node.Node) {
 	t.Helper()
 	must(t, p.Call(ctx, "*99102", n.SIP()))
-	loadWords(t).hears(ctx, p, prompt.MailExtension)
+	loadWords(t).hearsGreeting(ctx, p, "102")
 	must(t, p.SendDigits(ctx, "#"))
 	speaksFor(t, ctx, p, 2*time.Second)
 }

@@ -52,6 +52,13 @@ func (w words) hears(ctx context.Context, p *baresip.Phone, ids ...prompt.ID) {
 	}
 }
 
+// hearsGreeting waits until a phone hears a mailbox's standard greeting name an extension. Its first word alone is so short that one
+// late packet hides it.
+func (w words) hearsGreeting(ctx context.Context, p *baresip.Phone, extension string) {
+	w.t.Helper()
+	w.hears(ctx, p, append([]prompt.ID{prompt.MailExtension}, w.library.Keys(extension)...)...)
+}
+
 // hearsOver waits until a phone hears a prompt while another caller speaks. That one is turned down by 12 dB, and fills the
 // prompt's pauses: the prompt alone would be so little alike that a few lost packets hide it.
 func (w words) hearsOver(ctx context.Context, p *baresip.Phone, caller int, id prompt.ID) {
