@@ -30,12 +30,18 @@ func (d Direct) PostEntry(ctx context.Context, e store.LedgerEntry) (store.Ledge
 	}
 	retain := d.j.retention.begin()
 	posted, err := d.j.store.PostEntry(ctx, e)
-	if err != nil {
-		return posted, err
+	if err == nil {
+		e = posted
 	}
-	records := []record{{Key: accountKey(e.AccountID), body: &entryPosted{posted}}}
+	records := []record{{Key: accountKey(e.AccountID), body: &entryPosted{e}}}
 	if audit.ID != "" {
 		records = append(records, record{Key: trailKey(audit.ID), body: &trailEntered{audit}})
+	}
+	if err != nil {
+		if !store.Answered(err) {
+			d.j.retention.doubtEntry(e.ID, records)
+		}
+		return posted, err
 	}
 	retain(records...)
 	d.j.retention.sync()

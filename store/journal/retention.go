@@ -68,6 +68,7 @@ type retention struct {
 	id      store.JournalID
 	wake    chan struct{}
 	orders  orders
+	doubts  doubts
 	// inherited are the positions of the last segment of earlier runs.
 	inherited struct{ after, last uint64 }
 	readBeats sync.Once
@@ -145,6 +146,9 @@ func (r *retention) run(ctx context.Context) {
 // checkpoint advances the store's checkpoint to the last retained record.
 func (r *retention) checkpoint(ctx context.Context) error {
 	if err := within(ctx, batchTime, r.retainNewAccounts); err != nil {
+		return err
+	}
+	if err := within(ctx, attemptTime, r.resolveDoubts); err != nil {
 		return err
 	}
 	r.mu.Lock()

@@ -240,3 +240,46 @@ func TestALostPaymentRaisesTheAlarm(t *testing.T) {
 		t.Errorf("the balance is %s, after the rewinds %+v", balance, a.rewinds())
 	}
 }
+
+// deafStore loses the answers to payments, before or after their commit.
+type deafStore struct {
+	Store
+	commits map[store.EntryID]bool
+}
+
+func (s deafStore) PostEntry(ctx context.Context, e store.LedgerEntry) (_ store.LedgerEntry, err error) {
+	if s.commits[e.ID] {
+		_, err = s.Store.PostEntry(ctx, e)
+	}
+	return store.LedgerEntry{}, errors.Join(err, store.ErrUnreached)
+}
+
+func TestAPaymentWhoseAnswerWasLostIsReplayed(t *testing.T) {
+	t.Parallel()
+	a, b := revising(t)
+	goBack := a.dump()
+	committed, lost := store.NewEntryID(), store.NewEntryID()
+	a.stop()
+	a.open()
+	a.journal.store = deafStore{a.journal.store, map[store.EntryID]bool{committed: true}}
+	a.run()
+	a.checkpointed()
+	for id, amount := range map[store.EntryID]money.Amount{committed: 5 * money.Unit, lost: 70 * money.Unit} {
+		e := store.LedgerEntry{ID: id, AccountID: a.account.ID, At: t0, Kind: store.EntryTopUp, Amount: amount, Author: "test"}
+		if _, err := a.journal.Direct().PostEntry(t.Context(), e); !errors.Is(err, store.ErrUnreached) {
+			t.Fatal(err)
+		}
+	}
+	a.until(func() bool {
+		d := &a.journal.retention.doubts
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		return len(d.list) <= 1
+	})
+	a.stop()
+	a.must(errors.Join(os.RemoveAll(a.config.Dir), goBack()))
+	b.until(func() bool { return b.replayed.Load() > 0 })
+	if balance := b.accountOf(a.account.ID).Balance; balance != a.account.Balance+5*money.Unit {
+		t.Errorf("the balance was %s, and is %s", a.account.Balance, balance)
+	}
+}
