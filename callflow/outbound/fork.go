@@ -3,7 +3,6 @@ package outbound
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/program"
@@ -352,6 +350,8 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 		f.stayTaken.Store(true)
 	}
 	switch {
+	case r.Answered && f.winner == r.Call: // repeated
+		return true
 	case r.Answered && r.Picks != "":
 		lost := Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}
 		d.whenLost(r.Picker, call.StallGrace, f.over.IsSet, func() { d.Rung(lost) })
@@ -367,126 +367,4 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 	default:
 	}
 	return true
-}
-
-// Ring makes one call of a fork of the node from. It does not wait.
-func (d *Dialer) Ring(from store.Place, r Ringing) error {
-	var a *attempt
-	in := d.branchInvitation(from, r, func(report *Rung) { report.Redirects, report.Diverted = a.redirects, a.diverted })
-	target := dialplan.Target{Kind: dialplan.SIPHost, Name: r.Room.Forward.Contact, URI: r.Room.Forward.Contact}
-	if r.Phone != nil {
-		target, in.forked.branch = dialplan.Target{Kind: dialplan.SIPUser, Name: r.Phone.User}, &Branch{from, r}
-	} else if s := in.shown.IMS; s != nil {
-		target = dialplan.Target{Kind: dialplan.SIPUser, Name: s.User}
-	}
-	a, err := d.newAttempt(gate.Delegated(target), in)
-	if err == nil {
-		a.call.Failover.NoGrace = r.Answered && from == d.node.Place
-		d.dialUntilUnring(a)
-		d.unringIfLost(from, r.Call, r.Answered)
-	}
-	return err
-}
-
-// branchInvitation returns the invitation of a call that reports to a fork of the node from. amend adds to each report.
-func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)) Invitation {
-	var hasStay, orphaned, unreached atomic.Bool
-	report := func(progress Rung) bool {
-		amend(&progress)
-		if progress.Call, progress.HasStay = r.Call, hasStay.Load(); from == d.node.Place {
-			return d.Rung(progress)
-		}
-		timeout, outlives := rpcTimeout, r.Transfer && progress.Answered
-		if outlives {
-			timeout /= 2 // the bridge's next focus would call the target again
-		} else if progress.Answered && !r.Answered {
-			timeout = call.StallGrace
-		}
-		ctx, cancel := context.WithTimeout(context.Background(), timeout)
-		defer cancel()
-		wanted, err := d.config.Ringers.Rung(ctx, from, progress)
-		if err != nil && outlives { // the bridge decides instead: it takes one target
-			orphaned.Store(true)
-			return true
-		}
-		if err != nil && !progress.Answered { // without it, the fork keeps its stay open until its ring time is over
-			repeat(d, maxRepeats, func(ctx context.Context) error {
-				_, err := d.config.Ringers.Rung(ctx, from, progress)
-				return err
-			})
-		}
-		unreached.Store(err != nil)
-		return wanted && err == nil
-	}
-	refusal := func() *signaling.Reason {
-		switch {
-		case report(Rung{Answered: true}):
-			return nil
-		case unreached.Load():
-			return new(signaling.NodeLost)
-		}
-		return new(answeredElsewhere)
-	}
-	in := Invitation{
-		Room: r.Room, Role: r.Role, By: r.By, Steering: r.Steering, id: r.Call, shown: identity.Presentation{Number: r.Caller},
-		Parallel: r.Parallel, Waiting: waitingAt(d, from, r.Call, r.RingTime),
-		forked: forkedCall{phone: r.Phone, refusal: refusal},
-		Joined: func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
-		Told:   func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
-	}
-	if r.Agent {
-		in.Delivery = DeliverToAgent
-	}
-	if r.Shown != nil {
-		in.shown = *r.Shown
-	}
-	if caller := r.Room.Forward.Caller; caller != nil { // for a redirect
-		in.Caller = *caller
-	}
-	if r.Stay != nil {
-		in.forked.takeStay = func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay {
-			if orphaned.Load() { // another node ends it, and the transferee's record covers the call
-				return nil
-			}
-			defer hasStay.Store(true)
-			return d.node.Billing.AnsweredHere(ctx, *r.Stay, by, at)
-		}
-	}
-	return in
-}
-
-// dialUntilUnring does not wait.
-func (d *Dialer) dialUntilUnring(a *attempt) {
-	wanted, cancel := context.WithCancelCause(context.Background())
-	id := a.call.Row.ID
-	a.in.Over, a.in.Reason = wanted.Done(), func() signaling.Reason {
-		why, _ := errors.AsType[signaling.Cancellation](context.Cause(wanted))
-		return why.Reason
-	}
-	d.ringing.mu.Lock()
-	defer d.ringing.mu.Unlock()
-	d.ringing.cancels[id] = cancel
-	go func() {
-		defer d.Unring(id, signaling.Reason{})
-		a.dial()
-	}()
-}
-
-// unringIfLost cancels such a call if the node that waits for it is lost, or atOnce when that falls silent.
-func (d *Dialer) unringIfLost(node store.Place, id store.CallID, atOnce bool) {
-	grace := call.StallGrace
-	if atOnce {
-		grace = 0
-	}
-	d.whenLost(node, grace, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
-}
-
-// Unring cancels a call that this node makes for another, if it still rings.
-func (d *Dialer) Unring(id store.CallID, why signaling.Reason) {
-	d.ringing.mu.Lock()
-	defer d.ringing.mu.Unlock()
-	if cancel := d.ringing.cancels[id]; cancel != nil {
-		delete(d.ringing.cancels, id)
-		cancel(signaling.Cancellation{Reason: why})
-	}
 }
