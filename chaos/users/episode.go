@@ -37,7 +37,8 @@ type episode struct {
 
 	calls    context.Context // ends when all hang up
 	requests sync.WaitGroup
-	refusal  chan error // of the current step's request
+	clearing sync.WaitGroup // its BYEs and rejections
+	refusal  chan error     // of the current step's request
 }
 
 func newEpisode(p *Player, nth int, plan model.Episode) *episode {
@@ -245,7 +246,9 @@ func (e *episode) hears(leg int, sound model.Sound) bool {
 // clear hangs calls up, or rejects those that ring. It does not wait for the responses.
 func (e *episode) clear(calls ...*caller.Call) {
 	for _, c := range calls {
+		e.clearing.Add(1)
 		e.working.Go(func() {
+			defer e.clearing.Done()
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(e.open), requestTimeout)
 			defer cancel()
 			end := c.HangUp

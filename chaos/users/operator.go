@@ -69,6 +69,7 @@ func (e *episode) restore() {
 				err = retry(ctx, func() error { return e.finishRename(ctx, k) })
 			}
 			if k.renamed++; err == nil {
+				e.clearing.Wait() // or the phone's BYE would be lost
 				err = k.restart(ctx)
 			}
 		}
