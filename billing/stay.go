@@ -283,6 +283,22 @@ func (s *Stay) Void(at time.Time, cause store.ReleaseCause) store.XDR {
 	return s.end(blank(s.Participant, s.RoomName, s.recorded(at), cause))
 }
 
+// Began returns when the stay began, by this node's clock.
+func (s *Stay) Began() time.Time { return s.meter.start }
+
+// Missed ends a stay whose caller had gone before it began. Only the voice call that led to it is charged, until then.
+func (s *Stay) Missed(at time.Time, cause store.ReleaseCause) store.XDR {
+	p := s.Participant
+	if p.JoinedAt = s.recorded(at); p.JoinedAt.Before(p.Leg.Since) {
+		p.JoinedAt = p.Leg.Since
+	}
+	x := blank(p, s.RoomName, p.JoinedAt, cause)
+	if !p.Leg.IsZero() {
+		x.Leg = legRecord(p, x, s.service.logger)
+	}
+	return s.end(x)
+}
+
 // Withdraw is Void for a caller who will try again at once. It writes no xDR, so that the call has only one.
 func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
 	s.report(Elsewhere.Stop, blank(s.Participant, s.RoomName, s.recorded(at), cause))

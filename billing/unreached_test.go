@@ -100,3 +100,21 @@ func TestAThawedStayAsksForMoneyBeforeItEnds(t *testing.T) {
 	}
 	s.Settle(w.clock.Now(), store.CauseHangup, nil)
 }
+
+// The caller had keyed the code and hung up while its node stalled.
+func TestAMissedStayChargesOnlyItsVoiceCall(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	w.must(w.db.PutRate(t.Context(), store.Rate{TariffID: w.account.TariffID, Service: store.ServiceIncoming, Price: byMinute.Price}))
+	answered := w.clock.Now()
+	w.clock.Advance(5 * time.Minute)
+	p := w.participant()
+	p.JoinedAt, p.Leg.Since = w.clock.Now(), answered
+	s, err := w.service.AuthorizeStay(t.Context(), p, w.number, "board")
+	w.must(err)
+	x := s.Missed(answered.Add(10*time.Second), store.CauseHangup)
+	w.stop()
+	if x.Amount != 0 || x.Leg.Duration != 10*time.Second || x.Leg.Amount == 0 {
+		t.Errorf("the stay costs %s, and its voice call %s for %v", x.Amount, x.Leg.Amount, x.Leg.Duration)
+	}
+	w.balanced(2)
+}

@@ -2,6 +2,7 @@ package callflow
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net"
 	"testing"
@@ -69,5 +70,33 @@ func TestALostDialogIsChargedUntilItsLastRTP(t *testing.T) {
 	gone := time.Now()
 	if x := p.onlyRecord(); x.Total() == 0 || x.Cause != store.CauseLost || x.EndedAt.Sub(gone).Abs() > 4*time.Second {
 		t.Errorf("%s, until %v after the last RTP (%s)", x.Total(), x.EndedAt.Sub(gone), x.Cause)
+	}
+}
+
+// The caller's RTP stops, and its node fails before the media timeout.
+func TestAnUnreachedCallerIsChargedUntilItsLastRTP(t *testing.T) {
+	t.Parallel()
+	for name, restarted := range map[string]bool{"another node": false, "a node that has started since": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, 100*money.Unit)
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+			defer cancel()
+			h := p.handset(0, 0)
+			h.call(ctx, 0, "a")
+			h.sendKeys(testCode + "#")
+			p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
+			h.set(func() { h.gone = true })
+			h.dialog.Abandon()
+			var k checkpoint
+			p.eventually("its absence is replicated", func() bool { k, _ = p.kept(); return k.Absent > 0 })
+			p.strangers.Store(restarted)
+			id := p.take(ctx, "b")
+			x := p.onlyRecord()
+			p.nodes["a"].engine.Lost(id, true)
+			if talked := max(k.Stay.Lasted-k.Absent, 0); x.Cause != store.CauseNodeFailure || x.Duration > talked+time.Second {
+				t.Errorf("charged for %v (%s), with RTP for %v", x.Duration, x.Cause, talked)
+			}
+		})
 	}
 }

@@ -188,7 +188,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	if err != nil {
 		c.Log().Error("encoding the audio quality of a stay failed", "error", err)
 	}
-	x := stay.Settle(at, cause, encoded)
+	x := ch.settle(stay, at, cause, encoded)
 	ch.Stay = nil
 	ch.settled(x)
 }
@@ -196,10 +196,17 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 // SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call's own record has the audio quality.
 func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
 	if stay := ch.Conferencing; stay != nil {
-		x := stay.Settle(at, cause, nil)
+		x := ch.settle(stay, at, cause, nil)
 		ch.Conferencing = nil
 		ch.settled(x)
 	}
+}
+
+func (ch *Charge) settle(stay *billing.Stay, at time.Time, cause store.ReleaseCause, quality json.RawMessage) store.XDR {
+	if at.Before(stay.Began()) && ch.call.Failover.stall.hidesStart(stay) {
+		return stay.Missed(at, cause)
+	}
+	return stay.Settle(at, cause, quality)
 }
 
 func (ch *Charge) settled(x store.XDR) {

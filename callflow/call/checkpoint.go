@@ -56,6 +56,8 @@ type Snapshot struct {
 	Run      int64         `json:"Run"`      // the incarnation of that process
 	Uptime   time.Duration `json:"Uptime"`   // how long it had been running; 0 if unknown
 	Answered time.Duration `json:"Answered"` // how long the call had been answered
+	// Absent is how long the endpoint may have been gone. If it is not reached after a failover, that time is not charged.
+	Absent time.Duration `json:"Absent,omitempty"`
 }
 
 // Checkpoint is the replicated state of a call: one JSON object with the fields of the Snapshot and of every part.
@@ -195,6 +197,9 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, n.Replication.lastAlive(&cp.Snapshot, n.Clock.Now())
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {
 		c.answeredAt = saved.Add(-cp.Answered)
+	}
+	if cp.Absent > 0 {
+		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}
 	if cp.Call.SIPCallID == "" { // the record of an outbound call has none
 		c.FollowDialog(cp.sipCallID(), ladder.Peer{Kind: ladder.Telephone})

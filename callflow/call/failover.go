@@ -76,8 +76,10 @@ type Failover struct {
 	stall     stall
 	lastAlive time.Time // see LastAlive
 	gone      bool
-	forbidden atomic.Bool // the call is to end rather than fail over
-	over      atomic.Bool // another node has ended it
+	// savedAbsent is set while the checkpoint says that the endpoint may be gone.
+	savedAbsent bool
+	forbidden   atomic.Bool // the call is to end rather than fail over
+	over        atomic.Bool // another node has ended it
 	// answered is set once the answered call has a checkpoint of this node, and reclaimable too unless it is a leg within this node.
 	answered, reclaimable atomic.Bool
 }
@@ -107,10 +109,12 @@ func (f *Failover) Save() {
 		return
 	}
 	f.ringing.checkpoint.stop()
+	f.handover.noteCalling()
 	f.answered.Store(true)
 	f.reclaimable.Store(!c.Leg.Dialog().Flow().Internal())
 	s := c.snapshot(c.Leg.State())
-	f.saved = f.mark(s.Mark())
+	s.Absent = f.stall.absence()
+	f.saved, f.savedAbsent = f.mark(s.Mark()), s.Absent > 0
 	data, err := c.checkpoint(s)
 	if err != nil {
 		c.Log().Error("encoding the call's checkpoint failed; the call cannot fail over", "error", err)
@@ -119,13 +123,13 @@ func (f *Failover) Save() {
 	f.custody().Keep(c.Row.ID, data)
 }
 
-// saveChanges saves if the endpoint's address, the negotiated media or the reserved amount has changed.
+// saveChanges saves if the endpoint's address or presence, the negotiated media or the reserved amount has changed.
 func (f *Failover) saveChanges() {
 	switch {
 	case f.custody() == nil || f.call.state == ended:
 	case !f.call.Answered():
 		f.ringing.saveInbound()
-	case f.saved != f.mark(f.call.Leg.Mark()):
+	case f.saved != f.mark(f.call.Leg.Mark()), f.stall.outdates(f.savedAbsent):
 		f.Save()
 	}
 }

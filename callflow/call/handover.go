@@ -107,9 +107,11 @@ func (h *Handovers) Remaining() (r Remaining) {
 	return r
 }
 
-// Ringing reports whether a call at a service address has not been answered yet.
+// Ringing reports whether a call at a service address has not been answered yet, or waits for the answer of another party.
 func (h *Handovers) Ringing(at netip.Addr) bool {
-	return h.node.Calls.Find(func(c *Call) bool { return c.Leg.ServiceAddress() == at && !c.Failover.answered.Load() }) != nil
+	return h.node.Calls.Find(func(c *Call) bool {
+		return c.Leg.ServiceAddress() == at && (!c.Failover.answered.Load() || c.Failover.handover.calling.Load())
+	}) != nil
 }
 
 // handover moves one call. Except for the atomic fields, the call's turn owns it.
@@ -118,6 +120,7 @@ type handover struct {
 	round     uint32        // of Handovers, as last seen
 	tried     atomic.Uint32 // the mode of the last offer
 	stuck     atomic.Bool   // as in Remaining
+	calling   atomic.Bool   // see Calling
 	offered   time.Time     // when the last offer ended
 	flow      PhoneFlow     // its phone's other flow at that time
 	unreached bool          // by that offer
@@ -153,6 +156,7 @@ func (h *handover) tick(now time.Time) {
 		h.give("its service address has moved", holder)
 		return
 	}
+	h.noteCalling()
 	address := c.Leg.ServiceAddress()
 	switch {
 	case mode == staying:
@@ -170,6 +174,10 @@ func (h *handover) tick(now time.Time) {
 		h.offer("this node drains or stops")
 	}
 	h.tried.Store(uint32(mode))
+}
+
+func (h *handover) noteCalling() {
+	h.calling.Store(h.call.Leg.ServiceAddress().IsValid() && h.call.Emit(Calling{}))
 }
 
 func (h *handover) otherFlow() (flow PhoneFlow) {

@@ -4,7 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/signaling"
 )
 
 const (
@@ -29,6 +31,7 @@ type stall struct {
 	since time.Time // zero once the call is known to have survived
 	until time.Time
 	awake time.Time // in real time; see Awake
+	asked time.Time // the until of the stall after which the endpoint was last probed
 }
 
 // StallInterval is how often an outbound call that rings must call Failover.Awake.
@@ -55,6 +58,23 @@ func (f *Failover) Outage() time.Duration {
 		return 0
 	}
 	return f.call.Now().Sub(f.stall.since)
+}
+
+// absence returns how long the endpoint may have been gone, or 0: since a stall, or since its RTP has stopped.
+func (s *stall) absence() time.Duration {
+	c := s.call
+	silence := c.Leg.Presence().Absence(c.Node.MediaTimeout)
+	if silence < silentTime {
+		silence = 0
+	}
+	return max(silence, c.Failover.Outage())
+}
+
+// outdates reports whether the endpoint's presence differs from the checkpoint's. Most endpoints are heard soon after a stall, and
+// a node that thaws must not replicate all its calls.
+func (s *stall) outdates(savedAbsent bool) bool {
+	absent := s.absence() > 0
+	return absent != savedAbsent && (savedAbsent || s.call.Now().Sub(s.until) > silentTime)
 }
 
 func (s *stall) thawed(since time.Time) {
@@ -98,6 +118,24 @@ func (s *stall) awaitOwner() {
 	}
 }
 
+// missedBye returns the end of a call whose endpoint has hung up during a stall.
+func (s *stall) missedBye(since time.Time) func() {
+	return func() {
+		if c := s.call; c.Active() {
+			s.since = Earliest(s.since, since)
+			c.Step("media", Failed, "no RTP after a stall of this node, and the endpoint does not know the call")
+			legEvents{c}.Ended(signaling.End{By: signaling.ByPeer, Cause: signaling.CauseBye}, c.Now())
+			c.Leg.Dialog().Abandon()
+		}
+	}
+}
+
+// hidesStart reports whether a stay began during or after a stall that the call is not known to have survived. The keys that led to
+// it may have waited in the socket.
+func (s *stall) hidesStart(stay *billing.Stay) bool {
+	return !s.since.IsZero() && s.since.Before(stay.Began())
+}
+
 // tick looks for evidence that the call has survived.
 func (s *stall) tick(now time.Time) {
 	if address := s.call.Leg.ServiceAddress(); address.IsValid() && !s.call.Node.Legs.Ports.Service.Has(address) {
@@ -107,7 +145,11 @@ func (s *stall) tick(now time.Time) {
 		return
 	}
 	quiet, rightly := s.call.Leg.Quiet()
-	if after := now.Sub(s.until); after-backlogTime > quiet || rightly && after > silentTime {
+	switch after := now.Sub(s.until); {
+	case after-backlogTime > quiet || rightly && after > silentTime:
 		s.since = time.Time{}
+	case after > backlogTime && quiet > backlogTime && s.asked != s.until && s.call.Answered():
+		s.asked = s.until
+		s.call.Leg.Presence().IfUnknown(s.missedBye(s.since))
 	}
 }

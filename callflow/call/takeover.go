@@ -64,7 +64,7 @@ const (
 	byeTimeout = 2 * time.Second
 )
 
-// LastAlive returns the last sign of life of the node that a restored call comes from.
+// LastAlive returns the last sign of life of the node that a restored call comes from, or of its endpoint if that node was missing it.
 func (f *Failover) LastAlive() time.Time { return f.lastAlive }
 
 // Resume continues a restored call, or ends it if it was ringing. It returns when the caller has answered the re-INVITE, or is slow to.
@@ -139,7 +139,7 @@ func (t *takeover) reached() {
 	}
 }
 
-// unreached ends the call as of its old node's last sign of life.
+// unreached ends the call as of Failover.LastAlive.
 func (t *takeover) unreached(err error) {
 	c, s := t.call, t.saved
 	c.Row.Cause, c.state = store.CauseNodeFailure, ended
@@ -150,9 +150,10 @@ func (t *takeover) unreached(err error) {
 		c.Step("take-over", Failed, "the caller cannot be reached")
 		defer t.sendBye()
 	}
-	// If that node failed before this one started, only its own journal knows how long the stay lasted. Its next run settles it.
+	// If that node failed before this one started, only its own journal knows how long the stay lasted, and its next run settles it.
+	// The checkpoint of an absent endpoint knows better.
 	saved := c.Node.Replication.savedAt(s)
-	if s.Stay == nil || saved.IsZero() {
+	if s.Stay == nil || saved.IsZero() && s.Absent == 0 {
 		return
 	}
 	for _, stay := range s.stays() {

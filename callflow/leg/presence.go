@@ -2,9 +2,12 @@ package leg
 
 import (
 	"context"
+	"errors"
 	"math"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
 )
 
 // RTP and RTCP are signs of life. Who holds the call or is muted may send neither: its telephone is asked
@@ -127,11 +130,24 @@ func (l *Leg) IfOvertaken(do func()) {
 		return
 	}
 	l.presence.doubted = now
-	l.presence.probes.Go(func() {
-		ctx, cancel := context.WithTimeout(l.open, doubtEvery)
+	l.presence.probe(doubtEvery, (*signaling.Dialog).Overtaken, do)
+}
+
+// IfUnknown asks the endpoint whether it still knows the call, and calls do in turn if it denies that. It does not wait.
+func (p *Presence) IfUnknown(do func()) {
+	p.probe(answerTime, func(d *signaling.Dialog, ctx context.Context) bool {
+		refused, is := errors.AsType[*signaling.StatusError](d.Alive(ctx))
+		return is && refused.Status == 481
+	}, do)
+}
+
+func (p *Presence) probe(timeout time.Duration, ask func(*signaling.Dialog, context.Context) bool, do func()) {
+	l := p.leg
+	p.probes.Go(func() {
+		ctx, cancel := context.WithTimeout(l.open, timeout)
 		defer cancel()
 		_ = l.contain(func() {
-			if l.Dialog().Overtaken(ctx) {
+			if ask(l.Dialog(), ctx) {
 				l.Do(do)
 			}
 		})

@@ -146,6 +146,8 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		}
 	case call.CanMove:
 		return m.Joined() && !m.peer.ringing
+	case call.Calling:
+		return m.peer.ringing
 	case call.Completed:
 		m.outage.left(m.call.Row.Cause)
 	case call.Settling:

@@ -57,7 +57,7 @@ type Config struct {
 	Serve func([]Address)
 	// Moved is called when another node has begun to serve addresses.
 	Moved func()
-	// Ringing reports whether a move of an address would end a call that is not answered yet.
+	// Ringing reports whether a move of an address would end a call that rings.
 	Ringing func(netip.Addr) bool
 	Clock   clockwork.Clock
 	Logger  hclog.Logger
