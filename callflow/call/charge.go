@@ -178,7 +178,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c.Emit(Settling{stay.Participant.ID, &q, at})
 	c.Node.Grades.Add(q)
 	ch.SettleConferencing(at, cause)
-	if c.Leg.Presence().MissedAnswer() || c.Failover.stall.hidesAnswer() {
+	if c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
 		ch.Stay = nil
 		ch.settled(stay.Unanswered(at, cause))
 		return
@@ -203,7 +203,7 @@ func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
 }
 
 func (ch *Charge) settle(stay *billing.Stay, at time.Time, cause store.ReleaseCause, quality json.RawMessage) store.XDR {
-	if at.Before(stay.Began()) && ch.call.Failover.stall.hidesStart(stay) {
+	if at.Before(stay.Began()) && ch.call.Failover.stall.hides(stay.Began()) {
 		return stay.Missed(at, cause)
 	}
 	return stay.Settle(at, cause, quality)

@@ -71,15 +71,14 @@ type Failover struct {
 
 	call      *Call
 	saved     mark
+	absent    bool // as the checkpoint has it
 	ringing   ringing
 	handover  handover
 	stall     stall
 	lastAlive time.Time // see LastAlive
 	gone      bool
-	// savedAbsent is set while the checkpoint says that the endpoint may be gone.
-	savedAbsent bool
-	forbidden   atomic.Bool // the call is to end rather than fail over
-	over        atomic.Bool // another node has ended it
+	forbidden atomic.Bool // the call is to end rather than fail over
+	over      atomic.Bool // another node has ended it
 	// answered is set once the answered call has a checkpoint of this node, and reclaimable too unless it is a leg within this node.
 	answered, reclaimable atomic.Bool
 }
@@ -114,7 +113,7 @@ func (f *Failover) Save() {
 	f.reclaimable.Store(!c.Leg.Dialog().Flow().Internal())
 	s := c.snapshot(c.Leg.State())
 	s.Absent = f.stall.absence()
-	f.saved, f.savedAbsent = f.mark(s.Mark()), s.Absent > 0
+	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
 	data, err := c.checkpoint(s)
 	if err != nil {
 		c.Log().Error("encoding the call's checkpoint failed; the call cannot fail over", "error", err)
@@ -129,7 +128,7 @@ func (f *Failover) saveChanges() {
 	case f.custody() == nil || f.call.state == ended:
 	case !f.call.Answered():
 		f.ringing.saveInbound()
-	case f.saved != f.mark(f.call.Leg.Mark()), f.stall.outdates(f.savedAbsent):
+	case f.saved != f.mark(f.call.Leg.Mark()), f.stall.outdates(f.absent):
 		f.Save()
 	}
 }

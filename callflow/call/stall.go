@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 )
@@ -48,9 +47,9 @@ func (f *Failover) Awake() {
 	s.awake = now
 }
 
-// hidesAnswer reports whether the call was answered during or after a stall that it is not known to have survived. The answer may
-// have waited in the socket while another node ended the call.
-func (s *stall) hidesAnswer() bool { return !s.since.IsZero() && s.since.Before(s.call.answeredAt) }
+// hides reports whether a time is during or after a stall that the call is not known to have survived. An answer or a key may have
+// waited in the socket while the call ended.
+func (s *stall) hides(at time.Time) bool { return !s.since.IsZero() && s.since.Before(at) }
 
 // Outage returns how long ago a stall of this node began, or 0 if the call is known to have survived all.
 func (f *Failover) Outage() time.Duration {
@@ -128,12 +127,6 @@ func (s *stall) missedBye(since time.Time) func() {
 			c.Leg.Dialog().Abandon()
 		}
 	}
-}
-
-// hidesStart reports whether a stay began during or after a stall that the call is not known to have survived. The keys that led to
-// it may have waited in the socket.
-func (s *stall) hidesStart(stay *billing.Stay) bool {
-	return !s.since.IsZero() && s.since.Before(stay.Began())
 }
 
 // tick looks for evidence that the call has survived.

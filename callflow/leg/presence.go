@@ -130,24 +130,24 @@ func (l *Leg) IfOvertaken(do func()) {
 		return
 	}
 	l.presence.doubted = now
-	l.presence.probe(doubtEvery, (*signaling.Dialog).Overtaken, do)
+	l.presence.probe(doubtEvery, func(ctx context.Context) bool { return l.Dialog().Overtaken(ctx) }, do)
 }
 
 // IfUnknown asks the endpoint whether it still knows the call, and calls do in turn if it denies that. It does not wait.
 func (p *Presence) IfUnknown(do func()) {
-	p.probe(answerTime, func(d *signaling.Dialog, ctx context.Context) bool {
-		refused, is := errors.AsType[*signaling.StatusError](d.Alive(ctx))
+	p.probe(answerTime, func(ctx context.Context) bool {
+		refused, is := errors.AsType[*signaling.StatusError](p.leg.Dialog().Alive(ctx))
 		return is && refused.Status == 481
 	}, do)
 }
 
-func (p *Presence) probe(timeout time.Duration, ask func(*signaling.Dialog, context.Context) bool, do func()) {
+func (p *Presence) probe(timeout time.Duration, ask func(context.Context) bool, do func()) {
 	l := p.leg
 	p.probes.Go(func() {
 		ctx, cancel := context.WithTimeout(l.open, timeout)
 		defer cancel()
 		_ = l.contain(func() {
-			if ask(l.Dialog(), ctx) {
+			if ask(ctx) {
 				l.Do(do)
 			}
 		})

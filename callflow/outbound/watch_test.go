@@ -2,6 +2,7 @@ package outbound
 
 import (
 	"context"
+	"math"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,14 +55,15 @@ func TestALostCancellationIsRepeated(t *testing.T) {
 }
 
 func TestALostFinalReportIsRepeated(t *testing.T) {
-	for loses, want := range map[int]int{1: 1, 2 + maxRepeats/2: 1, 2 + maxRepeats: 0} {
+	for loses, want := range map[int]int{0: 1, 1 + maxRepeats/2: 1, 1 + maxRepeats: 0} {
 		synctest.Test(t, func(t *testing.T) {
-			link := &lossyLink{loses: loses}
+			link := &lossyLink{loses: math.MaxInt}
 			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
 			in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c"}, func(*Rung) {})
 			if why := in.forked.refusal(); why == nil || *why != signaling.NodeLost {
 				t.Errorf("an answer whose report was lost is refused with %v", why)
 			}
+			link.loses = loses
 			in.Told(store.Ending{Cause: store.CauseCancelled})
 			for range 2 * maxRepeats {
 				d.Poll()
@@ -72,6 +74,17 @@ func TestALostFinalReportIsRepeated(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestALostAnswerIsRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		link := &lossyLink{loses: int(4 * time.Second / reportPause)}
+		d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
+		in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c", Answered: true}, func(*Rung) {})
+		if why := in.forked.refusal(); why != nil || len(link.arrived) != 1 {
+			t.Errorf("refused with %v; %+v arrived", why, link.arrived)
+		}
+	})
 }
 
 func TestASilentNodeIsWaitedFor(t *testing.T) {
