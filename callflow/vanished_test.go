@@ -3,14 +3,17 @@ package callflow
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
 // callWithoutACK calls the room by a number with early media. It returns when the 200 has come so many times.
@@ -73,6 +76,17 @@ func TestALostDialogIsChargedUntilItsLastRTP(t *testing.T) {
 	}
 }
 
+// silentCaller returns a caller in the room whose RTP has stopped, and the checkpoint that says so.
+func (p *pair) silentCaller(ctx context.Context) (h *handset, k checkpoint) {
+	h = p.handset(0, 0)
+	h.call(ctx, 0, "a")
+	h.sendKeys(testCode + "#")
+	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
+	h.set(func() { h.gone = true })
+	p.eventually("its absence is replicated", func() bool { k, _ = p.kept(); return k.Absent > 0 })
+	return h, k
+}
+
 // The caller's RTP stops, and its node fails before the media timeout.
 func TestAnUnreachedCallerIsChargedUntilItsLastRTP(t *testing.T) {
 	t.Parallel()
@@ -82,14 +96,8 @@ func TestAnUnreachedCallerIsChargedUntilItsLastRTP(t *testing.T) {
 			p := newPair(t, 100*money.Unit)
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
-			h := p.handset(0, 0)
-			h.call(ctx, 0, "a")
-			h.sendKeys(testCode + "#")
-			p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
-			h.set(func() { h.gone = true })
+			h, k := p.silentCaller(ctx)
 			h.dialog.Abandon()
-			var k checkpoint
-			p.eventually("its absence is replicated", func() bool { k, _ = p.kept(); return k.Absent > 0 })
 			p.strangers.Store(restarted)
 			id := p.take(ctx, "b")
 			x := p.onlyRecord()
@@ -98,5 +106,75 @@ func TestAnUnreachedCallerIsChargedUntilItsLastRTP(t *testing.T) {
 				t.Errorf("charged for %v (%s), with RTP for %v", x.Duration, x.Cause, talked)
 			}
 		})
+	}
+}
+
+func TestASilentCallerIsProbedAfterAStall(t *testing.T) {
+	t.Parallel()
+	for name, hungUp := range map[string]bool{"its BYE was lost": true, "it is still there": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, 100*money.Unit)
+			h, k := p.silentCaller(t.Context())
+			if hungUp {
+				h.dialog.Abandon()
+			}
+			c, thawed := p.nodes["a"].engine.Node.Calls.Get(k.Call.ID), time.Now()
+			p.must(c.InTurn(func() error { c.Failover.Thawed(thawed.Add(-time.Second)); return nil }))
+			if !hungUp {
+				p.eventually("it is known to have survived", func() (survived bool) {
+					p.must(c.InTurn(func() error { survived = c.Failover.Outage() == 0; return nil }))
+					return survived
+				})
+				h.hangUp(t.Context())
+			}
+			x, talked := p.onlyRecord(), max(k.Stay.Lasted-k.Absent, 0)
+			if x.Cause != store.CauseHangup || hungUp && x.Duration > talked+time.Second || !hungUp && x.EndedAt.Before(thawed) {
+				t.Errorf("charged for %v (%s), until %v after the stall, with RTP for %v", x.Duration, x.Cause, x.EndedAt.Sub(thawed), talked)
+			}
+		})
+	}
+}
+
+// Both parties lose their nodes, and the silent one is given up before the other is back.
+func TestTheOtherPartyIsChargedUntilTheLastRTP(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	first, second := p.connecting(ctx, "a")
+	second.lift()
+	first.hears(tone.Caller(1), true)
+	first.set(func() { first.gone = true })
+	first.dialog.Abandon()
+	gone := time.Now()
+	var silent, other map[store.CallID][]byte
+	p.eventually("both checkpoints have the silence", func() bool {
+		for id, state := range p.states() {
+			var k checkpoint
+			if p.must(json.Unmarshal(state, &k)); k.Absent > 0 {
+				silent = map[store.CallID][]byte{id: state}
+			} else if k.PeerSilentAfter > 0 {
+				other = map[store.CallID][]byte{id: state}
+			}
+		}
+		return silent != nil && other != nil
+	})
+	for id := range p.states() {
+		p.nodes["a"].engine.Lost(id, false)
+		p.nodes["b"].engine.Lost(id, false)
+	}
+	corrected := func() (all []store.XDR) {
+		return slices.DeleteFunc(p.xdrs(), func(x store.XDR) bool { return x.Correction.At.IsZero() })
+	}
+	p.eventually("the nodes have let go", func() bool { return len(p.xdrs()) == 2 })
+	p.takeThese(ctx, "c", silent)
+	p.eventually("the silent party is settled", func() bool { return len(corrected()) == 1 })
+	p.takeThese(ctx, "c", other)
+	p.eventually("the other is settled", func() bool { return len(corrected()) == 2 })
+	for _, x := range corrected() {
+		if over := x.Correction.EndedAt.Sub(gone); over > 2*time.Second {
+			t.Errorf("the call to %s is charged until %v after the last RTP (%s)", x.Called, over, x.Correction.Cause)
+		}
 	}
 }

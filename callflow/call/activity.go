@@ -16,6 +16,7 @@ type userDialog struct {
 	call      *Call
 	dialog    activity.Dialog
 	withdrawn bool
+	lifted    bool // see ShowLifted
 }
 
 // SavedActivity has what the rest of a checkpoint does not say of a userDialog. Its JSON is the format between nodes.
@@ -38,6 +39,14 @@ func (c *Call) ShowCallee(r *signaling.DialRequest) {
 	r.Pending = func(invite signaling.PendingInvite) {
 		u.identify(invite.DialogID())
 		u.publish()
+	}
+}
+
+// ShowLifted publishes the answer of a phone before its fork has accepted that, which takes seconds in a partition.
+func (c *Call) ShowLifted() {
+	if u, found := Find[*userDialog](c); found {
+		u.lifted = true
+		c.updateActivity()
 	}
 }
 
@@ -107,7 +116,7 @@ func (u *userDialog) identify(id signaling.DialogID) {
 }
 
 func (u *userDialog) publish() {
-	if u.dialog.Answered = u.call.Answered(); !u.withdrawn {
+	if u.dialog.Answered = u.lifted || u.call.Answered(); !u.withdrawn {
 		u.call.Node.Activity.Set(u.dialog)
 	}
 }

@@ -29,7 +29,7 @@ func (c legEvents) Captured(samples []int16, rate int) { c.Emit(Recorded{samples
 func (c legEvents) Wished(body string)                 { c.Emit(Info{body}) }
 func (c legEvents) Transfer(to signaling.Contact)      { c.Node.InDialog.Refer(c.Call, to) }
 func (c legEvents) Watch(s *signaling.Subscription)    { c.Node.InDialog.Subscribe(c.Call, s) }
-func (c legEvents) Thawed(since time.Time)             { c.Failover.stall.thawed(since) }
+func (c legEvents) Thawed(since time.Time)             { c.Failover.Thawed(since) }
 func (c legEvents) Over() bool                         { return c.state == ended }
 
 func (c legEvents) Message(ctx context.Context, r signaling.Request) (_ signaling.Response, taken bool) {

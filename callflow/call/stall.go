@@ -59,14 +59,17 @@ func (f *Failover) Outage() time.Duration {
 	return f.call.Now().Sub(f.stall.since)
 }
 
-// absence returns how long the endpoint may have been gone, or 0: since a stall, or since its RTP has stopped.
-func (s *stall) absence() time.Duration {
-	c := s.call
-	silence := c.Leg.Presence().Absence(c.Node.MediaTimeout)
-	if silence < silentTime {
-		silence = 0
+// Silence returns how long an endpoint that should send RTP has given no sign of life, or 0 if that is too short to count.
+func (f *Failover) Silence() time.Duration {
+	if silence := f.call.Leg.Presence().Absence(f.call.Node.MediaTimeout); silence >= silentTime {
+		return silence
 	}
-	return max(silence, c.Failover.Outage())
+	return 0
+}
+
+// absence returns how long the endpoint may have been gone, or 0.
+func (s *stall) absence() time.Duration {
+	return max(s.call.Failover.Silence(), s.call.Failover.Outage())
 }
 
 // outdates reports whether the endpoint's presence differs from the checkpoint's. Most endpoints are heard soon after a stall, and
@@ -76,10 +79,11 @@ func (s *stall) outdates(savedAbsent bool) bool {
 	return absent != savedAbsent && (savedAbsent || s.call.Now().Sub(s.until) > silentTime)
 }
 
-func (s *stall) thawed(since time.Time) {
-	c := s.call
+// Thawed notes that the node has not run since a time. It returns when the call's owner is known.
+func (f *Failover) Thawed(since time.Time) {
+	c, s := f.call, &f.stall
 	s.since, s.until = Earliest(s.since, since), c.Now()
-	if c.Failover.custody() != nil {
+	if f.custody() != nil {
 		s.awaitOwner()
 	}
 	for stay := range c.Charge.stays {
@@ -117,16 +121,21 @@ func (s *stall) awaitOwner() {
 	}
 }
 
-// missedBye returns the end of a call whose endpoint has hung up during a stall.
-func (s *stall) missedBye(since time.Time) func() {
-	return func() {
-		if c := s.call; c.Active() {
+// verify probes a silent endpoint, whose BYE the stall may have swallowed.
+func (s *stall) verify() {
+	c, since, until := s.call, s.since, s.until
+	s.asked = until
+	c.Leg.Presence().Verify(func(known bool) {
+		switch {
+		case known && s.until == until:
+			s.since = time.Time{}
+		case !known && c.Active():
 			s.since = Earliest(s.since, since)
 			c.Step("media", Failed, "no RTP after a stall of this node, and the endpoint does not know the call")
-			legEvents{c}.Ended(signaling.End{By: signaling.ByPeer, Cause: signaling.CauseBye}, c.Now())
+			legEvents{c}.Ended(signaling.End{By: signaling.ByPeer, Cause: signaling.CauseGone, Status: 481}, c.Now())
 			c.Leg.Dialog().Abandon()
 		}
-	}
+	})
 }
 
 // tick looks for evidence that the call has survived.
@@ -142,7 +151,6 @@ func (s *stall) tick(now time.Time) {
 	case after-backlogTime > quiet || rightly && after > silentTime:
 		s.since = time.Time{}
 	case after > backlogTime && quiet > backlogTime && s.asked != s.until && s.call.Answered():
-		s.asked = s.until
-		s.call.Leg.Presence().IfUnknown(s.missedBye(s.since))
+		s.verify()
 	}
 }

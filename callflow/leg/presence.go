@@ -130,26 +130,33 @@ func (l *Leg) IfOvertaken(do func()) {
 		return
 	}
 	l.presence.doubted = now
-	l.presence.probe(doubtEvery, func(ctx context.Context) bool { return l.Dialog().Overtaken(ctx) }, do)
+	l.presence.probe(doubtEvery, func(ctx context.Context) {
+		if l.Dialog().Overtaken(ctx) {
+			l.Do(do)
+		}
+	})
 }
 
-// IfUnknown asks the endpoint whether it still knows the call, and calls do in turn if it denies that. It does not wait.
-func (p *Presence) IfUnknown(do func()) {
-	p.probe(answerTime, func(ctx context.Context) bool {
-		refused, is := errors.AsType[*signaling.StatusError](p.leg.Dialog().Alive(ctx))
-		return is && refused.Status == 481
-	}, do)
-}
-
-func (p *Presence) probe(timeout time.Duration, ask func(context.Context) bool, do func()) {
+// Verify asks the endpoint whether it still knows the call. If it says so or denies it, answered is called in turn. It does not wait.
+func (p *Presence) Verify(answered func(known bool)) {
 	l := p.leg
+	p.probe(answerTime, func(ctx context.Context) {
+		err := l.Dialog().Alive(ctx)
+		if refused, is := errors.AsType[*signaling.StatusError](err); is && refused.Status == 481 {
+			l.Do(func() { answered(false) })
+		} else if err == nil {
+			l.Do(func() {
+				p.known = l.config.Clock.Now()
+				answered(true)
+			})
+		}
+	})
+}
+
+func (p *Presence) probe(timeout time.Duration, ask func(context.Context)) {
 	p.probes.Go(func() {
-		ctx, cancel := context.WithTimeout(l.open, timeout)
+		ctx, cancel := context.WithTimeout(p.leg.open, timeout)
 		defer cancel()
-		_ = l.contain(func() {
-			if ask(ctx) {
-				l.Do(do)
-			}
-		})
+		_ = p.leg.contain(func() { ask(ctx) })
 	})
 }

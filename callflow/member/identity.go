@@ -64,7 +64,9 @@ func (i *Identity) Confidential() bool {
 
 func (i *Identity) leg() roster.Leg {
 	stay := i.member.call.Charge.Stay
-	return roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use, Outage: i.member.outage.report()}
+	leg := roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use}
+	leg.Outage, leg.Silence = i.member.outage.report()
+	return leg
 }
 
 // announce tells the bridge of a change. A caller who has not joined yet brings it along.
@@ -79,6 +81,9 @@ func (i *Identity) announce() {
 // meet takes the other party from a new participant state, and shows it to the endpoint.
 func (i *Identity) meet(p roster.Party) {
 	m, c, before := i.member, i.member.call, i.peer
+	if p.Participant != "" {
+		m.outage.notePeerSilence(p.Leg.Silence)
+	}
 	if i.peer = p; p.Person() == before.Person() || p.Participant == "" || !i.isTold() {
 		return
 	}

@@ -35,7 +35,9 @@ type outage struct {
 	saved  bool      // the call's checkpoint has it
 	told   bool      // the other party knows that the bridge has ended
 
-	reported bool // the other party knows of an outage on this call's own side
+	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
+	// These are set while the other party knows of an outage or a silence on this call's own side.
+	reported, reportedSilence bool
 }
 
 // Outage returns since when the caller has been without its conference or its other party, or zero.
@@ -72,18 +74,29 @@ func (o *outage) ownSide() time.Duration {
 	return lasted
 }
 
-// report returns ownSide, for a message to the other party.
-func (o *outage) report() time.Duration {
-	lasted := o.ownSide()
-	o.reported = lasted > 0
-	return lasted
+// report returns ownSide and the endpoint's silence, for a message to the other party.
+func (o *outage) report() (lasted, silence time.Duration) {
+	lasted, silence = o.ownSide(), o.member.call.Failover.Silence()
+	o.reported, o.reportedSilence = lasted > 0, silence > 0
+	return lasted, silence
 }
 
-// announce tells the other party when an outage on this call's own side has begun or ended.
+// announce tells the other party when an outage or a silence on this call's own side has begun or ended.
 func (o *outage) announce() {
-	if o.reported != (o.ownSide() > 0) {
+	if o.reported != (o.ownSide() > 0) || o.hadPeer() && o.reportedSilence != (o.member.call.Failover.Silence() > 0) {
 		o.member.Identity.announce()
 	}
+}
+
+// notePeerSilence takes the other party's report. The checkpoint needs it, because both parties may lose their nodes together.
+func (o *outage) notePeerSilence(silence time.Duration) {
+	if o.peerSilent.IsZero() == (silence == 0) {
+		return
+	}
+	if o.peerSilent = (time.Time{}); silence > 0 {
+		o.peerSilent = o.member.call.Now().Add(-silence)
+	}
+	o.member.call.Failover.Save()
 }
 
 func (o *outage) hadPeer() bool { return o.member.standing.Connected || o.member.standing.PeerLost }
@@ -133,6 +146,9 @@ func (o *outage) shorten(e *call.Ending) {
 	since := call.Earliest(o.member.Outage(), o.beyond())
 	if e.At.Before(o.back) && e.At.Sub(o.since) >= MinOutage { // its BYE has waited while it rejoined
 		since = call.Earliest(since, o.since)
+	}
+	if o.lasts() {
+		since = call.Earliest(since, o.peerSilent)
 	}
 	if since.IsZero() || !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
 		return

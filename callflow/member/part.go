@@ -25,6 +25,8 @@ type Saved struct {
 	Calling  bool             `json:"Calling,omitempty"`  // the node waits for the second party of the caller's bridge
 	// OutageAfter is how long after the answer an outage began that has not ended, or 0.
 	OutageAfter time.Duration `json:"OutageAfter,omitempty"`
+	// PeerSilentAfter is the same for a silence of the other party's endpoint.
+	PeerSilentAfter time.Duration `json:"PeerSilentAfter,omitempty"`
 	// Shown is call.Party.Shown, and Redial the bridge's transfer while its target rings.
 	Shown  string              `json:"Shown,omitempty"`
 	Redial *conference.Attempt `json:"Redial,omitempty"`
@@ -41,6 +43,9 @@ func (m part) Save() any {
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
+	}
+	if since := m.outage.peerSilent; !since.IsZero() {
+		s.PeerSilentAfter = max(since.Sub(m.call.AnsweredAt()), 1)
 	}
 	if m.room.ID != "" {
 		s.Found = &store.CodeMatch{Room: *m.room, Role: m.role}
@@ -82,6 +87,9 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		m.route.participant = cp.Stay.Participant.ID
 		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {
 			m.outage.begin(c.AnsweredAt().Add(saved.OutageAfter))
+		}
+		if saved.PeerSilentAfter > 0 {
+			m.outage.peerSilent = c.AnsweredAt().Add(saved.PeerSilentAfter)
 		}
 	}
 	if saved.Calling {

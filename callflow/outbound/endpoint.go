@@ -104,7 +104,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.Step("telephone", string(trunk.Answered), phone.Flow.Remote.String())
-	if !a.winsFork() {
+	if c.ShowLifted(); !a.winsFork() {
 		return false
 	}
 	a.dialer.config.Registrar.Track(c, phone.User, phone.Flow)

@@ -71,7 +71,7 @@ func parseStart(text string) (e model.Episode, err error) {
 	text, e.Patient = strings.CutSuffix(text, patiently)
 	step, err := parseWhen(text)
 	if err != nil || step.For > 0 || step.Aim.Verb != "" {
-		return e, errors.New("write when it begins, as in: " + episodeExample)
+		return e, fmt.Errorf("%q is no start; write when it begins, as in: %s", text, episodeExample)
 	}
 	e.At = step.At
 	return e, nil

@@ -5,6 +5,7 @@ users:
   endpoints:
     out: outside at a-1
     ann: acme at b-1
+    bob: acme at b-1
   episodes:
     - at 2s: out queues for ann, 2s, ann answers, 10s, out hangs up
 lasts: 18s

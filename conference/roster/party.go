@@ -29,6 +29,8 @@ type Leg struct {
 	Use      Use  `json:"use,omitempty"`
 	// Outage is set while the party's own endpoint may be gone. It is how long that had lasted when the party said so.
 	Outage time.Duration `json:"outage,omitempty"`
+	// Silence is the same for an endpoint whose RTP has stopped. It counts only if the call then ends in an outage.
+	Silence time.Duration `json:"silence,omitempty"`
 }
 
 // Use is what a service behind a party does with the conversation. It is empty for a person.
