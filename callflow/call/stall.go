@@ -59,9 +59,11 @@ func (f *Failover) Outage() time.Duration {
 	return f.call.Now().Sub(f.stall.since)
 }
 
-// Silence returns how long an endpoint that should send RTP has given no sign of life, or 0 if that is too short to count.
+// Silence returns how long ago an endpoint's RTP has stopped, or 0 if that is too short to count. It means nothing for one that has
+// never sent any.
 func (f *Failover) Silence() time.Duration {
-	if silence := f.call.Leg.Presence().Absence(f.call.Node.MediaTimeout); silence >= silentTime {
+	c := f.call
+	if silence := c.Leg.Presence().Absence(c.Node.MediaTimeout); silence >= silentTime && c.Leg.Live().Stats().Received > 0 {
 		return silence
 	}
 	return 0
