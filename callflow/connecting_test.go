@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -200,4 +201,26 @@ func TestOneOfTwoIsTransferred(t *testing.T) {
 			p.nothingLeft()
 		})
 	}
+}
+
+// A node may fail after any checkpoint.
+func TestEveryCheckpointOfAnAnsweredCallHasItsStart(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	p.site.mu.Lock()
+	p.site.kept = func(state []byte) {
+		k, err := call.ReadCheckpoint(state)
+		if err != nil {
+			t.Error(err)
+		} else if k.Ringing == nil && k.Stay != nil && !k.Call.AnsweredAt.IsZero() && k.Stay.Participant.JoinedAt.After(time.Now()) {
+			t.Errorf("the call was answered at %v, and its stay begins at %v", k.Call.AnsweredAt, k.Stay.Participant.JoinedAt)
+		}
+	}
+	p.site.mu.Unlock()
+	first, second := p.connecting(t.Context(), "a")
+	second.lift()
+	first.hears(tone.Caller(1), true)
+	first.hangUp(t.Context())
+	<-second.ended
+	p.nothingLeft()
 }

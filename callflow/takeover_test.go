@@ -28,6 +28,7 @@ type keeping struct {
 	owner  map[store.CallID]string
 	states map[store.CallID][]byte
 	lost   func(node string, call store.CallID) // tells a node that another one has claimed its call
+	kept   func(state []byte)                   // may be nil
 	offer  atomic.Pointer[func(context.Context) error]
 }
 
@@ -41,6 +42,9 @@ func (k keeper) Keep(call store.CallID, state []byte) {
 	defer k.mu.Unlock()
 	if owner, known := k.owner[call]; !known || owner == k.node {
 		k.owner[call], k.states[call] = k.node, state
+	}
+	if k.kept != nil {
+		k.kept(state)
 	}
 }
 

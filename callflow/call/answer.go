@@ -70,7 +70,7 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 	if !c.AnswerInvite(ctx, in, description) {
 		return false
 	}
-	c.MarkAnswered(c.Leg.Agreement())
+	c.MarkAnswered(c.Leg.Agreement(), nil)
 	return true
 }
 
@@ -85,13 +85,16 @@ func (a Acceptance) confirm(ctx context.Context, c *Call, in *signaling.Invite) 
 	return nil
 }
 
-// MarkAnswered records that either side has answered.
-func (c *Call) MarkAnswered(detail string) {
+// MarkAnswered records that either side has answered. beginStay may be nil. It runs before the first checkpoint, because another node
+// would take the stay's start and carrier from that.
+func (c *Call) MarkAnswered(detail string, beginStay func()) {
 	c.answeredAt = c.Now()
 	c.Row.AnsweredAt, c.Row.SIPStatus = c.answeredAt, 200
 	c.updateActivity()
 	c.Step("answer", OK, detail)
-	c.Flush()
+	if c.Flush(); beginStay != nil {
+		beginStay()
+	}
 	c.Failover.Save()
 }
 
@@ -108,13 +111,13 @@ func (c *Call) Answer() bool {
 		}
 		return false
 	}
-	c.MarkAnswered("")
-	if stay := c.Charge.Stay; stay != nil {
-		ctx, cancel := c.Node.StoreContext(context.Background())
-		defer cancel()
-		stay.Answered(ctx, c.answeredAt, store.Carriage{})
-		c.Failover.Save()
-	}
+	c.MarkAnswered("", func() {
+		if stay := c.Charge.Stay; stay != nil {
+			ctx, cancel := c.Node.StoreContext(context.Background())
+			defer cancel()
+			stay.Answered(ctx, c.answeredAt, store.Carriage{})
+		}
+	})
 	return true
 }
 

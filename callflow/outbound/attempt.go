@@ -259,8 +259,8 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		return false
 	}
 	c.Row.Cause = ""
-	c.MarkAnswered(c.Leg.Agreement())
-	c.Charge.Stay.Answered(context.Background(), c.AnsweredAt(), carriageOf(routes, tries[len(tries)-1].Carrier))
+	by := carriageOf(routes, tries[len(tries)-1].Carrier)
+	c.MarkAnswered(c.Leg.Agreement(), func() { c.Charge.Stay.Answered(context.Background(), c.AnsweredAt(), by) })
 	return true
 }
 

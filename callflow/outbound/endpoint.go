@@ -65,8 +65,7 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 
 func (a *attempt) endpointAnswered(ctx context.Context) {
 	c := a.call
-	c.MarkAnswered(c.Leg.Agreement())
-	a.in.forked.beginStay(context.WithoutCancel(ctx), c) // ctx ends with the ringing
+	c.MarkAnswered(c.Leg.Agreement(), func() { a.in.forked.beginStay(context.WithoutCancel(ctx), c) }) // ctx ends with the ringing
 }
 
 // ringPhone reports whether a registered phone has answered before the user's other phones.
