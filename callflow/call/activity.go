@@ -43,7 +43,7 @@ func (c *Call) ShowCallee(r *signaling.DialRequest) {
 }
 
 // ShowLifted publishes the answer of a phone before its fork has accepted that, which takes seconds in a partition.
-func (c *Call) ShowLifted() {
+func ShowLifted(c *Call) {
 	if u, found := Find[*userDialog](c); found {
 		u.lifted = true
 		c.updateActivity()

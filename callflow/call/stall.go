@@ -123,15 +123,21 @@ func (s *stall) awaitOwner() {
 	}
 }
 
+// mayProbe reports whether the endpoint must know the dialog by now. A probe that overtakes the answer would get a 481.
+func (s *stall) mayProbe(now time.Time) bool {
+	c, d := s.call, s.call.Leg.Dialog()
+	return c.Answered() && now.Sub(c.answeredAt) > backlogTime && d != nil && d.Confirmed()
+}
+
 // verify probes a silent endpoint, whose BYE the stall may have swallowed.
 func (s *stall) verify() {
 	c, since, until := s.call, s.since, s.until
 	s.asked = until
 	c.Leg.Presence().Verify(func(known bool) {
-		switch {
+		switch quiet, _ := c.Leg.Quiet(); {
 		case known && s.until == until:
 			s.since = time.Time{}
-		case !known && c.Active():
+		case !known && c.Active() && quiet > backlogTime:
 			s.since = Earliest(s.since, since)
 			c.Step("media", Failed, "no RTP after a stall of this node, and the endpoint does not know the call")
 			legEvents{c}.Ended(signaling.End{By: signaling.ByPeer, Cause: signaling.CauseGone, Status: 481}, c.Now())
@@ -152,7 +158,7 @@ func (s *stall) tick(now time.Time) {
 	switch after := now.Sub(s.until); {
 	case after-backlogTime > quiet || rightly && after > silentTime:
 		s.since = time.Time{}
-	case after > backlogTime && quiet > backlogTime && s.asked != s.until && s.call.Answered():
+	case after > backlogTime && quiet > backlogTime && s.asked != s.until && s.mayProbe(now):
 		s.verify()
 	}
 }
