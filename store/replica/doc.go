@@ -16,7 +16,7 @@
 // authoritative, even "not found". If there is none, the replica answers, unless it is too old: an outage must not reopen a room that
 // was closed a week ago.
 //
-// Revocations hold before the replica has them (revocations.go).
+// Revocations hold before the replica has them, and after the store has lost them (revocations.go).
 //
 // Registrations read [Logins], which has the SIP users and call rules in memory.
 //

@@ -232,7 +232,7 @@ func (r *Reader) TokenByHash(ctx context.Context, hash string) (store.APIToken, 
 	})
 	if errors.Is(err, store.ErrNotFound) { // the database may know of a revocation whose node this one cannot reach
 		if _, err := r.replica.cache.Load().TokenByHash(ctx, hash); err == nil {
-			r.replica.revocations.add([]revision.Grant{{Kind: revision.Token, Key: hash, Revoked: true}}, 0, r.replica.clock.Now())
+			r.replica.revocations.missed(hash, r.replica.clock.Now())
 		}
 	}
 	return t, err

@@ -76,6 +76,7 @@ type Replica struct {
 	cache       atomic.Pointer[cache] // of copy
 	copier      *sqlstore.Copier      // Run's, once it runs
 	whole       bool                  // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
+	ahead       bool                  // likewise: the copy may have changes that the store has lost
 	logins      *Logins
 	revocations *revocations
 	clock       clockwork.Clock
@@ -221,8 +222,11 @@ func (r *Replica) Run(ctx context.Context) error {
 	}
 }
 
-// Hold keeps the copy as it is until Restart.
-func (r *Replica) Hold() { r.held.Store(true) }
+// Hold is for a store that has lost changes. It keeps the copy as it is until Restart.
+func (r *Replica) Hold() {
+	r.held.Store(true)
+	r.revocations.rewound()
+}
 
 // Restart has everything read anew, from a store that has lost changes.
 func (r *Replica) Restart() {
@@ -250,7 +254,7 @@ func (r *Replica) follow(ctx context.Context) error {
 	r.logins.refreshes.Add(1)
 	have, now := r.Stats().CopyTimes, r.clock.Now()
 	if r.restarted.Swap(false) {
-		r.whole = false
+		r.whole, r.ahead = false, true
 	}
 	if !r.whole || due(have.All, now, r.config.All) || due(have.Changes, now, r.config.Keep/2) {
 		return r.all(ctx, now)
@@ -294,6 +298,7 @@ func (r *Replica) changes(ctx context.Context, since, now time.Time, patience ti
 	defer cancel()
 	n, err := r.copier.Changes(ctx, since, now)
 	if n > 0 {
+		r.revocations.copied(r.copier.Grants(), now)
 		r.dropCache()
 	}
 	return n, err
@@ -311,6 +316,10 @@ func (r *Replica) all(ctx context.Context, now time.Time) error {
 	if err := r.copier.All(slow, now); err != nil {
 		return err
 	}
+	if !r.ahead {
+		r.revocations.copied(r.copier.Grants(), now)
+	}
+	r.ahead = false
 	r.dropCache()
 	if err := r.logins.loadAll(slow); err != nil {
 		r.whole = false

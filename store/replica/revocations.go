@@ -1,136 +1,105 @@
 package replica
 
 import (
-	"errors"
-	"maps"
-	"os"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/durable"
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// revocations are the revoked credentials, new passwords and blocks that the node knows of, and that the replica may lack. Without
-// them, a database that goes away before the next refresh would bring a revoked credential back. They are kept in a file too.
+const (
+	// lateChange is the age from which the replica is taken to have a change. One that a partition has held up may have been undone since.
+	lateChange = 15 * time.Second
+	// observedTime is how long a revocation is remembered whose revision does not arrive.
+	observedTime = 24 * time.Hour
+)
+
+// revocations are the revoked credentials, new passwords and blocks that the node knows of, and that the replica or the database may lack.
 type revocations struct {
-	file   string
-	logger hclog.Logger
-
-	mu    sync.Mutex // of writers
-	known atomic.Pointer[map[grantKey]knownGrant]
-}
-
-type grantKey struct {
-	kind revision.GrantKind
-	key  string
-}
-
-type knownGrant struct {
-	revision.Grant
-	Number  int64 // of its revision
-	Learned time.Time
+	mu sync.Mutex // of writers
+	// recent hold until the replica has them, because the database may go away before the next refresh.
+	recent *grantSet
+	// observed were read from the database, and their revisions have not arrived, as in a partition. So this node cannot replay them.
+	observed *grantSet
+	// lost were observed before the database went back in time. They hold until it changes the same credential or block.
+	lost *grantSet
 }
 
 func openRevocations(file string, logger hclog.Logger) *revocations {
-	v := &revocations{file: file, logger: logger}
-	list, err := durable.ReadJSON[[]knownGrant](file)
-	if err != nil {
-		logger.Warn("cannot read the revocations that the local replica lacks", "error", err)
-	}
-	v.known.Store(new(merged(nil, list)))
-	return v
-}
-
-func merged(known map[grantKey]knownGrant, news []knownGrant) map[grantKey]knownGrant {
-	all := make(map[grantKey]knownGrant, len(known)+len(news))
-	maps.Copy(all, known)
-	for _, g := range news {
-		if key := (grantKey{g.Kind, g.Key}); g.Number >= all[key].Number {
-			all[key] = g
-		}
-	}
-	return all
-}
-
-func (v *revocations) add(grants []revision.Grant, number int64, now time.Time) {
-	var news []knownGrant
-	for _, g := range grants {
-		if _, was := v.find(g.Kind, g.Key); was || !g.New {
-			news = append(news, knownGrant{g, number, now})
-		}
-	}
-	if len(news) > 0 {
-		v.mu.Lock()
-		defer v.mu.Unlock()
-		v.store(merged(*v.known.Load(), news))
+	return &revocations{
+		recent: openGrantSet(file, logger), observed: openGrantSet(file+"-observed", logger), lost: openGrantSet(file+"-lost", logger),
 	}
 }
 
-// forget drops those that a copy of that time has.
+// revised takes the grants of a revision. late is set if the replica has them already.
+func (v *revocations) revised(grants []revision.Grant, number int64, late bool, now time.Time) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if !late {
+		v.recent.add(grants, number, now)
+	}
+	v.observed.remove(grants)
+	v.lost.add(v.lost.among(grants), now.UnixMicro(), now)
+}
+
+// copied takes the grants that a refresh has changed.
+func (v *revocations) copied(grants []revision.Grant, now time.Time) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.observe(grants, now)
+	v.lost.remove(grants)
+}
+
+// missed takes a token that the database lacks, although the replica still has it.
+func (v *revocations) missed(hash string, now time.Time) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	grants := []revision.Grant{{Kind: revision.Token, Key: hash, Revoked: true}}
+	v.recent.add(grants, 0, now)
+	v.observe(grants, now)
+}
+
+// observe needs the lock.
+func (v *revocations) observe(grants []revision.Grant, now time.Time) {
+	hasRevision := func(g revision.Grant) bool { known, _ := v.recent.find(g.Kind, g.Key); return known.Number > 0 }
+	v.observed.add(slices.DeleteFunc(slices.Clone(grants), hasRevision), now.UnixMicro(), now)
+}
+
+// rewound notes that the database has gone back in time.
+func (v *revocations) rewound() {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.observed.moveTo(v.lost)
+}
+
+// forget drops the recent ones that a copy of some time has, and the others when they expire.
 func (v *revocations) forget(copied time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	known := *v.known.Load()
-	rest := maps.Clone(known)
-	if maps.DeleteFunc(rest, func(_ grantKey, g knownGrant) bool { return g.Learned.Before(copied) }); len(rest) < len(known) {
-		v.store(rest)
-	}
-}
-
-func (v *revocations) store(known map[grantKey]knownGrant) {
-	v.known.Store(&known)
-	var err error
-	if len(known) > 0 {
-		err = durable.WriteJSON(v.file, slices.Collect(maps.Values(known)))
-	} else if err = os.Remove(v.file); errors.Is(err, os.ErrNotExist) {
-		err = nil
-	}
-	if err != nil {
-		v.logger.Warn("cannot save the revocations that the local replica lacks", "error", err)
-	}
-}
-
-func (v *revocations) find(kind revision.GrantKind, key string) (knownGrant, bool) {
-	g, found := (*v.known.Load())[grantKey{kind, key}]
-	return g, found
+	v.recent.forget(copied)
+	v.observed.forget(copied.Add(-observedTime))
+	v.lost.forget(copied.Add(-observedTime))
 }
 
 func (v *revocations) has(kind revision.GrantKind, key string) bool {
-	g, _ := v.find(kind, key)
-	return g.Revoked
+	return v.lost.has(kind, key) || v.recent.has(kind, key)
 }
 
 // user gives a user its newest digests. It reports false if the user is removed.
-func (v *revocations) user(u *store.SIPUser) bool {
-	for number := int64(0); ; { // the password may have changed several times
-		g, found := v.find(revision.SIPUser, u.HA1SHA256)
-		switch {
-		case !found || g.Number <= number:
-			return true
-		case g.Revoked:
-			return false
-		}
-		u.HA1MD5, u.HA1SHA256, number = g.HA1MD5, g.HA1SHA256, g.Number
-	}
-}
-
-// lateChange is the age from which the replica is taken to have a change. One that a partition has held up may have been undone since.
-const lateChange = 15 * time.Second
+func (v *revocations) user(u *store.SIPUser) bool { return v.lost.user(u) && v.recent.user(u) }
 
 // Learn takes a configuration change of any node. The credentials that it revokes are refused from now on.
 func (r *Replica) Learn(rev revision.Revision) {
-	if !rev.Grants || len(rev.Rows) == 0 || r.Stats().Changes.Sub(rev.At) > lateChange {
+	if !rev.Grants || len(rev.Rows) == 0 {
 		return
 	}
 	tables, err := revision.Unpack(rev.Rows)
 	if err != nil {
 		r.logger.Warn("cannot read a configuration change; it holds after the next refresh", "change", rev.Header.String(), "error", err)
 	}
-	r.revocations.add(revision.Grants(tables), rev.Number, r.clock.Now())
+	r.revocations.revised(revision.Grants(tables), rev.Number, r.Stats().Changes.Sub(rev.At) > lateChange, r.clock.Now())
 }

@@ -59,7 +59,7 @@ func TestRevocationsHoldBeforeTheReplicaHasThem(t *testing.T) {
 	w.clock.Advance(time.Second)
 	w.must(r.Refresh(ctx))
 	check("after a refresh")
-	if _, err := os.Stat(r.revocations.file); !errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(r.revocations.recent.file); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the revocations outlast a refresh: %v", err)
 	}
 }
@@ -112,5 +112,78 @@ func TestARevocationOutlastsAnUnconfirmedRefresh(t *testing.T) {
 	_, err := NewReader(w.source, r, &guard{away: true}).TokenByHash(ctx, w.token.Hash)
 	if !errors.Is(refresh, doubt) || !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("the refresh: %v; the token: %v", refresh, err)
+	}
+}
+
+// refusals counts which of the token, the password "0" and the account a node refuses after a refresh.
+func (w *world) refusals(r *Replica) (n int) {
+	w.clock.Advance(time.Second)
+	w.must(r.Refresh(w.Context()))
+	reader := NewReader(w.source, r, &guard{})
+	_, err := reader.TokenByHash(w.Context(), w.token.Hash)
+	user, _ := reader.SIPUser(w.Context(), "r", "ann")
+	account, _ := reader.Account(w.Context(), store.Scope{}, w.user.AccountID)
+	for _, refused := range []bool{errors.Is(err, store.ErrNotFound), !strings.HasPrefix(user.HA1MD5, "0"), account.Blocked} {
+		if refused {
+			n++
+		}
+	}
+	return n
+}
+
+// In a partition a node reads revocations from the database, and gets no revisions. Then the database loses them.
+func TestRevocationsWithoutRevisionsOutlastAFailover(t *testing.T) {
+	revoke := func(w *world) {
+		w.must(w.source.DeleteToken(w.Context(), w.token.ID))
+		w.setPassword("1")
+		w.block(true)
+	}
+	restore := func(w *world) {
+		w.must(w.source.CreateToken(w.Context(), w.token))
+		w.setPassword("0")
+		w.block(false)
+	}
+	for name, c := range map[string]struct {
+		restarts, healed bool // before the failover
+		then             func(*world, *Replica)
+		want             int
+	}{
+		"until they are replayed":         {want: 3},
+		"also if a start has read them":   {restarts: true, want: 3},
+		"the replay may leave them out":   {healed: true},
+		"they can be undone after replay": {then: func(w *world, r *Replica) { revoke(w); w.refusals(r); restore(w) }},
+		"they expire":                     {then: func(w *world, _ *Replica) { w.clock.Advance(observedTime) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			w.setPassword("0")
+			r := w.open()
+			w.must(r.Refresh(t.Context()))
+			var delayed []revision.Revision
+			w.source.Revisions("n").Record(func() func(context.Context, revision.Revision) {
+				return func(_ context.Context, rev revision.Revision) { delayed = append(delayed, rev) }
+			})
+			if revoke(w); c.restarts {
+				w.must(r.Close())
+				r = w.open()
+			}
+			if got := w.refusals(r); got != 3 {
+				t.Fatalf("%d refusals before the failover", got)
+			}
+			for i := 0; c.healed && i < len(delayed); i++ {
+				r.Learn(delayed[i])
+			}
+			r.Hold()
+			restore(w)
+			r.Restart()
+			w.refusals(r)
+			w.must(r.Close())
+			if r = w.open(); c.then != nil {
+				c.then(w, r)
+			}
+			if got := w.refusals(r); got != c.want {
+				t.Errorf("%d refusals, want %d", got, c.want)
+			}
+		})
 	}
 }

@@ -15,6 +15,9 @@ const (
 	Account  GrantKind = "account"
 )
 
+// GrantKinds lists them.
+var GrantKinds = []GrantKind{Token, CallLink, SIPUser, Account}
+
 // Grant is the state in which a revision has left such a row.
 type Grant struct {
 	Kind GrantKind

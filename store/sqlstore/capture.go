@@ -40,6 +40,10 @@ type images struct {
 	before, after map[string]revision.Row
 }
 
+func newImages(t *revisedTable) *images {
+	return &images{shape: t.currentShape(), before: map[string]revision.Row{}, after: map[string]revision.Row{}}
+}
+
 type selection struct {
 	columns []string
 	tuples  [][]any
@@ -73,7 +77,7 @@ func (c *capture) of(t *revisedTable) *images {
 		c.header = revision.Header{ID: revision.ID(uuid.Must(uuid.NewV7()).String()), At: kept(fault.Clock().Now())}
 	}
 	if c.tables[t] == nil {
-		c.tables[t] = &images{shape: t.currentShape(), before: map[string]revision.Row{}, after: map[string]revision.Row{}}
+		c.tables[t] = newImages(t)
 	}
 	return c.tables[t]
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // Copier keeps in one store a copy of what calls are decided by in another: customers,
@@ -33,6 +35,7 @@ type Copier struct {
 	applied   map[string]int64 // notes that the copy has, with their times
 	paying    []string         // accounts that had open stays when their balances were copied
 	followed  []note           // by the last call of Changes
+	grants    []revision.Grant
 	census    census
 	edits     uint64
 }
@@ -142,6 +145,10 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 		if paying, err = rows(ctx, from, scanID, payingQuery); err != nil {
 			return err
 		}
+		compareGrants, err := c.watchGrants(ctx, to, list)
+		if err != nil {
+			return err
+		}
 		copied, told := 0, time.Now()
 		for i, p := range parts {
 			if _, err := to.ExecContext(ctx, "DELETE FROM "+p.table); err != nil {
@@ -156,6 +163,9 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 			if err := p.insert(ctx, from, telling{to, count}, "", nil); err != nil {
 				return err
 			}
+		}
+		if err := compareGrants(); err != nil {
+			return err
 		}
 		if err := copySounds(ctx, from, to); err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 // Changes copies what has changed since the time that Times gives for changes, and
 // returns how many things did. ErrTooMany asks for All.
 func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int, err error) {
-	c.followed = nil
+	c.followed, c.grants = nil, nil
 	from := since.Add(-c.overlap)
 	edits, counted := c.from.Edits(), c.census
 	if c.from.nearby.Load() && edits == c.edits && !counted.due(now) {
@@ -31,7 +31,14 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 		if counted, err = c.census.with(ctx, source, found, now); err != nil {
 			return err
 		}
+		compareGrants, err := c.watchGrants(ctx, to, found)
+		if err != nil {
+			return err
+		}
 		if err := follow(ctx, source, to, found); err != nil {
+			return err
+		}
+		if err := compareGrants(); err != nil {
 			return err
 		}
 		if slices.ContainsFunc(found, func(n note) bool { return n.entity == prompts }) {
