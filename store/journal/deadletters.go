@@ -2,6 +2,7 @@ package journal
 
 import (
 	"bufio"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -21,7 +22,18 @@ type deadLetter struct {
 }
 
 // deadLetters is the file that they are kept in, one JSON object on a line.
-type deadLetters struct{ path string }
+type deadLetters struct {
+	path    string
+	records map[[sha256.Size]byte]bool // those that it has, once count has read it
+}
+
+func newDeadLetters(path string) deadLetters { return deadLetters{path, map[[sha256.Size]byte]bool{}} }
+
+func (d deadLetters) has(record []byte) bool {
+	return len(record) > 0 && d.records[sha256.Sum256(record)]
+}
+
+func (d deadLetters) index(l deadLetter) { d.records[sha256.Sum256(l.Record)] = true }
 
 // add keeps a record, and returns when it is on the disk.
 func (d deadLetters) add(now time.Time, reason error, text []byte) error {
@@ -31,7 +43,11 @@ func (d deadLetters) add(now time.Time, reason error, text []byte) error {
 	} else {
 		letter.Bytes = text
 	}
-	return appendLine(d.path, letter)
+	err := appendLine(d.path, letter)
+	if err == nil {
+		d.index(letter)
+	}
+	return err
 }
 
 // appendLine adds a letter to a file, and returns when it is on the disk.
@@ -65,7 +81,9 @@ func (d deadLetters) replace(letters []deadLetter) error {
 	defer f.Close()
 	lines := bufio.NewWriter(f)
 	e := json.NewEncoder(lines)
+	clear(d.records)
 	for _, l := range letters {
+		d.index(l)
 		if err := e.Encode(l); err != nil {
 			return err
 		}
@@ -78,7 +96,7 @@ func (d deadLetters) replace(letters []deadLetter) error {
 
 // count is how many there are.
 func (d deadLetters) count() (n int, err error) {
-	err = read(d.path, func(deadLetter) error { n++; return nil })
+	err = read(d.path, func(l deadLetter) error { d.index(l); n++; return nil })
 	return n, err
 }
 

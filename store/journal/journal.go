@@ -139,7 +139,7 @@ func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger
 	if err != nil {
 		return nil, fmt.Errorf("open the journal: %w", err)
 	}
-	j := &Journal{config: c, store: s, guard: g, log: log, dead: deadLetters{filepath.Join(c.Dir, "dead-letters.jsonl")},
+	j := &Journal{config: c, store: s, guard: g, log: log, dead: newDeadLetters(filepath.Join(c.Dir, "dead-letters.jsonl")),
 		clock: clock, logger: logger, wake: make(chan struct{}, 1),
 		pending: tally{}, ahead: tally{}, charges: tally{}, rooms: map[string]string{}, promises: map[store.ParticipantID]Promise{},
 		payers: map[store.ParticipantID]store.AccountID{}, beats: map[int64]time.Time{}}

@@ -36,10 +36,13 @@ func (l deadLetter) id() string {
 	return hex.EncodeToString(hash.Sum(nil)[:8])
 }
 
-// keepDead makes a dead letter of a record.
+// keepDead makes a dead letter of a record, unless the replay after an earlier restore has done so.
 func (j *Journal) keepDead(reason error, text []byte) error {
 	j.letters.Lock()
 	defer j.letters.Unlock()
+	if j.dead.has(text) {
+		return nil
+	}
 	if err := j.dead.add(j.clock.Now(), reason, text); err != nil {
 		return err
 	}

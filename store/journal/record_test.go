@@ -13,7 +13,7 @@ import (
 
 // What cannot be read is put aside as it is, and counted.
 func TestUnreadableRecordsArePutAside(t *testing.T) {
-	d := deadLetters{filepath.Join(t.TempDir(), "dead")}
+	d := newDeadLetters(filepath.Join(t.TempDir(), "dead"))
 	for i, text := range []string{"", "\xff", "{", "null", "a\nb", `{"kind":"from-the-future"}`, strings.Repeat("x", 1<<16)} {
 		_, err := decode([]byte(text))
 		if err == nil {

@@ -139,6 +139,27 @@ func TestConflictIsOneNamedDeadLetter(t *testing.T) {
 	}
 }
 
+func TestASecondRestoreAddsNoDeadLetter(t *testing.T) {
+	t.Parallel()
+	a, b := revising(t)
+	goBack := a.dump()
+	a.setLimits(a.account.ID, 10, false)
+	a.stop()
+	for restores := 1; restores <= 2; restores++ {
+		b.stop()
+		a.must(goBack())
+		direct, err := sqlstore.Open(t.Context(), a.dsn)
+		a.must(err)
+		a.must(errors.Join(direct.SetAccountLimits(t.Context(), store.Scope{}, a.account.ID, 20, 0, false), direct.Close()))
+		b.open()
+		b.run()
+		b.checkpointed()
+		if stats := b.journal.Stats(); stats.Died != 1 || stats.DeadLetters != 1 {
+			t.Fatalf("after %d restores: %+v", restores, stats)
+		}
+	}
+}
+
 func TestHeldReplayLeavesAChangeOut(t *testing.T) {
 	t.Parallel()
 	a, b := revising(t)
