@@ -204,7 +204,8 @@ func TestAgentGetsOneOfferAtATime(t *testing.T) {
 	for range 2 {
 		room := outbound.TwoPartyRoom(f.editAccount(store.AccountEdit{}), "", "here")
 		in := outbound.Invitation{Room: room, To: dialplan.User(support.Name), Over: f.ctx.Done(), Told: func(e store.Ending) { outcomes <- e }}
-		in.OfferTo([]store.SIPUser{f.user("bob")}, func() bool { return false })
+		in.OfferTo([]store.SIPUser{f.user("bob")})
+		in.ClaimBy("", func() bool { return false })
 		_, err := f.dialer().Invite(f.ctx, in)
 		f.must(err)
 	}
@@ -228,4 +229,27 @@ func TestWaitingCallerFailsOver(t *testing.T) {
 		t.Errorf("the queue had %+v, and has %+v", before, after)
 	}
 	f.onBoard("a", activity.Queue(support.ID), 0)
+}
+
+func TestAWaitingCallerIsClaimedOnceAtItsNewNode(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t)
+	support := f.putQueue("support", "200", store.GroupSettings{})
+	f.waitsIn(support).hearsMusic(f.line("bob").handset)
+	toQueue := f.findCall("a", func(c *call.Call) bool { return c.Outgoing() && c.Row.To == "support" })
+	bridge := toQueue.Live().Room
+	f.moveCall(toQueue.Row.ID, "c")
+	waiting := f.onBoard("c", activity.Queue(support.ID), 1)[0].Call
+	claim := func(bridge store.RoomID) bool {
+		return f.nodes["c"].engine.Dialer.Rung(outbound.Rung{Answered: true, Claim: &outbound.Claim{Call: waiting, Bridge: bridge}})
+	}
+	f.eventually("the caller is granted", func() bool {
+		if claim(store.NewRoomID()) {
+			t.Fatal("the agent of another bridge has got the caller")
+		}
+		return claim(bridge)
+	})
+	if claim(bridge) {
+		t.Error("a second agent has got the caller")
+	}
 }

@@ -120,6 +120,14 @@ func (b *Board) Of(p Party) []Dialog {
 	return b.dialogs(b.parties[p.Customer][p.Name])
 }
 
+// NodeOf returns the node that has published a call last.
+func (b *Board) NodeOf(id store.CallID) (_ store.Place, found bool) {
+	b.mu.RLock()
+	defer b.mu.RUnlock()
+	d, found := b.calls[id]
+	return d.Node, found
+}
+
 // OfCustomer returns the dialogs of all of a customer's parties, the oldest first.
 func (b *Board) OfCustomer(c store.CustomerID) []Dialog {
 	b.mu.RLock()

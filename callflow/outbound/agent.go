@@ -9,9 +9,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// OfferTo makes a call to a queue ring some of its agents, for a caller who waits there already. claim is as in ClaimBy.
-func (in *Invitation) OfferTo(agents []store.SIPUser, claim func() bool) {
-	in.Delivery, in.Waiting.covered, in.forked.agents, in.forked.claim = DeliverToAgent, true, agents, claim
+// OfferTo makes a call to a queue ring some of its agents, for a caller who waits there already. It needs ClaimBy too.
+func (in *Invitation) OfferTo(agents []store.SIPUser) {
+	in.Delivery, in.Waiting.covered, in.forked.agents = DeliverToAgent, true, agents
 }
 
 // ringingAgents keeps an agent from being offered two calls at once. Two nodes may both see the agent idle, but each phone is rung by

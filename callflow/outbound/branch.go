@@ -45,9 +45,8 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		if progress.Call, progress.HasStay = r.Call, hasStay.Load(); from == d.node.Place {
 			return d.Rung(progress)
 		}
-		outlives := r.Transfer && progress.Answered
-		wanted, err := sendReport(d, from, progress, outlives)
-		if err != nil && outlives { // the bridge decides instead: it takes one target
+		wanted, err := sendReport(d, from, r, progress)
+		if errors.Is(err, errOrphaned) {
 			orphaned.Store(true)
 			return true
 		}
@@ -87,7 +86,7 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	}
 	if r.Stay != nil {
 		in.forked.takeStay = func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay {
-			if orphaned.Load() { // another node ends it, and the transferee's record covers the call
+			if orphaned.Load() { // another node ends it, and the caller's record covers the call
 				return nil
 			}
 			defer hasStay.Store(true)
@@ -97,20 +96,37 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	return in
 }
 
+// errOrphaned means that an answered call goes on without its fork.
+var errOrphaned = errors.New("the node of the fork is lost")
+
 // sendReport sends a report to the fork at another node. An answer is repeated for as long as that node waits for a silent one,
 // because a short partition breaks the connection. A transfer's is not: the bridge's next focus would call the target again.
-func sendReport(d *Dialer, to store.Place, r Rung, transfer bool) (wanted bool, err error) {
-	timeout := rpcTimeout
-	if transfer {
-		timeout /= 2
-	} else if r.Answered {
-		timeout = call.StallGrace
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+func sendReport(d *Dialer, to store.Place, r Ringing, report Rung) (wanted bool, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), call.StallGrace)
 	defer cancel()
+	send := func(timeout time.Duration) (bool, error) {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		return d.config.Ringers.Rung(ctx, to, report)
+	}
+	timeout := call.StallGrace
+	switch {
+	case !report.Answered:
+		return send(rpcTimeout)
+	case r.Transfer:
+		if wanted, err = send(rpcTimeout / 2); err != nil {
+			err = errOrphaned // the bridge decides instead: it takes one target
+		}
+		return wanted, err
+	case r.Waiting != "":
+		timeout = claimTimeout
+	}
 	for {
-		if wanted, err = d.config.Ringers.Rung(ctx, to, r); err == nil || transfer || !r.Answered {
-			return wanted, err
+		if wanted, err = send(timeout); err == nil {
+			return wanted, nil
+		}
+		if r.Waiting != "" && claimElsewhere(d, to, r) {
+			return false, errOrphaned
 		}
 		select {
 		case <-ctx.Done():

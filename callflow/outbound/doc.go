@@ -13,9 +13,10 @@
 //	attempt.go                    one call until its answer, and the ringing of a carrier
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
 //	ims.go                        the ringing of a call that returns to an S-CSCF
-//	fork.go                       rings all phones of a user, each from its own node
+//	fork.go, branch.go            rings all phones of a user, each from its own node
 //	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place
+//	claim.go                      an answer for a queued or parked caller who has failed over
 //	redirect.go                   follows the 3xx of a phone or a SIP host
 //	remote.go, deflect.go         commands to a phone that rings: answer, and send the call elsewhere
 //	forwarding.go                 applies a user's forwarding, do not disturb and mailbox

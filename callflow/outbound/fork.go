@@ -47,6 +47,8 @@ type Ringing struct {
 	Transfer bool `json:"Transfer,omitempty"`
 	// Answered is set if the caller fails over without this call, which then does not wait for a silent sender.
 	Answered bool `json:"Answered,omitempty"`
+	// Waiting is the Claimable call for which the phone rings, if any.
+	Waiting store.CallID `json:"Waiting,omitempty"`
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -62,6 +64,8 @@ type Rung struct {
 	// Picks is the call of the fork in whose place this one answers, at the node Picker.
 	Picks  store.CallID `json:"Picks,omitempty"`
 	Picker store.Place  `json:"Picker,omitzero"`
+	// Claim is set if the report goes to the new node of a waiting call, which has no fork.
+	Claim *Claim `json:"Claim,omitempty"`
 }
 
 func (r Rung) ending() store.Ending {
@@ -86,7 +90,9 @@ type fork struct {
 	stayTaken atomic.Bool
 	release   func()      // deletes the checkpoint of the stay
 	claim     func() bool // see Invitation.ClaimBy; may be nil
-	concluded call.Latch  // by the winner's final report
+	claiming  sync.Mutex
+	claimant  store.CallID // guarded by claiming
+	concluded call.Latch   // by the winner's final report
 	outcome   store.Ending
 	over      call.Latch // nobody waits for it any more
 
@@ -212,6 +218,7 @@ func (d *Dialer) ringBranches(
 		r := Ringing{
 			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
 			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
+			Waiting: in.forked.waiting,
 		}
 		r.Room.Forward.Hops, r.Answered = in.hops(), in.Waiting.answered || in.forked.claim != nil
 		r.Parallel = in.Parallel || len(branches) > 1
@@ -337,6 +344,9 @@ func (d *Dialer) unringAt(node store.Place, id store.CallID, why signaling.Reaso
 
 // Rung takes the report of a fork's call, and returns whether that call is still wanted.
 func (d *Dialer) Rung(r Rung) (wanted bool) {
+	if r.Claim != nil {
+		return r.Claim.grant(d.node)
+	}
 	if r.Answered && !d.forks.claims(r) {
 		return false
 	}

@@ -118,6 +118,7 @@ type forkedCall struct {
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
 	branch   *Branch         // for a pickup; nil unless a phone is called
 	claim    func() bool     // of the invitation that begins the fork; see Invitation.ClaimBy
+	waiting  store.CallID    // likewise
 	agents   []store.SIPUser // likewise; see Invitation.OfferTo
 }
 

@@ -10,8 +10,10 @@ import (
 const nobody store.CallID = "nobody"
 
 // ClaimBy makes the call to a SIP user depend on a claim. It runs at this node when a phone or a picker answers, and the answer is
-// refused unless it returns true. The call follows no redirect.
-func (in *Invitation) ClaimBy(claim func() bool) { in.forked.claim = claim }
+// refused unless it returns true. The call follows no redirect. waiting is the Claimable call.
+func (in *Invitation) ClaimBy(waiting store.CallID, claim func() bool) {
+	in.forked.waiting, in.forked.claim = waiting, claim
+}
 
 // of returns the fork that a report is for, or nil. The lock is held.
 func (all *forks) of(r Rung) *fork { return all.byCall[cmp.Or(r.Picks, r.Call)] }
@@ -22,7 +24,15 @@ func (all *forks) claims(r Rung) bool {
 	f := all.of(r)
 	needed := f != nil && f.claim != nil && f.winner == ""
 	all.mu.Unlock()
-	return !needed || f.claim()
+	if !needed {
+		return true
+	}
+	f.claiming.Lock() // after a stall, the repetitions of a report arrive together
+	defer f.claiming.Unlock()
+	if f.claimant == "" && f.claim() {
+		f.claimant = r.Call
+	}
+	return f.claimant == r.Call
 }
 
 // conclude returns the outcome of a fork that has stopped waiting. An answer may have been granted in that very moment. Its call

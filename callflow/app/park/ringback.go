@@ -52,7 +52,7 @@ func (p *parked) ringBack(now time.Time) {
 	in.Caller = c.Identity()
 	in.Caller.Headers = nil
 	in.Told = func(e store.Ending) { c.Do(func() { p.ringEnded(string(e.Cause)) }) }
-	in.ClaimBy(func() bool { return c.InTurn(func() error { return p.answered(r, in.Room.ID) }) == nil })
+	in.ClaimBy(c.Row.ID, func() bool { return c.InTurn(func() error { return p.answered(r, in.Room.ID) }) == nil })
 	p.ring, r.until = r, now.Add(p.app.settings(c).RingTime)
 	c.Step("ring-back", "begun", p.state.Parker)
 	c.Flush()
@@ -71,6 +71,15 @@ func (p *parked) answered(r *ringBack, room store.RoomID) error {
 	}
 	r.until = time.Time{}
 	return nil
+}
+
+// ClaimAfterFailover is outbound.Claimable's.
+func (p *parked) ClaimAfterFailover(bridge store.RoomID) bool {
+	granted := p.claim("the ring-back", bridge).Room != nil
+	if granted {
+		p.ring.stopAsAnswered()
+	}
+	return granted
 }
 
 // ringEnded lets the call wait for another park time.

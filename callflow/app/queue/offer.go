@@ -55,7 +55,8 @@ func (w *waiting) offerTo(p *proposal) {
 	}
 	in.Caller, in.Room.AccountID = member.Of(c).Identity.Own(), p.queue.AccountID
 	in.Told = func(store.Ending) { c.Do(func() { w.offerEnded(o) }) }
-	in.OfferTo(o.agents, func() bool { return c.InTurn(func() error { return w.answered(o, in.Room.ID) }) == nil })
+	in.OfferTo(o.agents)
+	in.ClaimBy(c.Row.ID, func() bool { return c.InTurn(func() error { return w.answered(o, in.Room.ID) }) == nil })
 	w.offer, o.began = o, c.Now()
 	if w.offers++; w.offers <= tracedOffers {
 		c.Step("offer", "begun", namesOf(o.agents))
@@ -101,6 +102,15 @@ func (w *waiting) answered(o *offer, bridge store.RoomID) error {
 	w.call.Failover.Save()
 	w.publish()
 	return nil
+}
+
+// ClaimAfterFailover is outbound.Claimable's. The agents whom this node has rung meanwhile stop ringing.
+func (w *waiting) ClaimAfterFailover(bridge store.RoomID) bool {
+	granted := w.state.Overflow == nil && w.answered(w.offer, bridge) == nil
+	if granted && w.offer != nil {
+		w.offer.over.Set()
+	}
+	return granted
 }
 
 // offerEnded gives the caller its turn back.

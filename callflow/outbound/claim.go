@@ -1,0 +1,65 @@
+package outbound
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A caller who waits in a queue or a park slot fails over without the fork that rings for it. A phone that answers meanwhile claims
+// the caller at its new node.
+
+// claimTimeout bounds one report of such an answer, because the caller may fail over while its old node is silent.
+const claimTimeout = time.Second
+
+// Claimable is the part of a waiting call.
+type Claimable interface {
+	call.Part
+	// ClaimAfterFailover reports whether a phone that another node has rung may join the caller's bridge now.
+	ClaimAfterFailover(bridge store.RoomID) bool
+}
+
+// Claim asks for a waiting call. Its JSON is the format between nodes.
+type Claim struct {
+	Call   store.CallID `json:"Call"`
+	Bridge store.RoomID `json:"Bridge"`
+}
+
+// claimElsewhere reports whether the waiting call has left the fork's node, and has been granted to the call that r has rung.
+func claimElsewhere(d *Dialer, fork store.Place, r Ringing) bool {
+	node, found := d.node.Activity.NodeOf(r.Waiting)
+	if !found || node == fork {
+		return false
+	}
+	claim := Claim{r.Waiting, r.Room.ID}
+	if node == d.node.Place {
+		return claim.grant(d.node)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
+	defer cancel()
+	granted, err := d.config.Ringers.Rung(ctx, node, Rung{Call: r.Call, Answered: true, Claim: &claim})
+	return granted && err == nil
+}
+
+// grant runs at the node of the waiting call.
+func (k Claim) grant(n *call.Node) bool {
+	c := n.Calls.Get(k.Call)
+	if c == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), claimTimeout)
+	defer cancel()
+	outcome := make(chan bool, 1)
+	c.Do(func() {
+		waiting, found := call.Find[Claimable](c)
+		outcome <- found && ctx.Err() == nil && c.Active() && waiting.ClaimAfterFailover(k.Bridge)
+	})
+	select {
+	case granted := <-outcome:
+		return granted
+	case <-ctx.Done(): // its turn is blocked until it has failed over
+		return false
+	}
+}
