@@ -127,14 +127,34 @@ func (c *Call) Forwarded() store.CallerIdentity {
 // caller may claim any number. If that is an access number of another customer, the authenticated user or else the called
 // number replaces it.
 func (c *Call) CallerID(name string, customer store.CustomerID) string {
-	if c.Outgoing() || c.Party.Asserted || !strings.ContainsAny(name, "0123456789") {
+	if c.Outgoing() || c.Party.Asserted || name == c.Party.User || !strings.ContainsAny(name, "0123456789") {
 		return name
+	}
+	if claimed, err := lookUpClaimed(c, name); err == nil && (!claimed.ours || claimed.owner == customer) {
+		return name
+	}
+	return cmp.Or(c.Party.User, c.Number.Number)
+}
+
+// claimedNumber is a caller's number that has been looked up. A caller who joins or moves has no audio while it waits for the database.
+type claimedNumber struct {
+	NopPart
+	name  string
+	ours  bool
+	owner store.CustomerID
+}
+
+func lookUpClaimed(c *Call, name string) (*claimedNumber, error) {
+	if claimed, found := Find[*claimedNumber](c); found && claimed.name == name {
+		return claimed, nil
 	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
 	number, err := c.Node.Billing.AuthorizeNumber(ctx, c.Node.Country.Read(name))
-	if errors.Is(err, billing.ErrUnknownNumber) || err == nil && number.CustomerID == customer {
-		return name
+	if err != nil && !errors.Is(err, billing.ErrUnknownNumber) {
+		return nil, err
 	}
-	return cmp.Or(c.Party.User, c.Number.Number)
+	claimed := &claimedNumber{name: name, ours: err == nil, owner: number.CustomerID}
+	c.Attach(claimed)
+	return claimed, nil
 }

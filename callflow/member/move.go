@@ -34,6 +34,7 @@ var (
 // move gives the seat up and locates the room again. A caller whom this node mixes hears the others meanwhile.
 func (r *router) move(cause store.ReleaseCause) {
 	m := r.member
+	r.focusStopped = cause == store.CauseShutdown
 	if m.seat.linger() {
 		r.leavePrevious()
 		m.audio.lingering, m.seat, m.released, m.updates = m.seat, nil, nil, nil

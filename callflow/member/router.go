@@ -48,6 +48,8 @@ type router struct {
 	localOnly bool
 	// seeksMain is set for a callee who has not found its caller in a local conference.
 	seeksMain bool
+	// focusStopped is set if the last focus has shut down, so no link that comes back would bring the conference back.
+	focusStopped bool
 	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
 	displaced time.Time
 	// unheard is as in conference.Admission.
@@ -176,7 +178,7 @@ const lingerTime = 2 * time.Second
 func (r *router) awaitsMain() bool {
 	m := r.member
 	return m.audio.lingering != nil && r.where.Kind == store.KindMain && r.journey.Took(m.call.Now()) < lingerTime &&
-		m.service.config.Locator.MayReturn(*m.room)
+		!r.focusStopped && m.service.config.Locator.MayReturn(*m.room)
 }
 
 // mergeTime is how long after the start of a merge a caller takes the home site for reachable.
@@ -242,10 +244,6 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	account, err := m.service.config.Catalogue.Account(ctx, store.Scope{}, m.room.AccountID)
-	if err != nil {
-		return "account", err
-	}
 	if own := conference.PromptsOf(m.room); own != nil { // this node may mix the caller
 		c.Audio.Fetch(m.room.CustomerID, own...)
 	}
@@ -253,6 +251,10 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	a.Role, a.Muted, a.Traits, a.Standing = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
 	a.CallsPeer = m.callsPeer()
 	if m.Policy().CountsTowardLimit {
+		account, err := m.service.config.Catalogue.Account(ctx, store.Scope{}, m.room.AccountID)
+		if err != nil {
+			return "account", err
+		}
 		a.AccountLimit = account.MaxParticipants
 	}
 	if where.Focus == c.Node.Place {
