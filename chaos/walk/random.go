@@ -32,6 +32,8 @@ type Size struct {
 	Lasts     time.Duration
 	Endpoints int   // of random users; 0: there are none
 	Nodes     []int // of two or more sites
+	// ServiceAddresses is nil if the seed decides.
+	ServiceAddresses *bool
 }
 
 // Random is the scenario of a seed. It has all of the menu but wrong clocks, for which the program must be built in another way. Links,
@@ -44,7 +46,7 @@ func Random(seed uint64, size Size) scenario.Scenario {
 		WAN: wan.Impairment{Delay: 20 * time.Millisecond}, Servers: scenario.Servers{Replica: "b"}, Payments: 3 * time.Second,
 		Pace: 5, Lasts: size.Lasts, Expect: scenario.Expect{Rest: 3 * time.Minute},
 	}
-	w.addCluster(&s, size.Nodes)
+	w.addCluster(&s, size)
 	if size.Endpoints > 0 {
 		s.Users = scenario.Users{Random: size.Endpoints, Prices: 20 * time.Second}
 		w.targets = targetsOf(traffic.Generate(s, seed))
@@ -58,15 +60,18 @@ func Random(seed uint64, size Size) scenario.Scenario {
 	return s
 }
 
-// addCluster gives every other seed service addresses.
-func (w *walker) addCluster(s *scenario.Scenario, nodes []int) {
+// addCluster gives half of the seeds service addresses.
+func (w *walker) addCluster(s *scenario.Scenario, size Size) {
 	var red, blue []scenario.Party
-	for i, n := range nodes {
+	for i, n := range size.Nodes {
 		site := scenario.Site{Name: string(rune('a' + i)), Nodes: n}
 		s.Sites, blue = append(s.Sites, site), append(blue, scenario.Party{Count: 1, Role: history.Speaker, Site: site.Name})
 		red = append(red, scenario.Party{Count: max(1, 2-i/2), Role: history.Speaker, Site: site.Name})
 	}
-	if s.ServiceAddresses = w.random.IntN(2) == 0; s.ServiceAddresses {
+	if s.ServiceAddresses = w.random.IntN(2) == 0; size.ServiceAddresses != nil {
+		s.ServiceAddresses = *size.ServiceAddresses
+	}
+	if s.ServiceAddresses {
 		s.Expect.After = map[scenario.Kind]time.Duration{}
 		for _, kind := range []scenario.Kind{scenario.Kill, scenario.PowerCut, scenario.Freeze, scenario.Disk, scenario.Part, scenario.Expire} {
 			s.Expect.After[kind] = addressLease

@@ -131,3 +131,21 @@ faults:
 		t.Errorf("%v:\n%s", short.Validate(), short)
 	}
 }
+
+func TestServiceAddressesAreChosenByTheSeedOrTheUser(t *testing.T) {
+	chosen := 0
+	for seed := range uint64(100) {
+		size := Size{Lasts: time.Minute, Nodes: []int{3, 1}}
+		bySeed := Random(seed, size)
+		if bySeed.ServiceAddresses {
+			chosen++
+		}
+		size.ServiceAddresses = new(!bySeed.ServiceAddresses)
+		if s := Random(seed, size); s.ServiceAddresses == bySeed.ServiceAddresses || !reflect.DeepEqual(s.Faults, bySeed.Faults) {
+			t.Errorf("seed %d:\n%s\nand with the other choice:\n%s", seed, bySeed, s)
+		}
+	}
+	if chosen < 30 || chosen > 70 {
+		t.Errorf("%d of 100 seeds have service addresses", chosen)
+	}
+}

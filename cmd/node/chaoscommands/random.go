@@ -17,6 +17,7 @@ import (
 
 func randomCommand() *cobra.Command {
 	var f runFlags
+	var addresses bool
 	minutes, endpoints, nodes, tries := 5, 24, []int{3, 1}, 0
 	cmd := &cobra.Command{
 		Use:   "random",
@@ -44,6 +45,9 @@ shortest that still breaks one of the same promises is saved as a file for concl
 				f.seed = uint64(time.Now().Unix())
 			}
 			size := walk.Size{Lasts: time.Duration(minutes) * time.Minute, Endpoints: endpoints, Nodes: nodes}
+			if cmd.Flags().Changed("service-addresses") {
+				size.ServiceAddresses = &addresses
+			}
 			return f.random(cmd, walk.Random(f.seed, size), tries)
 		},
 	}
@@ -53,6 +57,7 @@ shortest that still breaks one of the same promises is saved as a file for concl
 	cmd.Flags().IntVar(&minutes, "minutes", minutes, "`MINUTES` of calls and faults")
 	cmd.Flags().IntVar(&endpoints, "endpoints", endpoints, "`NUMBER` of random users' phones and outside parties; 0: only callers in rooms")
 	cmd.Flags().IntSliceVar(&nodes, "nodes", nodes, "`NUMBERS` of nodes, one for each site")
+	cmd.Flags().BoolVar(&addresses, "service-addresses", false, "give the nodes service addresses, or with =false none; else the seed decides")
 	cmd.Flags().IntVar(&tries, "shrink", 6, "how many shorter `RUNS` to try when a promise is broken")
 	return cmd
 }
