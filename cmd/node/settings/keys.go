@@ -94,7 +94,7 @@ func keys() []key {
 			func(c *server.Config) *string { return &c.Public }),
 		text(sectionNetwork, "rtp",
 			"`FROM-TO`: RTP port range on the hosts of sip. Calls share the ports: 8 are enough for audio, unless gateways send all calls "+
-				"from one port. Video needs 16",
+				"from one port. Video needs 16, and over 64 for SIP phones",
 			func(c *server.Config) *string { return &c.RTP }),
 		text(sectionNetwork, "http", "`HOST:PORT` for the API, the portal, health checks and metrics",
 			func(c *server.Config) *string { return &c.HTTP }),
