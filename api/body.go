@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -117,91 +116,4 @@ func checkEncoding(text []byte) error {
 		at += size
 	}
 	return nil
-}
-
-// checkTokens looks through valid JSON for what Go takes without a word: names that are
-// there twice, of which the last would count, and letters that cannot be kept.
-func checkTokens(text []byte) error {
-	r := tokenReader{tokens: json.NewDecoder(bytes.NewReader(text)), all: text}
-	r.tokens.UseNumber()
-	return r.value(0)
-}
-
-type tokenReader struct {
-	tokens *json.Decoder
-	all    []byte
-}
-
-// value reads one value with all that is in it.
-func (r tokenReader) value(depth int) error {
-	token, err := r.tokens.Token()
-	if err != nil {
-		return err
-	}
-	switch v := token.(type) {
-	case string:
-		return r.checkText(v)
-	case json.Number:
-		if _, err := v.Float64(); err != nil {
-			return fmt.Errorf("the number %s is too large", problem.Excerpt(v.String()))
-		}
-	}
-	opening, ok := token.(json.Delim)
-	if !ok {
-		return nil
-	}
-	if depth == maxDepth {
-		return fmt.Errorf("objects and arrays are nested more than %d deep", maxDepth)
-	}
-	seen := map[string]bool{}
-	for r.tokens.More() {
-		if opening == '{' {
-			if err := r.name(seen); err != nil {
-				return err
-			}
-		}
-		if err := r.value(depth + 1); err != nil {
-			return err
-		}
-	}
-	_, err = r.tokens.Token() // what closes it
-	return err
-}
-
-// name reads a name of an object.
-func (r tokenReader) name(seen map[string]bool) error {
-	token, err := r.tokens.Token()
-	if err != nil {
-		return err
-	}
-	name, _ := token.(string)
-	if seen[folded(name)] {
-		return fmt.Errorf("the name %q appears twice in one object; remove one", problem.Excerpt(name))
-	}
-	seen[folded(name)] = true
-	return r.checkText(name)
-}
-
-// checkText refuses letters that no database keeps as they are.
-func (r tokenReader) checkText(word string) error {
-	if strings.ContainsRune(word, 0) {
-		return fmt.Errorf("%q contains a NUL character; remove it", problem.Excerpt(word))
-	}
-	if strings.ContainsRune(word, utf8.RuneError) && !bytes.ContainsRune(r.all, utf8.RuneError) && !bytes.Contains(bytes.ToLower(r.all), []byte(`\ufffd`)) {
-		return fmt.Errorf(`%q contains an unpaired surrogate, such as \udcfc; decode the text before you send it`, problem.Excerpt(word))
-	}
-	return nil
-}
-
-// folded is the same for all names that Go reads into one field, whatever their case.
-func folded(name string) string {
-	return strings.Map(func(letter rune) rune {
-		for {
-			next := unicode.SimpleFold(letter)
-			if next <= letter {
-				return next
-			}
-			letter = next
-		}
-	}, name)
 }

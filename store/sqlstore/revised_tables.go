@@ -134,17 +134,22 @@ func (s shape) read(p *pipeline, columns []string, tuples [][]any, suffix string
 
 func (s shape) each(p *pipeline, columns []string, tuples [][]any, suffix string, found func(address string, row revision.Row)) {
 	for condition, args := range p.matchingTuples(columns, tuples) {
-		p.query(func(r scanner) error {
-			row := make(revision.Row, len(s.Columns))
-			targets := make([]any, len(row))
-			for i := range row {
-				targets[i] = &row[i]
-			}
-			if err := r.Scan(targets...); err != nil {
-				return err
-			}
-			found(s.addressOf(row), row)
-			return nil
-		}, "SELECT "+strings.Join(s.Columns, ", ")+" FROM "+s.name+" WHERE "+condition+suffix, args...)
+		s.where(p, condition+suffix, args, found)
 	}
+}
+
+// where adds a query for the rows that meet a condition.
+func (s shape) where(p *pipeline, condition string, args []any, found func(address string, row revision.Row)) {
+	p.query(func(r scanner) error {
+		row := make(revision.Row, len(s.Columns))
+		targets := make([]any, len(row))
+		for i := range row {
+			targets[i] = &row[i]
+		}
+		if err := r.Scan(targets...); err != nil {
+			return err
+		}
+		found(s.addressOf(row), row)
+		return nil
+	}, "SELECT "+strings.Join(s.Columns, ", ")+" FROM "+s.name+" WHERE "+condition, args...)
 }

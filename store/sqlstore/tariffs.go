@@ -127,7 +127,7 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 		all = append(all, rateRow(r))
 	}
 	return s.transact(ctx, "put rates", func(q tx) error {
-		q.watchRateList(ctx, all)
+		q.watchRateList(ctx, list, all)
 		if err := enter(ctx, q, nil, store.RateList(list)); err != nil {
 			return err
 		}
@@ -151,33 +151,52 @@ func (t tx) watchRate(ctx context.Context, r store.Rate) {
 	t.watchAll(ctx, "tariff_rate", rateKeyColumns, [][]any{{r.TariffID, r.Service, micros(r.From), r.Prefix}})
 }
 
-// watchRateList is watch for rows of one tariff that are written whole, and so need not be read again. A long list reads the tariff
-// once: without fresh statistics, PostgreSQL may scan it for each part of the keys.
-func (t tx) watchRateList(ctx context.Context, list [][]any) {
+// watchRateList is watch for rates of one tariff whose rows are written whole, and so need not be read again.
+func (t tx) watchRateList(ctx context.Context, list []store.Rate, written [][]any) {
 	c := t.capture
 	if c == nil || c.inherited {
 		return
 	}
 	rows := c.of(revised("tariff_rate"))
-	var keys [][]any
-	for _, row := range list {
+	for _, row := range written {
 		address := rows.addressOf(clean(row))
-		rows.after[address], keys = row, append(keys, rows.keyOf(row))
-		if len(c.fields) <= maxFieldRows {
+		if rows.after[address] = row; len(c.fields) <= maxFieldRows {
 			c.fields[address] = revision.Fields{revision.Whole}
 		}
 	}
-	columns := rows.keyColumns
-	if len(keys) > maxFieldRows {
-		columns, keys = columns[:1], [][]any{keys[0][:1]}
+	byService := map[store.Service][]store.Rate{}
+	for _, r := range list {
+		byService[r.Service] = append(byService[r.Service], r)
 	}
 	p := &pipeline{manyRows: t.manyRows}
-	rows.each(p, columns, keys, "", func(address string, row revision.Row) {
-		if rows.after[address] != nil {
-			rows.before[address] = row
-		}
-	})
+	for _, part := range byService {
+		condition, args := aroundRates(part)
+		rows.where(p, condition, args, func(address string, row revision.Row) {
+			if rows.after[address] != nil {
+				rows.before[address] = row
+			}
+		})
+	}
 	c.failed = t.session.precede(ctx, p)
+}
+
+// aroundRates selects at least some rates of one tariff and service. Its ranges bound the scan: without fresh statistics, PostgreSQL
+// reads the whole tariff for a list of prefixes.
+func aroundRates(list []store.Rate) (condition string, args []any) {
+	var prefixes []string
+	var times []int64
+	for _, r := range list {
+		prefixes, times = append(prefixes, r.Prefix), append(times, micros(r.From))
+	}
+	if len(list) <= maxFieldRows {
+		condition, args = among("prefix", prefixes)
+		condition += " AND "
+	}
+	n := len(args)
+	condition += fmt.Sprintf("tariff_id = $%d AND service = $%d AND prefix BETWEEN $%d AND $%d AND begins_at BETWEEN $%d AND $%d",
+		n+1, n+2, n+3, n+4, n+5, n+6)
+	return condition, append(args, list[0].TariffID, list[0].Service, slices.Min(prefixes), slices.Max(prefixes),
+		slices.Min(times), slices.Max(times))
 }
 
 func (s *Store) DeleteRate(ctx context.Context, r store.Rate) error {
