@@ -118,6 +118,11 @@ func (a *alarms) node(s v1.SiteDetail, n v1.NodeDetail) {
 		a.add(false, site, name, time.Time{}, fmt.Sprintf("Speech recognition fails at node %s: %s.", name, problem),
 			"Check the recognizer, and the node's settings recognizer and recognizer-fallback.")
 	}
+	if lost := n.LostRevocations; lost != "" {
+		a.add(true, site, name, time.Time{}, fmt.Sprintf("Node %s enforces changes that the database has lost: %s.", name, lost),
+			"They return when the node that made them has replayed its journal. If that is lost, repeat them within a day. "+
+				"To undo one, repeat it first, and wait until this alarm omits it.")
+	}
 	if n.DeadLetters > 0 {
 		a.add(false, site, name, time.Time{},
 			fmt.Sprintf("The database has permanently rejected %d journal records of node %s.", n.DeadLetters, name),

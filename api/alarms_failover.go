@@ -87,7 +87,8 @@ func lostSpan(span losses.Span, sites []v1.SiteDetail) v1.Alarm {
 		a.Do = "Start the stopped nodes with their original disks. " + a.Do
 	}
 	if len(span.Lost()) > 0 {
-		a.Do += "The losses named here are the exception: find them in the audit trail by their time, and repeat those that you want. "
+		a.Do += "The losses named here are the exception: repeat those that you want. The audit trail has the dead letters' changes, " +
+			"but none that were lost with a disk. "
 	}
 	a.Do += "Repeat changes that were made in SQL or through a node of an older release. Then: conclave cluster alarms --acknowledge"
 	return a

@@ -32,6 +32,15 @@ func TestAlarmAndReconciliationNameALostDisk(t *testing.T) {
 	}
 }
 
+func TestAnAlarmNamesLostRevocations(t *testing.T) {
+	n := v1.NodeDetail{NodeStatus: v1.NodeStatus{Store: "ok", LostRevocations: `the removal of token "old"`}}
+	n.Alive, n.Node.Node = true, "b1"
+	list := alarmsOf([]v1.SiteDetail{{Members: []v1.NodeDetail{n}}})
+	if len(list) != 1 || !list[0].Severe || !strings.Contains(list[0].What, n.LostRevocations) {
+		t.Errorf("%+v", list)
+	}
+}
+
 func TestARefusedDatabaseIsNoOutage(t *testing.T) {
 	for problem, want := range map[string]string{v1.StoreSuperseded: "former primary", v1.StoreReadOnly: "read-only",
 		v1.StoreOldSchema: "lacks tables", v1.StoreReplaying: "replayed", v1.StoreHeld: "held"} {

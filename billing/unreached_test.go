@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/losses"
 	"github.com/conclave-voice/conclave/store/money"
 )
 
@@ -85,6 +86,13 @@ func TestTheAuditFindsABilledOutage(t *testing.T) {
 	audit, err := w.db.Audit(t.Context())
 	if w.must(err); len(audit.Wrong) != 1 || audit.Wrong[0].What != "outage" || audit.Wrong[0].Says != w.xdrs()[0].Amount {
 		t.Errorf("found %+v", audit.Wrong)
+	}
+	// The heartbeats are lost with a disk, and another node's copy shows how long the node has lived.
+	for i, lived := range []time.Duration{time.Minute, 2 * time.Minute} {
+		w.must(w.db.Checkpoints().RecordCopy(t.Context(), losses.Copy{Node: w.run.Node, From: saved, Until: saved.Add(lived)}))
+		if audit, err = w.db.Audit(t.Context()); err != nil || len(audit.Wrong) != 1-i {
+			t.Errorf("with a copy of %v: %+v, %v", lived, audit.Wrong, err)
+		}
 	}
 }
 

@@ -53,6 +53,8 @@ type NodeStatus struct {
 	OfflineCreditStays int         `json:"offlineCreditStays,omitempty" doc:"Stays that hold offline credit now"`
 	StoreProblem       string      `json:"storeProblem,omitempty" enum:"superseded,read-only,old-schema,replaying,held" doc:"Why a reachable database is not used"`
 
+	LostRevocations string `json:"lostRevocations,omitempty" doc:"Revocations that the database has lost, and that this node still enforces"`
+
 	OverloadRefusals Occurrences `json:"overloadRefusals,omitzero" doc:"New calls refused with 503 for overload in the last 5 minutes"`
 
 	Time       time.Time   `json:"time,omitzero" doc:"The node's clock"`

@@ -231,8 +231,8 @@ func (r *Reader) TokenByHash(ctx context.Context, hash string) (store.APIToken, 
 		return s.TokenByHash(ctx, hash)
 	})
 	if errors.Is(err, store.ErrNotFound) { // the database may know of a revocation whose node this one cannot reach
-		if _, err := r.replica.cache.Load().TokenByHash(ctx, hash); err == nil {
-			r.replica.revocations.missed(hash, r.replica.clock.Now())
+		if copied, err := r.replica.cache.Load().TokenByHash(ctx, hash); err == nil {
+			r.replica.revocations.missed(copied, r.replica.clock.Now())
 		}
 	}
 	return t, err

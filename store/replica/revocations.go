@@ -55,10 +55,10 @@ func (v *revocations) copied(grants []revision.Grant, now time.Time) {
 }
 
 // missed takes a token that the database lacks, although the replica still has it.
-func (v *revocations) missed(hash string, now time.Time) {
+func (v *revocations) missed(t store.APIToken, now time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	grants := []revision.Grant{{Kind: revision.Token, Key: hash, Revoked: true}}
+	grants := []revision.Grant{{Kind: revision.Token, Key: t.Hash, Name: t.Name, Revoked: true}}
 	v.recent.add(grants, 0, now)
 	v.observe(grants, now)
 }

@@ -184,6 +184,9 @@ func TestRevocationsWithoutRevisionsOutlastAFailover(t *testing.T) {
 			if got := w.refusals(r); got != c.want {
 				t.Errorf("%d refusals, want %d", got, c.want)
 			}
+			if named := r.LostRevocations(); strings.Count(named, "the ") != c.want || strings.Contains(named, `""`) {
+				t.Errorf("the alarm names %s", named)
+			}
 		})
 	}
 }

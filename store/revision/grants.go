@@ -22,6 +22,8 @@ var GrantKinds = []GrantKind{Token, CallLink, SIPUser, Account}
 type Grant struct {
 	Kind GrantKind
 	Key  string // a token's hash, a user's former SHA-256 digest, or else the id
+	// Name is the one that operators know the row by, and Realm a user's.
+	Name, Realm string `json:",omitempty"`
 	// Revoked: the row is removed, or the account is blocked.
 	Revoked bool `json:",omitempty"`
 	// New: the user did not exist before. Its key is its digest, which one that was just removed may have had.
@@ -42,15 +44,17 @@ func Grants(tables []Table) (grants []Grant) {
 		text := func(r Row, column string) string { s, _ := value(r, column).(string); return s }
 		for _, c := range t.Changes {
 			differs := func(column string) bool { return value(c.Before, column) != value(c.After, column) }
+			name := text(c.Row(), "name")
 			switch kind := GrantKind(t.Name); {
 			case kind == Token && c.Before != nil && differs("hash"):
-				grants = append(grants, Grant{Kind: kind, Key: text(c.Before, "hash"), Revoked: true})
+				grants = append(grants, Grant{Kind: kind, Name: name, Key: text(c.Before, "hash"), Revoked: true})
 			case kind == CallLink && c.After == nil:
-				grants = append(grants, Grant{Kind: kind, Key: text(c.Before, "id"), Revoked: true})
+				grants = append(grants, Grant{Kind: kind, Name: name, Key: text(c.Before, "id"), Revoked: true})
 			case kind == Account && c.Before != nil && differs("blocked"):
-				grants = append(grants, Grant{Kind: kind, Key: text(c.Before, "id"), Revoked: value(c.After, "blocked") != int64(0)})
+				grants = append(grants, Grant{Kind: kind, Name: name, Key: text(c.Before, "id"), Revoked: value(c.After, "blocked") != int64(0)})
 			case kind == SIPUser && differs("ha1_sha256"):
 				g := Grant{Kind: kind, Revoked: c.After == nil, New: c.Before == nil,
+					Name: text(c.Row(), "username"), Realm: text(c.Row(), "realm"),
 					HA1MD5: text(c.After, "ha1_md5"), HA1SHA256: text(c.After, "ha1_sha256")}
 				g.Key = cmp.Or(text(c.Before, "ha1_sha256"), g.HA1SHA256)
 				grants = append(grants, g)

@@ -40,6 +40,7 @@ var checks = []struct{ what, statement string }{
 		kind = 'adjustment' AND (xdr_id <> '' AND book = 'revenue' OR xdr_id = '' AND (book = 'adjustments' OR book = 'payments' AND amount <= 0)))
 		ORDER BY id LIMIT $1`},
 	// Only a later run proves that all heartbeats of a run have been delivered. The tolerance is twice store.MaxHeartbeat.
+	// Where they are lost with a disk, the copies of its charges show how long the node has lived.
 	{"outage", `SELECT xdr.account_id, xdr.id, CASE WHEN corrected_at = 0 THEN xdr.amount ELSE corrected_amount END, 0 FROM xdr
 		JOIN participant AS stay ON stay.id = xdr.id
 		JOIN node_run AS run ON run.node = stay.ingress_node AND run.incarnation = stay.incarnation
@@ -47,6 +48,8 @@ var checks = []struct{ what, statement string }{
 		AND EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = run.node AND later.incarnation > run.incarnation)
 		AND CASE WHEN corrected_at = 0 THEN xdr.ended_at ELSE corrected_ended_at END - 10000000 >
 			CASE WHEN joined_steady <> 0 AND heartbeat_steady <> 0 THEN joined_at + heartbeat_steady - joined_steady ELSE heartbeat_at END
+		AND NOT EXISTS (SELECT 1 FROM journal_copy WHERE journal_copy.node = run.node
+			AND CASE WHEN corrected_at = 0 THEN xdr.ended_at ELSE corrected_ended_at END BETWEEN copied_from AND copied_until + 10000000)
 		ORDER BY xdr.id LIMIT $1`},
 }
 

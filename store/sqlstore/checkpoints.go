@@ -8,7 +8,6 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/losses"
-	"github.com/conclave-voice/conclave/store/revision"
 )
 
 // Checkpoints keeps how far the database has each node's journal.
@@ -120,11 +119,10 @@ func (c Checkpoints) Abandoned(ctx context.Context, j store.JournalID, silent ti
 	return abandoned, err
 }
 
-// RecordCopy records that the database has a node's charges of a period.
+// RecordCopy records that the database has a node's charges of a period. The row stays, because [Store.Audit] needs it.
 func (c Checkpoints) RecordCopy(ctx context.Context, delivered losses.Copy) error {
 	return c.s.pipelined(ctx, "record the copied charges of node "+delivered.Node, func(r runner) error {
 		p := c.s.newPipeline()
-		p.exec("DELETE FROM journal_copy WHERE copied_until < $1", micros(delivered.From.Add(-revision.Lifetime)))
 		p.insert("journal_copy", "node, holder, copied_from, copied_until",
 			"ON CONFLICT (node, holder, copied_from) DO UPDATE SET copied_until = excluded.copied_until",
 			[][]any{{delivered.Node, delivered.Holder, micros(delivered.From), micros(delivered.Until)}})

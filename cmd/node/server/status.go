@@ -24,7 +24,7 @@ func (n *Node) status() v1.NodeStatus {
 	if age, copied := n.replica.Age(); copied {
 		s.CopyAgeSeconds = age.Seconds()
 	}
-	s.Unencrypted = n.unencrypted()
+	s.Unencrypted, s.LostRevocations = n.unencrypted(), n.replica.LostRevocations()
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
 	s.Recordings, s.RecognizerProblem = n.copies.status(), n.stt.Recognizer.Problem()
