@@ -13,8 +13,8 @@ const (
 	strayTimeout = 3 * time.Second
 	// arrivalTime is how long the calls of a service address may take to follow it to this node.
 	arrivalTime = 10 * time.Second
-	// strayPollInterval is how often a waiting request looks for its dialog.
-	strayPollInterval = 50 * time.Millisecond
+	// strayPollInterval is how often a waiting request looks for its dialog here, and strayAskInterval at the other nodes.
+	strayPollInterval, strayAskInterval = 50 * time.Millisecond, 400 * time.Millisecond
 )
 
 // StrayRequest is a request that has arrived at another node than its dialog's. Its JSON is the format between nodes.
@@ -51,10 +51,7 @@ func (s *Strays) search(t *serverTx) {
 	e := s.endpoint
 	ctx, cancel := context.WithTimeout(e.tasks.calls, strayTimeout)
 	defer cancel()
-	found := e.config.Elsewhere(ctx, StrayRequest{
-		Method: t.method, CallID: t.callID, LocalTag: t.to.param("tag"), RemoteTag: t.from.param("tag"),
-		Reason: reasonOf(t.message), Encrypted: nameOf(t.flow).Encrypted(),
-	})
+	found := s.isElsewhere(ctx, t)
 	if found && t.method == "BYE" {
 		t.reject(200, "")
 		return
@@ -67,6 +64,27 @@ func (s *Strays) search(t *serverTx) {
 	default:
 		t.reject(481, "")
 	}
+}
+
+// isElsewhere reports whether another node has the request's dialog. No node has that of a call which is about to fail over, so a
+// re-INVITE or a session refresh waits for one.
+func (s *Strays) isElsewhere(ctx context.Context, t *serverTx) bool {
+	e := s.endpoint
+	r := StrayRequest{
+		Method: t.method, CallID: t.callID, LocalTag: t.to.param("tag"), RemoteTag: t.from.param("tag"),
+		Reason: reasonOf(t.message), Encrypted: nameOf(t.flow).Encrypted(),
+	}
+	for !e.config.Elsewhere(ctx, r) {
+		if t.method != "INVITE" && t.method != "UPDATE" || e.dialogs.find(r.CallID, r.LocalTag) != nil {
+			return false
+		}
+		select {
+		case <-e.config.Clock.After(strayAskInterval):
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
 }
 
 // await returns the request's dialog, or nil. It waits for it if the request has come to a service address that is new here.

@@ -32,6 +32,33 @@ func TestRequestAtAnotherNode(t *testing.T) {
 	p.expect("BYE", 481)
 }
 
+// A 481 would end the call. The dialog is restored when the request has looked for it once.
+func TestARefreshWaitsForTheFailoverOfItsDialog(t *testing.T) {
+	t.Parallel()
+	for sameNode, want := range map[bool]int{true: 200, false: 500} {
+		h, missed := newAnswering(), make(chan struct{}, 100)
+		lost, next := serve(t, Config{}, h), serve(t, Config{}, newAnswering())
+		asked := serve(t, Config{Elsewhere: func(_ context.Context, r StrayRequest) bool {
+			defer func() { missed <- struct{}{} }()
+			return next.Strays.Serve(r)
+		}}, newAnswering())
+		p := newPeer(t, address0(lost, "udp"))
+		p.call()
+		state := wait(t, h.dialogs, "the dialog").State()
+		p.wire.(*udpWire).to = address0(asked, "udp")
+		p.ask("UPDATE", "")
+		wait(t, missed, "the first search")
+		successor := next
+		if sameNode {
+			successor = asked
+		}
+		if _, err := successor.Restore(t.Context(), state, newRecorder()); err != nil {
+			t.Fatal(err)
+		}
+		p.expect("UPDATE", want)
+	}
+}
+
 // A NAT may let a late copy through, and that would undo the offer of the node that has the call by then.
 func TestAnAbandonedReinviteIsNotRetransmitted(t *testing.T) {
 	t.Parallel() // it waits for a transaction's timeout
