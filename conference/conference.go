@@ -155,6 +155,9 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	if !c.leaveBy.IsZero() {
 		return nil, ErrEpochOver
 	}
+	if a.Standing == nil && !a.Traits.Program && c.transfer.awaitsTransferee(c.roster) { // the target would talk to the transferor
+		return nil, ErrGone
+	}
 	if a.Standing == nil || a.Newcomer { // who returns had its place
 		if err := c.roster.Admits(a.Role); err != nil {
 			return nil, err

@@ -64,6 +64,12 @@ func (t *transfer) isOf(a *Attempt) bool {
 	return t != nil && a != nil && t.ID == a.ID && t.Transferor == a.Transferor
 }
 
+// awaitsTransferee reports whether only the transferor has brought the transfer to this focus so far. t may be nil.
+func (t *transfer) awaitsTransferee(r *roster.Roster) bool {
+	return t != nil && r.Transferring() && !t.redialAt.IsZero() &&
+		!slices.ContainsFunc(r.Members(), func(m *roster.Member) bool { return m.ID != t.Transferor })
+}
+
 // stopRinging cancels the call to the target, unless that is answered. t may be nil.
 func (t *transfer) stopRinging() {
 	if t != nil && t.ringing != nil {
@@ -184,7 +190,7 @@ func (c *Conference) redialTarget(r *roster.Roster, now time.Time) {
 	if !r.Transferring() || t.redialAt.IsZero() || now.Before(t.redialAt) {
 		return
 	}
-	if slices.ContainsFunc(r.Members(), func(m *roster.Member) bool { return m.ID != t.Transferor }) {
+	if !t.awaitsTransferee(r) {
 		t.redialAt = time.Time{}
 		c.callTarget(r, t, false)
 	}

@@ -1,8 +1,10 @@
 package conference
 
 import (
+	"errors"
 	"testing"
 
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -38,5 +40,36 @@ func TestRecallAfterAFailedTransfer(t *testing.T) {
 		if cause := transferee.released(t).Cause; cause != store.CauseBusy || len(calls) > 0 {
 			t.Errorf("user %q: released with %s, and %d more calls", user, cause, len(calls))
 		}
+	}
+}
+
+func TestATargetWaitsForTheTransfereeAtANewFocus(t *testing.T) {
+	h := newHall(t, func(c *Config, room *store.Room) { room.Pair, c.CallOut = true, func(CallOut) {} })
+	transferee, transferor := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
+	h.epoch = 100
+	h.supersede(store.KindMain, h.epoch)
+	transferee.released(t)
+	transferor.released(t)
+	<-transferor.seat.Conference().closed
+	rejoin := func(g *guest, role store.Role) (err error) {
+		g.seat, err = h.host.Admit(t.Context(), Admission{Room: h.room, Role: role, Participant: g.id, Kind: store.KindMain, Epoch: h.epoch,
+			Standing: &roster.Standing{Role: role, Open: true, Connected: true}, Transfer: &Attempt{ID: 1, Transferor: transferor.id, To: "cat"}})
+		if err != nil {
+			return err
+		}
+		return g.seat.Enter(g.port, nil)
+	}
+	if err := rejoin(&transferor, store.RoleSpeaker); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := h.admit(store.RoleSpeaker); !errors.Is(err, ErrGone) {
+		t.Fatalf("the target meets the transferor alone: %v", err)
+	}
+	if err := rejoin(&transferee, store.RoleModerator); err != nil {
+		t.Fatal(err)
+	}
+	h.join(store.RoleSpeaker)
+	if cause := transferor.released(t).Cause; cause != store.CauseLeft {
+		t.Errorf("the transferor is released with %s", cause)
 	}
 }
