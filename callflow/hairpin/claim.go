@@ -35,6 +35,17 @@ func InBridge(c *call.Call, f func(*member.Member) error) error {
 	})
 }
 
+// Bridge returns that of a hairpin's inbound call. It fails while the caller is failing over, because a phone would ring in vain.
+func Bridge(c *call.Call) (room store.Room, err error) {
+	err = InBridge(c, func(m *member.Member) error {
+		if room = *m.Room(); m.State().PeerLost {
+			return ErrNoBridge
+		}
+		return nil
+	})
+	return room, err
+}
+
 // NewAttempt returns a transfer that replaces a hairpin in its bridge.
 func NewAttempt(m *member.Member) *conference.Attempt {
 	return &conference.Attempt{ID: 1 + rand.Uint32N(math.MaxUint32), Transferor: m.Participant(), Account: m.Room().AccountID}

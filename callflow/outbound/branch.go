@@ -121,8 +121,10 @@ func sendReport(d *Dialer, to store.Place, r Ringing, report Rung) (wanted bool,
 	case r.Waiting != "":
 		timeout = claimTimeout
 	}
-	for {
-		if wanted, err = send(timeout); err == nil {
+	for first := true; ; first = false {
+		// A node that has stalled refuses while its waiting caller rejoins, or is at another node.
+		wanted, err = send(timeout)
+		if node, waits := d.node.Activity.NodeOf(r.Waiting); err == nil && (wanted || !waits || first && node == to) {
 			return wanted, nil
 		}
 		if r.Waiting != "" && claimElsewhere(d, to, r) {

@@ -17,15 +17,16 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// successor is the only node that responds. It grants one claim.
+// successor grants one claim. The other nodes are silent until they thaw, and then refuse.
 type successor struct {
 	Ringers
 	node   store.Place
 	grants Claim
+	thaw   time.Time
 }
 
 func (s successor) Rung(ctx context.Context, to store.Place, r Rung) (bool, error) {
-	if to != s.node {
+	if to != s.node && time.Now().Before(s.thaw) {
 		<-ctx.Done()
 		return false, ctx.Err()
 	}
@@ -33,17 +34,21 @@ func (s successor) Rung(ctx context.Context, to store.Place, r Rung) (bool, erro
 }
 
 func TestAnAnswerFollowsItsWaitingCaller(t *testing.T) {
-	for bridge, connected := range map[store.RoomID]bool{"bridge": true, "another": false} {
+	for _, c := range []struct {
+		bridge    store.RoomID
+		stall     time.Duration
+		connected bool
+	}{{"bridge", time.Hour, true}, {"bridge", time.Second, true}, {"another", time.Hour, false}} {
 		synctest.Test(t, func(t *testing.T) {
-			next := successor{node: store.Place{Site: "a", Node: "a-2"}, grants: Claim{"waiting", "bridge"}}
+			next := successor{node: store.Place{Site: "a", Node: "a-2"}, grants: Claim{"waiting", "bridge"}, thaw: time.Now().Add(c.stall)}
 			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: next})
-			time.AfterFunc(1500*time.Millisecond, func() {
-				moved := activity.Dialog{Party: activity.Party{Name: "queue"}, Call: "waiting"}
-				d.node.Activity.Learn(next.node, feed.Page[activity.Dialog]{Restart: true, Items: []activity.Dialog{moved}})
-			})
-			r := Ringing{Call: "agent", Room: store.Room{ID: bridge}, Answered: true, Waiting: "waiting"}
-			if why := d.branchInvitation(store.Place{Site: "a", Node: "a-1"}, r, func(*Rung) {}).forked.refusal(); (why == nil) != connected {
-				t.Errorf("the answer for %s is refused with %v", bridge, why)
+			old := store.Place{Site: "a", Node: "a-1"}
+			waiting := feed.Page[activity.Dialog]{Restart: true, Items: []activity.Dialog{{Party: activity.Party{Name: "queue"}, Call: "waiting"}}}
+			d.node.Activity.Learn(old, waiting)
+			time.AfterFunc(1500*time.Millisecond, func() { d.node.Activity.Learn(next.node, waiting) })
+			r := Ringing{Call: "agent", Room: store.Room{ID: c.bridge}, Answered: true, Waiting: "waiting"}
+			if why := d.branchInvitation(old, r, func(*Rung) {}).forked.refusal(); (why == nil) != c.connected {
+				t.Errorf("%+v: the answer is refused with %v", c, why)
 			}
 		})
 	}

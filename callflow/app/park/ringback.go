@@ -8,7 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
-	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -45,7 +44,8 @@ func (p *parked) ringBack(now time.Time) {
 		Origin: dialplan.FromTransfer, To: dialplan.User(p.state.Parker), By: "call " + string(c.Row.ID) + ", which is parked",
 		Over: r.over.Done(), Reason: outbound.CancelReason(c.HangupCause, r.retrieved.Load), Parallel: true, Delivery: outbound.DeliverBack,
 	}
-	if hairpin.InBridge(c, func(m *member.Member) error { in.Room = *m.Room(); return nil }) != nil {
+	var err error
+	if in.Room, err = hairpin.Bridge(c); err != nil {
 		p.state.RingsAt = now.Add(retryPause)
 		return
 	}

@@ -50,7 +50,8 @@ func (w *waiting) offerTo(p *proposal) {
 		Origin: dialplan.FromTransfer, To: dialplan.User(string(p.queue.ID)), By: "call " + string(c.Row.ID) + ", which waits in a queue",
 		Over: o.over.Done(),
 	}
-	if len(o.agents) == 0 || hairpin.InBridge(c, func(m *member.Member) error { in.Room = *m.Room(); return nil }) != nil {
+	var err error
+	if in.Room, err = hairpin.Bridge(c); err != nil || len(o.agents) == 0 {
 		return // the dispatcher proposes again
 	}
 	in.Caller, in.Room.AccountID = member.Of(c).Identity.Own(), p.queue.AccountID
