@@ -193,7 +193,7 @@ func (p *pair) Main(ctx context.Context, room store.Room, over sites.Assignment)
 	return p.Locate(ctx, room, over)
 }
 
-func (p *pair) Around(context.Context, store.Room, sites.Assignment) (sites.Assignment, error) {
+func (p *pair) Around(context.Context, store.Room, sites.Assignment, sites.Assignment) (sites.Assignment, error) {
 	if p.parted.Load() {
 		return p.moveToC(), nil
 	}

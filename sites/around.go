@@ -25,11 +25,11 @@ const (
 // other callers, but is unreachable or inaudible from here.
 //
 // If the focus is at another site, they get this site's local conference, whatever the verdict on that site is. If it is in this
-// site, the conference moves with all its participants to a third node, which most likely reaches both.
-func (c *Cluster) Around(ctx context.Context, room store.Room, where Assignment) (Assignment, error) {
+// site, the conference moves with all its participants to a third node, which most likely reaches both. over is as in Locate.
+func (c *Cluster) Around(ctx context.Context, room store.Room, where, over Assignment) (Assignment, error) {
 	switch self := c.config.Self.Site; {
 	case where.Focus.Site != self && c.Home(room.HomeSite) != self:
-		return c.local(ctx, room, Assignment{})
+		return c.local(ctx, room, over)
 	case where.Focus.Site != self || c.movedJustNow(room.ID):
 		return Assignment{}, ErrNoWay
 	}

@@ -293,12 +293,16 @@ func TestLocalThoughHomeAnswers(t *testing.T) {
 	_, b := two()
 	r := room("r", "a")
 	main := locate(t, b.cluster("b1"), r, Assignment{})
-	got, err := b.cluster("b1").Around(t.Context(), r, main)
+	got, err := b.cluster("b1").Around(t.Context(), r, main, Assignment{})
 	if err != nil || got.Kind != store.KindLocal || got.Focus.Site != "b" {
 		t.Errorf("%+v %v", got, err)
 	}
-	if again, err := b.cluster("b2").Around(t.Context(), r, main); err != nil || again != got {
+	if again, err := b.cluster("b2").Around(t.Context(), r, main, Assignment{}); err != nil || again != got {
 		t.Errorf("another local conference: %+v %v", again, err)
+	}
+	// Its conference has ended while the site had no quorum to release it.
+	if next, err := b.cluster("b2").Around(t.Context(), r, main, got); err != nil || next.Kind != store.KindLocal || next.Epoch <= got.Epoch {
+		t.Errorf("after its end: %+v %v", next, err)
 	}
 	if home := locate(t, b.cluster("b2"), r, Assignment{}); home.Kind != store.KindMain {
 		t.Errorf("whoever can reach home: %+v", home)
@@ -318,22 +322,22 @@ func TestConferenceMovesToWhereBothReach(t *testing.T) {
 			others = append(others, s.cluster(n.Node))
 		}
 	}
-	got, err := others[0].Around(t.Context(), r, was)
+	got, err := others[0].Around(t.Context(), r, was, Assignment{})
 	if err != nil || got.Kind != store.KindMain || got.Epoch <= was.Epoch || got.Focus == was.Focus || got.Focus == others[0].config.Self {
 		t.Errorf("%+v %v, after %+v", got, err, was)
 	}
-	if same, err := others[1].Around(t.Context(), r, was); err != nil || same != got {
+	if same, err := others[1].Around(t.Context(), r, was, Assignment{}); err != nil || same != got {
 		t.Errorf("the next who does not reach it: %+v %v, want %+v", same, err, got)
 	}
 	if now := locate(t, others[2], r, Assignment{}); now != got {
 		t.Errorf("located at %+v, want %+v", now, got)
 	}
-	if _, err := others[0].Around(t.Context(), r, got); !errors.Is(err, ErrNoWay) {
+	if _, err := others[0].Around(t.Context(), r, got, Assignment{}); !errors.Is(err, ErrNoWay) {
 		t.Errorf("moved again at once: %v", err)
 	}
 	clock.Advance(aroundEvery)
 	s.setCut("a", true)
-	if _, err := others[0].Around(t.Context(), r, got); !errors.Is(err, ErrNoWay) {
+	if _, err := others[0].Around(t.Context(), r, got, Assignment{}); !errors.Is(err, ErrNoWay) {
 		t.Errorf("moved to a node that gives no sign of life: %v", err)
 	}
 }

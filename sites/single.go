@@ -46,7 +46,7 @@ func (s *Single) Main(ctx context.Context, room store.Room, over Assignment) (As
 }
 
 // Around always fails, because there is no other node.
-func (s *Single) Around(context.Context, store.Room, Assignment) (Assignment, error) {
+func (s *Single) Around(context.Context, store.Room, Assignment, Assignment) (Assignment, error) {
 	return Assignment{}, ErrNoWay
 }
 

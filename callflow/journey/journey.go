@@ -85,6 +85,9 @@ func (j *Journey) Begin(now time.Time, returns bool) {
 // Due is when the next attempt is.
 func (j *Journey) Due() time.Time { return j.due }
 
+// Over returns the last assignment whose conference was found to have ended, or zero.
+func (j *Journey) Over() sites.Assignment { return j.over }
+
 // Took is how long the caller has been on its way.
 func (j *Journey) Took(now time.Time) time.Duration { return now.Sub(j.began) }
 

@@ -181,7 +181,10 @@ func (m *Member) Prepare(k conference.Command) func(context.Context) error {
 }
 
 // Transfer executes a transfer by the caller, who must be joined.
-func (m *Member) Transfer(to conference.Transfer) error { return m.seat.Transfer(to) }
+func (m *Member) Transfer(to conference.Transfer) error {
+	m.outage.transferAt = m.call.Now()
+	return m.seat.Transfer(to)
+}
 
 // Hold sets the application's hold of a caller who is joined.
 func (m *Member) Hold(on bool) {

@@ -1,13 +1,10 @@
 package member
 
 import (
-	"context"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -20,9 +17,6 @@ const (
 	steadyTime = 2 * linkTimeout
 	// afterTime is how soon a call that an application controls must end after its bridge, for the outage to count.
 	afterTime = 3 * time.Second
-
-	// lostPartyTime bounds the attempts to tell the other party's focus; lostPartyPause is between them.
-	lostPartyTime, lostPartyPause = 45 * time.Second, time.Second
 )
 
 // outage is a time in which the caller is without its conference, or without the other party of its bridge. A call that gets over it
@@ -35,6 +29,7 @@ type outage struct {
 	saved  bool      // the call's checkpoint has it
 	told   bool      // the other party knows that the bridge has ended
 
+	transferAt time.Time // when the caller last began a transfer
 	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
 	// These are set while the other party knows of an outage or a silence on this call's own side.
 	reported, reportedSilence bool
@@ -177,44 +172,4 @@ func (o *outage) left(cause store.ReleaseCause) {
 		party := lostParty{*m.room, m.route.participant, since}
 		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
-}
-
-// lostParty is one whose call has ended in an outage.
-type lostParty struct {
-	room  store.Room
-	id    store.ParticipantID
-	since time.Time
-}
-
-// reportLostParty tells the focus at which the other party is, or will rejoin.
-func (s *Service) reportLostParty(party lostParty) {
-	var over sites.Assignment
-	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
-		where, err := s.loseParty(party, over)
-		if err == nil {
-			return
-		}
-		if focus.Outdated(err) && where != over {
-			over = where
-			continue
-		}
-		select {
-		case <-s.node.Clock.After(lostPartyPause):
-		case <-s.node.Tasks.Closing():
-		}
-	}
-}
-
-func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assignment, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
-	defer cancel()
-	where, err := s.config.Locator.Main(ctx, party.room, over)
-	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
-	switch {
-	case err != nil:
-		return where, err
-	case where.Focus == s.node.Place:
-		return where, s.config.Host.LoseParty(report)
-	}
-	return where, s.config.Foci.LoseParty(ctx, where.Focus, report)
 }

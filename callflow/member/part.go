@@ -168,8 +168,12 @@ func (m part) Handle(e call.Event) (consumed bool) {
 	case call.Resumed:
 		return m.resume()
 	case call.Releasing:
+		if e.Cause != store.CauseLeft {
+			m.outage.verifyEnd()
+		}
 		return m.releasing(e.Cause)
 	case call.Disconnected:
+		m.outage.verifyEnd()
 		m.disconnected(e)
 	case call.MediaTimeout:
 		if m.seat != nil {

@@ -223,7 +223,7 @@ func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 		"check firewalls for TCP to its SIP and RPC ports, and for UDP from and to its RTP ports", "node", where.Focus.Node, "at", where.Focus.Site)
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
-	around, err := m.service.config.Locator.Around(ctx, *m.room, where)
+	around, err := m.service.config.Locator.Around(ctx, *m.room, where, r.journey.Over())
 	if err == nil {
 		m.service.suspects.add(where.Focus, m.call.Now())
 	}

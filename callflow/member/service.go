@@ -30,7 +30,7 @@ type Locator interface {
 	// MayReturn reports whether an interruption of the main conference may still be a short one.
 	MayReturn(room store.Room) bool
 	// Around returns another place for this node's callers if the focus is alive but unreachable from here.
-	Around(ctx context.Context, room store.Room, where sites.Assignment) (sites.Assignment, error)
+	Around(ctx context.Context, room store.Room, where, over sites.Assignment) (sites.Assignment, error)
 }
 
 // Foci makes the ingress's RPCs. Most are served by the method of focus.Service with the same name.

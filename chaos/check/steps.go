@@ -2,6 +2,7 @@ package check
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
@@ -55,8 +56,9 @@ func (d day) mayFail(s *story, step history.Step) bool {
 		during.to = earlier(during.to, step.To)
 	}
 	hindered := s.hindered
-	if lost := step.Verb == "" || step.Verb == model.Answers && step.Failure != ""; lost && s.ringsForItsCaller() {
-		hindered = s.mayStopRinging
+	lost := step.Verb == "" || step.Verb == model.Answers && step.Failure != ""
+	if lost && s.ringsForItsCaller() || step.Verb == model.HangsUp && strings.Contains(step.Failure, "should be "+string(model.Ended)) {
+		hindered = s.hinderedForLong
 	}
 	switch {
 	case s.Certain:

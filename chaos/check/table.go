@@ -176,8 +176,8 @@ func (s *story) renameOf(party string) int {
 // and requests in flight do not fail over, and each side of a partition serves its own callers.
 func (s *story) hindered(during span) bool { return s.hinderedBy(s.faults, during) }
 
-// mayStopRinging is hindered for a call whose caller has dialled, and waits for the answer.
-func (s *story) mayStopRinging(during span) bool {
+// hinderedForLong is hindered without the brief stalls, which neither end a ringing call nor lose a hang-up.
+func (s *story) hinderedForLong(during span) bool {
 	return s.hinderedBy(slices.DeleteFunc(slices.Clone(s.faults), s.isBrief), during)
 }
 

@@ -336,3 +336,14 @@ func TestRingingCallsSurviveABriefStall(t *testing.T) {
 		{"a crash", changes{withFault("kill", 29, 33, "a-2")}, nil},
 	})
 }
+
+func TestABriefStallLosesNoHangUp(t *testing.T) {
+	type changes = []usersChange
+	stuck := func(_ *history.Run, e *history.Episode) {
+		e.Steps[2].Failure = "the call of ann is up, and should be ended"
+	}
+	judgeUsers(t, twoSites(""), []usersCase{
+		{"a brief stall", changes{stuck, withFault("freeze", 60, 62, "a-2")}, []string{"office: out hangs up. That failed"}},
+		{"a long one", changes{stuck, withFault("freeze", 60, 80, "a-2")}, nil},
+	})
+}

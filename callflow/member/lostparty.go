@@ -1,0 +1,81 @@
+package member
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sites"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// lostPartyTime bounds the attempts to tell the other party's focus; lostPartyPause is between them.
+	lostPartyTime, lostPartyPause = 45 * time.Second, time.Second
+)
+
+// verifyEnd is for a party that ends its bridge. The focus or the other party's node may have failed too recently for an outage to
+// show. That party would then fail over, and wait for this one.
+func (o *outage) verifyEnd() {
+	m, s := o.member, o.member.service
+	if s.config.Foci == nil || !m.Joined() || !m.standing.Connected || o.lasts() || m.route.where.Kind != store.KindMain {
+		return
+	}
+	if m.transfer != nil || m.call.Now().Sub(o.transferAt) < conference.ArrivalTimeout { // the bridge outlives a transferor
+		return
+	}
+	nodes := slices.DeleteFunc(slices.Compact([]store.Place{m.route.where.Focus, m.Identity.peer.Node}), func(node store.Place) bool {
+		return node == s.node.Place || node == store.Place{}
+	})
+	if len(nodes) == 0 {
+		return
+	}
+	party := lostParty{*m.room, m.route.participant, m.call.Now()}
+	s.node.Tasks.Go("lost party", func() {
+		if slices.ContainsFunc(nodes, func(node store.Place) bool { return !s.ping(node) }) {
+			s.reportLostParty(party)
+		}
+	})
+}
+
+// lostParty is one whose call has ended in an outage.
+type lostParty struct {
+	room  store.Room
+	id    store.ParticipantID
+	since time.Time
+}
+
+// reportLostParty tells the focus at which the other party is, or will rejoin.
+func (s *Service) reportLostParty(party lostParty) {
+	var over sites.Assignment
+	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
+		where, err := s.loseParty(party, over)
+		if err == nil {
+			return
+		}
+		if focus.Outdated(err) && where != over {
+			over = where
+			continue
+		}
+		select {
+		case <-s.node.Clock.After(lostPartyPause):
+		case <-s.node.Tasks.Closing():
+		}
+	}
+}
+
+func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assignment, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
+	defer cancel()
+	where, err := s.config.Locator.Main(ctx, party.room, over)
+	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
+	switch {
+	case err != nil:
+		return where, err
+	case where.Focus == s.node.Place:
+		return where, s.config.Host.LoseParty(report)
+	}
+	return where, s.config.Foci.LoseParty(ctx, where.Focus, report)
+}

@@ -1,0 +1,60 @@
+package member
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sites"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// siteWithStall has one silent node, and assigns all rooms to another.
+type siteWithStall struct {
+	Foci
+	Locator
+	silent  string
+	reports int
+}
+
+func (s *siteWithStall) Ping(_ context.Context, node store.Place) error {
+	if node.Node == s.silent {
+		return errUnreachable
+	}
+	return nil
+}
+
+func (*siteWithStall) Main(context.Context, store.Room, sites.Assignment) (sites.Assignment, error) {
+	return sites.Assignment{Focus: store.Place{Node: "next"}}, nil
+}
+
+func (s *siteWithStall) LoseParty(context.Context, store.Place, conference.LostParty) error {
+	s.reports++
+	return nil
+}
+
+func TestAHangUpIsReportedIfANodeHasJustFailed(t *testing.T) {
+	for _, c := range []struct {
+		silent   string
+		transfer *conference.Attempt
+		reports  int
+	}{{"other", nil, 0}, {"focus", nil, 1}, {"peer", nil, 1}, {"peer", &conference.Attempt{}, 0}} {
+		synctest.Test(t, func(t *testing.T) {
+			site := &siteWithStall{silent: c.silent}
+			node := call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
+			m := New(node, Config{Foci: site, Locator: site}).Attach(node.NewCall(store.Call{}))
+			m.room, m.state, m.standing.Connected, m.transfer = &store.Room{}, joined, true, c.transfer
+			m.route.where = sites.Assignment{Kind: store.KindMain, Focus: store.Place{Node: "focus"}}
+			m.Identity.peer.Node = store.Place{Node: "peer"}
+			m.outage.verifyEnd()
+			if synctest.Wait(); site.reports != c.reports {
+				t.Errorf("%+v: %d reports", c, site.reports)
+			}
+		})
+	}
+}
