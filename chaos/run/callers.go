@@ -69,6 +69,9 @@ const entering = 40 * time.Second
 // allIn waits until every place had its first caller. Before anything is broken all must get
 // in: else the run would show nothing.
 func (c *callers) allIn(ctx context.Context) error {
+	if c.places == 0 {
+		return nil
+	}
 	within := entering + time.Duration(float64(c.places)/c.Pace*float64(time.Second))
 	c.Say("callers are joining: %d", c.places)
 	had := make(chan struct{})

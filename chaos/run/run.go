@@ -112,7 +112,9 @@ func (r *runner) live(ctx context.Context) error {
 	recordings := r.watchRecordings(ctx)
 	defer recordings.halt()
 	close(callers.there)
-	r.Say("all callers are in: %d", callers.places)
+	if callers.places > 0 {
+		r.Say("all callers are in: %d", callers.places)
+	}
 	talk := r.talk
 	if r.HasLoad() {
 		talk = r.talkUnderLoad

@@ -148,8 +148,10 @@ func (s Scenario) checkEndpoint(e model.Endpoint) error {
 		return fmt.Errorf("there is no node %q: there are %s", e.Node, strings.Join(s.Nodes(), ", "))
 	case e.IsUser() && !slices.Contains(UserKinds, kind):
 		return errors.New("a user is reached via udp, nat, tcp, tls or proxy")
-	case !e.IsUser() && (!slices.Contains(OutsideKinds, kind) || e.Mailbox):
-		return errors.New("an outside party has no mailbox, and calls via udp, trunk or proxy")
+	case !e.IsUser() && !slices.Contains(OutsideKinds, kind):
+		return errors.New("an outside party calls via udp, trunk or proxy")
+	case !e.IsUser() && e.Mailbox:
+		return errors.New("an outside party has no mailbox: leave it out")
 	}
 	return nil
 }
