@@ -318,6 +318,31 @@ func TestHairpinWithoutItsOtherEnd(t *testing.T) {
 	p.nothingLeft()
 }
 
+// The outbound call has ended elsewhere. The inbound one leaves nothing behind, whether it stays or fails over.
+func TestHairpinWithoutItsOutboundCall(t *testing.T) {
+	t.Parallel()
+	for name, failsOver := range map[string]bool{"it stays": false, "it fails over": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newHairpins(newPair(t, 100*money.Unit))
+			p.nodes["c"].engine.Node.Replication.Timeout = time.Second
+			forwarded, direct := p.meet()
+			out, in := p.ends()
+			keeper{keeping: p.site, node: out.Node.Node}.Release(out.ID)
+			p.nodes[out.Node.Node].engine.Lost(out.ID, !failsOver)
+			last := p.nodes[in.Node.Node]
+			if failsOver {
+				last = p.nodes["c"]
+				p.moveCall(in.ID, "c")
+			}
+			p.eventually("the inbound call ends", func() bool { return last.engine.Node.Calls.Get(in.ID) == nil })
+			forwarded.hangUp(p.ctx)
+			direct.hangUp(p.ctx)
+			p.eventually("no dialog is left", func() bool { return last.sip.Stats().Dialogs == 0 })
+		})
+	}
+}
+
 // moveCall lets a node take a call over from its owner.
 func (p *pair) moveCall(id store.CallID, to string) {
 	p.Helper()

@@ -87,6 +87,7 @@ type Custody struct {
 	taking map[store.CallID]bool // by this node, just now
 	// unanswered are the calls that this node has asked for in vain, with their owners. The group may still grant them.
 	unanswered map[store.CallID]registry.Instance
+	losses     map[store.CallID]loss
 	stopped    bool
 	workers    sync.WaitGroup
 }
@@ -112,7 +113,8 @@ type entry struct {
 // New makes a custody.
 func New(c Config) *Custody {
 	return &Custody{config: c, calls: map[store.CallID]*entry{}, taking: map[store.CallID]bool{},
-		unanswered: map[store.CallID]registry.Instance{}}
+		unanswered: map[store.CallID]registry.Instance{},
+		losses:     map[store.CallID]loss{}}
 }
 
 // Keep keeps the state of a call of this node, in place of what was kept before. Of

@@ -133,7 +133,7 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 		news.contested = append(news.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})
 		return false
 	}
-	c.remove(call)
+	c.lose(call)
 	d.Call = string(call)
 	news.lost = append(news.lost, d)
 	return false
@@ -154,7 +154,7 @@ func (c *Custody) settle(news findings, calls Calls) (reclaim []registry.Dialog)
 		call, due := store.CallID(k.dialog.Call), c.config.Clock.Since(k.since) >= reclaimDelay
 		switch {
 		case !k.ended && !calls.Keeps(call, k.over && due) && !c.placementOf(k.dialog).Pinned:
-			c.forget(call)
+			c.update(call, func(*entry) { c.lose(call) })
 			c.config.Logger.Warn("call failed over to another node", "call", call)
 			calls.Lost(call, k.over)
 		case !due || news.gone:

@@ -237,3 +237,27 @@ func TestStalledNodeTakesARingingCallBack(t *testing.T) {
 		b.stop()
 	})
 }
+
+func TestALateStateOfACallThatEndedElsewhereIsDropped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, "a", "b")
+		a, b, thawed := s.nodes["a"], s.nodes["b"], make(chan struct{})
+		a.unanswered.Store(true)
+		a.custody.Keep("1", []byte("waiting"))
+		a.run()
+		time.Sleep(2 * lookEvery)
+		a.mu.Lock()
+		a.hang = func() { <-thawed }
+		a.mu.Unlock()
+		a.custody.Keep("1", []byte("late"))
+		s.do(registry.TakeDialog{Call: "1", From: a.self, To: b.self})
+		s.do(registry.Dialogs{Owner: b.self, Changes: []registry.DialogChange{{Call: "1", Drop: true}}})
+		time.Sleep(2 * lookEvery)
+		close(thawed)
+		time.Sleep(2 * lookEvery)
+		a.stop()
+		if s.is("1", "none"); len(a.lost) != 1 || a.puts.Load() != 2 || a.custody.Own() != 0 {
+			t.Errorf("a has lost %v, put %d states, and keeps %d", a.lost, a.puts.Load(), a.custody.Own())
+		}
+	})
+}

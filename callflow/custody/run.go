@@ -90,6 +90,7 @@ func (c *Custody) look(calls Calls) (due, reclaim []registry.Dialog) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		orphans, due = s.OrphanDialogs(), c.grantedLate(s)
+		c.dropRevived(s)
 		self, _ := s.Node(c.config.Self.Node)
 		news.gone = self.Gone
 		for call, e := range c.calls {

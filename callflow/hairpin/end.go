@@ -31,6 +31,7 @@ type end struct {
 	held      atomic.Bool
 	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
 	beyond    atomic.Pointer[time.Time]  // the beginning of the other end's outage
+	orphaned  atomic.Pointer[time.Time]  // when the other end was found to have ended at another node
 }
 
 func (s *Service) attach(c *call.Call) *end {
@@ -78,6 +79,11 @@ func (e *end) Handle(event call.Event) bool {
 		e.leftBridge = true
 	case call.Tick:
 		e.tellOutage()
+		e.endIfOrphaned(event.Now)
+	case call.Vanishing:
+		if other := e.other(); other != nil && e.call.Failover.EndedElsewhere() {
+			other.orphaned.Store(new(e.call.Now()))
+		}
 	case call.Settling:
 		if !event.Until.IsZero() && e.call.Now().Sub(event.Until) >= member.MinOutage {
 			e.chargedUntil = event.Until

@@ -1,6 +1,7 @@
 package hairpin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -37,7 +38,7 @@ func (e *end) Save() any { return Saved{e.peer} }
 
 // Recover connects the two ends again, at the node that has the outbound call.
 func (e *end) Recover(st leg.State) error {
-	ctx, cancel := context.WithTimeout(context.Background(), call.RecoveryTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(e.call.Node.Replication.Timeout, call.RecoveryTimeout))
 	defer cancel()
 	if e.call.Outgoing() {
 		return e.reinvite(ctx, st)
@@ -46,7 +47,21 @@ func (e *end) Recover(st leg.State) error {
 		return err
 	}
 	e.hasDialog.Set()
-	return await(ctx, e.call, e.reinvited.Done())
+	err := await(ctx, e.call, e.reinvited.Done())
+	if errors.Is(err, errNoPeer) {
+		e.call.Leg.Dialog().Abandon()
+	}
+	return err
+}
+
+// orphanTime is how long a call may take to learn that it has ended together with its other end.
+const orphanTime = 3 * time.Second
+
+// endIfOrphaned is for a node that has stalled while another one ended both calls. It may have replicated one of them anew.
+func (e *end) endIfOrphaned(now time.Time) {
+	if since := e.orphaned.Load(); since != nil && now.Sub(*since) > orphanTime {
+		e.call.Release(store.CauseHangup)
+	}
 }
 
 // reinvite brings the inbound call to this node, and then resumes the outbound one.
