@@ -238,6 +238,23 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 	}
 }
 
+// The database has lost a block, whose replay would undo this request.
+func TestAnEditWaitsForTheReplay(t *testing.T) {
+	f, replay := newFixture(t, false), error(store.ErrUnreached)
+	f.config.Database.ConfirmEdit = func(context.Context) error { return replay }
+	account := prefix + "/accounts/" + string(f.one.account.ID)
+	expect := func(want int, method, path, body string) {
+		t.Helper()
+		if status, text := f.ask("operator", method, path, body); status != want || strings.Contains(text, "may have been applied") {
+			t.Errorf("%s %s: %d %s", method, path, status, text)
+		}
+	}
+	expect(http.StatusServiceUnavailable, http.MethodPatch, account, `{"blocked":false}`)
+	expect(http.StatusCreated, http.MethodPost, account+"/top-ups", `{"amount":"5.00"}`)
+	replay = nil
+	expect(http.StatusOK, http.MethodPatch, account, `{"blocked":false}`)
+}
+
 // Nobody waits for a database that is known not to answer; a slow one is waited for.
 func TestDatabaseThatIsSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

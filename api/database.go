@@ -32,6 +32,9 @@ const (
 // Database knows whether the database answers, so that nobody waits for one that does not. Make one with
 // NewDatabase; call Run.
 type Database struct {
+	// ConfirmEdit returns an error if a replay could undo an edit. It may be nil; set it before the first request.
+	ConfirmEdit func(context.Context) error
+
 	ping  func(context.Context) error
 	clock clockwork.Clock
 	// Requests of customers and checks of tokens take turns, so that a flood leaves connections to calls and to other customers.

@@ -47,6 +47,11 @@ func (e endpoint) needsDatabase() bool {
 	return !e.asks && !slices.Contains([]string{"Cluster", "Journal"}, e.tag)
 }
 
+// edits reports whether the operation may set a value that is in place already. Payments, additions and removals never do.
+func (e endpoint) edits() bool {
+	return e.method != http.MethodGet && e.method != http.MethodDelete && e.status != http.StatusCreated
+}
+
 // prefix is where version 1 lives.
 const prefix = "/api/v1"
 
@@ -110,6 +115,9 @@ func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boun
 // answer carries an operation out. Nobody waits for a database that does not answer.
 func answer(ctx context.Context, s *server, e endpoint, handle boundHandler) (out any, err error) {
 	if e.needsDatabase() {
+		if confirm := s.Database.ConfirmEdit; confirm != nil && e.edits() && s.Database.query(ctx, confirm) != nil {
+			return nil, errAway
+		}
 		out, err = ask(ctx, s.Database, handle)
 	} else if out, err = handle(ctx); err != nil {
 		err = s.Database.explain(ctx, err)

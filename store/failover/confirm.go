@@ -47,6 +47,18 @@ func (c *Coordinator) AwaitConfirmation(ctx context.Context) error {
 	return c.Confirm(ctx)
 }
 
+// ConfirmEdit returns an error while a replay may be due. An edit that finds its value in place makes no revision, so a replayed change
+// would undo it. A node that has yet to look at its first server takes edits, because it may wait long for its cluster.
+func (c *Coordinator) ConfirmEdit(ctx context.Context) error {
+	if c.confirmed.Load() == 0 && !c.replaying.Load() {
+		return nil
+	}
+	if c.config.Breaker.Open() {
+		_ = c.config.Journal().Verify(ctx) // it opens a connection, and has the journal look at that server at once
+	}
+	return c.AwaitConfirmation(ctx)
+}
+
 // Do is the breaker's for a read, whose answer counts only if it is confirmed.
 func (c *Coordinator) Do(ctx context.Context, read func(context.Context) error) error {
 	var doubt error

@@ -73,6 +73,7 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	n.breaker.Ping = n.store.Ping
 	n.coherence = &coherence.Coordinator{Node: n.config.Node, Store: n.store, Flush: n.flush, Logger: logger}
 	n.database = api.NewDatabase(n.pingForAPI, n.clock)
+	n.database.ConfirmEdit = func(ctx context.Context) error { return n.failover.ConfirmEdit(ctx) }
 	n.database.SetShares(n.store.Connections(), n.customerShare)
 	c := replica.DefaultConfig(filepath.Join(n.config.DataDir, replicaFile))
 	c.MaxAge, c.Confirm = n.config.CopyMaxAge, func(ctx context.Context) error { return n.failover.AwaitConfirmation(ctx) }
