@@ -75,8 +75,6 @@ func TestDatabaseGoesBack(t *testing.T) {
 		{"no alarm without lag", func(r run) { r.Database.Alarms, r.Faults = nil, r.Faults[1:] }, ""},
 		{"a stray write", func(r run) { r.Database.Inspections[0].Changed = []string{"xdr"} }, "fencing: these tables: xdr"},
 		{"a recording is gone", func(r run) { r.Recordings[0].Failure = "not found" }, "recordings: cannot be played"},
-		{"its node crashed at once", func(r run) { r.Recordings[0].Failure = history.NoAudio; kill(r, 45.01, 50) }, ""},
-		{"its node crashed later", func(r run) { r.Recordings[0].Failure = history.NoAudio; kill(r, 46, 50) }, "recordings: no segments"},
 		{"its disk was full", func(r run) {
 			r.Recordings[0].Failure, r.Recordings[0].Stopped = "not found", at(45)
 			r.Faults = append(r.Faults, history.Fault{Kind: "disk", On: []string{"a-1"}, From: at(44), To: at(46)})

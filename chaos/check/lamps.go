@@ -46,9 +46,6 @@ type lampState struct {
 	step  int
 }
 
-// overtaking is how much sooner a lamp's NOTIFY may arrive than the message that ends its call.
-const overtaking = 100 * time.Millisecond
-
 // lampStates follow the episodes that use a lamp's user, slot or mailbox, which do so one after the other.
 func (d day) lampStates(l history.Lamp) []lampState {
 	all := []lampState{{span: span{d.Began, l.Until}, want: model.Dark}}
@@ -90,7 +87,7 @@ func (d day) lampStates(l history.Lamp) []lampState {
 		if s.done < len(s.Steps) {
 			ending.from = s.Steps[s.done].From
 		} else if s.Loss != nil {
-			ending.from = s.Loss.At.Add(-overtaking)
+			ending.from = s.Loss.At
 		}
 		if l.Kind == history.MessageLamp && s.MayHaveLeftMessage() {
 			change(ending, model.Open, s, len(s.Steps)-1)

@@ -18,8 +18,6 @@ func (w *world) recordings() Verdict {
 		switch {
 		case w.diskFailed(span{r.Started, w.until(r.Stopped)}) && r.Stopped.Sub(r.Started).Abs() < time.Second:
 			// It could not begin, and has no file.
-		case r.Failure == history.NoAudio && w.crashed(span{r.Started, r.Started.Add(firstFrames)}):
-			// It has ended before its first frames.
 		case r.Failure != "":
 			found.add("unplayable", r.Started, "%s cannot be played: %s", what, r.Failure)
 		case r.Interim != "":
@@ -48,14 +46,6 @@ func (w *world) recordings() Verdict {
 	}
 	v.Broken = found.violations()
 	return v
-}
-
-// firstFrames is how long a new recording may have no audio.
-const firstFrames = 100 * time.Millisecond
-
-// crashed reports whether a node crashed during a span.
-func (w *world) crashed(s span) bool {
-	return slices.ContainsFunc(w.faults, func(f fault) bool { return f.isOneOf(crashing...) && (spans{s}).has(f.from) })
 }
 
 // diskFailed reports whether a disk had a fault during a span.

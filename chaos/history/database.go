@@ -89,6 +89,3 @@ type Recording struct {
 	Audio   time.Duration `json:"audio"`             // the length of all its segments
 	Sound   bool          `json:"sound"`             // they are not all silent
 }
-
-// NoAudio is the Failure of a Recording without a file.
-const NoAudio = "it has no segments"

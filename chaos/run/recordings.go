@@ -137,7 +137,7 @@ func (w *recordingWatch) download(ctx context.Context, r *history.Recording, nod
 	}
 	files, err := os.ReadDir(dir)
 	if err == nil && len(files) == 0 {
-		err = errors.New(history.NoAudio)
+		err = errors.New("it has no segments")
 	}
 	for _, f := range files {
 		sound, err := tone.ReadWAV(filepath.Join(dir, f.Name()))
