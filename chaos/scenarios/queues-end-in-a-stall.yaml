@@ -15,18 +15,18 @@ users:
     out5: outside at a-2
     ann5: acme at a-3
   episodes:
-    - at 2s: out0 queues for ann0, 2000ms, ann0 answers, 6s, out0 hangs up
-    - at 2s: out1 queues for ann1, 2030ms, ann1 answers, 6s, out1 hangs up
-    - at 2s: out2 queues for ann2, 2060ms, ann2 answers, 6s, out2 hangs up
-    - at 2s: out3 queues for ann3, 2090ms, ann3 answers, 6s, out3 hangs up
-    - at 2s: out4 queues for ann4, 2120ms, ann4 answers, 6s, out4 hangs up
-    - at 2s: out5 queues for ann5, 2150ms, ann5 answers, 6s, out5 hangs up
-    - at 18s: out0 queues for ann0, 2000ms, ann0 answers, 6s, out0 hangs up
-    - at 18s: out1 queues for ann1, 2030ms, ann1 answers, 6s, out1 hangs up
-    - at 18s: out2 queues for ann2, 2060ms, ann2 answers, 6s, out2 hangs up
-    - at 18s: out3 queues for ann3, 2090ms, ann3 answers, 6s, out3 hangs up
-    - at 18s: out4 queues for ann4, 2120ms, ann4 answers, 6s, out4 hangs up
-    - at 18s: out5 queues for ann5, 2150ms, ann5 answers, 6s, out5 hangs up
+    - at 2s: out0 queues for ann0, 2s, ann0 answers, 6s, out0 hangs up
+    - at 2s: out1 queues for ann1, 2.03s, ann1 answers, 6s, out1 hangs up
+    - at 2s: out2 queues for ann2, 2.06s, ann2 answers, 6s, out2 hangs up
+    - at 2s: out3 queues for ann3, 2.09s, ann3 answers, 6s, out3 hangs up
+    - at 2s: out4 queues for ann4, 2.12s, ann4 answers, 6s, out4 hangs up
+    - at 2s: out5 queues for ann5, 2.15s, ann5 answers, 6s, out5 hangs up
+    - at 18s: out0 queues for ann0, 2s, ann0 answers, 6s, out0 hangs up
+    - at 18s: out1 queues for ann1, 2.03s, ann1 answers, 6s, out1 hangs up
+    - at 18s: out2 queues for ann2, 2.06s, ann2 answers, 6s, out2 hangs up
+    - at 18s: out3 queues for ann3, 2.09s, ann3 answers, 6s, out3 hangs up
+    - at 18s: out4 queues for ann4, 2.12s, ann4 answers, 6s, out4 hangs up
+    - at 18s: out5 queues for ann5, 2.15s, ann5 answers, 6s, out5 hangs up
 lasts: 32s
 faults:
   - at 4.1s for 2s: freeze a-2
