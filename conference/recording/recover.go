@@ -34,6 +34,12 @@ func recoverSegment(root *os.Root, folder string) (contents, error) {
 	if err := repairAll(root, folder, &c); err != nil {
 		return fail(err)
 	}
+	if c.Segment.Length == 0 {
+		if err := errors.Join(replaceEmptyMix(root, folder, c), repairAll(root, folder, &c)); err != nil {
+			return fail(err)
+		}
+		c.Segment.EndedAt = c.Segment.StartedAt.Add(c.Segment.Length)
+	}
 	c.Segment.Reason = store.RecordingNodeFailure
 	if err := writeNote(root, folder, c); err != nil {
 		return fail(err)
@@ -91,7 +97,7 @@ func repairAll(root *os.Root, folder string, c *contents) error {
 		return err
 	}
 	s := &c.Segment
-	s.Octets, s.EndedAt = 0, s.StartedAt
+	s.Octets, s.EndedAt, s.Tracks = 0, s.StartedAt, nil
 	for _, e := range entries {
 		if _, isVideo := videofiles.CodecOf(e.Name()); isVideo { // it needs no repair
 			info, err := e.Info()
