@@ -13,6 +13,8 @@ const (
 	linkTimeout = time.Second
 	// MinOutage is the shortest outage that shortens a stay. A move takes less.
 	MinOutage = 2 * time.Second
+	// failoverTime is how long it may take until a room has its next focus, or a local conference.
+	failoverTime = 5 * time.Second
 	// steadyTime is how long a caller must be back before the next interruption is a new outage: a new link looks good at first.
 	steadyTime = 2 * linkTimeout
 	// afterTime is how soon a call that an application controls must end after its bridge, for the outage to count.
@@ -96,6 +98,13 @@ func (o *outage) notePeerSilence(silence time.Duration) {
 
 func (o *outage) hadPeer() bool { return o.member.standing.Connected || o.member.standing.PeerLost }
 
+// lingers reports whether a room's caller still hears those on its side, as in a local conference, while it looks for the next focus.
+// If that takes longer than a failover, the conference is unavailable.
+func (o *outage) lingers() bool {
+	m := o.member
+	return m.audio.lingering != nil && !m.Policy().TwoParty && m.route.journey.Took(m.call.Now()) < failoverTime
+}
+
 func (o *outage) lasts() bool { return !o.since.IsZero() && o.back.IsZero() }
 
 func (o *outage) begin(at time.Time) { o.since, o.back = call.Earliest(o.since, at), time.Time{} }
@@ -116,7 +125,9 @@ func (o *outage) observe() {
 		o.begin(now.Add(-down))
 	case m.Identity.peer.Leg.Outage > 0:
 		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
-	case m.state == joining || m.standing.PeerLost: // after a stall, the node learns of it late
+	case m.state == joining && !o.lingers():
+		o.begin(now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now))))
+	case m.standing.PeerLost: // after a stall, the node learns of it late
 		o.begin(now.Add(-m.call.Failover.Outage()))
 	case o.lasts():
 		o.back = now

@@ -31,3 +31,26 @@ func TestAByeDuringAnOutageEndsTheStayAtItsBeginning(t *testing.T) {
 		}
 	}
 }
+
+func TestARoomsCallerPaysWhileItHearsItsSideDuringAFailover(t *testing.T) {
+	for name, c := range map[string]struct {
+		lingering seat
+		bye, want time.Duration
+	}{
+		"hears its side":    {lingering: localSeat{}, bye: 3 * time.Second, want: 3 * time.Second},
+		"hears nobody":      {bye: 3 * time.Second},
+		"gets no new focus": {lingering: localSeat{}, bye: 8 * time.Second},
+	} {
+		clock := clockwork.NewFakeClock()
+		node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
+		m, began := New(node, Config{}).Attach(node.NewCall(store.Call{})), clock.Now()
+		m.route.where.Focus, m.route.where.Kind, m.audio.lingering = store.Place{Site: "b", Node: "b-1"}, store.KindMain, c.lingering
+		m.route.begin()
+		clock.Advance(c.bye)
+		m.outage.observe()
+		end := call.Ending{At: clock.Now(), Cause: store.CauseHangup}
+		if m.outage.shorten(&end); end.At.Sub(began) != c.want {
+			t.Errorf("%s: the stay ends after %v, want %v", name, end.At.Sub(began), c.want)
+		}
+	}
+}
