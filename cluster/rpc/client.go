@@ -77,6 +77,9 @@ func (c *Client) dial(ctx context.Context, hostPort string, dialer dial.Dialer) 
 	config := c.bundle.ClientTLS(certs.Only(node))
 	config.NextProtos = []string{"h2"}
 	config.ServerName = name
+	if site != c.self.Site {
+		dialer = dial.SmallSegments(dialer)
+	}
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
 	return dial.TLS(ctx, dialer, addr, config)
