@@ -179,7 +179,8 @@ func (o *outage) left(cause store.ReleaseCause) {
 	if o.lasts() && !o.told {
 		since = call.Earliest(since, o.since)
 	}
-	if !since.IsZero() && o.hadPeer() && !transferred && m.route.where.Kind == store.KindMain {
+	cancelled := m.Policy().TwoParty && !m.call.Outgoing() && !m.call.Answered() && !m.call.Active() // its callee may have joined just now
+	if !since.IsZero() && (o.hadPeer() || cancelled) && !transferred && m.route.where.Kind == store.KindMain {
 		party := lostParty{*m.room, m.route.participant, since}
 		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
