@@ -27,7 +27,7 @@ func downAlarm(s v1.SiteDetail, n v1.NodeDetail) v1.Alarm {
 	switch {
 	case !slices.ContainsFunc(s.Members, func(m v1.NodeDetail) bool { return m.Alive && m.Problem == "" }):
 		alarm.What = fmt.Sprintf("Node %s of site %s does not answer, nor does any other there. If only the network to the site is cut, "+
-			"its calls go on; otherwise they are lost.", name, n.Site)
+			"its calls go on; otherwise they are lost, unless a standby site takes them over.", name, n.Site)
 		alarm.Do = "Check the network to the site, and then its machines. If the node is permanently gone: conclave nodes remove " + name
 	case s.Raft != nil && s.Raft.Leader == "":
 		alarm.What = down + "Its calls cannot fail over while the site has no quorum."
@@ -87,7 +87,7 @@ func failoverAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 				What: fmt.Sprintf("Node %s is draining, and no other node can reach %d of its %d calls.", name, m.StuckCalls, m.Calls)})
 		}
 	}
-	return append(list, addressAlarms(s)...)
+	return slices.Concat(list, addressAlarms(s), siteStandbyAlarms(s))
 }
 
 // addressAlarms report service addresses that fail, or that no node serves.
@@ -104,7 +104,7 @@ func addressAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 		}
 	}
 	for _, address := range slices.Sorted(maps.Keys(served)) {
-		if !served[address] {
+		if standby := s.Standby(); !served[address] && (standby == nil || !slices.Contains(standby.ServiceAddresses, address)) {
 			unserved = append(unserved, address)
 		}
 	}

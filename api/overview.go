@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"time"
@@ -93,7 +94,7 @@ func (s *server) previewNode(ctx context.Context, in *struct {
 
 func (s *server) previewSite(ctx context.Context, in *struct {
 	Site string `path:"site" maxLength:"63" doc:"Name"`
-	To   string `query:"to" maxLength:"63" doc:"Site that takes over its rooms. Default: the one with the most nodes in service"`
+	To   string `query:"to" maxLength:"63" doc:"Site that takes over its rooms. Default: its standby site, or the largest"`
 }) (*reply[v1.DrainPreview], error) {
 	list := s.Cluster.Overview(ctx)
 	if !slices.ContainsFunc(list, func(d v1.SiteDetail) bool { return d.Site.Site == in.Site }) {
@@ -105,13 +106,21 @@ func (s *server) previewSite(ctx context.Context, in *struct {
 
 // deputyOf is the site that takes the rooms of one that drains; empty: none does.
 func deputyOf(list []v1.SiteDetail, site string) (deputy string) {
-	most := 0
+	most, preferred := 0, ""
+	for _, d := range list {
+		if s := d.Standby(); d.Site.Site == site && s != nil {
+			preferred = s.Site
+		}
+	}
 	for _, d := range list {
 		takes := 0
 		for _, n := range d.Members {
 			if n.Alive && !n.Draining && n.Role != "edge" {
 				takes++
 			}
+		}
+		if d.Site.Site == preferred && takes > 0 {
+			takes = math.MaxInt
 		}
 		if d.Site.Site != site && d.Drain == nil && d.Verdict != "down" && takes > most {
 			deputy, most = d.Site.Site, takes

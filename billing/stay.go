@@ -39,6 +39,7 @@ type Stay struct {
 	granted     granted   // for the time in a conference
 	callGrant   granted   // for the call
 	updated     time.Time // of the last Start or interim record; zero: none is due
+	doubted     bool      // see Doubt
 }
 
 // MaxDuration returns the duration that the current reservation pays for.
@@ -313,7 +314,7 @@ func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
 }
 
 func (s *Stay) end(x store.XDR) store.XDR {
-	x.RecordedAt = micros(s.service.clock.Now())
+	x.RecordedAt, x.Provisional = micros(s.service.clock.Now()), x.Provisional || s.doubted
 	s.report(Elsewhere.Stop, x)
 	s.service.calls.remove(s)
 	if !s.unpaid {

@@ -48,6 +48,9 @@ func (s *Stay) Disown() store.XDR {
 	return x
 }
 
+// Doubt makes the stay's xDR provisional, because another site may have continued its call.
+func (s *Stay) Doubt() { s.doubted = true }
+
 // HandedOver ends the stay at this node without a record, because another node has resumed it.
 func (s *Stay) HandedOver() {
 	s.service.calls.remove(s)

@@ -118,6 +118,8 @@ type Cluster struct {
 	Registrars  Registrars
 	Replication call.Replication
 	Links       *link.Hub // the media links, for early media
+	// StandbySockets are as in browser.Config.
+	StandbySockets []string
 	// EncryptsTo reports whether calls to a node use TLS and SRTP.
 	EncryptsTo func(store.Place) bool
 	// FocusTimeout returns how long a focus at a site may be silent before it counts as lost. The default is 1.5 s.

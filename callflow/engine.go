@@ -121,7 +121,7 @@ func New(c Config) *Engine {
 	e.subscriptions = subscription.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
-		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions,
+		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 	})
 	return e
 }

@@ -81,6 +81,8 @@ func (k keeper) Offer(ctx context.Context, _ store.CallID) error {
 	return custody.ErrNotOffered
 }
 
+func (keeper) Replicated(context.Context, store.CallID) bool { return true }
+
 func (k keeper) Confirm(call store.CallID) bool {
 	return k.Owner(context.Background(), call) == custody.Mine
 }

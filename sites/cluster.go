@@ -53,6 +53,8 @@ type Config struct {
 	Established func(site string) bool
 	// Returning reports whether a site that was down answers again, and is not trusted yet.
 	Returning func(site string) bool
+	// StandIn returns the standby site that has taken over a lost site, or "". It may be nil.
+	StandIn func(site string) string
 	// HasQuorum reports whether this node knows a leader of its site's Raft group.
 	HasQuorum func() bool
 	// Mixers returns the nodes that are known to have callers of a room's conference. If the focus is lost, one of them is the best
@@ -116,7 +118,7 @@ func (c *Cluster) Locate(ctx context.Context, room store.Room, over Assignment) 
 // host the conference.
 func (c *Cluster) Follow(ctx context.Context, room store.Room, from, over Assignment) (Assignment, error) {
 	if from.Kind == store.KindLocal && !from.Alone && c.Home(room.HomeSite) != c.config.Self.Site {
-		if a, err := c.here(ctx, room.ID, store.KindLocal, over.of(store.KindLocal)); err == nil {
+		if a, err := c.assignLocal(ctx, room, over.of(store.KindLocal)); err == nil {
 			return a, nil
 		}
 	}
@@ -179,9 +181,9 @@ func (c *Cluster) main(ctx context.Context, room store.Room, over Assignment, l 
 	return a, err
 }
 
-// local is the room's local conference of this site.
+// local is the room's local conference.
 func (c *Cluster) local(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
-	a, err := c.here(ctx, room.ID, store.KindLocal, over.of(store.KindLocal))
+	a, err := c.assignLocal(ctx, room, over.of(store.KindLocal))
 	if !lost(err) {
 		return a, err
 	}

@@ -43,6 +43,9 @@ func (c *Cluster) WhereIs(ctx context.Context, room store.Room, over uint64, mix
 	if room.HomeSite == "" { // a room without a home is hosted where it is asked for
 		room.HomeSite = self
 	}
+	if c.standIn(room) == self {
+		return c.here(ctx, room.ID, store.KindLocal, over, mixers...)
+	}
 	home := c.Home(room.HomeSite)
 	if home != self && room.HomeSite != self { // perhaps the one who asks knows more
 		c.config.Learn(ctx)
@@ -59,7 +62,10 @@ func (c *Cluster) WhereIs(ctx context.Context, room store.Room, over uint64, mix
 
 // Stays reports whether a conference of the room may remain in this site.
 func (c *Cluster) Stays(room store.Room, kind store.ConferenceKind) bool {
-	return kind != store.KindMain || c.Home(room.HomeSite) == c.config.Self.Site
+	if kind == store.KindLocal {
+		return !c.sharesLocal(room)
+	}
+	return c.Home(room.HomeSite) == c.config.Self.Site
 }
 
 // MoveAway reassigns a room, whose conference has the given epoch here, to another node. That is a node of this site, unless the
@@ -68,6 +74,9 @@ func (c *Cluster) Stays(room store.Room, kind store.ConferenceKind) bool {
 func (c *Cluster) MoveAway(ctx context.Context, room store.Room, kind store.ConferenceKind, epoch uint64) (Assignment, error) {
 	if c.Stays(room, kind) {
 		return c.here(ctx, room.ID, kind, epoch)
+	}
+	if kind == store.KindLocal {
+		return c.askStandIn(ctx, room, epoch)
 	}
 	return c.askHome(ctx, c.Home(room.HomeSite), room, epoch, lookup{usable: c.unlessSilent(c.config.Reachable)})
 }

@@ -17,8 +17,11 @@ var files embed.FS
 // Prefix is followed by the id of a room.
 const Prefix = "/join/"
 
-// Handler serves the same page for every id: whether there is such a room is not for everybody to know.
-var Handler = sync.OnceValue(func() http.Handler {
+// Handler serves the same page for every id: whether there is such a room is not for everybody to know. The page may also open
+// the given WebSockets.
+func Handler(sockets ...string) http.Handler { return pages().Connecting(sockets) }
+
+var pages = sync.OnceValue(func() *static.Site {
 	styles := static.File{Name: "style.css", Text: slices.Concat(File("base.css").Text, File("page.css").Text, File("meeting.css").Text)}
 	site := static.MustLoad(files, Prefix, styles, console.BrandScript())
 	site.Leads = func(name string) bool { return !strings.ContainsAny(name, "./") }

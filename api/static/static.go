@@ -93,6 +93,14 @@ func load(files fs.FS, prefix string, generated ...File) (*Site, error) {
 	return s, nil
 }
 
+// Connecting returns the site with pages that may also connect to some URLs.
+func (s *Site) Connecting(urls []string) *Site {
+	const own = "connect-src 'self'"
+	wider := *s
+	wider.policy = strings.Replace(s.policy, own, strings.Join(append([]string{own}, urls...), " "), 1)
+	return &wider
+}
+
 func compress(text []byte) []byte {
 	var small bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&small, gzip.BestCompression) // fails only for an unknown level

@@ -1,6 +1,9 @@
 package v1
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Node is a node of the cluster, as the node that is asked knows it.
 type Node struct {
@@ -59,7 +62,7 @@ type NodeStatus struct {
 
 	Time       time.Time   `json:"time,omitzero" doc:"The node's clock"`
 	StuckCalls int         `json:"stuckCalls,omitempty" doc:"Calls of a draining node that no other node can reach; a stop ends them"`
-	Continuity *Continuity `json:"continuity,omitempty" doc:"Absent if it has seen no failover and has no service addresses"`
+	Continuity *Continuity `json:"continuity,omitempty" doc:"Absent if it has seen no failover, and has no service addresses or standby site"`
 
 	Unencrypted       *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
 	Recordings        RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
@@ -71,6 +74,49 @@ type NodeStatus struct {
 type Continuity struct {
 	Failovers        []Failover       `json:"failovers,omitempty" doc:"Its part in the latest failover of each node, for a day"`
 	ServiceAddresses []ServiceAddress `json:"serviceAddresses,omitempty" doc:"Its own, and those of other nodes that it serves"`
+	Standby          *Standby         `json:"standby,omitempty" doc:"Absent if its site has no standby site"`
+	StuckCalls       []string         `json:"stuckCalls,omitempty" doc:"Ids of the first 100 calls that a drain cannot move"`
+}
+
+// Standby is the site that takes over a site's calls, as one node sees it.
+type Standby struct {
+	Site             string   `json:"site"`
+	Problem          string   `json:"problem,omitempty" doc:"Why it has no usable copy"`
+	LagSeconds       float64  `json:"lagSeconds" doc:"Age of its copy"`
+	Calls            int      `json:"calls" doc:"Call legs in its copy"`
+	Room             *int     `json:"room,omitempty" doc:"Further callers that its max-calls and max-participants allow. Absent: no limit"`
+	RefusingTrunks   []string `json:"refusingTrunks,omitempty" doc:"Trunks of the last day's calls that ignore its OPTIONS, or answer 403"`
+	ServiceAddresses []string `json:"serviceAddresses,omitempty" doc:"Service addresses of the node's site that are there"`
+}
+
+// Standby returns that of Continuity, or nil.
+func (s NodeStatus) Standby() *Standby {
+	if s.Continuity == nil {
+		return nil
+	}
+	return s.Continuity.Standby
+}
+
+// Standby returns the view of the first node that has one, or nil.
+func (d SiteDetail) Standby() *Standby {
+	for _, m := range d.Members {
+		if s := m.Standby(); s != nil {
+			return s
+		}
+	}
+	return nil
+}
+
+// String describes it in a line.
+func (s Standby) String() string {
+	if s.Problem != "" {
+		return s.Site + ": " + s.Problem
+	}
+	room := "no limit of calls"
+	if s.Room != nil {
+		room = fmt.Sprint("room for ", *s.Room)
+	}
+	return fmt.Sprintf("%s: its copy has %d call legs and is %.1f s old; it has %s", s.Site, s.Calls, s.LagSeconds, room)
 }
 
 // Failovers returns those of Continuity, if there is any.
@@ -183,7 +229,7 @@ type SiteDrain struct {
 // SiteDraining says whether a site takes calls and conferences.
 type SiteDraining struct {
 	Draining bool   `json:"draining"`
-	To       string `json:"to,omitempty" maxLength:"63" doc:"Site that takes over its rooms. Empty: the one with the most nodes"`
+	To       string `json:"to,omitempty" maxLength:"63" doc:"Site that takes over its rooms. Empty: its standby site, or the largest"`
 	Within   int    `json:"withinSeconds,omitempty" minimum:"0" maximum:"604800" doc:"Seconds after which the remaining calls are ended; 0 is no deadline"`
 }
 

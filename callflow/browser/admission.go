@@ -49,6 +49,8 @@ type Config struct {
 	// TURN are the servers for browsers that cannot send UDP, or nil.
 	TURN  *turn.Servers
 	Focus *focus.Service
+	// StandbySockets are the URLs at which a page reconnects if this site is lost.
+	StandbySockets []string
 	// Video returns the server for video, or nil while there is none. It may be nil.
 	Video func() *webrtc.Server
 	// Calls takes over a call whose page reconnects at this node.

@@ -119,8 +119,10 @@ type update struct {
 	Count    int                   `json:"count"`
 	Now      time.Time             `json:"now,omitzero"` // with self.ClosesAt, because the clock of the browser may be wrong
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
-	TURN     *turn.Access          `json:"turn,omitempty"` // in the first update
-	Chat     []textlog.Message     `json:"chat,omitempty"` // repeated after a reconnect or a move
+	TURN     *turn.Access          `json:"turn,omitempty"`    // in the first update
+	Standby  []string              `json:"standby,omitempty"` // likewise; see Config.StandbySockets
+	Migrate  bool                  `json:"migrate,omitempty"` // the page is to reconnect at the standby site now
+	Chat     []textlog.Message     `json:"chat,omitempty"`    // repeated after a reconnect or a move
 	Results  []result              `json:"results,omitempty"`
 }
 
@@ -187,6 +189,8 @@ func (p *page) Handle(e call.Event) bool {
 		if p.meeting != nil {
 			p.service.meetings.leave(p.meeting)
 		}
+	case call.Migrating:
+		return p.migrate()
 	case call.Abandoned: // makes the page reconnect
 		p.call.Leg.Dialog().Disconnect()
 	}
@@ -229,6 +233,9 @@ func (p *page) update(now time.Time) {
 			next.self.LastModerator = needsModerator && next.self.Moderator && q.roster.Moderators() == 1 && len(q.roster.Members()) > 1
 		}
 		u, changed := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))
+		if sent.self.Call == "" {
+			u.Standby = p.service.config.StandbySockets
+		}
 		if !u.Self.ClosesAt.IsZero() {
 			u.Now = now.UTC()
 		}

@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -108,9 +109,9 @@ func (s *Service) claim(ctx context.Context, id store.CallID, hash string) (_ *p
 		}
 		if c == nil {
 			found, err := replicas.Claim(ctx, s.config.Calls, id, ofPage)
-			if err == nil && !found {
+			if adopter := s.node.Replication.Adopter; err == nil && !found && (adopter == nil || !adopter.Expects()) {
 				return nil, false
-			} else if err == nil {
+			} else if err == nil && found {
 				continue
 			}
 		}
@@ -167,6 +168,17 @@ func (p *page) informer() func(ctx context.Context, contentType string, body []b
 	}
 }
 
+// migrate tells the page to reconnect at the standby site, if it has an address for that. It does not wait.
+func (p *page) migrate() bool {
+	if len(p.service.config.StandbySockets) == 0 || p.sent.self.Call == "" {
+		return false
+	}
+	inform := p.informer()
+	body, _ := json.Marshal(update{Self: p.sent.self, Count: p.sent.roster.count, Migrate: true}) // cannot fail
+	p.call.Node.Tasks.Notify(func(ctx context.Context) { _ = inform(ctx, updateType, body) })     // else the call stays
+	return true
+}
+
 // Recover waits for the page's INVITE after a failover.
 func (p *page) Recover(leg.State) error {
 	c := p.call
@@ -182,6 +194,8 @@ func (p *page) Recover(leg.State) error {
 				return nil
 			}
 		case <-c.Failover.Superseded.Done():
+			return call.ErrSuperseded
+		case <-c.Failover.Withdrawn.Done():
 			return call.ErrSuperseded
 		case <-c.Stopping.Done():
 			return errNoReconnect

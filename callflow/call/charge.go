@@ -158,6 +158,11 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 		ch.call.Row.Cause = end.Cause
 	}
 	at, cause = end.At, end.Cause
+	if ch.call.Failover.site.doubtful() {
+		for stay := range ch.stays {
+			stay.Doubt()
+		}
+	}
 	for service := range ch.extras {
 		ch.settleExtra(service, at, cause)
 	}

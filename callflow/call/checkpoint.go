@@ -50,6 +50,8 @@ type Snapshot struct {
 	NoGrace bool `json:"NoGrace,omitempty"`
 	// Forked is set if the checkpoint has only the Stay of a call to several phones.
 	Forked bool `json:"Forked,omitempty"`
+	// Migration is set if the call has come from another site.
+	Migration Migration `json:"Migration,omitzero"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,
 	// which the other nodes know by their own clocks.
@@ -68,6 +70,9 @@ type Checkpoint struct {
 
 // Decode reads a part's state, as returned by Part.Save, into v.
 func (cp *Checkpoint) Decode(v any) error { return json.Unmarshal(cp.text, v) }
+
+// JSON returns the checkpoint without compression.
+func (cp *Checkpoint) JSON() json.RawMessage { return cp.text }
 
 func (cp *Checkpoint) sipCallID() string {
 	if cp.Ringing != nil {
@@ -121,11 +126,8 @@ func (c *Call) checkpoint(s Snapshot) ([]byte, error) {
 	if err != nil || len(text) <= maxCheckpoint {
 		return text, err
 	}
-	var compressed bytes.Buffer
-	w := gzip.NewWriter(&compressed)
-	_, err = w.Write(text)
-	if err = errors.Join(err, w.Close()); err != nil || compressed.Len() <= maxCheckpoint {
-		return compressed.Bytes(), err
+	if compressed, err := compress(text); err != nil || len(compressed) <= maxCheckpoint {
+		return compressed, err
 	}
 	for i, p := range slices.Collect(c.handlers) {
 		if compactor, can := p.(Compactor); can {
@@ -133,6 +135,14 @@ func (c *Call) checkpoint(s Snapshot) ([]byte, error) {
 		}
 	}
 	return EncodeCheckpoint(s, states...)
+}
+
+func compress(text []byte) ([]byte, error) {
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	_, err := w.Write(text)
+	err = errors.Join(err, w.Close())
+	return compressed.Bytes(), err
 }
 
 func (c *Call) snapshot(st leg.State) Snapshot {
@@ -176,6 +186,9 @@ func (r Replication) savedAt(s *Snapshot) time.Time {
 
 // lastAlive returns the last sign of life of a snapshot's node, by this node's clock.
 func (r Replication) lastAlive(s *Snapshot, now time.Time) time.Time {
+	if s.Migration.pending() {
+		return Earliest(s.Migration.LastAlive, now)
+	}
 	at := r.savedAt(s)
 	if at.IsZero() { // that node failed before this one started
 		if at = r.Heartbeat(s.Call.Node, s.Run); at.IsZero() {
@@ -198,6 +211,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}
+	c.Failover.site.migration = Migration{From: cp.Migration.From, Term: cp.Migration.Term}
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}

@@ -48,6 +48,7 @@
 //	takeover.go              resumes the call of another node; outcomes.go counts the results
 //	handover.go              moves a call to another node in a drain, a stop or an overload, or after its service address
 //	ownership.go, stall.go   a call that another node has tried to take, or has taken
+//	migration.go             takes over a call of another site; siteguard.go is that site's side
 //	live.go                  what the API and the event stream see of a call
 //	activity.go              what busy lamps, presence and pickup see of a SIP user's call
 package call

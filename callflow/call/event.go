@@ -76,6 +76,8 @@ type (
 	Interrupted struct{}
 	// CanMove is consumed by a part if the caller would lose nothing by a handover, as in a conference.
 	CanMove struct{}
+	// Migrating is consumed by a Recovery that has told its endpoint to reconnect at the standby site.
+	Migrating struct{}
 	// Calling is consumed by a part if another party rings for this caller. A handover would end that call.
 	Calling struct{}
 	// Vanishing comes before the call ends here without a BYE, because another node has it.

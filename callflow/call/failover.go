@@ -17,6 +17,8 @@ import (
 type Custody interface {
 	// Keep replaces the checkpoint of a call. It does not wait.
 	Keep(call store.CallID, state []byte)
+	// Replicated waits until the site has the call's last checkpoint. It returns false if ctx ends first, or the call is another node's.
+	Replicated(ctx context.Context, call store.CallID) bool
 	// Release deletes the checkpoint of a call that has ended. It does not wait.
 	Release(call store.CallID)
 	// Offer hands a call over to another node of the site, if that reaches its endpoint before ctx ends.
@@ -35,6 +37,9 @@ type Custody interface {
 // Replication connects a node to its site for failover. It is the zero value outside a cluster.
 type Replication struct {
 	Custody Custody
+	// Standby is nil if the site has no standby site. Adopter may be nil if no site has this one for that.
+	Standby Standby
+	Adopter Adopter
 	// Began returns when a run of a node started, by this node's clock, if that is known.
 	Began func(node store.Place, incarnation int64) (time.Time, bool)
 	// Run returns what gossip knows of a run of a node.
@@ -66,6 +71,8 @@ type Failover struct {
 	Phone Phone
 	// Superseded is set as soon as another node is known to own the call.
 	Superseded Latch
+	// Withdrawn is set if a takeover must stop trying, because the call is another site's.
+	Withdrawn Latch
 	// NoGrace is set for a call that rings for an answered caller of this node. That one fails over without it.
 	NoGrace bool
 
@@ -75,6 +82,7 @@ type Failover struct {
 	ringing   ringing
 	handover  handover
 	stall     stall
+	site      siteGuard
 	lastAlive time.Time // see LastAlive
 	gone      bool
 	forbidden atomic.Bool // the call is to end rather than fail over
@@ -109,17 +117,22 @@ func (f *Failover) Save() {
 	}
 	f.ringing.checkpoint.stop()
 	f.handover.noteCalling()
+	data, err := f.encode()
 	f.answered.Store(true)
 	f.reclaimable.Store(!c.Leg.Dialog().Flow().Internal())
-	s := c.snapshot(c.Leg.State())
-	s.Absent = f.stall.absence()
-	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
-	data, err := c.checkpoint(s)
 	if err != nil {
 		c.Log().Error("encoding the call's checkpoint failed; the call cannot fail over", "error", err)
 		return
 	}
 	f.custody().Keep(c.Row.ID, data)
+}
+
+func (f *Failover) encode() ([]byte, error) {
+	s := f.call.snapshot(f.call.Leg.State())
+	s.Absent = f.stall.absence()
+	f.site.saving(&s, !f.answered.Load() && f.lastAlive.IsZero())
+	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
+	return f.call.checkpoint(s)
 }
 
 // saveChanges saves if the endpoint's address or presence, the negotiated media or the reserved amount has changed.

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/store"
 )
 
 const (
@@ -107,6 +109,17 @@ func (h *Handovers) Remaining() (r Remaining) {
 	return r
 }
 
+// Stuck returns the ids of the calls that Remaining counts so, in order.
+func (h *Handovers) Stuck() (ids []store.CallID) {
+	for _, c := range h.node.Calls.all() {
+		if h.mode() != staying && c.Failover.handover.stuck.Load() {
+			ids = append(ids, c.Row.ID)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
 // Ringing reports whether a call at a service address has not been answered yet, or waits for the answer of another party.
 func (h *Handovers) Ringing(at netip.Addr) bool {
 	return h.node.Calls.Find(func(c *Call) bool {
@@ -162,14 +175,16 @@ func (h *handover) tick(now time.Time) {
 	case mode == staying:
 		h.tried.Store(uint32(staying))
 		h.stuck.Store(false)
+		h.unreached = false
 		return
 	case !c.Answered() || mode == draining && now.Sub(c.AnsweredAt()) < settleTime:
 		return
-	case address.IsValid() && (mode == draining || !c.Node.Legs.Ports.Service.Has(address)): // it follows the address
+	case address.IsValid() && !h.leavesSite() && (mode == draining || !c.Node.Legs.Ports.Service.Has(address)): // it follows the address
 		if mode == stopping && c.Active() {
 			return
 		}
 	case mode == draining && !c.Emit(CanMove{}):
+		h.stuck.Store(h.stuck.Load() || h.leavesSite())
 	case h.tried.Load() != uint32(mode) || now.Sub(h.offered) >= offerInterval || h.otherFlow() != h.flow:
 		h.offer("this node drains or stops")
 	}
@@ -202,12 +217,15 @@ func (h *handover) possible() bool {
 // offer hands the call over if another node reaches its endpoint by a re-INVITE. It reports whether the call has moved.
 func (h *handover) offer(why string) bool {
 	c, f := h.call, &h.call.Failover
+	if h.possible() && h.leavesSite() {
+		return h.evacuate()
+	}
 	if !h.possible() || f.Recovery != nil {
 		return false
 	}
 	h.flow = h.otherFlow()
 	f.Save()
-	err := h.offerUntilHangup()
+	err := h.untilHangup(offerTimeout, func(ctx context.Context) error { return f.custody().Offer(ctx, c.Row.ID) })
 	if h.offered = c.Now(); err == nil {
 		h.depart(why)
 	} else if h.unreached = errors.Is(err, custody.ErrNotReached); h.unreached || h.hidden() {
@@ -217,10 +235,33 @@ func (h *handover) offer(why string) bool {
 	return err == nil
 }
 
-// offerUntilHangup holds the call's turn. A BYE must not wait for that, because the other party pays until it is passed on.
-func (h *handover) offerUntilHangup() error {
+func (h *handover) leavesSite() bool {
+	n := h.call.Node
+	return n.Replication.Standby != nil && n.Handovers.mode() != staying && n.Replication.Standby.Evacuates()
+}
+
+// evacuate is offer for the standby site. An endpoint that must reconnect there loses its audio meanwhile, so it is asked only once.
+func (h *handover) evacuate() bool {
+	c, f := h.call, &h.call.Failover
+	within, err := offerTimeout, custody.ErrNotReached
+	if f.Recovery != nil {
+		within = reconnectTime
+	}
+	if f.Recovery == nil || !h.unreached && c.Emit(Migrating{}) {
+		err = h.untilHangup(within+offerTimeout, func(ctx context.Context) error { return f.site.offer(ctx, within) })
+	}
+	h.offered, h.flow, h.unreached = c.Now(), h.otherFlow(), err != nil
+	if h.stuck.Store(err != nil); err == nil {
+		h.depart("this site is evacuated")
+	}
+	return err == nil
+}
+
+// untilHangup runs an offer, which holds the call's turn. A BYE must not wait for that, because the other party pays
+// until it is passed on.
+func (h *handover) untilHangup(timeout time.Duration, offer func(context.Context) error) error {
 	c := h.call
-	ctx, cancel := context.WithTimeout(context.Background(), offerTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	defer cancel()
@@ -233,7 +274,7 @@ func (h *handover) offerUntilHangup() error {
 			}
 		})
 	}
-	return c.Failover.custody().Offer(ctx, c.Row.ID)
+	return offer(ctx)
 }
 
 // disconnect makes a registered phone look for another node while a stopping one still carries its audio. Without an instance id,

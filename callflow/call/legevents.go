@@ -103,6 +103,7 @@ func Earliest(a, b time.Time) time.Time {
 
 func (c legEvents) Tick() {
 	now := c.Now()
+	c.Failover.site.tick(now)
 	// The parts go first: metering may wait for the database while a caller between two conferences hears nobody.
 	if c.tickParts(now); c.Active() {
 		c.Charge.meter(now)

@@ -13,13 +13,13 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/signaling"
-	"github.com/conclave-voice/conclave/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // Recovery reaches an endpoint after a failover, where a re-INVITE cannot.
 type Recovery interface {
-	// Recover blocks until the leg is connected again. It returns ErrSuperseded if another node has got the call meanwhile.
+	// Recover blocks until the leg is connected again. It returns ErrSuperseded if another node has got the call meanwhile,
+	// or the takeover is withdrawn.
 	Recover(leg.State) error
 }
 
@@ -104,8 +104,17 @@ func (t *takeover) run() {
 	outcome := withdrawn
 	done := c.Node.Outcomes.begin(from)
 	defer func() { t.attempted.Set(); done(outcome) }()
-	err := contain.Do("failover", c.Node.Logger, t.reach)
-	switch {
+	if t.saved.Migration.pending() {
+		outcome = t.migrate()
+		return
+	}
+	if m := t.saved.Migration; m.Term > 0 { // the node that could have told its old site may be lost
+		c.Node.Replication.Adopter.Attempt(c.Row.ID, m)(true)
+	}
+	switch migrated, err := t.reachUnlessMigrated(); {
+	case migrated:
+		f.discard()
+		f.vanish("the standby site has taken it over")
 	case errors.Is(err, ErrSuperseded) || f.Superseded.IsSet() || err != nil && c.Stopping.IsSet() || !f.custody().Confirm(c.Row.ID):
 		f.vanish("its takeover has been left to another node")
 	case err != nil:
@@ -202,7 +211,7 @@ func (t *takeover) reach() error {
 	}
 	err, end := errNoRoute, t.began.Add(cmp.Or(c.Node.Replication.Timeout, RecoveryTimeout))
 	var failed PhoneFlow // the route of the last attempt
-	for c.Now().Before(end) && !t.interrupted() {
+	for refusals := 0; c.Now().Before(end) && !t.interrupted() && refusals < maxRefusals; {
 		best, began := t.route(), c.Now()
 		r := best
 		if best == failed || best.Node != c.Node.Place && !t.forward(best.Node) {
@@ -218,7 +227,9 @@ func (t *takeover) reach() error {
 			t.awaitReclaim()
 			break
 		}
-		failed = r
+		if failed = r; t.saved.Migration.pending() && outranked(err) {
+			refusals++
+		}
 		t.wait(began.Add(attemptPause), func() bool { return t.route() != best })
 	}
 	return err
@@ -235,12 +246,17 @@ func (t *takeover) route() PhoneFlow {
 	if c.Node.Legs.Ports.Service.Has(s.ServiceAddress) {
 		return PhoneFlow{Node: c.Node.Place}
 	}
+	if s.Migration.WithAddress {
+		if holder := c.Node.Replication.Holder(s.ServiceAddress); holder != "" {
+			return PhoneFlow{Node: store.Place{Site: c.Node.Place.Site, Node: holder}}
+		}
+	}
 	if phone := c.Failover.Phone; phone != nil {
 		if flow, found := phone.Flow(except); found {
 			return flow
 		}
 	}
-	if old.Restarted && s.Dialog.Network == "UDP" && t.attempted.IsSet() {
+	if old.Restarted && s.Dialog.Network == "UDP" && t.attempted.IsSet() && !s.Migration.pending() {
 		return PhoneFlow{Node: s.Call.Node}
 	}
 	if node := t.scouted.Load(); node != nil {
@@ -319,11 +335,11 @@ func (t *takeover) scout(ctx context.Context) {
 // awaitReclaim is for an endpoint that answers 481. Some do that to any server but their own, which must then keep the call.
 func (t *takeover) awaitReclaim() {
 	c, s := t.call, t.saved
-	t.wait(c.Now().Add(reclaimTime), func() bool { return !c.Node.Replication.Run(s.Call.Node, s.Run).Alive })
+	t.wait(c.Now().Add(reclaimTime), func() bool { return s.Migration.pending() || !c.Node.Replication.Run(s.Call.Node, s.Run).Alive })
 }
 
 func (t *takeover) interrupted() bool {
-	return t.call.Failover.Superseded.IsSet() || t.call.Stopping.IsSet()
+	return t.call.Failover.Superseded.IsSet() || t.call.Failover.Withdrawn.IsSet() || t.call.Stopping.IsSet()
 }
 
 func (t *takeover) wait(until time.Time, done func() bool) {
@@ -339,6 +355,8 @@ func (t *takeover) waitIn(ctx context.Context, until time.Time, done func() bool
 		select {
 		case <-tick.Chan():
 		case <-c.Failover.Superseded.Done():
+			return
+		case <-c.Failover.Withdrawn.Done():
 			return
 		case <-c.Stopping.Done():
 			return

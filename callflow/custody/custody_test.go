@@ -324,13 +324,13 @@ func TestOrder(t *testing.T) {
 	nodes := []string{"a", "b", "c", "d"}
 	firsts := map[string]int{}
 	for _, id := range calls(400) {
-		got := order(nodes, string(id))
+		got := Order(nodes, string(id))
 		firsts[got[0]]++
-		again := order([]string{"d", "c", "b", "a"}, string(id))
+		again := Order([]string{"d", "c", "b", "a"}, string(id))
 		if !slices.Equal(got, again) {
 			t.Fatalf("%v and %v", got, again)
 		}
-		without := order(slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == got[0] }), string(id))
+		without := Order(slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == got[0] }), string(id))
 		if !slices.Equal(without, got[1:]) {
 			t.Errorf("%v, and without the first %v", got, without)
 		}

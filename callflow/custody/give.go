@@ -19,7 +19,7 @@ var (
 // Give hands a call of this node to another one, whether or not that will reach its endpoint. It returns false if none takes the
 // call. If nodes are named, it asks no others.
 func (c *Custody) Give(ctx context.Context, call store.CallID, to ...string) bool {
-	if !c.kept(ctx, call) {
+	if !c.Replicated(ctx, call) {
 		return false
 	}
 	c.update(call, func(e *entry) { e.busy = true })
@@ -33,7 +33,7 @@ func (c *Custody) Give(ctx context.Context, call store.CallID, to ...string) boo
 
 // Offer hands a call over only if the other node reaches its endpoint before ctx ends. After an error the call stays here.
 func (c *Custody) Offer(ctx context.Context, call store.CallID) error {
-	if !c.config.Tentative() || !c.kept(ctx, call) {
+	if !c.config.Tentative() || !c.Replicated(ctx, call) {
 		return ErrNotOffered
 	}
 	c.update(call, func(e *entry) { e.busy = true })
@@ -77,7 +77,7 @@ func (c *Custody) ask(ctx context.Context, call store.CallID, nodes []string) bo
 	}
 	_, d := c.peek(call)
 	d.Call = string(call) // without the state, the call is placed by its id
-	for _, node := range order(others, c.placementOf(d).Affinity) {
+	for _, node := range Order(others, c.placementOf(d).Affinity) {
 		err := c.config.Ask(ctx, node, call, c.config.Self)
 		if err == nil || c.isTaken(ctx, call) {
 			return true
@@ -95,9 +95,9 @@ func (c *Custody) isTaken(ctx context.Context, call store.CallID) bool {
 	return o != Mine && o != Unknown
 }
 
-// kept waits until the group has the latest state of a call, and any contest about it is over. It returns false if ctx ends first, or the
-// call is not this node's.
-func (c *Custody) kept(ctx context.Context, call store.CallID) bool {
+// Replicated waits until the group has the latest state of a call, and any contest about it is over. It returns false if ctx ends first,
+// or the call is not this node's.
+func (c *Custody) Replicated(ctx context.Context, call store.CallID) bool {
 	for {
 		c.mu.Lock()
 		e := c.calls[call]

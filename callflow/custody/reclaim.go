@@ -79,7 +79,7 @@ func (c *Custody) Confirm(call store.CallID) bool {
 	c.Keep(call, state)
 	ctx, cancel := context.WithTimeout(context.Background(), confirmTime)
 	defer cancel()
-	if c.kept(ctx, call) || ctx.Err() != nil {
+	if c.Replicated(ctx, call) || ctx.Err() != nil {
 		return true
 	}
 	c.forget(call)

@@ -165,6 +165,17 @@ func (c *Custody) takeOrphan(ctx context.Context, calls Calls, d registry.Dialog
 	}
 }
 
+// beginTaking marks a call until took.
+func (c *Custody) beginTaking(call store.CallID) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.stopped || c.taking[call] || c.calls[call] != nil {
+		return fmt.Errorf("this node cannot take over call %s now: it is stopping, or has the call already", call)
+	}
+	c.taking[call] = true
+	return nil
+}
+
 func (c *Custody) took(call store.CallID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -178,14 +189,8 @@ func (c *Custody) Take(ctx context.Context, calls Calls, call store.CallID, from
 }
 
 func (c *Custody) take(ctx context.Context, call store.CallID, from registry.Instance, resume func(state []byte)) error {
-	c.mu.Lock()
-	busy := c.stopped || c.taking[call] || c.calls[call] != nil
-	if !busy {
-		c.taking[call] = true
-	}
-	c.mu.Unlock()
-	if busy {
-		return fmt.Errorf("this node cannot take over call %s now: it is stopping, or has the call already", call)
+	if err := c.beginTaking(call); err != nil {
+		return err
 	}
 	defer c.took(call)
 	state, err := c.acquire(ctx, call, from)

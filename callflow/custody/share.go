@@ -79,9 +79,9 @@ func (c *Custody) placementOf(d registry.Dialog) (p Placement) {
 	return p
 }
 
-// order is the order in which nodes are to take a call over: the same at every node, and
+// Order is the order in which nodes are to take a call over: the same at every node, and
 // another for each key (rendezvous hashing).
-func order(nodes []string, key string) []string {
+func Order(nodes []string, key string) []string {
 	sorted := slices.Clone(nodes)
 	slices.SortFunc(sorted, func(a, b string) int {
 		return cmp.Or(cmp.Compare(sites.Rendezvous(key, b), sites.Rendezvous(key, a)), cmp.Compare(a, b))
@@ -91,6 +91,6 @@ func order(nodes []string, key string) []string {
 
 // isDue says whether a call that has been without a node for so long is self's to take.
 func isDue(nodes []string, self, key string, without time.Duration) bool {
-	turn := slices.Index(order(nodes, key), self)
+	turn := slices.Index(Order(nodes, key), self)
 	return turn >= 0 && without >= time.Duration(turn)*turnTime
 }

@@ -95,6 +95,8 @@ func await[T any](ctx context.Context, c *call.Call, event <-chan T) error {
 		return nil
 	case <-c.Failover.Superseded.Done():
 		return call.ErrSuperseded
+	case <-c.Failover.Withdrawn.Done():
+		return call.ErrSuperseded
 	case <-c.Stopping.Done():
 	case <-ctx.Done():
 	}

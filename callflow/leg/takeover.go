@@ -64,16 +64,22 @@ func (t Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) er
 
 // Reassert re-INVITEs the endpoint after another node has tried to take the leg over. It does not wait.
 func (t Takeover) Reassert() {
+	t.leg.sdp.skipVersion()
+	t.Fence(t.leg.Dialog().State().LocalCSeq+signaling.FenceLeap, func(context.Context) bool { return true }, func(error) {})
+}
+
+// Fence re-INVITEs the endpoint with a CSeq above floor, if ready returns true. It does not wait, and calls done in turn.
+func (t Takeover) Fence(floor uint32, ready func(context.Context) bool, done func(error)) {
 	l := t.leg
-	l.sdp.skipVersion()
-	l.presence.probes.Go(func() {
-		ctx, cancel := context.WithTimeout(l.open, answerTime)
-		defer cancel()
-		_ = l.contain(func() {
-			if err := l.Dialog().Reassert(ctx, l.sdp.offerSame, l.RemoteAnswer); err != nil {
-				l.app.Log().Info("re-INVITE after a failed handover failed", "error", err)
-			}
-		})
+	l.presence.probe(answerTime, func(ctx context.Context) {
+		err := errors.New("the site has not stored its CSeq")
+		if ready(ctx) {
+			err = l.Dialog().Reassert(ctx, floor, l.sdp.offerSame, l.RemoteAnswer)
+		}
+		if err != nil {
+			l.app.Log().Info("re-INVITE to keep the call at this node failed", "error", err)
+		}
+		l.Do(func() { done(err) })
 	})
 }
 

@@ -34,6 +34,7 @@
 //	focuswatch.go, monitor.go    detect the loss of a focus
 //	outage.go                    the time without a conference or without the other party, which is free if the call ends in it
 //	lostparty.go                 tells the other party of a hang-up that a fault has hidden from it
+//	rehome.go                    moves a bridge whose home site is lost
 //	cover.go                     a stay for a call that the other party's record no longer covers
 //	unheard.go                   DTMF that a lost focus has missed
 package member

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -243,6 +244,11 @@ func (m *Member) changed(st roster.Standing) {
 	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
 	m.transfer = st.Transfer
 	m.Identity.meet(st.Peer)
+	if m.route.unvouched && m.Joined() {
+		if m.route.unvouched = false; st.Muted {
+			m.seat.Say(prompt.Muted)
+		}
+	}
 	if st.Homeward {
 		m.route.goHome()
 	}

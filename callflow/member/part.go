@@ -92,6 +92,10 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 			m.outage.peerSilent = c.AnsweredAt().Add(saved.PeerSilentAfter)
 		}
 	}
+	// It may have muted itself since the copy. A roster that still has the caller ignores this.
+	if cp.Migration.Stale && m.HasJoined() && !m.Policy().TwoParty {
+		m.standing.Muted, m.route.unvouched = true, true
+	}
 	if saved.Calling {
 		m.peer.call = &peerCall{failure: &store.Ending{Cause: store.CauseNodeFailure}}
 	}
@@ -195,6 +199,7 @@ func (m part) tick(now time.Time) {
 	m.outage.observe()
 	m.outage.announce()
 	m.peer.expire(now)
+	m.route.rehoming.tick(m.Member, now)
 	switch m.state {
 	case joining:
 		m.route.attempt()

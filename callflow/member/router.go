@@ -63,6 +63,9 @@ type router struct {
 	voided    *billing.Stay
 	voidCause store.ReleaseCause
 	loggedAt  time.Time
+	rehoming  rehoming
+	// unvouched is set until a caller who has come from another site with a stale state learns its new one.
+	unvouched bool
 }
 
 func newRouter(m *Member) router {
@@ -209,7 +212,14 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 			return where, err
 		}
 	}
-	return locator.Main(ctx, *m.room, over)
+	if !homeIsLost(m) {
+		where, err := locator.Main(ctx, *m.room, over)
+		if err == nil || m.call.Failover.MigratedFrom() != m.room.HomeSite || m.room.HomeSite == "" {
+			return where, err
+		}
+	}
+	rehome(m, here.Site)
+	return locator.Main(ctx, *m.room, sites.Assignment{})
 }
 
 // bypass finds another conference when the focus is alive but unreachable: the room's local conference if the focus is at

@@ -23,6 +23,8 @@ type Binding struct {
 	Node store.Place    `json:"Node"` // that the telephone has registered at, and that has its flow
 	Flow signaling.Flow `json:"Flow"`
 	Path []string       `json:"Path,omitempty"`
+	// Adopted is set if the phone has registered at a site that was lost since. No node here has its flow.
+	Adopted bool `json:"Adopted,omitempty"`
 
 	CallID  string    `json:"CallID"`
 	CSeq    uint32    `json:"CSeq"`

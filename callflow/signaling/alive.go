@@ -27,6 +27,12 @@ func (d *Dialog) Alive(ctx context.Context) error {
 // Overtaken asks the peer by OPTIONS whether somebody else has gone on with the dialog. A restored
 // dialog leaps ahead in CSeq, and the peer then answers the lower ones with 500 (RFC 3261 section 12.2.2).
 func (d *Dialog) Overtaken(ctx context.Context) bool {
+	before := d.State().LocalCSeq
 	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
-	return err == nil && res.status == 500
+	return err == nil && d.uac.outranked(res.status, before)
+}
+
+// outranked judges the response to the request that followed a CSeq. A later request of our own may have overtaken that too.
+func (uac *dialogClient) outranked(status int, before uint32) bool {
+	return status == 500 && uac.dialog.State().LocalCSeq == before+1
 }

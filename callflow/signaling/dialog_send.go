@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -25,6 +26,8 @@ type dialogClient struct {
 	referrals map[string]int // the last status of each REFER that has a subscription, by its event id
 	pinned    *candidate     // the server of all requests until a 2xx names the remote target; nil afterwards
 	responded func()         // called for each response to a request outside a call; may be nil
+
+	doubt atomic.Pointer[func() bool] // see Dialog.WithholdBye
 }
 
 // sentACK is what a retransmitted 2xx is answered with.
@@ -271,6 +274,9 @@ func (uac *dialogClient) acknowledgeAgain(res *message) {
 }
 
 func (uac *dialogClient) bye(ctx context.Context, headers []Header) error {
+	if doubt := uac.doubt.Load(); doubt != nil && (*doubt)() {
+		return nil
+	}
 	res, err := uac.exchange(ctx, "BYE", headers, nil)
 	if err != nil {
 		return err

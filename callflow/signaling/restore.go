@@ -22,8 +22,12 @@ const CauseElsewhere Cause = "elsewhere"
 // higher number (RFC 3261 section 12.2.2).
 const cseqLeap = 1 << 10
 
-// reassertLeap is ahead of all requests of nodes that have tried to take a dialog over.
-const reassertLeap = 8 * cseqLeap
+const (
+	// FenceLeap is ahead of all requests of nodes that try to take a dialog over.
+	FenceLeap = 8 * cseqLeap
+	// ArrivalLeap is ahead of all requests of the site that a dialog was taken from, its fences included.
+	ArrivalLeap = 8 * FenceLeap
+)
 
 // Restore goes on with a dialog that another endpoint has had. Nothing is sent: the peer
 // is told of the new Contact by a Reinvite, and what it sends to the old one until then
@@ -172,13 +176,24 @@ func (d *Dialog) Confirm() error {
 }
 
 // Reassert is Negotiate for a dialog that another node has tried to take over. That node's re-INVITE may have arrived, or may still
-// arrive: this one undoes it, or makes the peer refuse it. Without a response the dialog goes on.
-func (d *Dialog) Reassert(ctx context.Context, offer func() ([]byte, error), answered func(answer []byte) error) error {
+// arrive: this one undoes it, or makes the peer refuse it. Its CSeq exceeds floor. Without a response the dialog goes on.
+func (d *Dialog) Reassert(ctx context.Context, floor uint32, offer func() ([]byte, error), answered func(answer []byte) error) error {
 	d.mu.Lock()
-	d.state.LocalCSeq += reassertLeap
+	floor = max(d.state.LocalCSeq, floor)
+	d.state.LocalCSeq = floor
 	d.mu.Unlock()
-	return d.uac.reinvite(ctx, offer, answered, func(error) {})
+	err := d.uac.reinvite(ctx, offer, answered, func(error) {})
+	if refused, is := errors.AsType[*StatusError](err); is && d.uac.outranked(refused.Status, floor) {
+		return ErrOvertaken
+	}
+	return err
 }
+
+// ErrOvertaken is Reassert's result in the case of Overtaken.
+var ErrOvertaken = errors.New("the peer has seen a higher CSeq")
+
+// WithholdBye makes the dialog end without a BYE if doubt then reports that another endpoint may have it.
+func (d *Dialog) WithholdBye(doubt func() bool) { d.uac.doubt.Store(&doubt) }
 
 // Disconnect closes the dialog's WebSocket, if it has one: a page learns by that that it is to come back.
 func (d *Dialog) Disconnect() {

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 )
@@ -47,6 +48,9 @@ func (s *State) Dialog(call string) (Dialog, bool) {
 func (s *State) Dialogs() []Dialog {
 	return s.selectDialogs(func(Dialog) bool { return true })
 }
+
+// EachDialog yields all dialogs, in no order.
+func (s *State) EachDialog() iter.Seq[Dialog] { return maps.Values(s.dialogs) }
 
 // DialogsOf returns the dialogs of all runs of the node, sorted by call id.
 func (s *State) DialogsOf(node string) []Dialog {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,6 +60,10 @@ type Config struct {
 	Moved func()
 	// Ringing reports whether a move of an address would end a call that rings.
 	Ringing func(netip.Addr) bool
+	// AtStandby reports whether the standby site has an address of this one. It may be nil.
+	AtStandby func(netip.Addr) bool
+	// Returns reports whether a lost site is back, and no call here uses its address. Only Keeper.Adopt needs it.
+	Returns func(site string, a netip.Addr) bool
 	Clock   clockwork.Clock
 	Logger  hclog.Logger
 }
@@ -77,6 +82,7 @@ type Keeper struct {
 	config   Config
 	failures sync.Map // when this node last failed to serve a netip.Addr
 	leaving  atomic.Bool
+	adopted  chan struct{} // signals a new lease
 
 	mu     sync.Mutex
 	states map[string]State // by home
@@ -86,13 +92,15 @@ type Keeper struct {
 const discoverInterval = time.Second
 
 // NewKeeper returns a keeper. Call Run.
-func NewKeeper(c Config) *Keeper { return &Keeper{config: c, states: map[string]State{}} }
+func NewKeeper(c Config) *Keeper {
+	return &Keeper{config: c, states: map[string]State{}, adopted: make(chan struct{}, 1)}
+}
 
 // Run follows the leases until ctx is done. Then it removes the addresses that it still serves, and releases their leases.
 func (k *Keeper) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
-	followed := map[string]bool{} // at most registry.MaxNodes
+	followed := map[string]bool{} // at most registry.MaxNodes for each site
 	tick := k.config.Clock.NewTicker(discoverInterval)
 	defer tick.Stop()
 	for {
@@ -104,6 +112,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 		}
 		select {
 		case <-tick.Chan():
+		case <-k.adopted:
 		case <-ctx.Done():
 			return nil
 		}
@@ -118,6 +127,14 @@ func (k *Keeper) homes() (list []string) {
 		for _, n := range s.Nodes() {
 			if _, leased := s.Dialog(registry.LeaseName(n.Node)); leased {
 				list = append(list, n.Node)
+			}
+		}
+		if len(list) == 0 { // such a site adopts no addresses either
+			return
+		}
+		for d := range s.EachDialog() {
+			if home, isLease := strings.CutPrefix(d.Call, registry.LeaseName("")); isLease && siteOf(home) != "" {
+				list = append(list, home)
 			}
 		}
 	})

@@ -113,9 +113,12 @@ func (l *lease) step(ctx context.Context) {
 		l.create(ctx)
 	case !owned:
 		l.take(ctx)
-	case l.removed || l.isOwn() && len(l.config.Own) == 0:
+	case l.removed || l.returns() || l.isOwn() && len(l.config.Own) == 0:
 		l.withdraw()
-		l.request(ctx, func(ctx context.Context) error { return l.config.Group.DropDialog(ctx, l.name) })
+		if l.request(ctx, func(ctx context.Context) error { return l.config.Group.DropDialog(ctx, l.name) }) == nil {
+			_ = l.request(ctx, l.config.Group.Sync) // a renewal from a stale view would write it anew
+			l.see(registry.Dialog{})
+		}
 	case l.record.Released && l.version == l.dialog.Version && l.now().Sub(l.changed) < 2*releaseTime: // by this node
 	case l.now().Sub(l.renewed) >= renewInterval:
 		if l.renew(ctx); l.served != nil {
@@ -258,6 +261,8 @@ func (l *lease) renew(ctx context.Context) {
 	fresh := l.served == nil
 	if err := l.conflict(l.home, next.Addresses, false); err != nil {
 		l.check(err)
+		l.withdraw()
+	} else if l.atStandby() {
 		l.withdraw()
 	} else if !l.check(l.serve(next.Addresses)) {
 		l.giveUp(ctx, next.Addresses)

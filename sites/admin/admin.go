@@ -44,6 +44,8 @@ type Config struct {
 	RaftMembers func() []raftgroup.Member
 	// CanStandBy reports whether another site is reachable and is not draining itself.
 	CanStandBy func(site string) bool
+	// Standby is the first choice among those, or "".
+	Standby string
 	// DrainChanged is called when this node's drain state changes. It must not block.
 	DrainChanged func(Drain)
 	Clock        clockwork.Clock
@@ -73,7 +75,7 @@ func New(c Config) *Admin {
 	r := &relay{local: l, bundle: c.Bundle, executor: e, raftMembers: c.RaftMembers, file: filepath.Join(c.Dir, "drains.json")}
 	r.load()
 	return &Admin{
-		Drainer:   &Drainer{local: l, executor: e, relay: r, canStandBy: c.CanStandBy, clock: c.Clock},
+		Drainer:   &Drainer{local: l, executor: e, relay: r, canStandBy: c.CanStandBy, standby: c.Standby, clock: c.Clock},
 		Remover:   &Remover{local: l, executor: e, gossip: c.Gossip, raftMembers: c.RaftMembers, abandoned: map[string]bool{}},
 		Overrider: &Overrider{local: l, bundle: c.Bundle, prober: c.Prober},
 		executor:  e, relay: r, group: c.Group, clock: c.Clock,

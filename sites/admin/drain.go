@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -25,7 +26,7 @@ const (
 // SiteDrain is a request to drain a site, or to end its drain.
 type SiteDrain struct {
 	Draining bool   `json:"draining"`
-	To       string `json:"to,omitempty"`            // the standby site; empty: the one with the most nodes
+	To       string `json:"to,omitempty"`            // the standby site; empty: the configured one, or the largest
 	Within   int    `json:"withinSeconds,omitempty"` // until the remaining calls are ended; 0: never
 }
 
@@ -45,6 +46,7 @@ type Drainer struct {
 	executor   *executor
 	relay      *relay
 	canStandBy func(site string) bool
+	standby    string
 	clock      clockwork.Clock
 }
 
@@ -167,7 +169,7 @@ func (d *Drainer) chooseStandby(ctx context.Context, requested string) (string, 
 	return "", nil
 }
 
-// standbyCandidates lists the eligible sites, largest first, or only the requested one if it is eligible.
+// standbyCandidates lists the eligible sites, the configured one and then the largest, or only the requested one if it is eligible.
 func (d *Drainer) standbyCandidates(requested string) (list []string) {
 	hosts := map[string]int{}
 	for site, nodes := range d.view.OtherSites() {
@@ -180,6 +182,7 @@ func (d *Drainer) standbyCandidates(requested string) (list []string) {
 			list = append(list, site)
 		}
 	}
+	hosts[d.standby] = math.MaxInt
 	slices.SortFunc(list, func(a, b string) int { return cmp.Or(cmp.Compare(hosts[b], hosts[a]), cmp.Compare(a, b)) })
 	return list
 }

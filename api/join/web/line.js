@@ -2,6 +2,7 @@
 // node gives it the same seat.
 
 import { relayLoopback } from './loopback.js';
+import { Servers } from './servers.js';
 
 const pingEvery = 1500; // ms
 const deadAfter = 4000; // without anything by the socket, or without a way for audio
@@ -13,6 +14,7 @@ const giveUpAfter = 60000; // the node has let the caller go by then
 export class Line extends EventTarget {
   #seat = crypto.randomUUID();
   #wanted;
+  #servers;
   #call; // its id, once the node has told it
   #turn; // servers for when UDP does not get through
   #attempt; // the call that is being made, or is up
@@ -25,6 +27,7 @@ export class Line extends EventTarget {
     super();
     if (wanted.call) [this.#seat, this.#call, this.#turn, this.#heard] = [wanted.seat, wanted.call, wanted.turn, wanted.heard];
     this.#wanted = wanted;
+    this.#servers = new Servers(wanted.servers ?? [`${location.protocol.replace('http', 'ws')}//${location.host}/sip`]);
     this.#dial();
   }
 
@@ -35,7 +38,7 @@ export class Line extends EventTarget {
     return established;
   }
 
-  get saved() { return this.#call && { seat: this.#seat, call: this.#call, turn: this.#turn, heard: this.#heard }; }
+  get saved() { return this.#call && { seat: this.#seat, call: this.#call, turn: this.#turn, heard: this.#heard, servers: this.#servers.saved }; }
 
   unload() {
     this.wish(JSON.stringify({ do: 'unload', dialog: this.#attempt?.dialog }));
@@ -73,7 +76,7 @@ export class Line extends EventTarget {
   #tell(type, detail) { this.dispatchEvent(new CustomEvent(type, { detail })); }
 
   #dial() {
-    const socket = new JsSIP.WebSocketInterface(`${location.protocol.replace('http', 'ws')}//${location.host}/sip`);
+    const socket = new JsSIP.WebSocketInterface(this.#servers.next());
     const agent = new JsSIP.UA({ sockets: [socket], uri: 'sip:browser@conclave.invalid', display_name: this.#wanted.name, register: false, session_timers: false });
     const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#turn), lastSign: performance.now() };
     const current = f => e => attempt === this.#attempt && !this.#over && f(e);
@@ -136,7 +139,10 @@ export class Line extends EventTarget {
   #news(news) {
     this.#call = news.self.call;
     this.#turn = news.turn ?? this.#turn;
-    this.#tell('news', news);
+    this.#servers.found(this.#attempt.socket.url, news.standby);
+    if (!news.migrate) return this.#tell('news', news);
+    this.#servers.leave();
+    this.#lost();
   }
 
   /** look finds a socket that is dead without a word, as after a change of the network, and audio that finds no way. */
@@ -158,7 +164,7 @@ export class Line extends EventTarget {
 
   #refused(response) {
     const status = response?.status_code;
-    if (!status || status >= 500 && this.#call) return this.#lost();
+    if (!status || this.#call && (status >= 500 || !this.#servers.hadCall(this.#attempt.socket.url))) return this.#lost();
     this.#end({ cause: status === 481 ? 'lost' : status >= 500 ? 'busy' : 'denied', refusal: response.getHeader('Conclave-Refusal'),
       words: /^399 \S+ "(.*)"/.exec(response.getHeader('Warning'))?.[1] });
   }

@@ -8,10 +8,17 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// Describe adds the node's failovers and service addresses to its status.
+// maxListed stuck calls are named in a node's status.
+const maxListed = 100
+
+// Describe adds the node's failovers, service addresses and standby site to its status.
 func (s *System) Describe(status *v1.NodeStatus) {
-	calls, part := s.config.Calls, v1.Continuity{}
+	calls, part := s.config.Calls, v1.Continuity{Standby: s.standbyStatus()}
 	status.StuckCalls = calls.Handovers.Remaining().Stuck
+	stuck := calls.Handovers.Stuck()
+	for _, id := range stuck[:min(len(stuck), maxListed)] {
+		part.StuckCalls = append(part.StuckCalls, string(id))
+	}
 	for _, i := range calls.Outcomes.Incidents() {
 		part.Failovers = append(part.Failovers, v1.Failover{Node: i.Node, Moved: int(i.Moved), Kept: int(i.Kept), Lost: int(i.Lost),
 			Pending: i.Pending, Since: i.Since.UTC(), Latest: i.Latest.UTC()})
@@ -27,7 +34,7 @@ func (s *System) Describe(status *v1.NodeStatus) {
 				v1.ServiceAddress{Address: a.Addr.String(), Home: state.Home, Served: state.Served, Problem: state.Problem})
 		}
 	}
-	if len(part.Failovers)+len(part.ServiceAddresses) > 0 {
+	if len(part.Failovers)+len(part.ServiceAddresses)+len(part.StuckCalls) > 0 || part.Standby != nil {
 		status.Continuity = &part
 	}
 }
@@ -58,6 +65,7 @@ func (s *System) Metrics(gauge, counter func(name, help string, value func() flo
 	gauge("stuck_calls", "Calls of a draining or stopping node that no other node can reach, so that a stop would end them.",
 		func() float64 { return float64(s.config.Calls.Handovers.Remaining().Stuck) })
 	gauge("service_addresses", "Service addresses that this node serves, its own and those of other nodes.", s.servedAddresses)
+	gauge("standby_lag_seconds", "Age of the standby site's copy of this site: +Inf without a usable one, 0 without a standby site.", s.standbyLag)
 
 	counter("calls_taken_over_total", "The same as conclave_failover_calls_moved_total.",
 		func() float64 { return float64(outcomes.Totals().Moved) })

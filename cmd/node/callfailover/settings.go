@@ -4,6 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
@@ -17,6 +20,10 @@ type Settings struct {
 	Interface   string // empty: that of the node's SIP address
 	Hook        string // a program; empty: none
 	StopTimeout time.Duration
+
+	Standby          string // a site; empty: none
+	StandbyURLs      string // for browsers, separated by commas
+	StandbyAddresses bool   // the service addresses follow the calls there
 }
 
 // Defaults returns the settings of a node without service addresses.
@@ -41,5 +48,32 @@ func (s Settings) Check(sip []netip.AddrPort, inCluster bool, role string) ([]se
 	case list != nil && role == "processing":
 		return nil, errors.New("--service-address is for a node that takes calls: leave it out, or change --role")
 	}
-	return list, nil
+	return list, s.checkStandby(inCluster)
+}
+
+func (s Settings) checkStandby(inCluster bool) error {
+	switch {
+	case s.Standby != "" && !inCluster:
+		return errors.New("--standby-site is for a node of a cluster: leave it out")
+	case s.Standby == "" && (s.StandbyURLs != "" || s.StandbyAddresses):
+		return errors.New("--standby-url and --standby-addresses are for a node with --standby-site: add that, or leave them out")
+	case slices.Contains(s.StandbySockets(), ""):
+		return fmt.Errorf("--standby-url %q: write https://HOST or https://HOST:PORT without a path; separate several by commas", s.StandbyURLs)
+	}
+	return nil
+}
+
+// origin admits nothing that has a meaning in a Content-Security-Policy.
+var origin = regexp.MustCompile(`^http(s?://[a-z0-9.-]+(?::[0-9]{1,5})?)/?$`)
+
+// StandbySockets returns the URL of SIP over WebSocket for each of StandbyURLs, or "" for one that Check refuses.
+func (s Settings) StandbySockets() (list []string) {
+	for text := range strings.FieldsSeq(strings.ReplaceAll(strings.ToLower(s.StandbyURLs), ",", " ")) {
+		socket := ""
+		if m := origin.FindStringSubmatch(text); m != nil {
+			socket = "ws" + m[1] + "/sip"
+		}
+		list = append(list, socket)
+	}
+	return list
 }

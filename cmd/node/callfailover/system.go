@@ -11,16 +11,17 @@ import (
 	"github.com/jonboulle/clockwork"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/evacuation"
+	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/store"
-
-	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/store/breaker"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -44,7 +45,8 @@ type Config struct {
 	SIP       netip.Addr               // the node's own
 	Service   *addresses.Service
 	Cluster   *clustering.Cluster
-	Calls     *call.Node
+	Engine    *callflow.Engine
+	Calls     *call.Node // the engine's
 	Host      *conference.Host
 	Store     *sqlstore.Store
 	Breaker   *breaker.Breaker
@@ -66,6 +68,7 @@ type System struct {
 	witnesses *peers.Witnesses
 	keeper    *serviceaddress.Keeper
 	hook      *serviceaddress.Hook // may be nil
+	standby   *standby.Service
 	stopping  atomic.Bool
 
 	reportLosses func(context.Context, uint32) bool
@@ -76,6 +79,7 @@ func New(c Config) (*System, error) {
 	s, handovers, logger := &System{config: c}, &c.Calls.Handovers, c.Logger.Named("address")
 	keeping := serviceaddress.Config{
 		Own: c.Addresses, Accepts: c.Accepts, Moved: handovers.AddressMoved, Ringing: handovers.Ringing, Serve: s.serve,
+		AtStandby: s.atStandby, Returns: s.addressReturns,
 		Listen: func(a netip.Addr) error { return signaling.ListenService(c.Endpoint(), a) }, Clock: c.Clock, Logger: logger,
 	}
 	if len(c.Addresses) > 0 {
@@ -97,7 +101,7 @@ func New(c Config) (*System, error) {
 	}).Find
 	s.witnesses, c.Calls.Replication.Heartbeat = c.Cluster.Witnesses(), s.lastHeartbeat
 	s.reportLosses = c.Cluster.ShareLosses(c.Calls.Outcomes.LostInStop)
-	return s, nil
+	return s, s.openStandby()
 }
 
 // lastHeartbeat asks the other nodes, then this node's disk, and then the database. It returns the zero time if none knows.
@@ -142,7 +146,7 @@ func (s *System) Evacuate(ctx context.Context, each func()) error {
 	evacuator, serving := s.newEvacuator(), s.config.Clock.Now()
 	for s.pause(ctx, sweepInterval) {
 		evacuator.Sweep(ctx)
-		if !s.config.Draining() || s.stopping.Load() || !s.config.Cluster.HasActiveTarget() {
+		if !s.config.Draining() || s.stopping.Load() || !s.config.Cluster.HasActiveTarget() && !s.Evacuates() {
 			serving = s.config.Clock.Now()
 		}
 		s.config.Calls.Handovers.Drain(s.config.Clock.Since(serving) >= drainDelay)
@@ -156,8 +160,8 @@ func (s *System) newEvacuator() *evacuation.Evacuator {
 	return &evacuation.Evacuator{Host: c.Host, Locator: c.Cluster.Locator(), Logger: c.Logger, Draining: c.Draining}
 }
 
-// StepAside is for a stopping node whose site has others. It moves the conferences, then the addresses, and then the calls. It waits
-// for calls that cannot be moved, until they end or the stop's timeout.
+// StepAside is for a stopping node whose site has others, or a standby site. It moves the conferences, then the addresses, and then the
+// calls. It waits for calls that cannot be moved, until they end or the stop's timeout.
 func (s *System) StepAside() {
 	c, began := &s.config, s.config.Clock.Now()
 	s.stopping.Store(true)

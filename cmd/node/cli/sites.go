@@ -63,7 +63,7 @@ func drainSite(c *connection) *cobra.Command {
 			return t.setState("sites", "draining", v1.SiteDraining{Draining: true, To: to, Within: int(within.Seconds())},
 				"Site %[1]s is draining; conclave sites show %[1]s shows its remaining calls.")
 		})}
-	cmd.Flags().StringVar(&to, "to", "", "standby `SITE` that takes over its rooms; empty: the one with the most nodes in service")
+	cmd.Flags().StringVar(&to, "to", "", "standby `SITE` that takes over its rooms; empty: its standby-site, or the largest")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "only show the effect on callers")
 	cmd.Flags().DurationVar(&within, "within", 0, "`TIME` after which the remaining calls are ended; 0: no deadline")
 	return cmd
@@ -110,6 +110,15 @@ func printSite(t task, d v1.SiteDetail) error {
 	if r := d.Raft; r != nil {
 		fmt.Fprintf(t.w, "Raft           leader %s, term %d, voters %s, spares %s; %d rooms\n", firstOf(r.Leader, "none"), r.Term, strings.Join(r.Voters, " "), firstOf(strings.Join(r.Spares, " "), "none"), r.Rooms)
 	}
+	if s := d.Standby(); s != nil {
+		fmt.Fprintf(t.w, "standby site   %s\n", plain(s.String()))
+		for _, trunk := range s.RefusingTrunks {
+			fmt.Fprintf(t.w, "               refused by %s\n", plain(trunk))
+		}
+		for _, address := range s.ServiceAddresses {
+			fmt.Fprintf(t.w, "               serves %s\n", plain(address))
+		}
+	}
 	fmt.Fprintf(t.w, "\nnodes (%d)\n", len(d.Members))
 	err := table(t.printer, each(d.Members), "NODE STATE READY ROLE VERSION CALLS CONFERENCES PARTICIPANTS DATABASE COPY-AGE JOURNAL DEAD PROBLEM", func(n v1.NodeDetail) []any {
 		return []any{n.Node.Node, stateOf(n.Node), n.Ready, n.Role, n.Version, n.Calls, n.Conferences, n.Participants, n.Store,
@@ -134,7 +143,11 @@ func printMoves(t task, nodes []v1.NodeDetail) {
 			if n.StuckCalls > 0 {
 				line += fmt.Sprintf(" No other node can reach %d of them, so a stop may end those.", n.StuckCalls)
 			}
-			lines = append(lines, line)
+			if lines = append(lines, line); n.Continuity != nil {
+				for _, id := range n.Continuity.StuckCalls {
+					lines = append(lines, "  call "+id)
+				}
+			}
 		}
 		for _, a := range n.ServiceAddresses() {
 			if a.Served {

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
@@ -50,6 +51,7 @@ type Cluster struct {
 	foci       *peers.Client
 	handovers  *handover.Handovers
 	custody    *custody.Custody
+	liveness   *standby.Liveness
 	encryption Encryption
 
 	// Set by Serve and the methods beside it.

@@ -33,6 +33,7 @@ type Config struct {
 	Join     string // HOST:PORT of other nodes, separated by commas
 	Founders string // nodes that bootstrap the site's Raft group, separated by commas
 	Role     string // all, edge or processing
+	Standby  string // the site that gets the rooms in a drain, unless the operator names another
 	SIP      string // HOST:PORT that calls are forwarded to
 	HTTP     string
 	Capacity int // maximum number of participants; 0: not set

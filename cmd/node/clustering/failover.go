@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
@@ -88,4 +89,10 @@ func (c *Cluster) supports(feature membership.Feature) func() bool {
 
 func (c *Cluster) failover() peers.Failover {
 	return peers.Failover{View: c.View, Client: c.client, Group: c.group}
+}
+
+// Standby connects a site to its standby site.
+func (c *Cluster) Standby() standby.Cluster {
+	return standby.Cluster{Map: c.Map, Client: c.client, Server: c.server, Group: c.group, Sealer: c.encryption.Sealer, Custody: c.custody,
+		Liveness: c.liveness, SiteTimeout: c.config.Timing.Site}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
@@ -27,10 +28,9 @@ import (
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/admin"
 	"github.com/conclave-voice/conclave/sites/probe"
+	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
-
-	"github.com/conclave-voice/conclave/sites/reach"
 )
 
 // Open binds the ports and starts looking for the other nodes, without waiting for them. The caller must Close the result.
@@ -56,9 +56,10 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 		Clock: clock, Logger: logger.Named("custody")})
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle, view: c.View}
 	c.Credentials = b.newTrust()
+	c.liveness = standby.NewLiveness(c.View, c.gossip.LastHeard, clock)
 	c.locator = sites.NewCluster(sites.Config{Self: run.Place, Incarnation: c.incarnation, Registry: c.group, Peers: c.foci,
 		Epochs: epochs, Nodes: c.Candidates, Reachable: c.Usable, Welcomes: c.prober.Welcomes, Established: c.prober.Established,
-		Mixers: c.mixers, Learn: c.Admin.Poll,
+		Mixers: c.mixers, Learn: c.Admin.Poll, StandIn: c.liveness.StandIn,
 		Returning: func(site string) bool { return c.prober.Verdict(site) == reach.Returning },
 		HasQuorum: func() bool { return c.Raft().Leader != "" }, Clock: clock, Logger: logger.Named("sites")})
 	return c, nil
@@ -140,7 +141,7 @@ func (b builder) raftLink() raftlink.Link {
 
 func (b builder) newAdmin() *admin.Admin {
 	return admin.New(admin.Config{Dir: b.config.DataDir, RaftDir: b.config.raftDir(), Bundle: b.bundle, View: b.View, Gossip: b.gossip,
-		Client: b.client, Group: b.group, Prober: b.prober, RaftMembers: b.raftLink().Live, DrainChanged: b.config.Draining,
+		Client: b.client, Group: b.group, Prober: b.prober, RaftMembers: b.raftLink().Live, DrainChanged: b.config.Draining, Standby: b.config.Standby,
 		CanStandBy: func(site string) bool { return b.Usable(site) && b.locator.Home(site) == site }, Clock: b.clock, Logger: b.logger})
 }
 

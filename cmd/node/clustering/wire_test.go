@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
@@ -67,6 +68,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareDialogs(nil)
 	c.Scout(nil)
 	c.Witnesses()
+	standby.New(standby.Config{Cluster: c.Standby()})
 	c.ShareLosses(nil)
 	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)

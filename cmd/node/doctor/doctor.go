@@ -60,7 +60,7 @@ func Examine(ctx context.Context, config server.Config) []Finding {
 	if err == nil {
 		checks = append([]func(context.Context, *patient){data, address, ports, serviceAddresses}, checks...)
 		checks = append(checks, database, recordingBucket, speechRecognizer, prompts, certificates, raftLeader, encryption, carriers,
-			exposures, checklist)
+			standbySite, exposures, checklist)
 	}
 	for _, check := range checks {
 		within, cancel := context.WithTimeout(ctx, each)

@@ -42,7 +42,7 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
-		Replication: n.cluster.Replication(),
+		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets
 	c.Legs.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {

@@ -447,7 +447,7 @@ func (c Config) clustering(s settings) clustering.Config {
 		address = netip.AddrPortFrom(s.sip[0].Addr(), defaultClusterPort).String()
 	}
 	return clustering.Config{Dir: c.ClusterDir, DataDir: filepath.Join(c.DataDir, "cluster"), Address: address,
-		Join: c.Join, Founders: c.Founders,
+		Join: c.Join, Founders: c.Founders, Standby: c.Failover.Standby,
 		Role: c.Role, SIP: s.sip[0].String(), HTTP: c.HTTP, Capacity: c.MaxParticipants, Version: version.Number(), Timing: c.Timing}
 }
 

@@ -21,7 +21,7 @@ func (n *Node) openCallFailover(s settings) (err error) {
 	n.moving, err = callfailover.New(callfailover.Config{
 		Settings: n.config.Failover, Addresses: s.service, SIP: s.sip[0].Addr(), Service: &n.service, Cluster: n.cluster, Calls: n.calls.Node,
 		Host: n.host, Endpoint: func() *signaling.Endpoint { return n.sip }, Draining: func() bool { return n.draining.Load().On },
-		Accepts: n.accepts, Store: n.store, Breaker: n.breaker, Journal: n.journal, Clock: n.clock, Logger: n.logger,
+		Engine: n.calls, Accepts: n.accepts, Store: n.store, Breaker: n.breaker, Journal: n.journal, Clock: n.clock, Logger: n.logger,
 	})
 	return err
 }
@@ -42,7 +42,7 @@ func (n *Node) evacuate(ctx context.Context) error {
 func (n *Node) stepAside() {
 	n.ready.Store(false)
 	n.admit()
-	if n.cluster != nil && n.cluster.StepAside() {
+	if n.cluster != nil && (n.cluster.StepAside() || n.moving.Evacuates()) {
 		n.draining.Store(&clustering.Drain{On: true})
 		n.moving.StepAside()
 	}

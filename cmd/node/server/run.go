@@ -98,7 +98,8 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	}
 	parts = append(parts, part{name: "registrations", run: n.bindings.Run}, part{name: "SIP", run: n.sip.Run})
 	if n.cluster != nil {
-		parts = append(parts, part{name: "service addresses", run: n.moving.RunAddresses}, part{name: "lost calls", run: n.moving.ReportStop})
+		parts = append(parts, part{name: "service addresses", run: n.moving.RunAddresses}, part{name: "lost calls", run: n.moving.ReportStop},
+			part{name: "standby site", run: n.moving.RunStandby})
 	}
 	return runParts(ctx, append(parts,
 		part{name: "office", run: n.office.Run},

@@ -46,7 +46,7 @@ func (n *Node) routes(connections *httpserver.Connections, relays *localrelay.Se
 	mux.Handle(callback.Path, callback.New(callback.Config{Phones: n.reader, Ringer: n.callbacks, Guard: n.guard, Country: n.country,
 		Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
 	mux.Handle("GET /sip", n.sip)
-	mux.Handle("GET "+join.Prefix, join.Handler())
+	mux.Handle("GET "+join.Prefix, join.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle(localrelay.Pattern, relays)
 	local := replica.NewReader(n.store, n.replica, n.breaker).Preferring(func() bool { return true })
 	mux.Handle(prejoin.Pattern, prejoin.Handler{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.country, Clock: n.clock,

@@ -200,6 +200,16 @@ func keys() []key {
 			func(c *server.Config) *string { return &c.Failover.Interface }),
 		text(sectionCluster, "service-hook", "`PROGRAM` that is run when a service address comes or goes, to route it in a cloud or by "+
 			"BGP. Empty: none", func(c *server.Config) *string { return &c.Failover.Hook }),
+		text(sectionCluster, "standby-site", "`SITE` that gets a copy of this site's calls and registrations, and takes them over when "+
+			"this site is lost or drains; the same at all nodes of a site. Empty: none",
+			func(c *server.Config) *string { return &c.Failover.Standby }),
+		text(sectionCluster, "standby-url", "`URL` at which browsers reach the standby site, such as https://b.meet.example.com; several are "+
+			"separated by commas. Empty: meeting pages reconnect only to their own address",
+			func(c *server.Config) *string { return &c.Failover.StandbyURLs }),
+		{section: sectionCluster, name: "standby-addresses", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
+			f.BoolVar(&c.Failover.StandbyAddresses, "standby-addresses", c.Failover.StandbyAddresses, "the standby site also takes over "+
+				"this site's service addresses, and routes them by its service-hook; the same at all nodes of a site")
+		}},
 
 		text(sectionCalls, "realm", "`REALM` of digest authentication; it must not change while SIP users have passwords", func(c *server.Config) *string { return &c.Realm }),
 		text(sectionCalls, "phone-server", "`HOST[:PORT]` that phones register with, which is shown with a SIP user's new password. "+

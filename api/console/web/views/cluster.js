@@ -142,6 +142,7 @@ function one({ sites, alarms, site }) {
       ['Drain deadline', s.drain?.until && time(s.drain.until)],
       ['Raft', s.raft && [s.raft.leader ? `Leader: ${s.raft.leader}` : word('No leader', 'bad'), `; voters: ${s.raft.voters.join(', ')}`]],
     ])),
+    standbyPanel(s.members.map(n => n.continuity?.standby).find(Boolean)),
     panel('Nodes', nodeTable(s.members, [
       ['Database', n => n.store === 'away' ? word('away', 'bad') : n.store],
       ['Journal backlog', n => number(n.journalRecords ?? 0), 'number'],
@@ -156,4 +157,14 @@ function one({ sites, alarms, site }) {
       ['Why', v => v.why],
     ], views, 'No other site probes this one.')),
   ];
+}
+
+/** @param {{site: string, problem?: string, calls: number, lagSeconds: number, room?: number, refusingTrunks?: string[]}} [s] */
+function standbyPanel(s) {
+  return s && panel('Standby site', facts([['Site', s.site], ...s.problem ? [['Problem', word(s.problem, 'bad')]] : [
+    ['Call legs in its copy', number(s.calls)],
+    ['Age of the copy', `${s.lagSeconds.toFixed(1)} s`],
+    ['Room for callers', s.room === undefined ? 'No limit' : word(number(s.room), s.room < s.calls ? 'bad' : 'good')],
+    ['Trunks that refuse it', s.refusingTrunks ? word(s.refusingTrunks.join(', '), 'bad') : 'None'],
+  ]]));
 }

@@ -34,7 +34,7 @@ export async function overrideProbes({ site, mode }) {
  */
 export function drainOptions(site, others) {
   /** @type {[string, string][]} */
-  const targets = [['', 'The site with the most nodes'], ...others.map(name => /** @type {[string, string]} */ ([name, name]))];
+  const targets = [['', 'Its standby site, or the largest'], ...others.map(name => /** @type {[string, string]} */ ([name, name]))];
   const fields = [
     others.length > 0 && select('Move its rooms to', 'to', targets),
     integer('End remaining calls after (minutes)', 'minutes', { max: 7 * 24 * 60, says: 'Leave it empty to wait until they hang up.' }),

@@ -1,0 +1,189 @@
+package call
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Standby is what a node knows of its site's standby site; a standby.Guard. Only Offer waits.
+type Standby interface {
+	// Fate tells what has become of a call with a Migration.Term.
+	Fate(call store.CallID, term uint64) Fate
+	// Evacuates reports whether calls must leave the site, and the standby site takes them.
+	Evacuates() bool
+	// Offer asks the standby site to take a call over within a time. It returns nil if the call has moved.
+	Offer(ctx context.Context, call store.CallID, checkpoint []byte, within time.Duration) error
+	// Follows reports whether the standby site takes over the service addresses too.
+	Follows() bool
+}
+
+// Fate is the standby site's answer about a call. The zero value means that it has not touched the call.
+type Fate struct {
+	Moved bool
+	// Attempt grows with each takeover of the call that has failed.
+	Attempt uint64
+	// Lapse identifies the current time without contact, in which it may take any call over. It is 0 while there is contact.
+	Lapse uint64
+	// Early is set at the beginning of a lapse, before a takeover can have begun.
+	Early bool
+	// Pending is set during a lapse just after a start or a stall of this node, while an answer may still come.
+	Pending bool
+}
+
+// siteGuard keeps a call from having an owner at each of two sites. Except for fenced, the call's turn owns it.
+type siteGuard struct {
+	call      *Call
+	migration Migration // constant, and without the fields of a takeover
+	attempt   uint64    // the last Fate.Attempt that was undone
+	floor     uint32    // the CSeq of the last fence, which the checkpoint must have before the endpoint
+	fencing   bool      // a fence has no response yet
+	defended  uint64    // the last Fate.Lapse in which a fence was sent
+	arrivedAt time.Time // when the call came from another site; zero once it is fenced against that
+
+	fenced atomic.Uint64 // the last Fate.Lapse in which the standby site cannot take the call
+}
+
+// MigratedFrom returns the site from which the call has come, or "".
+func (f *Failover) MigratedFrom() string { return f.site.migration.From }
+
+func (g *siteGuard) standby() Standby { return g.call.Node.Replication.Standby }
+
+func (g *siteGuard) fate() Fate {
+	if g.standby() == nil {
+		return Fate{}
+	}
+	return g.standby().Fate(g.call.Row.ID, g.migration.Term)
+}
+
+// arrived makes this site outrank the call's old one.
+func (g *siteGuard) arrived(s *Snapshot) {
+	for _, stay := range []*billing.StayState{s.Stay, s.Conferencing} {
+		if stay != nil {
+			stay.Participant.IngressTerm += termLeap
+		}
+	}
+	for i := range s.Extras {
+		s.Extras[i].Participant.IngressTerm += termLeap
+	}
+	g.fenced.Store(g.fate().Lapse)
+	if s.Migration.Offered == 0 {
+		g.arrivedAt = g.call.Now()
+	}
+}
+
+// saving completes a checkpoint. isNew is set for the first one of a call, which a standby site that is out of reach does not get.
+func (g *siteGuard) saving(s *Snapshot, isNew bool) {
+	s.Migration, s.Dialog.LocalCSeq = g.migration, max(s.Dialog.LocalCSeq, g.floor)
+	if g.standby() == nil {
+		return
+	}
+	if isNew {
+		g.fenced.Store(g.fate().Lapse)
+	}
+	if s.Dialog.Network != signaling.Internal {
+		g.call.Leg.Dialog().WithholdBye(g.doubtful)
+	}
+}
+
+// doubtful reports whether the call may be the standby site's. Any goroutine may call it.
+func (g *siteGuard) doubtful() bool {
+	f, fate := &g.call.Failover, g.fate()
+	if fate.Moved || fate.Lapse == 0 || fate.Early || fate.Lapse == g.fenced.Load() || !f.answered.Load() {
+		return fate.Moved
+	}
+	quiet, _ := g.call.Leg.Quiet()
+	return quiet > freshTime || !f.reclaimable.Load()
+}
+
+func (g *siteGuard) tick(now time.Time) {
+	c, f := g.call, &g.call.Failover
+	if !f.answered.Load() || c.state == ended {
+		return
+	}
+	switch fate := g.fate(); {
+	case fate.Moved:
+		g.lose("the standby site has taken it over")
+	case !c.Active() || f.Recovery != nil: // such an endpoint chooses its node itself
+	case g.fencing: // another request might overtake that one
+	case !g.arrivedAt.IsZero():
+		if now.Sub(g.arrivedAt) >= settleTime {
+			g.arrivedAt = time.Time{}
+			g.fence(signaling.ArrivalLeap, func(error) {})
+		}
+	case fate.Lapse == 0 && fate.Attempt > g.attempt:
+		g.attempt = fate.Attempt
+		f.reclaimed()
+	case fate.Lapse != 0 && fate.Lapse != g.fenced.Load():
+		g.defend(fate)
+	}
+}
+
+// defend fences a call that is certainly still here. A fence could steal any other back, so its endpoint is only asked.
+func (g *siteGuard) defend(fate Fate) {
+	c := g.call
+	const overtaken = "its endpoint talks to another site"
+	quiet, _ := c.Leg.Quiet()
+	here := fate.Early || quiet < freshTime && c.Failover.Outage() == 0 // RTP may have waited during a stall
+	followsAddress := g.standby().Follows() && c.Leg.ServiceAddress().IsValid()
+	switch {
+	case here && !followsAddress && g.defended != fate.Lapse: // once, because more leaps would pass the other site's
+		g.defended = fate.Lapse
+		g.fence(signaling.FenceLeap, func(err error) {
+			if err == nil {
+				g.fenced.Store(fate.Lapse)
+			} else if errors.Is(err, signaling.ErrOvertaken) && c.Leg.HasStopped() && g.doubtful() {
+				g.lose(overtaken)
+			}
+		})
+	case quiet > freshTime:
+		c.Leg.IfOvertaken(func() {
+			if g.doubtful() {
+				g.lose(overtaken)
+			}
+		})
+	}
+}
+
+// fence sends a re-INVITE with a CSeq that leaps ahead, so that the endpoint refuses the other site's requests. It waits until this
+// site has the new CSeq, because it must not shut out a failover within the site.
+func (g *siteGuard) fence(leap uint32, done func(error)) {
+	c, f := g.call, &g.call.Failover
+	g.fencing, g.floor = true, c.Leg.Dialog().State().LocalCSeq+leap
+	f.Save()
+	c.Leg.Takeover().Fence(g.floor, func(ctx context.Context) bool {
+		ctx, cancel := context.WithTimeout(ctx, ownerTime)
+		defer cancel()
+		return f.custody().Replicated(ctx, c.Row.ID)
+	}, func(err error) {
+		g.fencing = false
+		done(err)
+	})
+}
+
+func (g *siteGuard) lose(why string) {
+	c := g.call
+	if c.state != ended {
+		c.Node.Outcomes.departed(false)
+		c.Failover.discard()
+		c.Failover.Lose(why)
+	}
+}
+
+// offer is Custody.Offer for the standby site.
+func (g *siteGuard) offer(ctx context.Context, within time.Duration) error {
+	c := g.call
+	state, err := c.Failover.encode()
+	if err == nil {
+		err = g.standby().Offer(ctx, c.Row.ID, state, within)
+	}
+	if err == nil {
+		c.Failover.discard()
+	}
+	return err
+}

@@ -1,0 +1,80 @@
+package standby
+
+import (
+	"testing"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+)
+
+type contactTest struct {
+	*testing.T
+	contact
+}
+
+// inTouch has polled the standby site's nodes b-1 and b-2 at 0.
+func inTouch(t *testing.T, thirdSites ...string) *contactTest {
+	c := &contactTest{t, contact{timing: usual, answers: map[string]sentAnswer{}}}
+	c.want(0, true, "before the first answer")
+	c.answer(0, "b-1", false, thirdSites...)
+	c.answer(0, "b-2", false, thirdSites...)
+	return c
+}
+
+func (c *contactTest) answer(now float64, node string, open bool, thirdSites ...string) {
+	c.answered(node, sentAnswer{pollAnswer{page: page{Open: open}, Nodes: []string{"b-1", "b-2"}}, at(now)}, thirdSites, at(now))
+}
+
+func (c *contactTest) want(now float64, lapsed bool, when string) call.Fate {
+	c.Helper()
+	f := c.fate(call.Fate{}, at(now))
+	if (f.Lapse != 0) != lapsed {
+		c.Errorf("%s: %+v", when, f)
+	}
+	return f
+}
+
+func TestALapseEndsWithTheResultsOfAllNodes(t *testing.T) {
+	c := inTouch(t)
+	c.answer(3, "b-1", false)
+	c.want(6, false, "one node keeps the contact")
+	first := c.want(7, true, "after 4 s without an answer")
+	if !first.Early || c.want(9, true, "later").Early {
+		t.Error("a lapse must be early only until a takeover may begin")
+	}
+	c.answer(20, "b-1", false)
+	c.want(20, true, "b-2 may have taken calls")
+	c.answer(20, "b-2", true)
+	c.want(20, true, "b-2 is still trying")
+	c.answer(21, "b-2", false)
+	c.want(21, false, "all results are known")
+	if c.want(30, true, "the next silence").Lapse == first.Lapse {
+		t.Error("the fences of one lapse would count for the next")
+	}
+}
+
+func TestANodeWithoutALeaderKeepsNoContact(t *testing.T) {
+	c := inTouch(t)
+	c.answered("b-1", sentAnswer{sent: at(3)}, nil, at(3))
+	c.want(4, true, "the other nodes of its site have heard nothing")
+}
+
+func TestWitnessesPreventALapseAndEndNone(t *testing.T) {
+	c := inTouch(t, "c", "d")
+	c.witnessed("c", at(3), at(3))
+	c.witnessed("d", at(3), at(3))
+	c.witnessed("c", at(6), at(6))
+	c.want(6, false, "both third sites would veto")
+	c.want(7, true, "the standby site may reach only d")
+	c.witnessed("d", at(8), at(8))
+	c.want(8, true, "only the standby site knows what it has done")
+}
+
+func TestCallsWaitForAnAnswerOnlyAfterAStall(t *testing.T) {
+	c := inTouch(t)
+	for now := range 11 {
+		c.tick(at(float64(now)))
+	}
+	if c.want(10, true, "in a partition").Pending || !c.want(30, true, "at a thaw").Pending {
+		t.Error("only a thaw is worth a wait")
+	}
+}

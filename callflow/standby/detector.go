@@ -1,0 +1,42 @@
+package standby
+
+import "time"
+
+// evidence is the result of one inquiry about a silent site.
+type evidence struct {
+	began, ended time.Time
+	// alive is the latest sign of life that a node or the site's SIP address has given, or zero.
+	alive time.Time
+	// heartbeats are those in the database, by node and by that node's clock. They are missing if it has not answered.
+	heartbeats map[string]time.Time
+	// isolated is set if none of the site's witnesses has answered, or this site has no quorum. The fault may then be here.
+	isolated bool
+	// superseded is set if another node has a newer copy.
+	superseded bool
+}
+
+// detector decides whether a site is lost. It does no I/O.
+type detector struct {
+	alive      time.Time // the last sign of life
+	watching   time.Time // since when the inquiries have followed one another
+	lastEnded  time.Time
+	heartbeats map[string]time.Time
+}
+
+// lost takes the next inquiry. Any sign of life vetoes, and a witness that does not answer abstains.
+func (d *detector) lost(e evidence, t timing) bool {
+	if e.began.Sub(d.lastEnded) > suspicionTime || e.ended.Sub(e.began) > t.inquiry()+suspicionTime { // a new silence, or a stall here
+		d.watching, d.heartbeats = e.ended.Add(-t.inquiry()), map[string]time.Time{}
+	}
+	if d.lastEnded = e.ended; e.alive.After(d.alive) {
+		d.alive = e.alive
+	}
+	for node, beat := range e.heartbeats {
+		before, known := d.heartbeats[node]
+		if known && beat.After(before) {
+			d.alive = e.ended
+		}
+		d.heartbeats[node] = beat
+	}
+	return !e.isolated && e.began.Sub(d.alive) >= t.takeover() && e.began.Sub(d.watching) >= t.takeover()-2*suspicionTime
+}

@@ -1,0 +1,134 @@
+package standby
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"net/netip"
+	"slices"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/hairpin"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// adoptRequest is a node's share of a lost site. Its JSON is the format between nodes.
+type adoptRequest struct {
+	Site      string                              `json:"Site"`
+	Addresses map[string][]serviceaddress.Address `json:"Addresses,omitempty"` // by their node at that site
+	Groups    []group                             `json:"Groups,omitempty"`
+}
+
+// group is the calls that bridges and hairpins connect.
+type group struct {
+	Endpoints []adoptee `json:"Endpoints,omitempty"`
+	// Hairpins have no endpoint that could refuse a wrong takeover. So they move only after one of the Endpoints has, if there are any.
+	Hairpins []adoptee `json:"Hairpins,omitempty"`
+}
+
+type adoptee struct {
+	Call  store.CallID `json:"Call"`
+	Term  uint64       `json:"Term"` // of its migration
+	State []byte       `json:"State"`
+	// Address is its service address, if that follows.
+	Address netip.Addr `json:"Address,omitzero"`
+}
+
+// connected partitions calls into those of each group. It leaves out hairpins that are no part of a two-party call: they connect
+// rooms, which go on at their own site if that lives.
+func connected(calls []*call.Checkpoint) (all [][]*call.Checkpoint) {
+	bridges, links, linked := map[*call.Checkpoint]bool{}, map[*call.Checkpoint][]string{}, map[string][]*call.Checkpoint{}
+	for _, cp := range calls {
+		var pin hairpin.Saved
+		if cp.Decode(&pin) == nil && pin.Hairpin != "" {
+			links[cp] = append(links[cp], string(min(pin.Hairpin, cp.Call.ID)))
+		}
+		if room := member.BridgeOf(cp.JSON()); room != "" {
+			bridges[cp], links[cp] = true, append(links[cp], string(room))
+		}
+		for _, link := range links[cp] {
+			linked[link] = append(linked[link], cp)
+		}
+	}
+	seen := map[*call.Checkpoint]bool{}
+	for _, first := range calls {
+		var members []*call.Checkpoint
+		for queue := []*call.Checkpoint{first}; len(queue) > 0; queue = queue[1:] {
+			if cp := queue[0]; !seen[cp] {
+				seen[cp], members = true, append(members, cp)
+				for _, link := range links[cp] {
+					queue = append(queue, linked[link]...)
+				}
+			}
+		}
+		if slices.ContainsFunc(members, func(cp *call.Checkpoint) bool { return bridges[cp] || !isHairpin(cp) }) {
+			all = append(all, members)
+		}
+	}
+	return all
+}
+
+func isHairpin(cp *call.Checkpoint) bool { return cp.Dialog.Network == signaling.Internal }
+
+// divide returns the share of each node. A group goes to the node that gets its service address.
+func divide(
+	calls []*call.Checkpoint, addresses map[string][]serviceaddress.Address, nodes []string, m call.Migration, logger hclog.Logger,
+) map[string]*adoptRequest {
+	shares, holders := map[string]*adoptRequest{}, map[netip.Addr]string{}
+	for _, node := range nodes {
+		shares[node] = &adoptRequest{Addresses: map[string][]serviceaddress.Address{}}
+	}
+	for i, home := range slices.Sorted(maps.Keys(addresses)) {
+		node := nodes[i%len(nodes)]
+		shares[node].Addresses[home] = addresses[home]
+		for _, a := range addresses[home] {
+			holders[a.Addr] = node
+		}
+	}
+	for i, members := range connected(calls) {
+		node, g := nodes[i%len(nodes)], group{}
+		for _, cp := range members {
+			a := adoptee{Call: cp.Call.ID, Term: cp.Migration.Term + 1}
+			if m.WithAddress = holders[cp.ServiceAddress] != ""; m.WithAddress {
+				node, a.Address = holders[cp.ServiceAddress], cp.ServiceAddress
+			}
+			var err error
+			switch a.State, err = cp.Migrated(m); {
+			case err != nil:
+				logger.Error("a lost site's call cannot be taken over", "call", a.Call, "error", err)
+			case isHairpin(cp):
+				g.Hairpins = append(g.Hairpins, a)
+			default:
+				g.Endpoints = append(g.Endpoints, a)
+			}
+		}
+		shares[node].Groups = append(shares[node].Groups, g)
+	}
+	return shares
+}
+
+// requests splits a share, which may be nil. There is at least one.
+func (share *adoptRequest) requests(site string) iter.Seq[adoptRequest] {
+	share = cmp.Or(share, &adoptRequest{})
+	return func(yield func(adoptRequest) bool) {
+		next, size := adoptRequest{Site: site, Addresses: share.Addresses}, 0
+		for _, g := range share.Groups {
+			if size > adoptBytes {
+				if !yield(next) {
+					return
+				}
+				next, size = adoptRequest{Site: site}, 0
+			}
+			next.Groups = append(next.Groups, g)
+			for _, a := range slices.Concat(g.Endpoints, g.Hairpins) {
+				size += len(a.State)
+			}
+		}
+		yield(next)
+	}
+}

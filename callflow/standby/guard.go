@@ -1,0 +1,192 @@
+package standby
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/cluster/gossip"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Guard keeps a node in contact with its site's standby site. It is a call.Standby. Any goroutine may use it.
+type Guard struct {
+	config *Config
+
+	mu          sync.Mutex
+	contact     contact
+	fates       fates
+	polling     map[string]bool // by gossip.Member.ID
+	addresses   []netip.Addr    // as in the last pollAnswer
+	addressesAt time.Time
+}
+
+func newGuard(c *Config) *Guard {
+	return &Guard{config: c, polling: map[string]bool{}, contact: contact{timing: timing(c.SiteTimeout), answers: map[string]sentAnswer{}}}
+}
+
+func (g *Guard) run(ctx context.Context) {
+	var polls sync.WaitGroup
+	defer polls.Wait()
+	for running := true; running; running = g.config.pause(ctx, pollInterval) {
+		for _, site := range g.sitesToPoll() {
+			nodes := g.config.witnessesAt(site)
+			if site == g.config.Site {
+				nodes = g.config.nodesAt(site)
+			}
+			for _, m := range nodes {
+				polls.Go(func() { g.poll(ctx, m) })
+			}
+		}
+	}
+}
+
+// sitesToPoll includes the witnesses while the standby site is silent.
+func (g *Guard) sitesToPoll() []string {
+	supported, now := g.config.supported(), g.config.Clock.Now()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.contact.tick(now); !supported { // so nothing is copied or taken over
+		g.contact.renew(now, now)
+		return nil
+	}
+	list := []string{g.config.Site}
+	for _, a := range g.contact.answers {
+		if len(a.Nodes) > 0 && now.Sub(a.sent) < suspicionTime {
+			return list
+		}
+	}
+	return slices.AppendSeq(list, maps.Keys(g.contact.witnesses))
+}
+
+func (g *Guard) poll(ctx context.Context, m gossip.Member) {
+	c := g.config
+	g.mu.Lock()
+	busy, after := g.polling[m.ID()], g.contact.answers[m.Node].Cursor
+	g.polling[m.ID()] = true
+	g.mu.Unlock()
+	if busy {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, timing(c.SiteTimeout).poll())
+	defer cancel()
+	sent := c.Clock.Now()
+	a, err := rpc.Ask[cursor, pollAnswer](ctx, c.Client, c.View.Identity(m.Site, m.Node), methodPoll, after)
+	thirdSites := c.thirdSites()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch delete(g.polling, m.ID()); {
+	case err != nil:
+	case m.Site != c.Site:
+		g.contact.witnessed(m.Site, sent, c.Clock.Now())
+	default:
+		for _, r := range a.Results {
+			g.fates.add(r)
+		}
+		if len(a.Nodes) > 0 {
+			g.addresses, g.addressesAt = a.Addresses, sent
+		}
+		g.contact.answered(m.Node, sentAnswer{a, sent}, thirdSites, c.Clock.Now())
+	}
+}
+
+// Fate tells what has become of a call.
+func (g *Guard) Fate(id store.CallID, term uint64) call.Fate {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.contact.fate(g.fates.of(id, term), g.config.Clock.Now())
+}
+
+// Follows reports whether the standby site takes over the service addresses.
+func (g *Guard) Follows() bool { return g.config.AddressesFollow }
+
+// HasAddress reports whether the standby site serves a service address of this site, or may be about to say so. An address comes back
+// when that site gives it up, or has been lost in turn.
+func (g *Guard) HasAddress(a netip.Addr) bool {
+	lost := g.config.Cut(g.config.Site)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	now := g.config.Clock.Now()
+	return g.Follows() && g.contact.fate(call.Fate{}, now).Pending ||
+		slices.Contains(g.addresses, a) && !(lost && now.Sub(g.addressesAt) > call.RecoveryTimeout)
+}
+
+// Evacuates reports whether no other node of this site takes calls, and one of the standby site does.
+func (g *Guard) Evacuates() bool { return !g.config.HasActiveTarget() && len(g.takers()) > 0 }
+
+func (g *Guard) takers() (nodes []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for node, a := range g.contact.recent(g.config.Clock.Now()) {
+		if a.Room != 0 && len(a.Nodes) > 0 {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// Offer asks the standby site to take a call over. If the answer is lost, a poll brings the result.
+func (g *Guard) Offer(ctx context.Context, id store.CallID, checkpoint []byte, within time.Duration) error {
+	c := g.config
+	nodes := custody.Order(g.takers(), cmp.Or(string(member.BridgeOf(checkpoint)), string(id)))
+	if len(nodes) == 0 {
+		return custody.ErrNotOffered
+	}
+	moved, err := rpc.Call[offerRequest, bool](ctx, c.Client, c.View.Identity(c.Site, nodes[0]), methodOffer, offerRequest{checkpoint, within})
+	if err == nil && !moved {
+		return custody.ErrNotReached
+	}
+	return err
+}
+
+// Status is a node's view of its standby site.
+type Status struct {
+	Copy
+	// Room is how many more callers the standby site's settings allow, or Unlimited.
+	Room int
+	// Problem is why there is no usable copy, or "".
+	Problem string
+	// Addresses are the service addresses of this site that are there.
+	Addresses []netip.Addr
+}
+
+// Status returns the current one.
+func (g *Guard) Status() (s Status) {
+	c := g.config
+	if err := c.View.Supports(membership.StandbySites); err != nil {
+		return Status{Problem: err.Error()}
+	}
+	if len(c.nodesAt(c.Site)) == 0 {
+		return Status{Problem: "none of its nodes is running, or its name is wrong"}
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	var answers, quorum, copied, unlimited bool
+	for _, a := range g.contact.recent(c.Clock.Now()) {
+		answers, quorum, unlimited = true, quorum || len(a.Nodes) > 0, unlimited || a.Room == Unlimited
+		if s.Room += a.Room; a.Copy != nil && (!copied || a.Copy.Lag < s.Lag) {
+			s.Copy, copied = *a.Copy, true
+		}
+	}
+	if s.Addresses = g.addresses; unlimited {
+		s.Room = Unlimited
+	}
+	switch {
+	case !answers:
+		s.Problem = "it does not answer"
+	case !quorum:
+		s.Problem = "it has no quorum"
+	case !copied:
+		s.Problem = "it has no copy yet"
+	}
+	return s
+}

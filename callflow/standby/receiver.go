@@ -1,0 +1,161 @@
+package standby
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+)
+
+const (
+	// maxAge is how long a replica is kept of a site that lives, and sends nothing.
+	maxAge = time.Hour
+	// adoptBytes of checkpoints keep a request within the size limit of an RPC.
+	adoptBytes = 256 << 10
+)
+
+// receiver has the replicas that other sites send to this node, and takes a site over when it is lost.
+type receiver struct {
+	*Config
+
+	mu       sync.Mutex
+	replicas map[string]*replica // by site
+	fresh    []*replica          // not watched yet
+}
+
+// receive returns false if the sender must begin a new stream.
+func (r *receiver) receive(_ context.Context, peer certs.Identity, request copyRequest) (bool, error) {
+	r.Liveness.hear(peer.Site)
+	r.mu.Lock()
+	held := r.replicas[peer.Site]
+	if held == nil && request.Number == 1 {
+		held = &replica{site: peer.Site, received: r.Clock.Now()}
+		r.replicas[peer.Site], r.fresh = held, append(r.fresh, held)
+	}
+	r.mu.Unlock()
+	if held == nil {
+		return false, nil
+	}
+	bindings, err := held.apply(request, r.Clock.Now())
+	r.Bindings.Retract(bindings)
+	return err == nil || errors.Is(err, errRepeated), nil
+}
+
+func (r *receiver) replicaOf(site string) *replica {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.replicas[site]
+}
+
+// Copy describes a replica. Its JSON is the format between nodes.
+type Copy struct {
+	Lag   time.Duration `json:"Lag"` // since it last had all changes
+	Calls int           `json:"Calls"`
+	// Refusing are the trunks of recent calls that do not accept the standby site.
+	Refusing []string `json:"Refusing,omitempty"`
+}
+
+// report returns nil if this node has never had a complete replica of the site.
+func (r *receiver) report(site string) *Copy {
+	held := r.replicaOf(site)
+	if held == nil {
+		return nil
+	}
+	if state := held.state(); !state.complete.IsZero() {
+		return &Copy{Lag: r.Clock.Since(state.complete), Calls: state.calls, Refusing: held.trunks.refusing()}
+	}
+	return nil
+}
+
+func (r *receiver) run(ctx context.Context) {
+	var watchers sync.WaitGroup
+	defer watchers.Wait()
+	for r.pause(ctx, suspicionTime) {
+		r.mu.Lock()
+		for _, held := range r.fresh {
+			ctx, cancel := context.WithCancel(ctx)
+			watchers.Go(func() { defer cancel(); r.watch(ctx, held) })
+			watchers.Go(func() { held.trunks.run(ctx, r.Config) })
+		}
+		r.fresh = nil
+		r.mu.Unlock()
+	}
+}
+
+// watch drops the replica when it has been used, or is of no use any more.
+func (r *receiver) watch(ctx context.Context, held *replica) {
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.replicas, held.site)
+	}()
+	var d detector
+	for wait := sendInterval; r.pause(ctx, wait); {
+		state := held.state()
+		silence, t := r.Clock.Since(state.received), timing(state.Timeout)
+		if wait = suspicionTime - silence; wait > 0 {
+			continue
+		}
+		e := r.inquire(ctx, held.site, state)
+		if e.superseded || silence > maxAge {
+			return
+		}
+		if d.lost(e, t) && ctx.Err() == nil && r.supported() {
+			r.takeOver(ctx, held, d.alive)
+			return
+		}
+		wait = pollInterval - e.ended.Sub(e.began)
+		if due := r.Clock.Until(d.alive.Add(t.takeover())); due > 0 && due < min(t.inquiry(), suspicionTime*3/4) {
+			wait = due // an inquiry before that would only delay the decisive one
+		}
+	}
+}
+
+// takeOver divides a lost site's calls and addresses among the nodes of this one.
+func (r *receiver) takeOver(ctx context.Context, held *replica, alive time.Time) {
+	state, calls := held.state(), held.checkpoints()
+	m := call.Migration{From: held.site, LastAlive: alive, Stale: alive.Sub(state.complete) > freshTime}
+	r.Logger.Warn("taking over a lost site", "lost", held.site, "calls", len(calls), "silence", r.Clock.Since(alive), "stale", m.Stale)
+	takers := r.FailoverTargets()
+	if len(takers) == 0 {
+		r.Logger.Error("no node of this site takes calls: give one the role all or edge", "lost", held.site)
+		return
+	}
+	shares := divide(calls, state.Addresses, takers, m, r.Logger)
+	var sending sync.WaitGroup
+	for _, node := range r.View.LiveAt(r.self().Site) { // each must learn of the loss
+		sending.Go(func() {
+			for request := range shares[node.Node].requests(held.site) {
+				r.deliver(ctx, request, append([]string{node.Node}, takers...))
+			}
+		})
+	}
+	r.Bindings.Adopt(&held.bindings, r.self().Site, r.Clock.Now())
+	sending.Wait()
+	ctx, cancel := context.WithTimeout(ctx, suspicionTime)
+	defer cancel()
+	for _, node := range r.Reachable() {
+		if node.Site != r.self().Site && node.Site != held.site { // one that misses this keeps a local conference of its own
+			sending.Go(func() {
+				_, _ = rpc.Ask[adoptRequest, struct{}](ctx, r.Client, node, methodAdopt, adoptRequest{Site: held.site})
+			})
+		}
+	}
+	sending.Wait()
+}
+
+// deliver gives a request to the first node that takes it. The Raft group keeps a call from being adopted twice.
+func (r *receiver) deliver(ctx context.Context, request adoptRequest, nodes []string) {
+	for _, node := range nodes {
+		within, cancel := context.WithTimeout(ctx, suspicionTime)
+		_, err := rpc.Call[adoptRequest, struct{}](within, r.Client, r.View.Identity(r.self().Site, node), methodAdopt, request)
+		if cancel(); err == nil {
+			return
+		}
+		r.Logger.Warn("node has not taken its share of a lost site's calls", "node", node, "lost", request.Site, "error", err)
+	}
+}

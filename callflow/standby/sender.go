@@ -1,0 +1,161 @@
+package standby
+
+import (
+	"context"
+	"encoding/json"
+	"net/netip"
+	"slices"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/cluster/gossip"
+	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// batchBytes of checkpoints and batchBindings keep a batch within the size limit of an RPC, even if it does not compress.
+	batchBytes, batchBindings = 384 << 10, 150
+	// batchEnded does the same for the ids of ended calls.
+	batchEnded = 1024
+)
+
+// sender copies the site's calls and bindings while this node is its Raft leader.
+type sender struct {
+	*Config
+	to       string   // a node of the standby site
+	stream   *encoder // nil: the next batch begins one
+	unacked  *packet
+	versions map[string]sentVersion // by call
+	index    uint64                 // of the Raft log, as far as it is sent
+	bindings uint64                 // a cursor
+}
+
+type sentVersion struct {
+	version uint64
+	copied  bool // false for a checkpoint that no other site can use
+}
+
+func (s *sender) run(ctx context.Context) {
+	for wait := sendInterval; s.pause(ctx, wait); {
+		began := s.Clock.Now()
+		more, err := s.send(ctx)
+		if err != nil {
+			s.Logger.Debug("copying to the standby site failed", "node", s.to, "error", err)
+		}
+		if wait = sendInterval - s.Clock.Since(began); more && err == nil {
+			wait = 0
+		}
+	}
+}
+
+// send sends the next batch, or repeats the last one.
+func (s *sender) send(ctx context.Context) (more bool, err error) {
+	if s.Group.Status().Leader != s.self().Node || !s.supported() || !s.choose() {
+		s.stream, s.unacked, s.versions = nil, nil, nil
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
+	defer cancel()
+	if s.stream == nil {
+		if err := s.Group.Sync(ctx); err != nil {
+			return false, err
+		}
+		s.stream, s.unacked, s.versions, s.index, s.bindings = newEncoder(), nil, map[string]sentVersion{}, 0, 0
+	}
+	repeated := s.unacked != nil
+	if !repeated {
+		if more, err = s.prepare(); err != nil {
+			s.stream = nil
+			return false, err
+		}
+	}
+	accepted, err := rpc.Call[copyRequest, bool](ctx, s.Client, s.View.Identity(s.Site, s.to), methodCopy, copyRequest{*s.unacked, repeated})
+	if err != nil {
+		return false, err
+	}
+	if s.unacked = nil; !accepted {
+		s.stream = nil
+	}
+	return accepted && (more || repeated), nil
+}
+
+// choose keeps to one node while that lives, because another needs the whole copy. It prefers one that can probe trunks.
+func (s *sender) choose() bool {
+	nodes := s.View.LiveAt(s.Site)
+	if len(nodes) == 0 || slices.ContainsFunc(nodes, func(m gossip.Member) bool { return m.Node == s.to }) {
+		return s.to != ""
+	}
+	nodes = s.nodesAt(s.Site)
+	i := slices.IndexFunc(nodes, func(m gossip.Member) bool { return m.Alive && m.Role != gossip.RoleProcessing })
+	if len(nodes) > 0 {
+		s.to, s.stream = nodes[max(i, 0)].Node, nil
+	}
+	return s.to != ""
+}
+
+func (s *sender) prepare() (more bool, err error) {
+	b := batch{Site: s.profile(), Calls: map[store.CallID]json.RawMessage{}}
+	changed, err := s.changes(&b)
+	if err != nil {
+		return false, err
+	}
+	for _, d := range changed {
+		sent := sentVersion{d.Version, s.versions[d.Call].copied}
+		if state, err := s.Sealer.Open(d.Call, d.State); err == nil { // else its node saves it anew
+			if cp, err := call.ReadCheckpoint(state); err == nil && cp.CanMigrate() {
+				b.Calls[store.CallID(d.Call)], sent.copied = cp.JSON(), true
+			}
+		}
+		s.versions[d.Call] = sent
+	}
+	b.Bindings, s.bindings = s.Bindings.Since(s.bindings, batchBindings)
+	p, err := s.stream.encode(b)
+	s.unacked = &p
+	return b.Partial || len(b.Bindings) == batchBindings, err
+}
+
+// changes adds the ended calls to a batch, and returns the changed ones that fit into it.
+func (s *sender) changes(b *batch) (changed []registry.Dialog, err error) {
+	err = s.Group.View(func(state *registry.State) {
+		if state.Index() == s.index {
+			return
+		}
+		size := 0
+		for d := range state.EachDialog() {
+			if s.versions[d.Call].version == d.Version || registry.IsLease(d.Call) {
+				continue
+			}
+			if size += len(d.State); size > batchBytes {
+				break
+			}
+			changed = append(changed, d)
+		}
+		for id, sent := range s.versions {
+			if _, exists := state.Dialog(id); !exists && len(b.Ended) < batchEnded {
+				if delete(s.versions, id); sent.copied {
+					b.Ended = append(b.Ended, store.CallID(id))
+				}
+			}
+		}
+		if b.Partial = size > batchBytes || len(b.Ended) == batchEnded; !b.Partial {
+			s.index = state.Index()
+		}
+	})
+	return changed, err
+}
+
+func (s *sender) profile() profile {
+	p := profile{Timeout: s.SiteTimeout, Witnesses: s.thirdSites(), Addresses: map[string][]serviceaddress.Address{}}
+	own, _ := s.SIP(s.Node.Place)
+	for _, public := range s.Node.Legs.Ports.Public {
+		p.SIP = append(p.SIP, netip.AddrPortFrom(public, own.Port()))
+	}
+	for _, state := range s.Addresses.States() {
+		if s.AddressesFollow && !state.Adopted() {
+			p.Addresses[state.Home] = state.Addresses
+		}
+	}
+	return p
+}

@@ -1,0 +1,111 @@
+package standby
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/gossip"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+)
+
+// testimony is a node's answer about a site. It has durations, because clocks differ. Its JSON is the format between nodes.
+type testimony struct {
+	Silence time.Duration `json:"Silence"` // since it has last heard the site
+	CopyAge time.Duration `json:"CopyAge"` // since its replica was last complete
+}
+
+func (r *receiver) testify(_ context.Context, _ certs.Identity, site string) (testimony, error) {
+	var complete time.Time
+	if held := r.replicaOf(site); held != nil {
+		complete = held.state().complete
+	}
+	return testimony{r.Clock.Since(r.Liveness.lastHeard(site)), r.Clock.Since(complete)}, nil
+}
+
+// inquiry asks all witnesses at once.
+type inquiry struct {
+	*Config
+	site   string
+	copied replicaState
+
+	mu sync.Mutex
+	evidence
+}
+
+func (r *receiver) inquire(ctx context.Context, site string, copied replicaState) evidence {
+	q := &inquiry{Config: r.Config, site: site, copied: copied,
+		evidence: evidence{began: r.Clock.Now(), isolated: len(copied.Witnesses) > 0, heartbeats: map[string]time.Time{}}}
+	ctx, cancel := context.WithTimeout(ctx, timing(copied.Timeout).inquiry())
+	defer cancel()
+	var asking sync.WaitGroup
+	for _, m := range q.witnesses() {
+		asking.Go(func() { q.askNode(ctx, m) })
+	}
+	for _, address := range copied.SIP {
+		asking.Go(func() { q.askSIP(ctx, address.String()) })
+	}
+	for _, m := range r.nodesAt(site) {
+		asking.Go(func() { q.askSIP(ctx, m.Addresses.SIP) })
+		asking.Go(func() { q.askDatabase(ctx, m) })
+	}
+	asking.Wait()
+	q.heard(r.Liveness.lastHeard(site))
+	q.ended, q.isolated = r.Clock.Now(), q.isolated || r.Group.Status().Leader == ""
+	return q.evidence
+}
+
+// witnesses are the other nodes of this site, and a few of each third site.
+func (q *inquiry) witnesses() []gossip.Member {
+	list := slices.DeleteFunc(q.nodesAt(q.self().Site), func(m gossip.Member) bool { return m.Node == q.self().Node })
+	asked := map[string]bool{q.site: true, q.self().Site: true}
+	for _, m := range q.View.Members() {
+		if !asked[m.Site] {
+			asked[m.Site], list = true, append(list, q.witnessesAt(m.Site)...)
+		}
+	}
+	return list
+}
+
+func (q *inquiry) heard(at time.Time) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if at.After(q.alive) {
+		q.alive = at
+	}
+}
+
+func (q *inquiry) askNode(ctx context.Context, m gossip.Member) {
+	t, err := rpc.Ask[string, testimony](ctx, q.Client, q.View.Identity(m.Site, m.Node), methodWitness, q.site)
+	if err != nil {
+		return
+	}
+	q.heard(q.began.Add(-t.Silence))
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.isolated = q.isolated && m.Site == q.self().Site
+	q.superseded = q.superseded || t.CopyAge < q.began.Sub(q.copied.complete)
+}
+
+func (q *inquiry) askSIP(ctx context.Context, address string) {
+	if responded(q.Probe(ctx, signaling.NextHop{Target: "sip:" + address + ";transport=udp"})) {
+		q.heard(q.Clock.Now())
+	}
+}
+
+func responded(err error) bool {
+	_, refused := errors.AsType[*signaling.StatusError](err)
+	return err == nil || refused
+}
+
+func (q *inquiry) askDatabase(ctx context.Context, m gossip.Member) {
+	if beat, err := q.Heartbeat(ctx, m.Node); err == nil {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		q.heartbeats[m.Node] = beat
+	}
+}

@@ -1,0 +1,84 @@
+package callfailover
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net/netip"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/callflow/standby"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// openStandby needs the keeper of the service addresses.
+func (s *System) openStandby() error {
+	c := &s.config
+	if c.Standby == c.Calls.Place.Site {
+		return fmt.Errorf("--standby-site %s is this node's own site: name another one", c.Standby)
+	}
+	s.standby = standby.New(standby.Config{
+		Cluster: c.Cluster.Standby(), Site: c.Standby, AddressesFollow: c.StandbyAddresses, Node: c.Calls, Calls: c.Engine,
+		Bindings: &c.Engine.Registrar.Bindings, Addresses: s.keeper, Accepts: c.Accepts, Heartbeat: s.storedHeartbeat,
+		Probe: func(ctx context.Context, hop signaling.NextHop) error { return hop.Probe(ctx, c.Endpoint()) },
+		Clock: c.Clock, Logger: c.Logger.Named("standby"),
+	})
+	if c.Calls.Replication.Adopter = s.standby.Adopter; s.standby.Guard != nil {
+		c.Calls.Replication.Standby = s.standby.Guard
+	}
+	return nil
+}
+
+// RunStandby copies to the standby site, and stands by for others, until ctx is done.
+func (s *System) RunStandby(ctx context.Context) error { return s.standby.Run(ctx) }
+
+// Evacuates reports whether the standby site is the only place that takes this node's calls.
+func (s *System) Evacuates() bool { return s.standby.Guard != nil && s.standby.Guard.Evacuates() }
+
+func (s *System) storedHeartbeat(ctx context.Context, node string) (time.Time, error) {
+	if s.config.Breaker.Open() {
+		return time.Time{}, store.ErrUnreached
+	}
+	run, err := s.config.Store.LastRun(ctx, node)
+	return run.HeartbeatAt, err
+}
+
+func (s *System) atStandby(a netip.Addr) bool {
+	return s.standby.Guard != nil && s.standby.Guard.HasAddress(a)
+}
+
+func (s *System) addressReturns(site string, a netip.Addr) bool {
+	return s.standby.Adopter.Alive(site) && s.config.Calls.Calls.Find(func(c *call.Call) bool { return c.Leg.ServiceAddress() == a }) == nil
+}
+
+// standbyStatus returns nil without a standby site.
+func (s *System) standbyStatus() *v1.Standby {
+	if s.standby.Guard == nil {
+		return nil
+	}
+	is := s.standby.Guard.Status()
+	view := &v1.Standby{Site: s.config.Standby, Problem: is.Problem, LagSeconds: is.Lag.Round(time.Millisecond).Seconds(), Calls: is.Calls,
+		RefusingTrunks: is.Refusing}
+	if is.Room != standby.Unlimited {
+		view.Room = &is.Room
+	}
+	for _, a := range is.Addresses {
+		view.ServiceAddresses = append(view.ServiceAddresses, a.String())
+	}
+	return view
+}
+
+// standbyLag is infinite without a usable copy.
+func (s *System) standbyLag() float64 {
+	switch is := s.standbyStatus(); {
+	case is == nil:
+		return 0
+	case is.Problem != "":
+		return math.Inf(1)
+	default:
+		return is.LagSeconds
+	}
+}

@@ -1,0 +1,30 @@
+package doctor
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/cmd/node/clustering"
+)
+
+// standbySite asks the running node whether its site's calls would survive the site.
+func standbySite(ctx context.Context, p *patient) {
+	if p.config.Failover.Standby == "" || !p.running {
+		return
+	}
+	status, err := clustering.AskStatus(ctx, p.config.ClusterDir, p.places.Cluster)
+	if err != nil { // raftLeader reports a node that does not respond
+		return
+	}
+	s := status.Standby()
+	if s == nil {
+		p.add("standby site", Warning, "restart it", "the running node has no standby site")
+		return
+	}
+	if s.Problem == "" {
+		p.add("standby site", OK, "", "%s", s)
+	}
+	for _, alarm := range api.StandbyAlarms("this site", *s) {
+		p.add("standby site", Warning, alarm.Do, "%s", alarm.What)
+	}
+}
