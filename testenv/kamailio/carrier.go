@@ -15,6 +15,7 @@ import (
 	_ "embed"
 
 	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/selfsigned"
 	"github.com/conclave-voice/conclave/testenv/tone"
@@ -83,30 +84,34 @@ func Start(t testing.TB, c Config) *Carrier {
 		"--listen-ng=" + values.Control, fmt.Sprint("--port-min=", rtp), fmt.Sprint("--port-max=", rtp+rtpPorts-1),
 	}})
 	// Kamailio disables a gateway that does not respond at the start.
-	if err := gateway.Poll(ctx, func() error { return ask(values.Control, "1 d7:command4:pinge") }); err != nil {
+	if err := gateway.Poll(ctx, func() error { return ask(nil, values.Control, "1 d7:command4:pinge") }); err != nil {
 		t.Fatal(err)
 	}
-	k.proxy = startProxy(t, ctx, file, k.Subscribers)
+	k.proxy = startProxy(t, ctx, nil, file, k.Subscribers)
 	return k
 }
 
-// startProxy runs Kamailio with a configuration file, and waits until it responds at a UDP address.
-func startProxy(t testing.TB, ctx context.Context, file, address string) *process.Process {
+// startProxy runs Kamailio with a configuration file, and waits until it responds at a UDP address. in may be nil.
+func startProxy(t testing.TB, ctx context.Context, in *netns.Namespace, file, address string) *process.Process {
 	t.Helper()
 	dir := filepath.Dir(file)
-	proxy := process.Start(t, process.Command{Name: "kamailio", Path: tools.Kamailio.Program, Dir: dir,
+	proxy := process.Start(t, process.Command{Name: "kamailio", Path: tools.Kamailio.Program, Dir: dir, In: in,
 		Args: []string{"-f", file, "-DD", "-E", "-m", "64", "-Y", dir, "-w", dir}})
 	const options = "OPTIONS sip:ready SIP/2.0\r\nVia: SIP/2.0/UDP 127.0.0.1;rport;branch=z9hG4bK1\r\nFrom: <sip:ready>;tag=1\r\n" +
 		"To: <sip:ready>\r\nCall-ID: ready\r\nCSeq: 1 OPTIONS\r\nContent-Length: 0\r\n\r\n"
-	if err := proxy.Poll(ctx, func() error { return ask(address, options) }); err != nil {
+	if err := proxy.Poll(ctx, func() error { return ask(in, address, options) }); err != nil {
 		t.Fatal(err)
 	}
 	return proxy
 }
 
 // ask sends a datagram, and returns an error unless a response comes soon.
-func ask(address, request string) error {
-	c, err := net.Dial("udp", address)
+func ask(in *netns.Namespace, address, request string) error {
+	dial := new(net.Dialer).DialContext
+	if in != nil {
+		dial = in.DialContext
+	}
+	c, err := dial(context.Background(), "udp", address)
 	if err != nil {
 		return err
 	}

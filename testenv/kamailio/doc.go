@@ -5,5 +5,5 @@
 // growing nonce counts, its own domain in From, P-Asserted-Identity, an account header, and registrations of at least half an hour.
 // Its subscribers are phones with plain SIP and RTP.
 //
-// [StartSCSCF] runs Kamailio as the S-CSCF of an IMS instead.
+// [StartSCSCF] runs Kamailio as the S-CSCF of an IMS instead, and [StartTransit] as a plain carrier in a lab.
 package kamailio

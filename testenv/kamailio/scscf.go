@@ -56,7 +56,7 @@ func StartSCSCF(t testing.TB, server string, subscribers ...Subscriber) *SCSCF {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), startTime)
 	defer cancel()
-	s.proxy = startProxy(t, ctx, file, s.Address)
+	s.proxy = startProxy(t, ctx, nil, file, s.Address)
 	return s
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -14,13 +15,14 @@ type Operator struct {
 	dir     string // of the authority and of the nodes' certificates
 	token   string // for the API
 	names   bool   // by which nodes find one another
+	standby bool   // Spec.StandbySites
 }
 
 // Cluster completes a spec that has a database: the nodes of all its sites are one
 // cluster of the program at a path, made from nothing by its commands. flags are added
 // to the command line of each node.
 func Cluster(spec Spec, program string, flags ...string) (Spec, *Operator) {
-	o := &Operator{program: program, dir: filepath.Join(spec.Dir, "cluster"), names: spec.Names}
+	o := &Operator{program: program, dir: filepath.Join(spec.Dir, "cluster"), names: spec.Names, standby: spec.StandbySites}
 	spec.Prepare = o.prepare
 	spec.Command = func(p Plan, n Node) Command {
 		return Command{Path: program, Args: append(o.arguments(p, n), flags...)}
@@ -55,7 +57,16 @@ func (o *Operator) arguments(p Plan, n Node) []string {
 	if n.ServiceAddress.IsValid() {
 		args = append(args, "--service-address", n.ServiceAddress.String())
 	}
+	if next := p.after(n.Site); o.standby && next.Name != n.Site {
+		args = append(args, "--standby-site", next.Name, "--standby-url", "http://"+next.Nodes[0].At(HTTPPort).String())
+	}
 	return args
+}
+
+// after returns the next site with nodes, in a ring.
+func (p Plan) after(site string) Site {
+	ring := slices.DeleteFunc(slices.Clone(p.Sites), func(s Site) bool { return len(s.Nodes) == 0 })
+	return ring[(slices.IndexFunc(ring, func(s Site) bool { return s.Name == site })+1)%len(ring)]
 }
 
 var secret = regexp.MustCompile(`cv_\w+`)

@@ -53,9 +53,11 @@ type Spec struct {
 	TLS bool
 	// ServiceAddresses gives node N of site S the service address 10.S.1.N.
 	ServiceAddresses bool
-	WAN              wan.Impairment // of all directions between sites, at first
-	Seed             uint64         // of the WAN's decisions
-	Classes          []wan.Class    // nil: [Classes]
+	// StandbySites gives each site of a [Cluster] the next one as its standby site, and the last the first.
+	StandbySites bool
+	WAN          wan.Impairment // of all directions between sites, at first
+	Seed         uint64         // of the WAN's decisions
+	Classes      []wan.Class    // nil: [Classes]
 	// Command says how to run the node at a place. It is called for each node before
 	// any of them runs.
 	Command func(p Plan, n Node) Command

@@ -90,6 +90,16 @@ func (n *network) addSite(ctx context.Context, s Site, servers []DatabaseHost) e
 	return err
 }
 
+// Announce routes a service address to a site, for the callers at other locations.
+func (l *Lab) Announce(ctx context.Context, a netip.Addr, site string) error {
+	if _, err := l.Site(site); err != nil {
+		return err
+	}
+	err := l.network.gateways[site].IP(ctx, fmt.Sprintf("route replace %v dev lan", a))
+	l.router.Announce(a, site)
+	return err
+}
+
 // addHost makes a namespace on a site's LAN.
 func (n *network) addHost(ctx context.Context, s Site, name string, a netip.Addr) (*netns.Namespace, error) {
 	h, err := n.set.Add(ctx, name)

@@ -56,6 +56,7 @@ type Router struct {
 
 	mu         sync.Mutex
 	paths      map[Link]*path
+	announced  map[netip.Addr]*end
 	number     uint64
 	unroutable uint64
 	captured   *[]Packet // nil: nothing is captured
@@ -79,7 +80,7 @@ type path struct {
 
 // New makes a router whose lines are all perfect.
 func New(o Options) (*Router, error) {
-	r := &Router{log: o.Log, mtu: o.MTU, classes: o.Classes, paths: map[Link]*path{}}
+	r := &Router{log: o.Log, mtu: o.MTU, classes: o.Classes, paths: map[Link]*path{}, announced: map[netip.Addr]*end{}}
 	if r.mtu == 0 {
 		r.mtu = 1500
 	}
@@ -189,7 +190,21 @@ func (r *Router) route(from *end, packet []byte, now time.Time) {
 }
 
 // endOf finds the site of an address. mu is held.
+// Announce routes one address to a site, as a host route by BGP does.
+func (r *Router) Announce(a netip.Addr, site string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range r.ends {
+		if e.Name == site {
+			r.announced[a] = e
+		}
+	}
+}
+
 func (r *Router) endOf(a netip.Addr) *end {
+	if e := r.announced[a]; e != nil {
+		return e
+	}
 	for _, e := range r.ends {
 		for _, network := range e.Networks {
 			if network.Contains(a) {

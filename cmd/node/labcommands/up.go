@@ -23,10 +23,10 @@ import (
 
 // upFlags are those of `conclave lab up`.
 type upFlags struct {
-	sites, nodes, store, replica, logLevel string
-	delay                                  time.Duration
-	background, detached, serviceAddresses bool
-	cockroach                              bool
+	sites, nodes, store, replica, logLevel               string
+	delay                                                time.Duration
+	background, detached, serviceAddresses, standbySites bool
+	cockroach                                            bool
 }
 
 func upCommand(d *directory) *cobra.Command {
@@ -59,6 +59,7 @@ of three survives the loss of any one node.`,
 	flags.StringVar(&f.replica, "replica", "", "`SITE` that gets a streaming replica of the database; see conclave lab database")
 	flags.BoolVar(&f.cockroach, "cockroachdb-model", false, "have PostgreSQL lock and restart transactions as CockroachDB's manual says")
 	flags.BoolVar(&f.serviceAddresses, "service-addresses", false, "give node N of site S the service address 10.S.1.N, for UDP callers")
+	flags.BoolVar(&f.standbySites, "standby-sites", true, "each site takes over the calls of the one before it; with =false none does")
 	flags.StringVar(&f.logLevel, "log-level", "info", "`LEVEL` of the nodes' logs: trace, debug, info, warn or error")
 	flags.BoolVar(&f.background, "background", false, "return once the lab is ready, and leave it running")
 	flags.BoolVar(&f.detached, "detached", false, "this is the background process")
@@ -174,7 +175,7 @@ func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, 
 	}
 	log := hclog.New(&hclog.LoggerOptions{Name: "lab", Level: hclog.Info, Output: cmd.ErrOrStderr(), TimeFn: func() time.Time { return time.Now().UTC() }})
 	spec, operator := lab.Cluster(lab.Spec{Sites: specs, Database: databaseSite, Replica: f.replica, Store: has.Store, Dir: d.path,
-		Public: true, TLS: !ownTLS(), ServiceAddresses: f.serviceAddresses,
+		Public: true, TLS: !ownTLS(), ServiceAddresses: f.serviceAddresses, StandbySites: f.standbySites,
 		WAN: wan.Impairment{Delay: f.delay}, Log: log}, program, "--log-level", f.logLevel)
 	if f.cockroach {
 		spec.Cockroach = new(server.Cockroach)

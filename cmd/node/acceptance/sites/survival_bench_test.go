@@ -25,6 +25,8 @@ type bench struct {
 	*world
 	program          string
 	serviceAddresses bool
+	standby          bool   // beta takes over the calls of alpha
+	farNode          string // of the other parties
 	far              *caller.Phone
 	colleagues       map[string]*caller.Line
 	users            int
@@ -32,24 +34,29 @@ type bench struct {
 
 func newBench(t *testing.T, serviceAddresses bool) *bench {
 	tools.Need(t, tools.Nftables)
-	b := &bench{program: node.Several(t), serviceAddresses: serviceAddresses, colleagues: map[string]*caller.Line{}}
+	b := &bench{program: node.Several(t), serviceAddresses: serviceAddresses, farNode: "beta-1"}
 	b.world = newWorldOf(t, b.program, lab.Spec{Public: true, TLS: true, ServiceAddresses: serviceAddresses}, 3, 1)
+	b.provision(endpointKinds)
+	return b
+}
+
+func (b *bench) provision(kinds []endpointKind) {
+	b.colleagues = map[string]*caller.Line{}
 	b.ListenFor(nearTone)
 	b.ListenFor(farTone)
 	var err error
-	b.far, err = b.Endpoint(b.ctx, "beta", endpoint.UDP)
+	b.far, err = b.Endpoint(b.ctx, b.process(b.farNode).Site, endpoint.UDP)
 	b.must(err)
 	b.do("alpha-1", "tariffs", "set-rate", "Lab", "0.60", "--service", "incoming", "--first", "1", "--next", "1")
-	for _, e := range endpointKinds {
+	for _, e := range kinds {
 		room, user := e.number(inRoom), b.addUser()
 		b.must(b.operator.AddRoom(b.ctx, b.Lab, "alpha-1", "alpha", room[4:]))
 		b.do("alpha-1", "numbers", "add", room, "--room", "Room "+room[4:])
 		b.do("alpha-1", "numbers", "add", e.number(twoParty), "--forward", "sip:"+user+"@conclave", "--account", "lab")
-		b.colleagues[e.name], err = b.far.Register(b.ctx, caller.Account{Server: b.process("beta-1").SIP(endpoint.UDP), User: user,
+		b.colleagues[e.name], err = b.far.Register(b.ctx, caller.Account{Server: b.process(b.farNode).SIP(endpoint.UDP), User: user,
 			Password: password, Tone: farTone})
 		b.must(err)
 	}
-	return b
 }
 
 const password = "wonderland"
@@ -118,6 +125,7 @@ func (t *trial) awaitRest() {
 	t.Helper()
 	t.awaitVoters()
 	for _, n := range t.Nodes() {
+		t.until(n.Name+" is in contact with its standby site", func() bool { return t.metrics(n.Name)["conclave_standby_lag_seconds"] < 1 })
 		t.until(n.Name+" has its service address", func() bool {
 			return !t.serviceAddresses || t.metrics(n.Name)["conclave_service_addresses"] == 1
 		})
@@ -231,12 +239,19 @@ func (t *trial) checkBills() {
 	t.Helper()
 	type key struct{ number, service, site string }
 	want, billed := map[key]time.Duration{}, map[key]time.Duration{}
+	keyOf := func(number, service, site string) key {
+		if t.standby { // a record names the site at which its call has ended
+			site = ""
+		}
+		return key{number, service, site}
+	}
 	for _, s := range t.calls {
 		near, far := s.ended.Sub(s.answered), s.far.Over().Sub(s.far.Answered())
-		want[key{s.number, "incoming", "alpha"}] = near
+		want[keyOf(s.number, "incoming", "alpha")] += near
 		if t.stays++; s.shape == inRoom {
-			want[key{s.number, "conferencing", "alpha"}] = near
-			want[key{s.number, "incoming", "beta"}], want[key{s.number, "conferencing", "beta"}] = far, far
+			want[keyOf(s.number, "conferencing", "alpha")] += near
+			want[keyOf(s.number, "incoming", "beta")] += far
+			want[keyOf(s.number, "conferencing", "beta")] += far
 			t.stays++
 		}
 	}
@@ -249,7 +264,7 @@ func (t *trial) checkBills() {
 			r.DurationSeconds = r.Correction.DurationSeconds
 		}
 		if r.StartedAt.After(t.began) {
-			billed[key{r.Called, r.Service, r.Ingress.Site}] += time.Duration(r.DurationSeconds) * time.Second
+			billed[keyOf(r.Called, r.Service, r.Ingress.Site)] += time.Duration(r.DurationSeconds) * time.Second
 		}
 	}
 	for k, d := range want {

@@ -56,7 +56,7 @@ const (
 
 // number is that of the endpoint's room, or of its colleague.
 func (e endpointKind) number(s shape) string {
-	return fmt.Sprintf("4930%d%05d", s+2, slices.Index(endpointKinds, e))
+	return fmt.Sprintf("4930%d%05d", s+2, slices.Index(slices.Concat(endpointKinds, standbyKinds), e))
 }
 
 // subject is a call of an endpoint under test.
@@ -110,7 +110,7 @@ func (t *trial) place(e endpointKind) {
 	room.near, err = dial(ctx, room.number)
 	t.must(err)
 	room.answered = time.Now()
-	room.far, err = t.far.Call(ctx, caller.Dial{To: t.process("beta-1").SIP(endpoint.UDP), Number: room.number, Tone: farTone})
+	room.far, err = t.far.Call(ctx, caller.Dial{To: t.process(t.farNode).SIP(endpoint.UDP), Number: room.number, Tone: farTone})
 	t.must(err)
 
 	pair, answered := &subject{kind: e, shape: twoParty, number: e.number(twoParty)}, make(chan error, 1)
@@ -139,6 +139,12 @@ func (t *trial) dialer(e endpointKind) func(ctx context.Context, number string) 
 				Tone: nearTone, TalkTime: 5 * time.Minute})
 			return baresipPhone{p}, p.Call(ctx, number, target.String())
 		}
+	case "kamailio":
+		return func(ctx context.Context, number string) (nearEnd, error) {
+			p := baresip.Start(t.T, baresip.Options{Name: "baresip" + number, In: access.Namespace, Local: access.Address.String(),
+				Tone: nearTone, TalkTime: 5 * time.Minute, Encryption: baresip.SDES})
+			return baresipPhone{p}, p.Call(ctx, number, netip.AddrPortFrom(access.Address, transitPort).String())
+		}
 	case "linphone":
 		return func(ctx context.Context, number string) (nearEnd, error) {
 			p := linphone.Start(t.T, linphone.Options{Name: "linphone" + number, In: access.Namespace, Tone: nearTone})
@@ -160,6 +166,11 @@ func (t *trial) dialer(e endpointKind) func(ctx context.Context, number string) 
 		Tone: nearTone}
 	if e.instance {
 		account.Flows = 1
+	}
+	if standby := t.process("beta-1").SIP(e.network); e.name == "two-flows" {
+		account.Flows, account.Backups = 2, []netip.AddrPort{standby}
+	} else if t.standby {
+		account.Backups = append(backups, standby)
 	}
 	line, err := phone.Register(t.ctx, account)
 	t.must(err)

@@ -2,6 +2,7 @@ package sites
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"database/sql"
 	"flag"
@@ -87,7 +88,7 @@ func newWorldBy(t *testing.T, program string, spec lab.Spec, change func(lab.Nod
 	testenv.Pace(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute+long(0, time.Hour))
 	t.Cleanup(cancel)
-	spec.Database, spec.WAN, spec.Dir = "db", wan.Impairment{Delay: 20 * time.Millisecond}, t.ArtifactDir()
+	spec.Database, spec.WAN, spec.Dir = "db", cmp.Or(spec.WAN, wan.Impairment{Delay: 20 * time.Millisecond}), t.ArtifactDir()
 	for i, n := range nodes {
 		spec.Sites = append(spec.Sites, lab.SiteSpec{Name: names[i], Nodes: n})
 	}

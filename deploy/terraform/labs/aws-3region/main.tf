@@ -15,6 +15,10 @@ locals {
   ) }
 }
 
+locals {
+  standby = { for i, site in keys(var.sites) : site => element(keys(var.sites), i + 1) }
+}
+
 module "site" {
   source   = "../../modules/site"
   for_each = var.sites
@@ -28,7 +32,7 @@ module "site" {
   store             = module.database.dsn[each.value.region]
   store_region      = each.value.region
   credentials       = { for name, files in local.credentials : name => files if local.nodes[name].site == each.key }
-  settings          = merge(local.service_settings, var.settings)
+  settings          = merge({ standby-site = local.standby[each.key] }, local.service_settings, var.settings)
   package           = var.package
   time_servers      = local.time_servers
   secrets_from      = "${local.read_secret} --name /${var.name}/%n/%f"

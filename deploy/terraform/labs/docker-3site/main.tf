@@ -41,6 +41,7 @@ module "site" {
   settings = merge({
     # All nodes share one machine, on which audio is late at times.
     max-media-load = "0"
+    standby-site   = element(var.sites, index(var.sites, each.key) + 1)
   }, var.settings)
 }
 

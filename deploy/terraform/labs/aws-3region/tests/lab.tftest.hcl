@@ -100,6 +100,14 @@ run "many_callers_fit_into_the_quotas" {
   }
 }
 
+run "each_site_has_the_next_as_its_standby" {
+  command = apply
+  assert {
+    condition     = [for name, s in module.site : yamldecode(s.nodes["${name}-1"].configuration).standby-site] == ["paris", "stockholm", "frankfurt"]
+    error_message = "the standby sites form no ring"
+  }
+}
+
 run "service_addresses_are_opt_in" {
   command = plan
   assert {

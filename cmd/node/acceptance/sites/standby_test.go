@@ -1,0 +1,275 @@
+package sites
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
+	"github.com/conclave-voice/conclave/testenv/kamailio"
+	"github.com/conclave-voice/conclave/testenv/lab"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tone"
+	"github.com/conclave-voice/conclave/testenv/tools"
+	"github.com/conclave-voice/conclave/testenv/wan"
+)
+
+// transitPort is Kamailio's, at the public location.
+const transitPort = 5070
+
+// standbyKinds are the endpoints that another site reaches, and one that it does not.
+var standbyKinds = []endpointKind{
+	{name: "udp", network: endpoint.UDP, reachable: true},
+	{name: "kamailio", network: endpoint.UDP, reachable: true}, // baresip with SRTP, through that carrier
+	{name: "two-flows", network: endpoint.TCP, registers: true, instance: true, reachable: true},
+	{name: "tls-reconnecting", network: endpoint.TLS, registers: true, reconnects: true, instance: true},
+	{name: "nat", network: endpoint.NAT},
+}
+
+// newStandbyBench has sites that are 80 ms apart. The other parties are at the last one.
+func newStandbyBench(t *testing.T, kinds []endpointKind, spec lab.Spec, flags []string, nodes ...int) *bench {
+	tools.Need(t, tools.Nftables)
+	b := &bench{program: node.Several(t), standby: true, serviceAddresses: spec.ServiceAddresses, farNode: names[len(nodes)-1] + "-1"}
+	spec.Public, spec.TLS, spec.StandbySites, spec.WAN = true, true, true, wan.Impairment{Delay: 40 * time.Millisecond}
+	b.world = newWorldWith(t, b.program, spec, flags, nodes...)
+	b.provision(kinds)
+	public, err := b.Access(b.ctx, lab.Public, endpoint.UDP)
+	b.must(err)
+	kamailio.StartTransit(t, public.Namespace, netip.AddrPortFrom(public.Address, transitPort), b.process(victim).SIP(endpoint.UDP))
+	return b
+}
+
+func (w *world) killSite(site string) {
+	for _, n := range w.nodesOf(site) {
+		w.process(n).Kill()
+	}
+}
+
+func (w *world) restartSite(site string) {
+	w.Helper()
+	for _, n := range w.nodesOf(site) {
+		w.must(w.process(n).Start())
+	}
+	w.must(w.WaitReady(w.ctx))
+}
+
+// sumAt adds up a metric of a site's nodes.
+func (w *world) sumAt(site, metric string) (sum int) {
+	for _, n := range w.nodesOf(site) {
+		sum += int(w.metrics(n)["conclave_"+metric])
+	}
+	return sum
+}
+
+// awaitCopy waits until alpha's standby site has so many calls.
+func (w *world) awaitCopy(calls int) {
+	w.Helper()
+	w.until("the standby site has the calls", func() bool {
+		return strings.Contains(w.do("alpha-1", "sites", "show", "alpha"), fmt.Sprintf("its copy has %d call legs", calls))
+	})
+}
+
+// cutOff cuts alpha off from some locations for a time.
+func (w *world) cutOff(d time.Duration, bothWays bool, from ...string) {
+	for _, other := range from {
+		if w.cutOneWay("alpha", other, ""); bothWays {
+			w.cutOneWay(other, "alpha", "")
+		}
+	}
+	w.pass(d)
+	for _, other := range from {
+		w.heal("alpha", other)
+	}
+}
+
+// keepsCalls is an outage after which no call must have moved.
+func keepsCalls(name string, cause func(*trial)) outage {
+	return outage{name: name, cause: func(t *trial) {
+		before := t.sumAt("beta", "failover_calls_moved_total")
+		if cause(t); t.sumAt("beta", "failover_calls_moved_total") != before {
+			t.Error("the standby site has taken calls from a site that reached them")
+		}
+	}}
+}
+
+// siteReturns kills alpha, and restarts it while its calls go on at beta.
+var siteReturns = outage{name: "killed", cause: func(t *trial) {
+	t.awaitCopy(len(t.calls))
+	t.killSite("alpha")
+	t.reportAudioGaps(time.Now())
+	t.pass(time.Second) // the last audio
+	t.awaitAudio(t.calls)
+	t.restartSite("alpha")
+}}
+
+// siteOutages are those in which the site lives on. others are the other sites.
+func siteOutages(others ...string) []outage {
+	const lasts = 12 * time.Second // twice the time until a takeover
+	all := append([]string{"db"}, others...)
+	return []outage{
+		keepsCalls("cut-from-sites", func(t *trial) { t.cutOff(lasts, true, others...) }),
+		keepsCalls("cut-from-sites-and-database", func(t *trial) { t.cutOff(lasts, true, all...) }),
+		{name: "frozen", cause: func(t *trial) {
+			for _, n := range t.nodesOf("alpha") {
+				t.must(t.process(n).Pause())
+			}
+			t.pass(20 * time.Second)
+			for _, n := range t.nodesOf("alpha") {
+				t.must(t.process(n).Resume())
+			}
+		}},
+		keepsCalls("cut-one-way", func(t *trial) { t.cutOff(lasts, false, all...) }),
+		{name: "cut-from-callers-too", cause: func(t *trial) { t.cutOff(lasts, true, append(all, lab.Public)...) }},
+		keepsCalls("flapping", func(t *trial) {
+			for _, d := range []time.Duration{3 * time.Second, 5 * time.Second, 8 * time.Second} {
+				t.cutOff(d, true, all...)
+				t.pass(2 * time.Second)
+			}
+		}),
+	}
+}
+
+func TestStandbyOfThreeSites(t *testing.T) { testStandby(t, 3, 2, 1) }
+func TestStandbyOfTwoSites(t *testing.T)   { testStandby(t, 2, 1) }
+
+func testStandby(t *testing.T, nodes ...int) {
+	testenv.Long(t)
+	// A long hold-down would add up over the trials.
+	b := newStandbyBench(t, standbyKinds, lab.Spec{}, []string{"--site-hold-down", "3s"}, nodes...)
+	if !t.Run(siteReturns.name, func(t *testing.T) { b.try(t, standbyKinds[:4], siteReturns) }) {
+		return
+	}
+	for _, o := range append([]outage{evacuation}, siteOutages(names[1:len(nodes)]...)...) {
+		if !t.Run(o.name, func(t *testing.T) { b.try(t, standbyKinds, o) }) {
+			return // the lab is in an unknown state
+		}
+	}
+	b.finish()
+}
+
+var evacuation = outage{name: "evacuated", cause: func(t *trial) {
+	t.do("beta-1", "sites", "drain", "alpha")
+	t.until("only the calls of the phones with one flow are left, and are listed", func() bool {
+		return t.sumAt("alpha", "calls") == 4 && strings.Count(t.do("beta-1", "sites", "show", "alpha"), "\n  call ") == 4
+	})
+}, repair: func(t *trial) { t.do("beta-1", "sites", "undrain", "alpha") }}
+
+// The standby site has missed a mute, because the link to it was cut. The third site vetoes a takeover until alpha dies.
+func TestStandbyMutesCallersOfAStaleCopy(t *testing.T) {
+	w := newWorldOf(t, node.Several(t), lab.Spec{StandbySites: true, Public: true}, 1, 1, 1)
+	phone, err := w.Endpoint(w.ctx, lab.Public, endpoint.UDP)
+	w.must(err)
+	ann, ben := one{tone: int(tone.Caller(1))}, w.call("gamma-1")
+	ann.Call, err = phone.Call(w.ctx, caller.Dial{To: w.process("alpha-1").At(lab.SIPPort), Number: number, Keys: code + "#", Tone: ann.tone})
+	w.must(err)
+	w.stays++
+	w.hear(ann, ben)
+	w.awaitCopy(1)
+	w.cut("alpha", "beta")
+	w.must(ann.Press("*6"))
+	w.deaf([]one{ben}, []one{ann})
+	w.until("the copy is stale", func() bool { return w.metrics("alpha-1")["conclave_standby_lag_seconds"] > 2 })
+	w.pass(time.Second)
+	w.killSite("alpha")
+	w.until("the call has moved", func() bool { return w.sumAt("beta", "failover_calls_moved_total") == 1 })
+	w.heard([]one{ann}, ben)
+	w.deaf([]one{ben}, []one{ann})
+	w.must(ann.Press("*6"))
+	w.hear(ann, ben)
+	w.heal("alpha", "beta")
+	w.hangUp(ann, ben)
+	w.restartSite("alpha")
+	w.over()
+}
+
+func TestStandbyTakesBrowsersAndRegistrations(t *testing.T) {
+	testenv.Long(t)
+	b := newStandbyBench(t, nil, lab.Spec{}, nil, 2, 1)
+	b.do("alpha-1", "rules", "add", "digest", "--position", "5", "--transport", "ws")
+	phone, err := b.Endpoint(b.ctx, lab.Public, endpoint.UDP)
+	b.must(err)
+	user := b.addUser()
+	b.do("alpha-1", "numbers", "add", "4930555", "--forward", "sip:"+user+"@conclave", "--account", "lab")
+	line, err := phone.Register(b.ctx, caller.Account{Server: b.process(victim).SIP(endpoint.UDP), User: user, Password: password})
+	b.must(err)
+	ann, ben := b.meet("Ann", browser.Red, 180, lab.Public, "alpha-1"), b.call("beta-1")
+	together := func() {
+		t.Helper()
+		b.heard([]one{ben}, one{tone: int(tone.Caller(0))})
+		ann.Hears(float64(ben.tone))
+	}
+	together()
+	b.awaitCopy(1)
+	b.killSite("alpha")
+	killed := time.Now()
+	b.until("the page has reconnected", func() bool { return b.sumAt("beta", "failover_calls_moved_total") == 1 })
+	b.took("a page is back at the standby site", time.Since(killed))
+	together()
+
+	var answering errgroup.Group
+	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	defer cancel()
+	answering.Go(func() error {
+		c, err := line.Ringing(ctx)
+		if err != nil {
+			return err
+		}
+		return c.Answer(ctx)
+	})
+	c, err := b.far.Call(ctx, caller.Dial{To: b.process("beta-1").SIP(endpoint.UDP), Number: "4930555"})
+	b.must(err, answering.Wait())
+	b.must(c.HangUp(ctx))
+	b.stays++
+
+	b.restartSite("alpha")
+	b.do("beta-1", "sites", "drain", "beta")
+	b.until("both callers have gone to alpha", func() bool { return b.sumAt("beta", "calls") == 0 })
+	together()
+	ann.Click("main", "Leave")
+	b.hangUp(ben)
+	b.finish()
+}
+
+func TestStandbyTakesServiceAddresses(t *testing.T) {
+	testenv.Long(t)
+	dir, nat := t.TempDir(), standbyKinds[4:]
+	hook := filepath.Join(dir, "hook")
+	// The test is the router: the hook leaves it a file with the host's default route.
+	script := "#!/bin/sh\n[ $1 = remove ] || ip -o route show default >" + dir + "/$2\n"
+	if err := os.WriteFile(hook, []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	b := newStandbyBench(t, nat, lab.Spec{ServiceAddresses: true}, []string{"--standby-addresses", "--service-hook", hook}, 3, 1)
+	address := b.process(victim).ServiceAddress
+	routeTo := func(t *trial, name string) {
+		site, err := t.Site(name)
+		t.must(err)
+		t.until("the hook announces the address at "+name, func() bool {
+			route, _ := os.ReadFile(filepath.Join(dir, address.String()))
+			return strings.Contains(string(route), site.Gateway.String()+" ")
+		})
+		t.must(t.Announce(t.ctx, address, name))
+	}
+	b.try(t, nat, outage{cause: func(t *trial) {
+		t.awaitCopy(len(t.calls))
+		t.killSite("alpha")
+		t.reportAudioGaps(time.Now())
+		routeTo(t, "beta")
+		t.awaitAudio(t.calls)
+		t.restartSite("alpha")
+		t.until("the idle addresses are back", func() bool { return t.sumAt("alpha", "service_addresses") == 2 })
+		routeTo(t, "beta")
+	}, repair: func(t *trial) { routeTo(t, "alpha") }})
+	b.try(t, nat, outage{cause: func(*trial) {}})
+	b.finish()
+}
