@@ -171,6 +171,11 @@ func (w *world) around(c *call, t time.Time) scene {
 	}) {
 		at.nodes = w.nodes[c.site]
 	}
+	for i, node := range c.MovedTo {
+		if site := w.siteOf[node]; w.Standby[site] != "" && site != c.site && i < len(c.Moves) && c.Moves[i].Before(t) {
+			at = at.and(scene{[]string{site}, w.nodes[site]})
+		}
+	}
 	return at
 }
 

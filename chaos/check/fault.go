@@ -72,6 +72,9 @@ func (w *world) budgetOf(f fault) time.Duration {
 	if len(f.links) == 1 || strings.Contains(f.Text, ", only ") {
 		budget = max(budget, w.budgets.Partly)
 	}
+	if w.lostSite(f) != "" {
+		budget = max(budget, siteFailover)
+	}
 	for _, own := range w.nodes {
 		gone := 0
 		for _, n := range own {

@@ -41,8 +41,15 @@ func (w *world) newDay() day {
 		if e.Steps[len(steps)-1].Failure != "" {
 			s.done--
 		}
+		var used []string
 		for _, party := range s.parties() {
-			if site := s.siteOfParty(party); !slices.Contains(s.at.sites, site) {
+			used = append(used, s.siteOfParty(party))
+		}
+		for _, l := range s.Legs {
+			used = append(used, s.sitesOf(l)[1:]...)
+		}
+		for _, site := range used {
+			if !slices.Contains(s.at.sites, site) {
 				s.at = s.at.and(scene{[]string{site}, w.nodes[site]})
 			}
 		}

@@ -89,7 +89,7 @@ func (s *story) exposure(legs ...int) (e exposure) {
 	began, forever := s.Steps[0].From, s.over().Add(time.Hour)
 	var sites []string
 	for _, leg := range legs {
-		sites = append(sites, s.siteOfParty(s.Legs[leg].Party))
+		sites = append(sites, s.sitesOf(s.Legs[leg])...)
 	}
 	if s.hasSeveralCustomers() { // the caller's half of such a call stays at its node after a transfer
 		sites = s.at.sites
@@ -110,7 +110,7 @@ func (s *story) exposure(legs ...int) (e exposure) {
 		}
 	}
 	for _, site := range s.at.sites {
-		for _, lost := range s.noQuorum(site) {
+		for _, lost := range s.unprotected(site, func(lost time.Time) bool { return s.migrates(legs, site, lost) }) {
 			switch {
 			case lost.from.After(s.over()) || lost.to.Add(restart).Before(began):
 			case lost.length() <= shortFault && !s.anyDown(site, lost):

@@ -245,15 +245,16 @@ func (w *world) helpless(c *call) spans {
 		return spans{{w.faults[0].from, w.until(time.Time{})}}
 	}
 	var times []span
+	noQuorum := w.unprotected(c.site, c.migrates)
 	for _, away := range w.away[c.Node] {
 		if away.from.Sub(c.Answered).Abs() < copying {
 			times = append(times, span{away.from, w.until(c.Ended)})
 		}
-		if both := w.noQuorum(c.site).both(spans{away}); len(both) > 0 {
+		if both := noQuorum.both(spans{away}); len(both) > 0 {
 			times = append(times, span{both[0].from, both[len(both)-1].to.Add(w.budgets.Return)})
 		}
 	}
-	for _, lost := range w.noQuorum(c.site) {
+	for _, lost := range noQuorum {
 		if len(w.around(c, lost.from).nodes) > 1 { // it has failed over before, to any node
 			times = append(times, span{lost.from, lost.to.Add(w.budgets.Return)})
 		}

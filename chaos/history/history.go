@@ -24,6 +24,8 @@ type Run struct {
 	Program string `json:"program,omitempty"`
 	// ServiceAddresses is set if UDP endpoints dial those.
 	ServiceAddresses bool `json:"serviceAddresses,omitempty"`
+	// Standby has the standby site of each site that has one.
+	Standby map[string]string `json:"standby,omitempty"`
 	// OnlyHeard: the system is another conference server, of which nothing is known but what
 	// callers heard.
 	OnlyHeard bool `json:"onlyHeard,omitempty"`

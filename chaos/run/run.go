@@ -49,7 +49,8 @@ type runner struct {
 // kept its promises is for package check.
 func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run, err error) {
 	r := &runner{Scenario: s, Options: o, aims: aims{waiting: map[*scenario.Step]chan struct{}{}}}
-	r.seen = history.Run{Scenario: s.Name, Text: s.String(), Seed: o.Seed, Began: time.Now(), ServiceAddresses: s.ServiceAddresses}
+	r.seen = history.Run{Scenario: s.Name, Text: s.String(), Seed: o.Seed, Began: time.Now(), ServiceAddresses: s.ServiceAddresses,
+		Standby: s.Standby()}
 	o.Say("preparing: sites %d, nodes %d", len(s.Sites), len(s.Nodes()))
 	if r.system, err = o.Start(ctx); err != nil {
 		return r.seen, fmt.Errorf("start the system: %w", err)

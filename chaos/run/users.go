@@ -16,6 +16,7 @@ func (r *runner) openPlayer(ctx context.Context, plan traffic.Plan) (*users.Play
 		Import: func(ctx context.Context, kind string, rows [][]string) error {
 			return r.importRows(ctx, by, kind, rows)
 		},
+		Location: r.UserLocation(), Standby: r.seen.Standby,
 		Out: r.breaker.Out, Partitioned: r.partitioned, OnStep: r.aims.step, Log: r.Log})
 }
 

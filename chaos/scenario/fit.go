@@ -69,7 +69,7 @@ func (s Scenario) Fit(there []There) (Scenario, error) {
 	for i, e := range s.Users.Endpoints {
 		s.Users.Endpoints[i].Node, s.Users.Endpoints[i].Via = names[e.Node], ""
 	}
-	s.Users.OpenOnly = s.Users.Random > 0
+	s.Users.OpenOnly = s.HasUsers()
 	for i := range s.Faults {
 		s.Faults[i].On = rename(s.Faults[i].On)
 	}

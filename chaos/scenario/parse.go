@@ -54,6 +54,7 @@ func readScenario(r *document.Reader, n *yaml.Node, s *Scenario) {
 		"faults":   func(n *yaml.Node) { readFaults(r, n, &s.Faults, lines) },
 		"expect":   mark("expect", func(n *yaml.Node) { readExpect(r, n, &s.Expect) }),
 
+		"standby-sites":     document.Scalar(r, &s.StandbySites, strconv.ParseBool),
 		"service-addresses": document.Scalar(r, &s.ServiceAddresses, strconv.ParseBool),
 	})
 	if r.Failed() {

@@ -23,16 +23,18 @@ type Scenario struct {
 	Servers Servers        // of the database
 	// ServiceAddresses gives each node one, which UDP callers dial.
 	ServiceAddresses bool
-	Rooms            []Room
-	Load             Traffic // beside the callers of Rooms, for as long as the scenario lasts
-	Office           []Day
-	Users            Users
-	Payments         time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
-	Playback         time.Duration // when finished recordings are played besides at the end; 0: only then
-	Pace             float64       // calls that are begun in a second at most
-	Lasts            time.Duration // from when all callers are in, until they hang up
-	Faults           []Step        // in the order of their times
-	Expect           Expect
+	// StandbySites has each site take over the calls of the one before it. Users are then at Public, and know both sites.
+	StandbySites bool
+	Rooms        []Room
+	Load         Traffic // beside the callers of Rooms, for as long as the scenario lasts
+	Office       []Day
+	Users        Users
+	Payments     time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
+	Playback     time.Duration // when finished recordings are played besides at the end; 0: only then
+	Pace         float64       // calls that are begun in a second at most
+	Lasts        time.Duration // from when all callers are in, until they hang up
+	Faults       []Step        // in the order of their times
+	Expect       Expect
 }
 
 // Site is a site of the system.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -24,7 +25,7 @@ type Users struct {
 	Episodes  []model.Episode // in the order of their times
 	// Prices is the time between two changes of a random price; 0: there are none.
 	Prices time.Duration
-	// OpenOnly keeps random endpoints on the open network. Fit sets it.
+	// OpenOnly keeps the endpoints on the open networks of their sites. Fit sets it.
 	OpenOnly bool
 }
 
@@ -156,15 +157,35 @@ func (s Scenario) checkEndpoint(e model.Endpoint) error {
 	return nil
 }
 
+// UserLocation is where all users are, or "" if each is at its node's site.
+func (s Scenario) UserLocation() string {
+	if s.StandbySites && !s.Users.OpenOnly {
+		return Public
+	}
+	return ""
+}
+
+// Standby returns the standby site of each site, or nil.
+func (s Scenario) Standby() map[string]string {
+	if !s.StandbySites || len(s.Sites) < 2 {
+		return nil
+	}
+	ring := map[string]string{}
+	for i, site := range s.Sites {
+		ring[site.Name] = s.Sites[(i+1)%len(s.Sites)].Name
+	}
+	return ring
+}
+
 // userAccesses are the networks that the users may need.
 func (s Scenario) userAccesses() (all []Access) {
 	for _, e := range s.Users.Endpoints {
-		all = append(all, Access{Via: endpoint.Kind(e.Via), From: SiteOf(e.Node)})
+		all = append(all, Access{Via: endpoint.Kind(e.Via), From: cmp.Or(s.UserLocation(), SiteOf(e.Node))})
 	}
 	for _, site := range s.Sites {
 		for _, kind := range slices.Concat(UserKinds, OutsideKinds) {
 			if s.Users.Random > 0 && !s.Users.OpenOnly {
-				all = append(all, Access{Via: kind, From: site.Name})
+				all = append(all, Access{Via: kind, From: cmp.Or(s.UserLocation(), site.Name)})
 			}
 		}
 	}

@@ -29,6 +29,9 @@ func (s Scenario) String() string {
 	if s.Servers != (Servers{}) {
 		line("database: %s", s.Servers)
 	}
+	if s.StandbySites {
+		line("standby-sites: true")
+	}
 	if s.ServiceAddresses {
 		line("service-addresses: true")
 	}

@@ -50,7 +50,7 @@ const again = time.Second
 func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 	spec := lab.Spec{Database: o.Scenario.Servers.PrimaryAt(), Replica: o.Scenario.Servers.Replica,
 		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, Again: again, Log: o.Log,
-		Public: o.Scenario.HasPublic(), ServiceAddresses: o.Scenario.ServiceAddresses,
+		Public: o.Scenario.HasPublic(), ServiceAddresses: o.Scenario.ServiceAddresses, StandbySites: o.Scenario.StandbySites,
 		TLS: slices.ContainsFunc(o.Scenario.Accesses(), func(a scenario.Access) bool { return a.Via == endpoint.TLS })}
 	for _, s := range o.Scenario.Sites {
 		spec.Sites = append(spec.Sites, lab.SiteSpec{Name: s.Name, Nodes: s.Nodes})

@@ -32,6 +32,7 @@ type phone struct {
 	model.Endpoint
 	player   *Player
 	nodes    []system.Node // that it can reach, its own first
+	location string        // as in Options
 	password string
 	renamed  int
 	device   *caller.Phone
@@ -56,6 +57,15 @@ func newPhone(p *Player, e model.Endpoint) *phone {
 			k.nodes = slices.Concat(nodes[i:], nodes[:i])
 		}
 	}
+	if e.Bulk {
+		return k
+	}
+	k.location = p.Location
+	for _, site := range p.System.Sites() {
+		if len(k.nodes) > 0 && site.Name == p.Standby[scenario.SiteOf(e.Node)] {
+			k.nodes = append(k.nodes, site.Reachable(k.kind())...)
+		}
+	}
 	return k
 }
 
@@ -65,7 +75,7 @@ func (k *phone) open(ctx context.Context) error {
 	if len(k.nodes) == 0 {
 		return fmt.Errorf("a %s endpoint cannot reach node %s", k.Via, k.Node)
 	}
-	o, err := k.player.System.Phone(ctx, cmp.Or(k.From, scenario.SiteOf(k.Node)), k.kind())
+	o, err := k.player.System.Phone(ctx, cmp.Or(k.From, k.location, scenario.SiteOf(k.Node)), k.kind())
 	if err != nil {
 		return err
 	}

@@ -27,6 +27,10 @@ type Options struct {
 	// Provision runs a command, and Import imports rows of a kind.
 	Provision func(ctx context.Context, args ...string) error
 	Import    func(ctx context.Context, kind string, rows [][]string) error
+	// Location is that of all phones but bulk gateways, or "" if each is at its node's site.
+	Location string
+	// Standby has the site whose nodes a phone tries after those of its own.
+	Standby map[string]string
 	// Out reports whether a node takes no calls.
 	Out func(node string) bool
 	// Partitioned reports whether sites have been cut off from each other since a time.

@@ -1,6 +1,7 @@
 package users
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -136,7 +137,7 @@ func (s setup) customers() [][]string {
 	}
 	for i, site := range s.System.Sites() { // behind the trust rules of this run and of later ones
 		position := fmt.Sprint(1e9 - s.Serial%1e6 - int64(i))
-		all = append(all, []string{"rules", "add", "digest", "--position", position, "--source", s.System.Callers(site.Name).String()})
+		all = append(all, []string{"rules", "add", "digest", "--position", position, "--source", s.System.Callers(cmp.Or(s.Location, site.Name)).String()})
 	}
 	for _, c := range s.plan.Customers() {
 		all = append(all, []string{"customers", "add", s.title(c)}, []string{"tariffs", "add", s.title(c), "--currency", "EUR"})

@@ -11,6 +11,14 @@ import (
 // upgrading is how long the upgrade of a site takes at most: its nodes have no other fault meanwhile.
 const upgrading = time.Minute
 
+func (w *walker) faults(lasts time.Duration) (all []scenario.Step) {
+	w.outageAt = w.between(calm, max(calm, lasts*2/3))
+	for at := calm; at < w.ends-time.Second; at += w.between(2*time.Second, 25*time.Second) {
+		all = append(all, w.step(at))
+	}
+	return all
+}
+
 // step is the next fault. Half of them are short, because a cure may be worse than those.
 func (w *walker) step(at time.Duration) scenario.Step {
 	s := scenario.Step{At: at, For: one(w, w.between(time.Second, 5*time.Second), w.between(3*time.Second, 30*time.Second))}

@@ -34,6 +34,8 @@ type Size struct {
 	Nodes     []int // of two or more sites
 	// ServiceAddresses is nil if the seed decides.
 	ServiceAddresses *bool
+	// StandbySites turns those on, and makes every fault of nodes or links one of a whole site.
+	StandbySites bool
 }
 
 // Random is the scenario of a seed. It has all of the menu but wrong clocks, for which the program must be built in another way. Links,
@@ -44,16 +46,17 @@ func Random(seed uint64, size Size) scenario.Scenario {
 	s := scenario.Scenario{
 		Name: fmt.Sprintf("random-%d", seed), Shows: fmt.Sprintf("A random walk over the fault menu, from seed %d.", seed),
 		WAN: wan.Impairment{Delay: 20 * time.Millisecond}, Servers: scenario.Servers{Replica: "b"}, Payments: 3 * time.Second,
-		Pace: 5, Lasts: size.Lasts, Expect: scenario.Expect{Rest: 3 * time.Minute},
+		StandbySites: size.StandbySites, Pace: 5, Lasts: size.Lasts, Expect: scenario.Expect{Rest: 3 * time.Minute},
 	}
 	w.addCluster(&s, size)
 	if size.Endpoints > 0 {
 		s.Users = scenario.Users{Random: size.Endpoints, Prices: 20 * time.Second}
 		w.targets = targetsOf(traffic.Generate(s, seed))
 	}
-	w.outageAt = w.between(calm, max(calm, size.Lasts*2/3))
-	for at := calm; at < w.ends-time.Second; at += w.between(2*time.Second, 25*time.Second) {
-		s.Faults = append(s.Faults, w.step(at))
+	if size.StandbySites {
+		s.WAN.Delay, s.Faults = 40*time.Millisecond, w.siteFaults()
+	} else {
+		s.Faults = w.faults(size.Lasts)
 	}
 	w.addFailovers(&s)
 	slices.SortStableFunc(s.Faults, func(a, b scenario.Step) int { return cmp.Compare(a.At, b.At) })

@@ -19,6 +19,7 @@ func randomCommand() *cobra.Command {
 	var f runFlags
 	var addresses bool
 	minutes, endpoints, nodes, tries := 5, 24, []int{3, 1}, 0
+	var standby bool
 	cmd := &cobra.Command{
 		Use:   "random",
 		Short: "Run random users and random faults, reproducibly",
@@ -44,7 +45,7 @@ shortest that still breaks one of the same promises is saved as a file for concl
 			if !cmd.Flags().Changed("seed") {
 				f.seed = uint64(time.Now().Unix())
 			}
-			size := walk.Size{Lasts: time.Duration(minutes) * time.Minute, Endpoints: endpoints, Nodes: nodes}
+			size := walk.Size{Lasts: time.Duration(minutes) * time.Minute, Endpoints: endpoints, Nodes: nodes, StandbySites: standby}
 			if cmd.Flags().Changed("service-addresses") {
 				size.ServiceAddresses = &addresses
 			}
@@ -58,6 +59,7 @@ shortest that still breaks one of the same promises is saved as a file for concl
 	cmd.Flags().IntVar(&endpoints, "endpoints", endpoints, "`NUMBER` of random users' phones and outside parties; 0: only callers in rooms")
 	cmd.Flags().IntSliceVar(&nodes, "nodes", nodes, "`NUMBERS` of nodes, one for each site")
 	cmd.Flags().BoolVar(&addresses, "service-addresses", false, "give the nodes service addresses, or with =false none; else the seed decides")
+	cmd.Flags().BoolVar(&standby, "standby-sites", false, "give each site a standby site, and kill, freeze and cut off whole sites")
 	cmd.Flags().IntVar(&tries, "shrink", 6, "how many shorter `RUNS` to try when a promise is broken")
 	return cmd
 }

@@ -1,0 +1,81 @@
+package check
+
+import (
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
+)
+
+// This file is the manual's page on standby sites. Without one, nothing is promised to the calls of a lost site.
+
+// siteFailover is how long the callers of a lost site may be without audio.
+const siteFailover = 10 * time.Second
+
+// copyingToStandby is how long after its answer a call may be unknown to the standby site.
+const copyingToStandby = 500 * time.Millisecond
+
+// lostSite returns the site with a standby site whose nodes a fault has silenced all at once, or "".
+func (w *world) lostSite(f fault) string {
+	for site := range w.Standby {
+		spared := slices.ContainsFunc(w.nodes[site], func(n string) bool { return !slices.Contains(f.nodes, n) })
+		if !spared && f.isOneOf("kill", "power-cut", "freeze") {
+			return site
+		}
+	}
+	return ""
+}
+
+// takenOver reports whether the standby site must take a site over that is lost from a time on: no other fault of a node or a link is
+// in the way.
+func (w *world) takenOver(site string, from time.Time) bool {
+	during, found := span{from.Add(-settling), from.Add(siteFailover)}, false
+	for _, f := range w.faults {
+		switch {
+		case w.lostSite(f) == site && f.from.Equal(from):
+			found = f.length() > siteFailover
+		case w.noticed(f) && cross(f.span, during).length() > 0:
+			return false
+		}
+	}
+	return found
+}
+
+// unprotected is noQuorum without the times in which the standby site must have a call, if it reaches all of its endpoints.
+func (w *world) unprotected(site string, migrates func(lost time.Time) bool) spans {
+	return slices.DeleteFunc(w.noQuorum(site), func(lost span) bool { return w.takenOver(site, lost.from) && migrates(lost.from) })
+}
+
+// migrates reports whether a room's caller is one that the standby site knows and reaches.
+func (c *call) migrates(lost time.Time) bool {
+	return !endpoint.Kind(c.Endpoint).BehindNAT() && lost.Sub(c.joined.from) > copyingToStandby
+}
+
+// migrates does the same for the legs of a user's call. A phone whose connection is closed registers at the standby site.
+func (s *story) migrates(legs []int, site string, lost time.Time) bool {
+	changing := func(step history.Step) bool {
+		return step.From.Before(lost.Add(siteFailover)) && step.To.After(lost.Add(-copyingToStandby))
+	}
+	crashed := s.anyDown(site, span{lost, lost.Add(time.Second)})
+	return !slices.ContainsFunc(s.Steps, changing) && !slices.ContainsFunc(legs, func(leg int) bool {
+		l := s.Legs[leg]
+		kind := endpoint.Kind(s.Users.Endpoints[l.Party].Via)
+		return s.hasNodeAt(l, site) && (kind == endpoint.NAT || kind.BehindNAT() && !crashed)
+	})
+}
+
+func (s *story) hasNodeAt(l history.Leg, site string) bool {
+	return slices.ContainsFunc(l.Nodes, func(n string) bool { return s.siteOf[n] == site })
+}
+
+// sitesOf returns the site of a leg's party, and any standby site at which the leg has been.
+func (s *story) sitesOf(l history.Leg) []string {
+	list := []string{s.siteOfParty(l.Party)}
+	for site := range s.Standby {
+		if site != list[0] && s.hasNodeAt(l, site) {
+			list = append(list, site)
+		}
+	}
+	return list
+}
