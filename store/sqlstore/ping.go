@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -19,6 +20,25 @@ func (s *Store) Ping(ctx context.Context) error {
 	}
 	if err := ping(ctx); err != nil {
 		return fmt.Errorf("%s does not answer: %w", s.dialect.name, err)
+	}
+	return nil
+}
+
+// largePing is an empty statement that fills a packet.
+var largePing = "-- " + strings.Repeat("ping ", 400)
+
+// PingPath is Ping, and also fails if the path to the database drops large packets. Small pings would pass, while each admission
+// waited for its timeout. It checks that only if there is time to spare.
+func (s *Store) PingPath(ctx context.Context) error {
+	began := time.Now()
+	err := s.Ping(ctx)
+	deadline, _ := ctx.Deadline()
+	pool := s.read.Stats()
+	if err != nil || s.spares == nil || pool.Idle == 0 || 2*pool.InUse >= pool.MaxOpenConnections || time.Until(deadline) < 8*time.Since(began) {
+		return err
+	}
+	if _, err := s.read.ExecContext(ctx, largePing); err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%s answers small queries only; check the MTU of the path: %w", s.dialect.name, err)
 	}
 	return nil
 }

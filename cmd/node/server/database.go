@@ -70,7 +70,7 @@ func (n *Node) openStore(ctx context.Context, s settings) (err error) {
 	guard := breaker.DefaultConfig()
 	guard.Budget = n.config.StorePatience
 	n.breaker = breaker.New(guard, func(ctx context.Context) error { return n.failover.Probe(ctx) }, n.clock, logger)
-	n.breaker.Ping = n.store.Ping
+	n.breaker.Ping = n.store.PingPath
 	n.coherence = &coherence.Coordinator{Node: n.config.Node, Store: n.store, Flush: n.flush, Logger: logger}
 	n.database = api.NewDatabase(n.pingForAPI, n.clock)
 	n.database.ConfirmEdit = func(ctx context.Context) error { return n.failover.ConfirmEdit(ctx) }
