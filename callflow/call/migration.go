@@ -51,8 +51,10 @@ func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 	return compress(text)
 }
 
-// CanMigrate reports whether the checkpoint is that of an answered call, and no other site's any more.
-func (cp *Checkpoint) CanMigrate() bool { return cp.Dialog.CallID != "" && !cp.Migration.pending() }
+// CanMigrate reports whether the standby site may have the checkpoint.
+func (cp *Checkpoint) CanMigrate() bool {
+	return cp.Dialog.CallID != "" && !cp.Migration.pending() && !cp.Fenced
+}
 
 // Adopter is a node's part in taking over the calls of other sites; a standby.Adopter.
 type Adopter interface {

@@ -43,6 +43,7 @@ type siteGuard struct {
 	attempt   uint64    // the last Fate.Attempt that was undone
 	floor     uint32    // the CSeq of the last fence, which the checkpoint must have before the endpoint
 	fencing   bool      // a fence has no response yet
+	withheld  bool      // the checkpoint is Fenced
 	defended  uint64    // the last Fate.Lapse in which a fence was sent
 	arrivedAt time.Time // when the call came from another site; zero once it is fenced against that
 
@@ -77,15 +78,18 @@ func (g *siteGuard) arrived(s *Snapshot) {
 	}
 }
 
-// saving completes a checkpoint. isNew is set for the first one of a call, which a standby site that is out of reach does not get.
+// saving completes a checkpoint. isNew is set for the first one of a call, which needs no fence if the standby site never gets it.
 func (g *siteGuard) saving(s *Snapshot, isNew bool) {
 	s.Migration, s.Dialog.LocalCSeq = g.migration, max(s.Dialog.LocalCSeq, g.floor)
 	if g.standby() == nil {
 		return
 	}
+	lapse := g.fate().Lapse
 	if isNew {
-		g.fenced.Store(g.fate().Lapse)
+		g.fenced.Store(lapse)
 	}
+	s.Fenced = lapse != 0 && (lapse == g.defended || lapse == g.fenced.Load())
+	g.withheld = s.Fenced
 	if s.Dialog.Network != signaling.Internal {
 		g.call.Leg.Dialog().WithholdBye(g.doubtful)
 	}
@@ -109,6 +113,8 @@ func (g *siteGuard) tick(now time.Time) {
 	switch fate := g.fate(); {
 	case fate.Moved:
 		g.lose("the standby site has taken it over")
+	case g.withheld && fate.Lapse == 0:
+		f.Save()
 	case !c.Active() || f.Recovery != nil: // such an endpoint chooses its node itself
 	case g.fencing: // another request might overtake that one
 	case !g.arrivedAt.IsZero():

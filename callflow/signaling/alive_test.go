@@ -43,3 +43,33 @@ func TestAlive(t *testing.T) {
 		t.Errorf("after the end: %v", err)
 	}
 }
+
+func TestOnlyAnotherEndpointOvertakesADialog(t *testing.T) {
+	h := newAnswering()
+	p := newPeer(t, address0(serve(t, Config{}, h), "udp"))
+	p.call()
+	d := wait(t, h.dialogs, "the dialog")
+	seen := map[string]bool{} // requests may be retransmitted
+	ask := func() (*message, <-chan bool) {
+		result := make(chan bool, 1)
+		go func() { result <- d.Overtaken(t.Context()) }()
+		for {
+			if m := p.expectRequest("OPTIONS"); !seen[m.get("cseq")] {
+				seen[m.get("cseq")] = true
+				return m, result
+			}
+		}
+	}
+	first, byOurs := ask()
+	second, byAnother := ask()
+	p.respond(first, 500, "")
+	p.respond(second, 500, "")
+	if wait(t, byOurs, "the first answer") || !wait(t, byAnother, "the second answer") {
+		t.Error("a 500 must count only for the latest request")
+	}
+	d.WithholdBye(func() bool { return true })
+	before := d.State().LocalCSeq
+	if err := d.Hangup(t.Context(), Reason{}); err != nil || d.State().LocalCSeq != before {
+		t.Errorf("a dialog in doubt has sent a BYE: %v", err)
+	}
+}

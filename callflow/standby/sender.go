@@ -106,6 +106,8 @@ func (s *sender) prepare() (more bool, err error) {
 		if state, err := s.Sealer.Open(d.Call, d.State); err == nil { // else its node saves it anew
 			if cp, err := call.ReadCheckpoint(state); err == nil && cp.CanMigrate() {
 				b.Calls[store.CallID(d.Call)], sent.copied = cp.JSON(), true
+			} else if sent.copied {
+				b.Ended, sent.copied = append(b.Ended, store.CallID(d.Call)), false
 			}
 		}
 		s.versions[d.Call] = sent

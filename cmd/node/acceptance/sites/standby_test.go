@@ -95,9 +95,11 @@ func (w *world) cutOff(d time.Duration, bothWays bool, from ...string) {
 // keepsCalls is an outage after which no call must have moved.
 func keepsCalls(name string, cause func(*trial)) outage {
 	return outage{name: name, cause: func(t *trial) {
-		before := t.sumAt("beta", "failover_calls_moved_total")
-		if cause(t); t.sumAt("beta", "failover_calls_moved_total") != before {
-			t.Error("the standby site has taken calls from a site that reached them")
+		const moved = "failover_calls_moved_total"
+		before := t.sumAt("alpha", moved) + t.sumAt("beta", moved)
+		cause(t)
+		if t.awaitRest(); t.sumAt("alpha", moved)+t.sumAt("beta", moved) != before {
+			t.Error("a standby site has taken calls from a site that reached them")
 		}
 	}}
 }
@@ -272,4 +274,72 @@ func TestStandbyTakesServiceAddresses(t *testing.T) {
 	}, repair: func(t *trial) { routeTo(t, "alpha") }})
 	b.try(t, nat, outage{cause: func(*trial) {}})
 	b.finish()
+}
+
+// Alpha reaches only the database, and beta all but that. So alpha's records of its silent calls are there first.
+func TestStandbyAndOldSiteGiveOneRecord(t *testing.T) {
+	testenv.Long(t)
+	b := newStandbyBench(t, standbyKinds[:2], lab.Spec{}, []string{"--media-timeout", "10s"}, 2, 1)
+	b.try(t, standbyKinds[:2], outage{cause: func(t *trial) {
+		t.awaitCopy(len(t.calls))
+		t.cut("beta", "db")
+		t.cut("alpha", "beta")
+		t.cut("alpha", lab.Public)
+		t.until("alpha has given its calls up", func() bool { return t.count("SELECT count(DISTINCT call_id) FROM xdr") == len(t.calls) })
+		t.heal("alpha", lab.Public) // a BYE would pass now
+		t.pass(5 * time.Second)
+		t.heal("alpha", "beta")
+		t.heal("beta", "db")
+	}, repair: func(t *trial) {
+		t.until("the records are corrected", func() bool { return t.count("SELECT count(*) FROM xdr WHERE provisional = 1 AND corrected_at = 0") == 0 })
+	}})
+	b.finish()
+}
+
+// The callers send no audio, and are at the standby site, so that two cores carry the lab's WAN.
+func TestStandbyOfManyCallers(t *testing.T) {
+	testenv.Long(t)
+	const rooms, callers = 10, 500
+	w := newWorldWith(t, node.Several(t), lab.Spec{StandbySites: true, WAN: wan.Impairment{Delay: 40 * time.Millisecond}},
+		[]string{"--media-timeout", "0"}, 1, 1)
+	for i := range rooms {
+		w.must(w.operator.AddRoom(w.ctx, w.Lab, "alpha-1", "alpha", fmt.Sprint(200000+i)))
+		w.do("alpha-1", "numbers", "add", fmt.Sprint(4930100+i), "--room", fmt.Sprint("Room ", 200000+i))
+	}
+	rpcBytes := func() (n uint64) {
+		for _, c := range w.WAN().Counters() {
+			if c.Class == "rpc" && c.From == "alpha" {
+				n += c.SentOctets
+			}
+		}
+		return n
+	}
+	phone, err := w.Phone("beta")
+	w.must(err)
+	w.awaitCopy(0)
+	calls, before := make([]*caller.Call, callers), rpcBytes()
+	inTurn := func(step func(i int) error) {
+		var g errgroup.Group
+		g.SetLimit(5)
+		for i := range calls {
+			g.Go(func() error { return step(i) })
+		}
+		w.must(g.Wait())
+	}
+	inTurn(func(i int) (err error) {
+		calls[i], err = phone.Call(w.ctx, caller.Dial{To: w.process("alpha-1").At(lab.SIPPort), Number: fmt.Sprint(4930100 + i%rooms), Apart: true})
+		return err
+	})
+	w.until("all have joined", func() bool { return w.sumAt("alpha", "participants") == callers })
+	w.awaitCopy(callers)
+	w.pass(time.Second) // for their last checkpoints
+	t.Logf("measured: all RPC to the standby site, for each call: %d bytes", (rpcBytes()-before)/callers)
+	w.killSite("alpha")
+	killed := time.Now()
+	w.until("all are back", func() bool { return w.sumAt("beta", "participants") == callers })
+	w.took("a site is killed: 500 callers are in their rooms again", time.Since(killed))
+	inTurn(func(i int) error { return calls[i].HangUp(w.ctx) })
+	w.stays = callers
+	w.restartSite("alpha")
+	w.over()
 }
