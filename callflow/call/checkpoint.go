@@ -52,8 +52,8 @@ type Snapshot struct {
 	Forked bool `json:"Forked,omitempty"`
 	// Migration is set if the call has come from another site.
 	Migration Migration `json:"Migration,omitzero"`
-	// Fenced is set while its node counts on the standby site not to take the call. That site must not learn the CSeq of the fence.
-	Fenced bool `json:"Fenced,omitempty"`
+	// Standby is the site that may have a copy. There is none while the call is fenced, because that site must not learn the new CSeq.
+	Standby string `json:"Standby,omitempty"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,
 	// which the other nodes know by their own clocks.

@@ -251,7 +251,8 @@ func (h *handover) evacuate() bool {
 		err = h.untilHangup(within+offerTimeout, func(ctx context.Context) error { return f.site.offer(ctx, within) })
 	}
 	h.offered, h.flow, h.unreached = c.Now(), h.otherFlow(), err != nil
-	if h.stuck.Store(err != nil); err == nil {
+	h.stuck.Store(err != nil)
+	if err == nil {
 		h.depart("this site is evacuated")
 	}
 	return err == nil

@@ -40,6 +40,7 @@ func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	delete(fields, "Standby")
 	m.Term = cp.Migration.Term + 1
 	if fields["Migration"], err = json.Marshal(m); err != nil {
 		return nil, err
@@ -49,11 +50,6 @@ func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 		return text, err
 	}
 	return compress(text)
-}
-
-// CanMigrate reports whether the standby site may have the checkpoint.
-func (cp *Checkpoint) CanMigrate() bool {
-	return cp.Dialog.CallID != "" && !cp.Migration.pending() && !cp.Fenced
 }
 
 // Adopter is a node's part in taking over the calls of other sites; a standby.Adopter.
@@ -100,7 +96,8 @@ func (t *takeover) migrate() (result outcome) {
 		return moved
 	}
 	if !f.Superseded.IsSet() && !c.Stopping.IsSet() {
-		if f.discard(); !withdrew && !outranked(err) {
+		f.discard()
+		if !withdrew && !outranked(err) {
 			result = lost
 		}
 		c.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", err)
@@ -129,7 +126,8 @@ func (t *takeover) reachUnless(condition func() bool) (withdrew bool, err error)
 	ctx, cancel := context.WithCancel(context.Background())
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
-		if t.waitIn(ctx, t.began.Add(2*RecoveryTimeout), condition); ctx.Err() == nil && condition() {
+		t.waitIn(ctx, t.began.Add(2*RecoveryTimeout), condition)
+		if ctx.Err() == nil && condition() {
 			t.call.Failover.Withdrawn.Set()
 		}
 	})
@@ -145,9 +143,9 @@ func (t *takeover) reachUnlessMigrated() (migrated bool, err error) {
 	if site.standby() == nil {
 		return false, contain.Do("failover", t.call.Node.Logger, t.reach)
 	}
-	t.wait(t.began.Add(ownerTime), func() bool { return !site.fate().Pending })
-	migrated, err = t.reachUnless(func() bool { return site.fate().Moved })
-	fate := site.fate()
-	site.attempt = fate.Attempt
-	return migrated || fate.Lapse != 0 && outranked(err), err
+	t.wait(t.began.Add(ownerTime), func() bool { return !site.outcome().Pending })
+	migrated, err = t.reachUnless(func() bool { return site.outcome().Moved })
+	there := site.outcome()
+	site.attempt = there.Attempt
+	return migrated || there.Lapse != 0 && outranked(err), err
 }

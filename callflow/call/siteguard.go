@@ -13,8 +13,9 @@ import (
 
 // Standby is what a node knows of its site's standby site; a standby.Guard. Only Offer waits.
 type Standby interface {
-	// Fate tells what has become of a call with a Migration.Term.
-	Fate(call store.CallID, term uint64) Fate
+	Site() string
+	// Outcome tells what has become of a call with a Migration.Term.
+	Outcome(call store.CallID, term uint64) SiteOutcome
 	// Evacuates reports whether calls must leave the site, and the standby site takes them.
 	Evacuates() bool
 	// Offer asks the standby site to take a call over within a time. It returns nil if the call has moved.
@@ -23,8 +24,8 @@ type Standby interface {
 	Follows() bool
 }
 
-// Fate is the standby site's answer about a call. The zero value means that it has not touched the call.
-type Fate struct {
+// SiteOutcome is the standby site's answer about a call. The zero value means that it has not touched the call.
+type SiteOutcome struct {
 	Moved bool
 	// Attempt grows with each takeover of the call that has failed.
 	Attempt uint64
@@ -40,14 +41,14 @@ type Fate struct {
 type siteGuard struct {
 	call      *Call
 	migration Migration // constant, and without the fields of a takeover
-	attempt   uint64    // the last Fate.Attempt that was undone
+	attempt   uint64    // the last SiteOutcome.Attempt that was undone
 	floor     uint32    // the CSeq of the last fence, which the checkpoint must have before the endpoint
 	fencing   bool      // a fence has no response yet
-	withheld  bool      // the checkpoint is Fenced
-	defended  uint64    // the last Fate.Lapse in which a fence was sent
+	withheld  bool      // the standby site gets no copy of the checkpoint
+	defended  uint64    // the last SiteOutcome.Lapse in which a fence was sent
 	arrivedAt time.Time // when the call came from another site; zero once it is fenced against that
 
-	fenced atomic.Uint64 // the last Fate.Lapse in which the standby site cannot take the call
+	fenced atomic.Uint64 // the last SiteOutcome.Lapse in which the standby site cannot take the call
 }
 
 // MigratedFrom returns the site from which the call has come, or "".
@@ -55,11 +56,11 @@ func (f *Failover) MigratedFrom() string { return f.site.migration.From }
 
 func (g *siteGuard) standby() Standby { return g.call.Node.Replication.Standby }
 
-func (g *siteGuard) fate() Fate {
+func (g *siteGuard) outcome() SiteOutcome {
 	if g.standby() == nil {
-		return Fate{}
+		return SiteOutcome{}
 	}
-	return g.standby().Fate(g.call.Row.ID, g.migration.Term)
+	return g.standby().Outcome(g.call.Row.ID, g.migration.Term)
 }
 
 // arrived makes this site outrank the call's old one.
@@ -72,7 +73,7 @@ func (g *siteGuard) arrived(s *Snapshot) {
 	for i := range s.Extras {
 		s.Extras[i].Participant.IngressTerm += termLeap
 	}
-	g.fenced.Store(g.fate().Lapse)
+	g.fenced.Store(g.outcome().Lapse)
 	if s.Migration.Offered == 0 {
 		g.arrivedAt = g.call.Now()
 	}
@@ -84,12 +85,14 @@ func (g *siteGuard) saving(s *Snapshot, isNew bool) {
 	if g.standby() == nil {
 		return
 	}
-	lapse := g.fate().Lapse
+	lapse := g.outcome().Lapse
 	if isNew {
 		g.fenced.Store(lapse)
 	}
-	s.Fenced = lapse != 0 && (lapse == g.defended || lapse == g.fenced.Load())
-	g.withheld = s.Fenced
+	g.withheld = lapse != 0 && (lapse == g.defended || lapse == g.fenced.Load())
+	if !g.withheld {
+		s.Standby = g.standby().Site()
+	}
 	if s.Dialog.Network != signaling.Internal {
 		g.call.Leg.Dialog().WithholdBye(g.doubtful)
 	}
@@ -97,9 +100,9 @@ func (g *siteGuard) saving(s *Snapshot, isNew bool) {
 
 // doubtful reports whether the call may be the standby site's. Any goroutine may call it.
 func (g *siteGuard) doubtful() bool {
-	f, fate := &g.call.Failover, g.fate()
-	if fate.Moved || fate.Lapse == 0 || fate.Early || fate.Lapse == g.fenced.Load() || !f.answered.Load() {
-		return fate.Moved
+	f, there := &g.call.Failover, g.outcome()
+	if there.Moved || there.Lapse == 0 || there.Early || there.Lapse == g.fenced.Load() || !f.answered.Load() {
+		return there.Moved
 	}
 	quiet, _ := g.call.Leg.Quiet()
 	return quiet > freshTime || !f.reclaimable.Load()
@@ -110,10 +113,10 @@ func (g *siteGuard) tick(now time.Time) {
 	if !f.answered.Load() || c.state == ended {
 		return
 	}
-	switch fate := g.fate(); {
-	case fate.Moved:
+	switch there := g.outcome(); {
+	case there.Moved:
 		g.lose("the standby site has taken it over")
-	case g.withheld && fate.Lapse == 0:
+	case g.withheld && there.Lapse == 0:
 		f.Save()
 	case !c.Active() || f.Recovery != nil: // such an endpoint chooses its node itself
 	case g.fencing: // another request might overtake that one
@@ -122,27 +125,27 @@ func (g *siteGuard) tick(now time.Time) {
 			g.arrivedAt = time.Time{}
 			g.fence(signaling.ArrivalLeap, func(error) {})
 		}
-	case fate.Lapse == 0 && fate.Attempt > g.attempt:
-		g.attempt = fate.Attempt
+	case there.Lapse == 0 && there.Attempt > g.attempt:
+		g.attempt = there.Attempt
 		f.reclaimed()
-	case fate.Lapse != 0 && fate.Lapse != g.fenced.Load():
-		g.defend(fate)
+	case there.Lapse != 0 && there.Lapse != g.fenced.Load():
+		g.defend(there)
 	}
 }
 
 // defend fences a call that is certainly still here. A fence could steal any other back, so its endpoint is only asked.
-func (g *siteGuard) defend(fate Fate) {
+func (g *siteGuard) defend(there SiteOutcome) {
 	c := g.call
 	const overtaken = "its endpoint talks to another site"
 	quiet, _ := c.Leg.Quiet()
-	here := fate.Early || quiet < freshTime && c.Failover.Outage() == 0 // RTP may have waited during a stall
+	here := there.Early || quiet < freshTime && c.Failover.Outage() == 0 // RTP may have waited during a stall
 	followsAddress := g.standby().Follows() && c.Leg.ServiceAddress().IsValid()
 	switch {
-	case here && !followsAddress && g.defended != fate.Lapse: // once, because more leaps would pass the other site's
-		g.defended = fate.Lapse
+	case here && !followsAddress && g.defended != there.Lapse: // once, because more leaps would pass the other site's
+		g.defended = there.Lapse
 		g.fence(signaling.FenceLeap, func(err error) {
 			if err == nil {
-				g.fenced.Store(fate.Lapse)
+				g.fenced.Store(there.Lapse)
 			} else if errors.Is(err, signaling.ErrOvertaken) && c.Leg.HasStopped() && g.doubtful() {
 				g.lose(overtaken)
 			}

@@ -110,14 +110,14 @@ func (s *stall) awaitOwner() {
 		owner := f.custody().Owner(ctx, c.Row.ID)
 		cancel()
 		quiet, _ := c.Leg.Quiet()
-		switch fate := f.site.fate(); {
-		case fate.Moved:
+		switch there := f.site.outcome(); {
+		case there.Moved:
 			f.site.lose("the standby site took it over while this one was stalled")
 			return
 		case owner == custody.Moved || f.Superseded.IsSet():
 			f.Lose("another node took it over while this one was stalled")
 			return
-		case owner == custody.Mine && !fate.Pending, c.Leg.HungUp(), quiet < freshTime && c.Now().Sub(s.until) > ownerTime:
+		case owner == custody.Mine && !there.Pending, c.Leg.HungUp(), quiet < freshTime && c.Now().Sub(s.until) > ownerTime:
 			return
 		case !c.Pause(ownerPause):
 			f.Lose("this node stops before it knows the owner")

@@ -227,7 +227,8 @@ func (t *takeover) reach() error {
 			t.awaitReclaim()
 			break
 		}
-		if failed = r; t.saved.Migration.pending() && outranked(err) {
+		failed = r
+		if t.saved.Migration.pending() && outranked(err) {
 			refusals++
 		}
 		t.wait(began.Add(attemptPause), func() bool { return t.route() != best })

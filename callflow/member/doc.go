@@ -25,7 +25,7 @@
 //	leave.go                     leaving, and refusals
 //	peer.go                      the call to the second party of a bridge
 //	identity.go, message.go      what its parties are shown of each other; their instant messages
-//	router.go                    finds and enters a conference; package journey decides the next step
+//	locate.go, router.go         find and enter a conference; package journey decides the next step
 //	move.go                      moves to another focus; suspects.go remembers unreachable nodes
 //	audio.go, video.go           the conference that the caller hears and sees
 //	seat.go                      what all seats offer, and the local one

@@ -245,7 +245,8 @@ func (m *Member) changed(st roster.Standing) {
 	m.transfer = st.Transfer
 	m.Identity.meet(st.Peer)
 	if m.route.unvouched && m.Joined() {
-		if m.route.unvouched = false; st.Muted {
+		m.route.unvouched = false
+		if st.Muted {
 			m.seat.Say(prompt.Muted)
 		}
 	}

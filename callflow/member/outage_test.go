@@ -49,7 +49,8 @@ func TestARoomsCallerPaysWhileItHearsItsSideDuringAFailover(t *testing.T) {
 		clock.Advance(c.bye)
 		m.outage.observe()
 		end := call.Ending{At: clock.Now(), Cause: store.CauseHangup}
-		if m.outage.shorten(&end); end.At.Sub(began) != c.want {
+		m.outage.shorten(&end)
+		if end.At.Sub(began) != c.want {
 			t.Errorf("%s: the stay ends after %v, want %v", name, end.At.Sub(began), c.want)
 		}
 	}

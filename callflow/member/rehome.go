@@ -59,10 +59,12 @@ func (r *rehoming) tick(m *Member, now time.Time) {
 		defer cancel()
 		site := adopter.FindRoom(ctx, successorOf(room))
 		c.Do(func() {
-			if r.searching = false; site == "" || m.room.ID != room || !waits() {
+			r.searching = false
+			if site == "" || m.room.ID != room || !waits() {
 				return
 			}
-			if rehome(m, site); m.Joined() {
+			rehome(m, site)
+			if m.Joined() {
 				m.route.move(store.CauseMoved)
 			} else {
 				m.route.begin()

@@ -12,7 +12,8 @@ import (
 func (t *Table) Adopt(from *Table, site string, now time.Time) {
 	for cursor := uint64(0); ; {
 		var page []Binding
-		if page, cursor = from.Since(cursor, bindingsPerPage); len(page) == 0 {
+		page, cursor = from.Since(cursor, bindingsPerPage)
+		if len(page) == 0 {
 			return
 		}
 		page = slices.DeleteFunc(page, func(b Binding) bool { return !now.Before(b.Until) })

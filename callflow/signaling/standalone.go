@@ -44,7 +44,8 @@ func probe(ctx context.Context, e *Endpoint, request DialRequest, fails func(sta
 			if err != nil {
 				return err
 			}
-			if responded(); fails(res.status) {
+			responded()
+			if fails(res.status) {
 				return statusError(res)
 			}
 			return nil

@@ -55,7 +55,8 @@ func (a *Adopter) Attempt(id store.CallID, m call.Migration) (done func(moved bo
 // serveAdopt does not wait. A node of a third site only learns of the takeover.
 func (a *Adopter) serveAdopt(_ context.Context, peer certs.Identity, r adoptRequest) (struct{}, error) {
 	c := a.config
-	if a.takenOver(r.Site, peer.Site); peer.Site != c.self().Site {
+	a.takenOver(r.Site, peer.Site)
+	if peer.Site != c.self().Site {
 		return struct{}{}, nil
 	}
 	for home, addresses := range r.Addresses {

@@ -53,8 +53,8 @@ func (c *contact) tick(now time.Time) {
 
 func (c *contact) lapsed(now time.Time) bool { return now.Sub(c.safe) >= c.timing.lapse() }
 
-// fate fills in the fields about the lapse.
-func (c *contact) fate(f call.Fate, now time.Time) call.Fate {
+// outcome fills in the fields about the lapse.
+func (c *contact) outcome(f call.SiteOutcome, now time.Time) call.SiteOutcome {
 	if c.lapsed(now) {
 		f.Lapse, f.Early = c.lapses+1, now.Sub(c.safe) < c.timing.takeover()
 		f.Pending = now.Sub(c.ticked) > 3*pollInterval || now.Sub(c.resumed) < pendingTime

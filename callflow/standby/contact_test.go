@@ -24,9 +24,9 @@ func (c *contactTest) answer(now float64, node string, open bool, thirdSites ...
 	c.answered(node, sentAnswer{pollAnswer{page: page{Open: open}, Nodes: []string{"b-1", "b-2"}}, at(now)}, thirdSites, at(now))
 }
 
-func (c *contactTest) want(now float64, lapsed bool, when string) call.Fate {
+func (c *contactTest) want(now float64, lapsed bool, when string) call.SiteOutcome {
 	c.Helper()
-	f := c.fate(call.Fate{}, at(now))
+	f := c.outcome(call.SiteOutcome{}, at(now))
 	if (f.Lapse != 0) != lapsed {
 		c.Errorf("%s: %+v", when, f)
 	}
@@ -71,8 +71,8 @@ func TestWitnessesPreventALapseAndEndNone(t *testing.T) {
 
 func TestCallsWaitForAnAnswerOnlyAfterAStall(t *testing.T) {
 	c := inTouch(t)
-	for now := range 11 {
-		c.tick(at(float64(now)))
+	for second := range 11 {
+		c.tick(at(float64(second)))
 	}
 	if c.want(10, true, "in a partition").Pending || !c.want(30, true, "at a thaw").Pending {
 		t.Error("only a thaw is worth a wait")

@@ -28,7 +28,8 @@ func (d *detector) lost(e evidence, t timing) bool {
 	if e.began.Sub(d.lastEnded) > suspicionTime || e.ended.Sub(e.began) > t.inquiry()+suspicionTime { // a new silence, or a stall here
 		d.watching, d.heartbeats = e.ended.Add(-t.inquiry()), map[string]time.Time{}
 	}
-	if d.lastEnded = e.ended; e.alive.After(d.alive) {
+	d.lastEnded = e.ended
+	if e.alive.After(d.alive) {
 		d.alive = e.alive
 	}
 	for node, beat := range e.heartbeats {

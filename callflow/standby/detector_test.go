@@ -37,7 +37,8 @@ func TestDetector(t *testing.T) {
 		now := 1.0
 		for ; now < never; now += 0.5 {
 			e := evidence{began: at(now), ended: at(now + 0.1), alive: t0}
-			if c.witness(now, &e); d.lost(e, usual) {
+			c.witness(now, &e)
+			if d.lost(e, usual) {
 				break
 			}
 		}

@@ -94,7 +94,8 @@ func divide(
 		node, g := nodes[i%len(nodes)], group{}
 		for _, cp := range members {
 			a := adoptee{Call: cp.Call.ID, Term: cp.Migration.Term + 1}
-			if m.WithAddress = holders[cp.ServiceAddress] != ""; m.WithAddress {
+			m.WithAddress = holders[cp.ServiceAddress] != ""
+			if m.WithAddress {
 				node, a.Address = holders[cp.ServiceAddress], cp.ServiceAddress
 			}
 			var err error

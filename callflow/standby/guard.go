@@ -24,7 +24,7 @@ type Guard struct {
 
 	mu          sync.Mutex
 	contact     contact
-	fates       fates
+	index       resultIndex
 	polling     map[string]bool // by gossip.Member.ID
 	addresses   []netip.Addr    // as in the last pollAnswer
 	addressesAt time.Time
@@ -55,7 +55,8 @@ func (g *Guard) sitesToPoll() []string {
 	supported, now := g.config.supported(), g.config.Clock.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.contact.tick(now); !supported { // so nothing is copied or taken over
+	g.contact.tick(now)
+	if !supported { // so nothing is copied or taken over
 		g.contact.renew(now, now)
 		return nil
 	}
@@ -84,13 +85,14 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 	thirdSites := c.thirdSites()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	switch delete(g.polling, m.ID()); {
+	delete(g.polling, m.ID())
+	switch {
 	case err != nil:
 	case m.Site != c.Site:
 		g.contact.witnessed(m.Site, sent, c.Clock.Now())
 	default:
 		for _, r := range a.Results {
-			g.fates.add(r)
+			g.index.add(r)
 		}
 		if len(a.Nodes) > 0 {
 			g.addresses, g.addressesAt = a.Addresses, sent
@@ -99,11 +101,14 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 	}
 }
 
-// Fate tells what has become of a call.
-func (g *Guard) Fate(id store.CallID, term uint64) call.Fate {
+// Site returns the standby site.
+func (g *Guard) Site() string { return g.config.Site }
+
+// Outcome tells what has become of a call.
+func (g *Guard) Outcome(id store.CallID, term uint64) call.SiteOutcome {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.contact.fate(g.fates.of(id, term), g.config.Clock.Now())
+	return g.contact.outcome(g.index.of(id, term), g.config.Clock.Now())
 }
 
 // Follows reports whether the standby site takes over the service addresses.
@@ -116,7 +121,7 @@ func (g *Guard) HasAddress(a netip.Addr) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.config.Clock.Now()
-	return g.Follows() && g.contact.fate(call.Fate{}, now).Pending ||
+	return g.Follows() && g.contact.outcome(call.SiteOutcome{}, now).Pending ||
 		slices.Contains(g.addresses, a) && !(lost && now.Sub(g.addressesAt) > call.RecoveryTimeout)
 }
 
@@ -173,11 +178,13 @@ func (g *Guard) Status() (s Status) {
 	var answers, quorum, copied, unlimited bool
 	for _, a := range g.contact.recent(c.Clock.Now()) {
 		answers, quorum, unlimited = true, quorum || len(a.Nodes) > 0, unlimited || a.Room == Unlimited
-		if s.Room += a.Room; a.Copy != nil && (!copied || a.Copy.Lag < s.Lag) {
+		s.Room += a.Room
+		if a.Copy != nil && (!copied || a.Copy.Lag < s.Lag) {
 			s.Copy, copied = *a.Copy, true
 		}
 	}
-	if s.Addresses = g.addresses; unlimited {
+	s.Addresses = g.addresses
+	if unlimited {
 		s.Room = Unlimited
 	}
 	switch {

@@ -97,7 +97,8 @@ func (r *receiver) watch(ctx context.Context, held *replica) {
 	for wait := sendInterval; r.pause(ctx, wait); {
 		state := held.state()
 		silence, t := r.Clock.Since(state.received), timing(state.Timeout)
-		if wait = suspicionTime - silence; wait > 0 {
+		wait = suspicionTime - silence
+		if wait > 0 {
 			continue
 		}
 		e := r.inquire(ctx, held.site, state)
@@ -153,7 +154,8 @@ func (r *receiver) deliver(ctx context.Context, request adoptRequest, nodes []st
 	for _, node := range nodes {
 		within, cancel := context.WithTimeout(ctx, suspicionTime)
 		_, err := rpc.Call[adoptRequest, struct{}](within, r.Client, r.View.Identity(r.self().Site, node), methodAdopt, request)
-		if cancel(); err == nil {
+		cancel()
+		if err == nil {
 			return
 		}
 		r.Logger.Warn("node has not taken its share of a lost site's calls", "node", node, "lost", request.Site, "error", err)

@@ -57,7 +57,8 @@ func (r *replica) apply(request copyRequest, now time.Time) ([]registrar.Binding
 			r.calls[id] = checkpoint
 		}
 	}
-	if r.profile, r.received = b.Site, now; !b.Partial && !request.Repeated {
+	r.profile, r.received = b.Site, now
+	if !b.Partial && !request.Repeated {
 		r.earlier, r.complete = nil, now
 	}
 	r.bindings.Learn(b.Bindings, now)

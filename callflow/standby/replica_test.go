@@ -24,8 +24,9 @@ import (
 
 func checkpointOf(t *testing.T, id store.CallID, bridge store.RoomID, pin store.CallID) *call.Checkpoint {
 	t.Helper()
-	s := call.Snapshot{Call: store.Call{ID: id}}
-	if s.Dialog.CallID, s.Dialog.Network = string(id), "UDP"; pin != "" {
+	s := call.Snapshot{Call: store.Call{ID: id}, Standby: "b"}
+	s.Dialog.CallID, s.Dialog.Network = string(id), "UDP"
+	if pin != "" {
 		s.Dialog.Network = signaling.Internal
 	}
 	in := member.Saved{Found: &store.CodeMatch{Room: store.Room{ID: cmp.Or(bridge, "room"), Pair: bridge != ""}}}
@@ -74,7 +75,8 @@ func TestReplicaFollowsItsStreams(t *testing.T) {
 		for _, cp := range r.checkpoints() {
 			ids = append(ids, string(cp.Call.ID))
 		}
-		if slices.Sort(ids); !errors.Is(err, step.err) || strings.Join(ids, "") != step.calls || !r.complete.Equal(at(step.complete)) {
+		slices.Sort(ids)
+		if !errors.Is(err, step.err) || strings.Join(ids, "") != step.calls || !r.complete.Equal(at(step.complete)) {
 			t.Errorf("%s: %v, complete at %v, %v", step.name, ids, r.complete.Sub(t0), err)
 		}
 	}
@@ -107,13 +109,14 @@ func TestCallsThatBelongTogetherGoToOneNode(t *testing.T) {
 			got = append(got, fmt.Sprint(node, " ", len(g.Endpoints), "+", len(g.Hairpins)))
 			for _, e := range g.Endpoints {
 				want := call.Migration{From: "a", Term: 1, LastAlive: t0, WithAddress: e.Call == "callee"}
-				if cp, err := call.ReadCheckpoint(e.State); err != nil || cp.Migration != want || cp.CanMigrate() {
+				if cp, err := call.ReadCheckpoint(e.State); err != nil || cp.Migration != want || cp.Standby != "" {
 					t.Errorf("%s: %+v, %v", e.Call, cp.Migration, err)
 				}
 			}
 		}
 	}
-	if slices.Sort(got); !slices.Equal(got, []string{"b-1 1+0", "b-2 1+0", "b-2 2+2"}) {
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"b-1 1+0", "b-2 1+0", "b-2 2+2"}) {
 		t.Errorf("endpoints and hairpins of the groups: %q", got)
 	}
 }

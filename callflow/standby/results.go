@@ -42,7 +42,7 @@ type page struct {
 type resultLog struct {
 	mu    sync.Mutex
 	sites map[string]*siteResults
-	fates fates
+	index resultIndex
 }
 
 type siteResults struct {
@@ -78,17 +78,18 @@ func (l *resultLog) add(site string, r result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s := l.of(site)
-	if s.list = append(s.list, r); len(s.list) > 2*maxResults {
+	s.list = append(s.list, r)
+	if len(s.list) > 2*maxResults {
 		s.list, s.dropped = slices.Delete(s.list, 0, maxResults), s.dropped+maxResults
 	}
-	l.fates.add(r)
+	l.index.add(r)
 }
 
 // moved reports whether a call has come to this node with a term, or a later one.
 func (l *resultLog) moved(id store.CallID, term uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.fates.of(id, term-1).Moved
+	return l.index.of(id, term-1).Moved
 }
 
 func (l *resultLog) since(site string, after cursor) page {
@@ -102,8 +103,8 @@ func (l *resultLog) since(site string, after cursor) page {
 	return page{slices.Clone(s.list[from:to]), cursor{s.id, s.dropped + to}, to < len(s.list) || s.open > 0}
 }
 
-// fates indexes results by call. The zero value is empty.
-type fates struct {
+// resultIndex indexes results by call. The zero value is empty.
+type resultIndex struct {
 	current, older map[store.CallID]numberedResult
 	count          uint64
 }
@@ -114,7 +115,7 @@ type numberedResult struct {
 }
 
 // add ignores a failure at one node if another has succeeded.
-func (f *fates) add(r result) {
+func (f *resultIndex) add(r result) {
 	if known := cmp.Or(f.current[r.Call], f.older[r.Call]); known.Term > r.Term || known.Term == r.Term && known.Moved {
 		return
 	}
@@ -126,13 +127,13 @@ func (f *fates) add(r result) {
 }
 
 // of ignores the results from before a call's own term: it has come back since.
-func (f *fates) of(id store.CallID, term uint64) call.Fate {
+func (f *resultIndex) of(id store.CallID, term uint64) call.SiteOutcome {
 	switch r := cmp.Or(f.current[id], f.older[id]); {
 	case r.Term <= term:
-		return call.Fate{}
+		return call.SiteOutcome{}
 	case r.Moved:
-		return call.Fate{Moved: true}
+		return call.SiteOutcome{Moved: true}
 	default:
-		return call.Fate{Attempt: r.number}
+		return call.SiteOutcome{Attempt: r.number}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func TestFates(t *testing.T) {
-	var f fates
+func TestResultIndex(t *testing.T) {
+	var f resultIndex
 	f.add(result{"x", 1, false})
 	first := f.of("x", 0)
 	f.add(result{"x", 1, false})
@@ -21,7 +21,7 @@ func TestFates(t *testing.T) {
 	if !f.of("x", 0).Moved {
 		t.Error("a failure at one node hides the success at another")
 	}
-	if back := f.of("x", 2); back != (call.Fate{}) {
+	if back := f.of("x", 2); back != (call.SiteOutcome{}) {
 		t.Errorf("a call that has come back: %+v", back)
 	}
 }
@@ -44,7 +44,8 @@ func TestResultsArePagedAndBounded(t *testing.T) {
 	if other := l.since("c", cursor{}); !l.since("a", p.Cursor).Open || other.Open || len(other.Results) > 0 {
 		t.Error("a takeover under way must hold up its own site, and no other")
 	}
-	if release(); l.since("a", p.Cursor).Open {
+	release()
+	if l.since("a", p.Cursor).Open {
 		t.Error("the page stays open")
 	}
 }

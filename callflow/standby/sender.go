@@ -34,7 +34,7 @@ type sender struct {
 
 type sentVersion struct {
 	version uint64
-	copied  bool // false for a checkpoint that no other site can use
+	copied  bool // false for a checkpoint that is not for the standby site
 }
 
 func (s *sender) run(ctx context.Context) {
@@ -44,7 +44,8 @@ func (s *sender) run(ctx context.Context) {
 		if err != nil {
 			s.Logger.Debug("copying to the standby site failed", "node", s.to, "error", err)
 		}
-		if wait = sendInterval - s.Clock.Since(began); more && err == nil {
+		wait = sendInterval - s.Clock.Since(began)
+		if more && err == nil {
 			wait = 0
 		}
 	}
@@ -75,7 +76,8 @@ func (s *sender) send(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if s.unacked = nil; !accepted {
+	s.unacked = nil
+	if !accepted {
 		s.stream = nil
 	}
 	return accepted && (more || repeated), nil
@@ -104,7 +106,7 @@ func (s *sender) prepare() (more bool, err error) {
 	for _, d := range changed {
 		sent := sentVersion{d.Version, s.versions[d.Call].copied}
 		if state, err := s.Sealer.Open(d.Call, d.State); err == nil { // else its node saves it anew
-			if cp, err := call.ReadCheckpoint(state); err == nil && cp.CanMigrate() {
+			if cp, err := call.ReadCheckpoint(state); err == nil && cp.Standby == s.Site {
 				b.Calls[store.CallID(d.Call)], sent.copied = cp.JSON(), true
 			} else if sent.copied {
 				b.Ended, sent.copied = append(b.Ended, store.CallID(d.Call)), false
@@ -129,19 +131,22 @@ func (s *sender) changes(b *batch) (changed []registry.Dialog, err error) {
 			if s.versions[d.Call].version == d.Version || registry.IsLease(d.Call) {
 				continue
 			}
-			if size += len(d.State); size > batchBytes {
+			size += len(d.State)
+			if size > batchBytes {
 				break
 			}
 			changed = append(changed, d)
 		}
 		for id, sent := range s.versions {
 			if _, exists := state.Dialog(id); !exists && len(b.Ended) < batchEnded {
-				if delete(s.versions, id); sent.copied {
+				delete(s.versions, id)
+				if sent.copied {
 					b.Ended = append(b.Ended, store.CallID(id))
 				}
 			}
 		}
-		if b.Partial = size > batchBytes || len(b.Ended) == batchEnded; !b.Partial {
+		b.Partial = size > batchBytes || len(b.Ended) == batchEnded
+		if !b.Partial {
 			s.index = state.Index()
 		}
 	})

@@ -18,7 +18,7 @@ const (
 // timing derives the timeouts of both sides from the protected site's site-timeout.
 type timing time.Duration
 
-// inquiry bounds a question to a witness.
+// inquiry bounds a request to a witness.
 func (t timing) inquiry() time.Duration { return time.Duration(t) / 4 }
 
 // poll bounds one poll, which may need a new connection.

@@ -51,7 +51,8 @@ func (t *trunks) note(checkpoint []byte, now time.Time) {
 		t.known = map[signaling.NextHop]*trunk{}
 	}
 	t.known[hop] = cmp.Or(t.known[hop], &trunk{})
-	if t.known[hop].used = now; len(t.known) > maxTrunks {
+	t.known[hop].used = now
+	if len(t.known) > maxTrunks {
 		byUse := func(a, b signaling.NextHop) int { return t.known[a].used.Compare(t.known[b].used) }
 		delete(t.known, slices.MinFunc(slices.Collect(maps.Keys(t.known)), byUse))
 	}

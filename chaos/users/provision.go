@@ -137,7 +137,8 @@ func (s setup) customers() [][]string {
 	}
 	for i, site := range s.System.Sites() { // behind the trust rules of this run and of later ones
 		position := fmt.Sprint(1e9 - s.Serial%1e6 - int64(i))
-		all = append(all, []string{"rules", "add", "digest", "--position", position, "--source", s.System.Callers(cmp.Or(s.Location, site.Name)).String()})
+		source := s.System.Callers(cmp.Or(s.Location, site.Name))
+		all = append(all, []string{"rules", "add", "digest", "--position", position, "--source", source.String()})
 	}
 	for _, c := range s.plan.Customers() {
 		all = append(all, []string{"customers", "add", s.title(c)}, []string{"tariffs", "add", s.title(c), "--currency", "EUR"})

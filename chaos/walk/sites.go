@@ -13,7 +13,8 @@ func (w *walker) siteFaults() (all []scenario.Step) {
 		site := one(w, w.sites...)
 		s := scenario.Step{At: at, For: min(one(w, w.between(2*time.Second, 8*time.Second), 2*calm, w.between(calm, 25*time.Second)), w.ends-at)}
 		s.Fault = scenario.Fault{Kind: one(w, scenario.Kill, scenario.Kill, scenario.Freeze, scenario.Cut, scenario.Cut, scenario.Flap)}
-		if s.On = []string{site.Name}; s.Kind == scenario.Cut || s.Kind == scenario.Flap {
+		s.On = []string{site.Name}
+		if s.Kind == scenario.Cut || s.Kind == scenario.Flap {
 			all = append(all, w.isolate(s, site)...)
 		} else {
 			all = append(all, s)
@@ -25,7 +26,8 @@ func (w *walker) siteFaults() (all []scenario.Step) {
 
 // isolate does a fault to a site's links to all others, and perhaps to the database.
 func (w *walker) isolate(s scenario.Step, site scenario.Site) (all []scenario.Step) {
-	if s.OneWay = w.random.IntN(3) == 0; s.Kind == scenario.Flap {
+	s.OneWay = w.random.IntN(3) == 0
+	if s.Kind == scenario.Flap {
 		s.Every = w.between(time.Second, 8*time.Second)
 	}
 	others := one(w, nil, []string{scenario.Database})

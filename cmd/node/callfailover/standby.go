@@ -26,7 +26,8 @@ func (s *System) openStandby() error {
 		Probe: func(ctx context.Context, hop signaling.NextHop) error { return hop.Probe(ctx, c.Endpoint()) },
 		Clock: c.Clock, Logger: c.Logger.Named("standby"),
 	})
-	if c.Calls.Replication.Adopter = s.standby.Adopter; s.standby.Guard != nil {
+	c.Calls.Replication.Adopter = s.standby.Adopter
+	if s.standby.Guard != nil {
 		c.Calls.Replication.Standby = s.standby.Guard
 	}
 	return nil

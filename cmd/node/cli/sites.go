@@ -143,7 +143,8 @@ func printMoves(t task, nodes []v1.NodeDetail) {
 			if n.StuckCalls > 0 {
 				line += fmt.Sprintf(" No other node can reach %d of them, so a stop may end those.", n.StuckCalls)
 			}
-			if lines = append(lines, line); n.Continuity != nil {
+			lines = append(lines, line)
+			if n.Continuity != nil {
 				for _, id := range n.Continuity.StuckCalls {
 					lines = append(lines, "  call "+id)
 				}

@@ -82,7 +82,8 @@ func (w *world) awaitCopy(calls int) {
 // cutOff cuts alpha off from some locations for a time.
 func (w *world) cutOff(d time.Duration, bothWays bool, from ...string) {
 	for _, other := range from {
-		if w.cutOneWay("alpha", other, ""); bothWays {
+		w.cutOneWay("alpha", other, "")
+		if bothWays {
 			w.cutOneWay(other, "alpha", "")
 		}
 	}
@@ -98,7 +99,8 @@ func keepsCalls(name string, cause func(*trial)) outage {
 		const moved = "failover_calls_moved_total"
 		before := t.sumAt("alpha", moved) + t.sumAt("beta", moved)
 		cause(t)
-		if t.awaitRest(); t.sumAt("alpha", moved)+t.sumAt("beta", moved) != before {
+		t.awaitRest()
+		if t.sumAt("alpha", moved)+t.sumAt("beta", moved) != before {
 			t.Error("a standby site has taken calls from a site that reached them")
 		}
 	}}
@@ -291,7 +293,9 @@ func TestStandbyAndOldSiteGiveOneRecord(t *testing.T) {
 		t.heal("alpha", "beta")
 		t.heal("beta", "db")
 	}, repair: func(t *trial) {
-		t.until("the records are corrected", func() bool { return t.count("SELECT count(*) FROM xdr WHERE provisional = 1 AND corrected_at = 0") == 0 })
+		t.until("the records are corrected", func() bool {
+			return t.count("SELECT count(*) FROM xdr WHERE provisional = 1 AND corrected_at = 0") == 0
+		})
 	}})
 	b.finish()
 }
