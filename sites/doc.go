@@ -9,6 +9,7 @@
 //  2. If another site is the home, two of its nodes are asked by RPC to do the same. A site that does not respond at
 //     all within a second is given up. A site that responds gets a longer timeout, because it may be electing a leader.
 //  3. If the RPC fails, or this node considers that site unreachable, this site's registry places a local conference.
+//     If the home's standby site has taken over its calls, all sites share the local conference there (standin.go).
 //  4. If this site has no quorum, this node hosts a local conference by itself. Callers can always talk.
 //
 // The parties of a two-party call skip the last two steps, which would separate them ([Cluster.Main]).
