@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -79,10 +80,10 @@ func checkAdHocPrompts(p v1.AdHocPrompts) error {
 func (h *liveCalls) joinConference(ctx context.Context, o *control.Order, call store.CallID) error {
 	account, board := o.Account.ID, h.switchboard.Board()
 	k := asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account, To: o.To})
-	c, err := board.Find(ctx, control.Filter{Scope: k.Scope, Call: call})
+	c, err := board.Find(ctx, callinfo.Filter{Scope: k.Scope, Call: call})
 	if err == nil && c.Account != account {
 		if c.Customer != o.Account.CustomerID {
-			return control.ErrNoCall
+			return callinfo.ErrNoCall
 		}
 		k.Account, k.AdHoc.Owner = "", account
 	}

@@ -19,7 +19,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/console"
 	v1 "github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -45,9 +45,9 @@ func (s copied) TokenByHash(ctx context.Context, hash string) (store.APIToken, e
 }
 
 // origins are what the node knows of its own callers.
-type origins map[store.ParticipantID]callflow.Origin
+type origins map[store.ParticipantID]member.Origin
 
-func (o origins) Origins([]store.ParticipantID) map[store.ParticipantID]callflow.Origin { return o }
+func (o origins) Origins([]store.ParticipantID) map[store.ParticipantID]member.Origin { return o }
 
 // withoutDatabase is withConference, after which the database goes.
 func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
@@ -91,7 +91,7 @@ func withConference(t *testing.T, records func(*fixture) conference.Store,
 		t.Cleanup(media.Close)
 		f.must(seat.Enter(mixer.NewPort(media, nil), nil))
 		c = seat.Conference()
-		known[guest] = callflow.Origin{Call: "call", Caller: "4989111", Called: "18001", Ingress: self, JoinedAt: f.clock.Now()}
+		known[guest] = member.Origin{Call: "call", Caller: "4989111", Called: "18001", Ingress: self, JoinedAt: f.clock.Now()}
 	}
 
 	everywhere := peers.NewEverywhere(self, NewLocalFocus(host), known, nil, func() []store.Place { return []store.Place{self} })

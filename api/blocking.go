@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -67,7 +67,7 @@ func (h blocks) blockAccount(ctx context.Context, in *Named) (*reply[v1.Blocked]
 		return nil, err
 	}
 	blocked := map[store.AccountID]bool{a.ID: true}
-	return h.awaitEnd(ctx, a.CustomerID, func(c control.Call) bool { return !control.Concerns(&c, blocked) }), nil
+	return h.awaitEnd(ctx, a.CustomerID, func(c callinfo.Call) bool { return !callinfo.Concerns(&c, blocked) }), nil
 }
 
 func (h blocks) blockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Blocked], error) {
@@ -75,7 +75,7 @@ func (h blocks) blockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Bl
 	if err != nil {
 		return nil, err
 	}
-	return h.awaitEnd(ctx, c.ID, func(control.Call) bool { return false }), nil
+	return h.awaitEnd(ctx, c.ID, func(callinfo.Call) bool { return false }), nil
 }
 
 func (h blocks) unblockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
@@ -106,10 +106,10 @@ func (h blocks) setBlock(ctx context.Context, idOrName string, by store.Blocker)
 }
 
 // awaitEnd waits for the end of a customer's calls, except those that are spared.
-func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, spared func(control.Call) bool) *reply[v1.Blocked] {
+func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, spared func(callinfo.Call) bool) *reply[v1.Blocked] {
 	clock := h.server.Clock
 	for end := clock.Now().Add(h.server.BlockWait); ; {
-		calls, whole := h.server.Switchboard.Board().Live(ctx, control.Filter{Scope: store.Scope{CustomerID: customer}})
+		calls, whole := h.server.Switchboard.Board().Live(ctx, callinfo.Filter{Scope: store.Scope{CustomerID: customer}})
 		if calls = slices.DeleteFunc(calls, spared); len(calls) == 0 || !clock.Now().Before(end) || ctx.Err() != nil {
 			return &reply[v1.Blocked]{v1.Blocked{LiveCalls: len(calls), Partial: !whole}}
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
@@ -16,8 +15,8 @@ import (
 
 // Inviter places outbound calls. outbound.Dialer implements it.
 type Inviter interface {
-	Invite(ctx context.Context, in callflow.Invitation) (store.CallID, error)
-	Connect(ctx context.Context, want callflow.Connection) (store.CallID, error)
+	Invite(ctx context.Context, in outbound.Invitation) (store.CallID, error)
+	Connect(ctx context.Context, want outbound.Connection) (store.CallID, error)
 	Explain(ctx context.Context, q outbound.Question) (dialplan.Target, error)
 }
 
@@ -44,7 +43,7 @@ func (h *liveCalls) connectNumbers(ctx context.Context, in *struct {
 		return nil, err
 	}
 	id, err := h.inviter.Connect(ctx,
-		callflow.Connection{Account: account, First: in.Body.From, Second: in.Body.To, By: authorOf(ctx).String()})
+		outbound.Connection{Account: account, First: in.Body.From, Second: in.Body.To, By: authorOf(ctx).String()})
 	return &reply[v1.Connecting]{v1.Connecting{CallID: string(id)}}, asRefusal(err)
 }
 
@@ -60,7 +59,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 	for _, number := range in.Body.Numbers {
 		called := v1.CalledNumber{Number: number}
 		id, err := h.inviter.Invite(ctx,
-			callflow.Invitation{Room: room, Role: store.Role(in.Body.Role), To: dialplan.Number(number), By: authorOf(ctx).String()})
+			outbound.Invitation{Room: room, Role: store.Role(in.Body.Role), To: dialplan.Number(number), By: authorOf(ctx).String()})
 		switch {
 		case err == nil:
 			called.CallID = string(id)
@@ -76,7 +75,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 
 // RefusesCall reports whether an error rejects the call to one number, rather than the whole request.
 func RefusesCall(err error) bool {
-	for _, refusal := range []error{callflow.ErrEmergency, callflow.ErrNoRoute, callflow.ErrNodeBusy, callflow.ErrClosed,
+	for _, refusal := range []error{outbound.ErrEmergency, outbound.ErrNoRoute, outbound.ErrNodeBusy, outbound.ErrClosed,
 		billing.ErrNotCallable, billing.ErrTooDear, billing.ErrBlocked, billing.ErrOutage,
 		store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull, store.ErrInvalid} {
 		if errors.Is(err, refusal) {

@@ -20,14 +20,14 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/activity"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -125,9 +125,9 @@ func describeCommand(k conference.Command) string {
 }
 
 // someMedia knows the media of those that it is told of.
-type someMedia map[store.ParticipantID]callflow.Quality
+type someMedia map[store.ParticipantID]mediastats.Quality
 
-func (m someMedia) Qualities(context.Context, []store.Participant) map[store.ParticipantID]callflow.Quality {
+func (m someMedia) Qualities(context.Context, []store.Participant) map[store.ParticipantID]mediastats.Quality {
 	return m
 }
 
@@ -153,7 +153,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	t.Cleanup(func() { f.journal.Close() })
 	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), f.clock)
 	f.must(err)
-	f.calls = &switchboard{calls: []control.Call{runningCall(f.one), runningCall(f.two)}}
+	f.calls = &switchboard{calls: []callinfo.Call{runningCall(f.one), runningCall(f.two)}}
 	f.config = Config{Store: f.store, Copy: f.store, Switchboard: f.calls, Events: events.New(events.Config{Site: "here", Clock: f.clock}),
 		Ledger: billing.NewLedger(f.store, f.clock), Losses: billing.NewLosses(f.store, f.clock, hclog.NewNullLogger()), Rewinds: f.store.Checkpoints(),
 		Database: NewDatabase(f.store.Ping, f.clock), Focus: func(store.Place) Focus { return f.focus }, Media: f.media,
@@ -310,9 +310,9 @@ func (f *fixture) ask(token, method, path, body string) (int, string) {
 // inviting calls everybody but those whose number is none.
 type inviting struct{}
 
-func (inviting) Invite(_ context.Context, in callflow.Invitation) (store.CallID, error) {
+func (inviting) Invite(_ context.Context, in outbound.Invitation) (store.CallID, error) {
 	if in.To.String() == "112" {
-		return "", callflow.ErrEmergency
+		return "", outbound.ErrEmergency
 	}
 	return "call", nil
 }
@@ -324,7 +324,7 @@ func (inviting) Explain(_ context.Context, q outbound.Question) (dialplan.Target
 	return dialplan.Target{Kind: dialplan.Carrier, Name: q.Dialled}, nil
 }
 
-func (inviting) Connect(context.Context, callflow.Connection) (store.CallID, error) {
+func (inviting) Connect(context.Context, outbound.Connection) (store.CallID, error) {
 	return "call", nil
 }
 

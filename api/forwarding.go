@@ -53,9 +53,9 @@ func (h userSettings) userToEdit(ctx context.Context, name string) (store.SIPUse
 }
 
 func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser) v1.CallForwarding {
-	to := func(when forwarding.Condition) string { return h.forwarding.Destination(customer, u, when) }
+	to := func(when dialplan.ForwardCondition) string { return h.forwarding.Destination(customer, u, when) }
 	return v1.CallForwarding{
-		Always: to(forwarding.Always), Busy: to(forwarding.Busy), NoAnswer: to(forwarding.NoAnswer), Unregistered: to(forwarding.Unregistered),
+		Always: to(dialplan.ForwardAlways), Busy: to(dialplan.ForwardBusy), NoAnswer: to(dialplan.ForwardNoAnswer), Unregistered: to(dialplan.ForwardUnregistered),
 		DoNotDisturb: h.forwarding.DoNotDisturb(customer, u),
 	}
 }
@@ -92,11 +92,11 @@ func (h userSettings) editForwarding(ctx context.Context, in *struct {
 		return nil, err
 	}
 	b, before := in.Body, h.forwardingView(customer, u)
-	checked := map[forwarding.Condition]string{}
+	checked := map[dialplan.ForwardCondition]string{}
 	for _, rule := range []struct {
-		when forwarding.Condition
+		when dialplan.ForwardCondition
 		to   *string
-	}{{forwarding.Always, b.Always}, {forwarding.Busy, b.Busy}, {forwarding.NoAnswer, b.NoAnswer}, {forwarding.Unregistered, b.Unregistered}} {
+	}{{dialplan.ForwardAlways, b.Always}, {dialplan.ForwardBusy, b.Busy}, {dialplan.ForwardNoAnswer, b.NoAnswer}, {dialplan.ForwardUnregistered, b.Unregistered}} {
 		if rule.to != nil {
 			if checked[rule.when], err = h.checkDestination(ctx, u, strings.TrimSpace(*rule.to)); err != nil {
 				return nil, err

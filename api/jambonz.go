@@ -15,6 +15,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/verb"
@@ -67,12 +68,12 @@ type ByName struct {
 }
 
 // callsOf returns the live calls of an account.
-func (h *liveCalls) callsOf(ctx context.Context, account string) ([]control.Call, error) {
+func (h *liveCalls) callsOf(ctx context.Context, account string) ([]callinfo.Call, error) {
 	a, err := h.findAccount(ctx, account)
 	if err != nil {
 		return nil, err
 	}
-	calls, _ := h.switchboard.Board().Live(ctx, control.Filter{Account: a.ID})
+	calls, _ := h.switchboard.Board().Live(ctx, callinfo.Filter{Account: a.ID})
 	return calls, nil
 }
 
@@ -182,7 +183,7 @@ func (h *liveCalls) listJambonzCalls(ctx context.Context, in *struct {
 	return &reply[[]map[string]any]{list}, err
 }
 
-func (h *liveCalls) jambonzView(c control.Call) map[string]any {
+func (h *liveCalls) jambonzView(c callinfo.Call) map[string]any {
 	facts := program.Facts(c)
 	facts["duration"] = int(h.clock.Now().Sub(cmp.Or(c.AnsweredAt, h.clock.Now())).Seconds())
 	return facts
@@ -202,7 +203,7 @@ func (h *liveCalls) getJambonzCall(ctx context.Context, in *OfAccount) (*reply[m
 	if err != nil {
 		return nil, err
 	}
-	c, err := h.switchboard.Board().Find(ctx, control.Filter{Account: a.ID, Call: store.CallID(in.Call)})
+	c, err := h.switchboard.Board().Find(ctx, callinfo.Filter{Account: a.ID, Call: store.CallID(in.Call)})
 	return &reply[map[string]any]{h.jambonzView(c)}, err
 }
 
@@ -259,7 +260,7 @@ func (h *liveCalls) attendByName(ctx context.Context, in ByName, k control.Comma
 	if err != nil {
 		return nil, err
 	}
-	found := slices.IndexFunc(calls, func(c control.Call) bool { return c.RoomName == in.Name && !c.Pair })
+	found := slices.IndexFunc(calls, func(c callinfo.Call) bool { return c.RoomName == in.Name && !c.Pair })
 	if found < 0 {
 		return nil, problem.New(http.StatusNotFound, "the account has no call in a conference named %q", in.Name)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -31,24 +32,24 @@ func dialCommand(v control.Verb, to v1.Target) (control.Command, error) {
 }
 
 // lineViews returns the view of live calls with their other parties, and whether all nodes have responded.
-func (h *liveCalls) lineViews(ctx context.Context, scope store.Scope, calls []control.Call) (func(control.Call) v1.LiveCall, bool) {
+func (h *liveCalls) lineViews(ctx context.Context, scope store.Scope, calls []callinfo.Call) (func(callinfo.Call) v1.LiveCall, bool) {
 	peers, whole := h.switchboard.Board().Peers(ctx, scope, calls)
-	return func(c control.Call) v1.LiveCall {
+	return func(c callinfo.Call) v1.LiveCall {
 		v := liveView(c)
 		v.OtherCallID = string(peers[c.ID].ID)
 		return v
 	}, whole
 }
 
-func lineView(c control.Call) v1.CallLine {
+func lineView(c callinfo.Call) v1.CallLine {
 	v := v1.CallLine{User: c.User, State: "active", Remote: c.Remote, RemoteName: c.RemoteName, Slot: c.Slot,
 		HairpinCallID: string(c.Hairpin)}
 	switch {
 	case c.Slot != 0:
 		v.State = "parked"
-	case c.Status == control.Ringing && c.Direction == "out":
+	case c.Status == callinfo.Ringing && c.Direction == "out":
 		v.State = "ringing"
-	case c.Status == control.Ringing:
+	case c.Status == callinfo.Ringing:
 		v.State = "calling"
 	case c.Holds:
 		v.State = "holding"

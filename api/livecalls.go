@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -354,7 +355,7 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	f := control.Filter{Scope: scope, Numbers: h.numberForms(in.Line), After: store.CallID(in.page().After)}
+	f := callinfo.Filter{Scope: scope, Numbers: h.numberForms(in.Line), After: store.CallID(in.page().After)}
 	if f.Account, err = h.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
@@ -366,11 +367,11 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
 	}
 	calls = calls[:min(len(calls), limit)]
 	view, paired := h.lineViews(ctx, scope, calls)
-	page := pageOf(in.page(), calls, func(c control.Call) string { return string(c.ID) }, view).Body
+	page := pageOf(in.page(), calls, func(c callinfo.Call) string { return string(c.ID) }, view).Body
 	return &reply[v1.Live[v1.LiveCall]]{v1.Live[v1.LiveCall]{Items: page.Items, Next: page.Next, Partial: !whole || !paired}}, nil
 }
 
-func liveView(c control.Call) v1.LiveCall {
+func liveView(c callinfo.Call) v1.LiveCall {
 	return v1.LiveCall{ID: string(c.ID), ParentID: string(c.Parent), CustomerID: string(c.Customer), AccountID: string(c.Account),
 		ApplicationID: string(c.Application), Direction: c.Direction, From: c.From, To: c.To, Status: string(c.Status), StartedAt: c.StartedAt,
 		AnsweredAt: c.AnsweredAt, Node: placeView(c.Node), ConferenceID: string(c.Conference), RoomName: c.RoomName,

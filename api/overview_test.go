@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -22,7 +22,7 @@ func (r running) Running(context.Context, conference.Question) ([]conference.Run
 	return slices.Clone(r), []peers.Silence{{Node: store.Place{Site: "munich", Node: "m3"}, Why: "no answer"}}
 }
 
-func (running) Origins(context.Context, []store.ParticipantID) map[store.ParticipantID]callflow.Origin {
+func (running) Origins(context.Context, []store.ParticipantID) map[store.ParticipantID]member.Origin {
 	return nil
 }
 

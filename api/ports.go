@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/conference"
@@ -179,7 +179,7 @@ type Journal interface {
 // Nodes reports active conferences and their participants without the database. peers.Everywhere implements it.
 type Nodes interface {
 	Running(ctx context.Context, q conference.Question) ([]conference.Running, []peers.Silence)
-	Origins(ctx context.Context, callers []store.ParticipantID) map[store.ParticipantID]callflow.Origin
+	Origins(ctx context.Context, callers []store.ParticipantID) map[store.ParticipantID]member.Origin
 }
 
 // Focus gives commands to the conferences that a node hosts. The caller

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
@@ -64,9 +64,9 @@ func statuses() []struct {
 		{recording.ErrNoOpus, http.StatusConflict},
 		{conference.ErrNoCaptions, http.StatusConflict},
 		{conference.ErrNoRecognizer, http.StatusConflict},
-		{control.ErrNoCall, http.StatusNotFound},
-		{control.ErrNotNow, http.StatusConflict},
-		{control.ErrUnsure, http.StatusServiceUnavailable},
+		{callinfo.ErrNoCall, http.StatusNotFound},
+		{callinfo.ErrNotNow, http.StatusConflict},
+		{callinfo.ErrUnsure, http.StatusServiceUnavailable},
 		{journal.ErrNotHeld, http.StatusConflict},
 		{ErrNotNow, http.StatusConflict},
 		{radius.ErrNoAnswer, http.StatusServiceUnavailable},

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -17,9 +17,9 @@ import (
 func TestParticipantsShowTheirMedia(t *testing.T) {
 	f := newFixture(t, false)
 	in := f.one.participant.ID
-	f.media[in] = callflow.Quality{Codec: "PCMA", Media: "relay", RoundTripMs: 48,
-		Inbound:  callflow.Direction{Rated: 12.5, Loss: 0.05, JitterMs: 7.5, DelayMs: 84, MOS: 3.93, MeanLoss: 0.02, MeanMOS: 4.2, WorstMOS: 3.9},
-		Outbound: callflow.Direction{Reported: callflow.Claims{MOS: 4.1, R: 88, SignalLevel: -20}}}
+	f.media[in] = mediastats.Quality{Codec: "PCMA", Media: "relay", RoundTripMs: 48,
+		Inbound:  mediastats.Direction{Rated: 12.5, Loss: 0.05, JitterMs: 7.5, DelayMs: 84, MOS: 3.93, MeanLoss: 0.02, MeanMOS: 4.2, WorstMOS: 3.9},
+		Outbound: mediastats.Direction{Reported: mediastats.Claims{MOS: 4.1, R: 88, SignalLevel: -20}}}
 	want := v1.ParticipantMedia{Codec: "PCMA", Way: "relay", RoundTripMs: 48}
 	in1 := v1.MediaDirection{RatedSeconds: 12.5, Loss: 0.05, JitterMs: 7.5, DelayMs: 84, MOS: 3.93, MeanLoss: 0.02, MeanMOS: 4.2, WorstMOS: 3.9}
 	out := v1.ReportedMedia{MOS: 4.1, R: 88, SignalDbm0: -20}

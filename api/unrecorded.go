@@ -9,7 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	v1 "github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -82,7 +82,7 @@ func merged[T any, ID ~string](rows []T, page store.Page, id func(T) ID) []T {
 func (s *server) unrecordedCall(ctx context.Context, id store.CallID) (v1.CallTrace, bool) {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
-	c, err := s.Switchboard.Board().Find(ctx, control.Filter{Scope: auth.CallerOf(ctx).Scope, Call: id})
+	c, err := s.Switchboard.Board().Find(ctx, callinfo.Filter{Scope: auth.CallerOf(ctx).Scope, Call: id})
 	call := store.Call{ID: c.ID, SIPCallID: c.SIPCallID, CustomerID: c.Customer, Direction: c.Direction, From: c.From, To: c.To,
 		Node: c.Node, StartedAt: c.StartedAt, AnsweredAt: c.AnsweredAt}
 	return v1.CallTrace{Call: callView(call), Steps: []v1.CallStep{}}, err == nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,7 +21,7 @@ func TestRunningBeforeRecorded(t *testing.T) {
 	f, c, guest := withConference(t, func(f *fixture) conference.Store { return lateRecords{f.journal} })
 	f.config.Hosted = func(store.Scope, store.ConferenceID) (store.Conference, bool) { return store.Conference{}, false } // as at another node
 	f.server.Config.Handler = New(f.config)
-	call := control.Call{ID: store.NewCallID(), Customer: f.one.customer.ID, Direction: "in"}
+	call := callinfo.Call{ID: store.NewCallID(), Customer: f.one.customer.ID, Direction: "in"}
 	f.calls.calls = append(f.calls.calls, call)
 	id, conf, participant := string(c.ID()), "/conferences/"+string(c.ID()), "/participants/"+string(guest)
 	check := func() {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -116,7 +117,7 @@ func TestAMistakeInACallEndsIt(t *testing.T) {
 
 // faultyCatalogue wraps the store, and panics for certain callers.
 type faultyCatalogue struct {
-	Catalogue
+	directory.Catalogue
 	rules atomic.Bool // the next question for them panics
 }
 

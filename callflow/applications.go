@@ -19,7 +19,7 @@ import (
 // Extension is an application that adds parts to the calls of other applications, and has checkpoints of its own.
 type Extension interface {
 	// ExtendOutbound sees each outbound call after it has got its App, and may switch that.
-	ExtendOutbound(*call.Call, *outbound.Invitation)
+	ExtendOutbound(*call.Call, *outbound.Invitation) error
 	// ExtendRestored does the same for each call that fails over to this node.
 	ExtendRestored(*call.Call, *call.Checkpoint) error
 	// Adopt takes over a checkpoint that is the extension's own, and reports whether it is.
@@ -103,7 +103,7 @@ func (e *Engine) prepareOutbound(c *call.Call, in *outbound.Invitation) error {
 	member.Of(c).SetRoom(&in.Room, in.Role)
 	err := e.apps.greet(c, in)
 	for _, x := range e.apps.extensions {
-		x.ExtendOutbound(c, in)
+		err = errors.Join(err, x.ExtendOutbound(c, in))
 	}
 	return err
 }
@@ -132,13 +132,17 @@ func (e *Engine) TakeOver(ctx context.Context, id store.CallID, state []byte) {
 	}
 }
 
+// restorer is a service that adds a part to calls, and rebuilds it after a failover.
+type restorer interface {
+	Restore(*call.Call, *call.Checkpoint) error
+}
+
 func (e *Engine) restore(cp *call.Checkpoint) (*call.Call, error) {
 	c := e.Node.Restore(cp)
-	if err := errors.Join(e.Members.Restore(c, cp), e.Registrar.Restore(c, cp), e.browsers.Restore(c, cp), e.hairpins.Restore(c, cp)); err != nil {
-		return nil, err
-	}
-	if err := errors.Join(e.Transfers.Restore(c, cp), e.Limits.Restore(c, cp), e.video.Restore(c, cp)); err != nil {
-		return nil, err
+	for _, service := range e.restorers {
+		if err := service.Restore(c, cp); err != nil {
+			return nil, err
+		}
 	}
 	in, err := e.Dialer.Restore(c, cp)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -176,8 +177,8 @@ func TestCallBackKeepsNumberWithheld(t *testing.T) {
 			h.lift()
 			var back []*call.Call
 			p.eventually("the call is answered", func() bool {
-				back = p.nodes[node].engine.Node.Calls.Matching(control.Filter{})
-				return len(back) == 1 && back[0] != lost && back[0].Live().Status == control.Answered
+				back = p.nodes[node].engine.Node.Calls.Matching(callinfo.Filter{})
+				return len(back) == 1 && back[0] != lost && back[0].Live().Status == callinfo.Answered
 			})
 			p.must(back[0].InTurn(func() error {
 				if name, v := back[0].PublicName(), back[0].Live(); name != call.Anonymous || v.To != call.Anonymous || v.From != testNumber {

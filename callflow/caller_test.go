@@ -89,7 +89,7 @@ func TestWhoCalls(t *testing.T) {
 
 // lastTrace delivers the steps of each trace that is written.
 type lastTrace struct {
-	Traces
+	call.Traces
 	steps chan []store.CallStep
 }
 

@@ -57,12 +57,12 @@ type Config struct {
 	Clock       clockwork.Clock
 	Logger      hclog.Logger
 
-	Catalogue Catalogue
+	Catalogue directory.Catalogue
 	Billing   *billing.Service
 	Locator   Locator
 	Host      *conference.Host
 	Prompts   *prompt.Library
-	Trunks    Trunks
+	Trunks    outbound.Trunks
 	Carriers  *trunk.Desk
 	// Legs is for SIP and RTP. New fills in its Clock and Logger.
 	Legs    leg.Config
@@ -114,7 +114,7 @@ type Admission struct {
 // Cluster connects an Engine to other nodes. It is the zero value outside a cluster.
 type Cluster struct {
 	Foci        Foci
-	Handovers   Handovers
+	Handovers   focus.Handovers
 	Registrars  Registrars
 	Replication call.Replication
 	Links       *link.Hub // the media links, for early media

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -24,7 +25,7 @@ func (p *pair) connecting(ctx context.Context, node string) (first, second *hand
 	p.second.set(second.sip.Addrs()[0].Addr.String())
 	accounts, err := p.store.ListAccounts(ctx, store.Scope{}, store.Page{})
 	p.must(err)
-	_, err = p.nodes[node].engine.Dialer.Connect(ctx, Connection{Account: accounts[0], First: personNumber, Second: secondNumber, By: "test"})
+	_, err = p.nodes[node].engine.Dialer.Connect(ctx, outbound.Connection{Account: accounts[0], First: personNumber, Second: secondNumber, By: "test"})
 	p.must(err)
 	<-first.rang
 	first.lift()
@@ -176,7 +177,7 @@ func TestOneOfTwoIsTransferred(t *testing.T) {
 			p.second.set(second.Address())
 			accounts, err := p.store.ListAccounts(ctx, store.Scope{}, store.Page{})
 			p.must(err)
-			_, err = p.nodes[node].engine.Dialer.Connect(ctx, Connection{Account: accounts[0], First: personNumber, Second: secondNumber, By: "test"})
+			_, err = p.nodes[node].engine.Dialer.Connect(ctx, outbound.Connection{Account: accounts[0], First: personNumber, Second: secondNumber, By: "test"})
 			p.must(err)
 			p.must(first.Hears(ctx, tone.Caller(1), time.Second))
 			for from, to := range map[*baresip.Phone]*baresip.Phone{first: second, second: first} {

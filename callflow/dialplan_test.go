@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -234,7 +235,7 @@ var origins = map[string]origin{
 	"a dial-out": {
 		call: func(o *office, to callee, setState func()) {
 			setState()
-			_, _ = o.nodes["b"].engine.Dialer.Invite(o.ctx, Invitation{Room: o.room, Origin: dialplan.FromRoom, To: dialplan.Number(to.dialled)})
+			_, _ = o.nodes["b"].engine.Dialer.Invite(o.ctx, outbound.Invitation{Room: o.room, Origin: dialplan.FromRoom, To: dialplan.Number(to.dialled)})
 		},
 		shown:   without("pbx", fromNumber(testNumber)),
 		counted: true,
@@ -242,7 +243,7 @@ var origins = map[string]origin{
 	"a click to call": {
 		call: func(o *office, to callee, setState func()) {
 			setState()
-			want := Connection{Account: o.account(o.room.AccountID), First: "bob", Second: to.dialled}
+			want := outbound.Connection{Account: o.account(o.room.AccountID), First: "bob", Second: to.dialled}
 			if _, err := o.nodes["b"].engine.Dialer.Connect(o.ctx, want); err == nil {
 				o.next(o.atBob) // Connect returns before the node has a call whose end could be awaited
 			}

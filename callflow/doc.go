@@ -30,5 +30,4 @@
 //	admission.go     call rules and the called number
 //	identity.go      caller ID and privacy
 //	digest.go        passwords, also of REGISTER and SUBSCRIBE
-//	aliases.go       the names of types that other packages define
 package callflow

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -26,7 +27,7 @@ func (p *pair) connect(node string, first *handset, g *manualCarrier) {
 	p.Helper()
 	p.phone.set(first.sip.Addrs()[0].Addr.String())
 	p.second.set(g.address())
-	want := Connection{Account: p.editAccount(store.AccountEdit{}), First: personNumber, Second: secondNumber, By: "test"}
+	want := outbound.Connection{Account: p.editAccount(store.AccountEdit{}), First: personNumber, Second: secondNumber, By: "test"}
 	_, err := p.nodes[node].engine.Dialer.Connect(p.Context(), want)
 	p.must(err)
 	<-first.rang

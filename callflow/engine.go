@@ -15,7 +15,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/callflow/messaging"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
@@ -56,6 +55,7 @@ type Engine struct {
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
 	video         phonevideo.Service
+	restorers     []restorer
 	apps          applications
 	methods       map[string]UserRequestHandler
 }
@@ -82,7 +82,6 @@ func New(c Config) *Engine {
 		video:     phonevideo.Service{Pool: c.PhoneVideo},
 		methods:   map[string]UserRequestHandler{},
 	}
-	var messages *messaging.InCall
 	c.Legs.Clock, c.Legs.Logger, c.Legs.Login = c.Clock, c.Logger, c.Carriers.Login
 	e.Node = call.NewNode(call.Config{
 		Place: c.Place, Incarnation: c.Incarnation, Clock: c.Clock, Logger: c.Logger, Legs: c.Legs, Billing: c.Billing, Prompts: c.Prompts,
@@ -92,10 +91,7 @@ func New(c Config) *Engine {
 		InDialog: call.Requests{
 			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
 			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
-			Message: func(ctx context.Context, of *call.Call, r signaling.Request) (signaling.Response, bool) {
-				return messages.Serve(ctx, of, r)
-			},
-			Video: e.video.Offered,
+			Video:     e.video.Offered,
 		},
 	})
 	e.Focus = focus.New(e.Node, focus.Config{
@@ -107,7 +103,6 @@ func New(c Config) *Engine {
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, Directory: e.Directory,
 	})
-	messages = messaging.NewInCall(e.Members)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
 	e.hairpins = hairpin.New(c.Admission.Realm, e)
@@ -123,6 +118,7 @@ func New(c Config) *Engine {
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 	})
+	e.restorers = []restorer{e.Members, e.Registrar, e.browsers, e.hairpins, e.Transfers, e.Limits, e.video}
 	return e
 }
 

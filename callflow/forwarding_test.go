@@ -79,7 +79,7 @@ func (p *pair) speaksOnlyForItsOwn(own, other string) {
 		if p.old {
 			err = there.Say(from, id, nil)
 		}
-		if errors.Is(err, ErrNoSuchCaller) != refused {
+		if errors.Is(err, focus.ErrNoSuchCaller) != refused {
 			p.Errorf("node %s speaks for the caller: %v", node, err)
 		}
 		if reports := there.Media(from, []store.ParticipantID{id}); (len(reports) == 0) != refused {
@@ -243,7 +243,7 @@ func TestStandingIsToldAgain(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	p.untold <- errUnreachable
-	p.untold <- ErrNoSuchCaller
+	p.untold <- focus.ErrNoSuchCaller
 	away := p.dial(ctx, 0, "a", baresip.Options{})
 	p.eventually("it is told", func() bool { return p.told.Load() == 1 })
 	p.must(away.Hangup(ctx))
@@ -341,7 +341,7 @@ func TestReturnsToTheSameFocus(t *testing.T) {
 	}
 	// A node where the caller is no longer has no say, and learns so.
 	earlier := store.Place{Site: "here", Node: "c"}
-	if err := p.nodes["a"].engine.Members.Standing(earlier, p.leg("a").participant, roster.Standing{}); !errors.Is(err, ErrNoSuchCaller) {
+	if err := p.nodes["a"].engine.Members.Standing(earlier, p.leg("a").participant, roster.Standing{}); !errors.Is(err, focus.ErrNoSuchCaller) {
 		t.Errorf("the standing told by another node: %v", err)
 	}
 	p.must(away.Hangup(ctx))

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	rules "github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -75,8 +75,8 @@ func TestRingGroupRingsAllMembers(t *testing.T) {
 	stranger := f.strangerLine()
 	stranger.expect()
 	stranger.isRefused(404, "200")
-	f.must(f.dialer().Forwarding.Forward(f.room.CustomerID, f.user("bob"), rules.Always, personNumber))
-	f.must(f.dialer().Forwarding.SetDoNotDisturb(f.room.CustomerID, f.user("dan"), true))
+	f.must(f.nodes["a"].forwarding.Forward(f.room.CustomerID, f.user("bob"), dialplan.ForwardAlways, personNumber))
+	f.must(f.nodes["a"].forwarding.SetDoNotDisturb(f.room.CustomerID, f.user("dan"), true))
 	caller, ann, bob, dan := f.line(""), f.registered("ann"), f.registered("bob"), f.registered("dan")
 
 	answered := caller.dial(groupNumber)
@@ -174,7 +174,7 @@ func TestWaysToARingGroup(t *testing.T) {
 			return func() { bob.notified(statuses, 200) }
 		},
 		"a forwarding": func(f *firm, caller *firmLine) func() {
-			f.must(f.dialer().Forwarding.Forward(f.room.CustomerID, f.user("bob"), rules.Unregistered, "200"))
+			f.must(f.nodes["a"].forwarding.Forward(f.room.CustomerID, f.user("bob"), dialplan.ForwardUnregistered, "200"))
 			answered := caller.dial(receptionNumber)
 			return func() { f.must(<-answered) }
 		},

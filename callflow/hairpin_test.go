@@ -207,7 +207,7 @@ func TestHairpinLoopEnds(t *testing.T) {
 func (p hairpins) inviteInside(to dialplan.Destination, caller store.CallerIdentity) *call.Call {
 	p.Helper()
 	room := outbound.TwoPartyRoom(p.editAccount(store.AccountEdit{}), "test", "here")
-	_, err := p.nodes["a"].engine.Dialer.Invite(p.ctx, Invitation{Room: room, Origin: dialplan.FromTransfer, To: to, Caller: caller, By: "test"})
+	_, err := p.nodes["a"].engine.Dialer.Invite(p.ctx, outbound.Invitation{Room: room, Origin: dialplan.FromTransfer, To: to, Caller: caller, By: "test"})
 	p.must(err)
 	_, in := p.ends()
 	return p.nodes["a"].engine.Node.Calls.Get(in.ID)

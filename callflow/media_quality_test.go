@@ -16,7 +16,7 @@ func TestQualityOfForwardedCall(t *testing.T) {
 			t.Parallel()
 			k := newTalk(start(t, 100*money.Unit), nil, 0)
 			caller := k.leg("a").participant
-			live := func(node string) (Quality, bool) {
+			live := func(node string) (mediastats.Quality, bool) {
 				q, known := k.nodes[node].engine.Members.Qualities(k.ctx, []store.ParticipantID{caller, "nobody"})[caller]
 				return q, known
 			}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -87,7 +88,7 @@ func (t *talk) leave() store.XDR {
 }
 
 // quality is what a record says of the media.
-func (p *pair) quality(x store.XDR) (q Quality) {
+func (p *pair) quality(x store.XDR) (q mediastats.Quality) {
 	p.Helper()
 	p.must(json.Unmarshal(x.Quality, &q))
 	return q

@@ -46,6 +46,7 @@ import (
 
 // testNode is one node of a pair.
 type testNode struct {
+	userSettings
 	engine *Engine
 	host   *conference.Host
 	sip    *signaling.Endpoint

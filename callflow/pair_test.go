@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/routing"
@@ -115,14 +116,14 @@ func (p from) Elsewhere() []store.Place {
 	return []store.Place{{Site: "there", Node: "c"}}
 }
 
-func (p from) Reroute(ctx context.Context, node store.Place, r Reroute) error {
+func (p from) Reroute(ctx context.Context, node store.Place, r outbound.Reroute) error {
 	if err := p.reach(node); err != nil {
 		return err
 	}
 	if err := p.at(node).Dialer.Reroute(ctx, p.self, r); err != nil || !p.mute.Load() {
 		return err
 	}
-	return ErrUnsure
+	return outbound.ErrUnsure
 }
 
 func (p from) Fate(_ context.Context, node store.Place, call store.CallID, e store.Ending) error {
@@ -151,22 +152,22 @@ func (p *pair) Shown(context.Context, store.Room, store.Account) (string, error)
 // proofs signs with the plain text: what is proven is tested where it is signed.
 type proofs struct {
 	mu    sync.Mutex
-	known map[string]Handover
+	known map[string]focus.Handover
 }
 
-func (p *proofs) Sign(h Handover, sipCallID string) (string, error) {
+func (p *proofs) Sign(h focus.Handover, sipCallID string) (string, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.known[sipCallID] = h
 	return "proof of " + sipCallID, nil
 }
 
-func (p *proofs) Verify(header, sipCallID string) (Handover, error) {
+func (p *proofs) Verify(header, sipCallID string) (focus.Handover, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	h, known := p.known[sipCallID]
 	if !known || header != "proof of "+sipCallID {
-		return Handover{}, errors.New("forged")
+		return focus.Handover{}, errors.New("forged")
 	}
 	return h, nil
 }
@@ -217,13 +218,13 @@ func (p *pair) SIP(node store.Place) (netip.AddrPort, bool) {
 	}
 	return p.nodes[node.Node].sip.Addrs()[0].Addr, true
 }
-func (p from) Reserve(ctx context.Context, node store.Place, r Reservation) (Reserved, error) {
+func (p from) Reserve(ctx context.Context, node store.Place, r focus.Reservation) (focus.Reserved, error) {
 	if err := p.reach(node); err != nil {
-		return Reserved{}, err
+		return focus.Reserved{}, err
 	}
 	select {
 	case err := <-p.fails:
-		return Reserved{}, err
+		return focus.Reserved{}, err
 	default:
 		p.seated.Add(1)
 		r.From = p.self
@@ -310,7 +311,7 @@ func (p from) Standing(_ context.Context, node store.Place, id store.Participant
 	}
 	return err
 }
-func (p from) Media(_ context.Context, node store.Place, ids []store.ParticipantID) (map[store.ParticipantID]MediaReport, error) {
+func (p from) Media(_ context.Context, node store.Place, ids []store.ParticipantID) (map[store.ParticipantID]mediastats.Report, error) {
 	if err := p.reach(node); err != nil {
 		return nil, err
 	}
@@ -319,11 +320,11 @@ func (p from) Media(_ context.Context, node store.Place, ids []store.Participant
 	}
 	return p.at(node).Focus.Media(p.self, ids), nil
 }
-func (p *pair) Qualities(ctx context.Context, node store.Place, callers []store.ParticipantID) (map[store.ParticipantID]Quality, error) {
+func (p *pair) Qualities(ctx context.Context, node store.Place, callers []store.ParticipantID) (map[store.ParticipantID]mediastats.Quality, error) {
 	return p.at(node).Members.Qualities(ctx, callers), nil
 }
 
-func (p from) MediaEnded(_ context.Context, node store.Place, id store.ParticipantID, r MediaReport) error {
+func (p from) MediaEnded(_ context.Context, node store.Place, id store.ParticipantID, r mediastats.Report) error {
 	return p.at(node).Members.MediaEnded(p.self, id, r)
 }
 func (p from) Running(_ context.Context, node store.Place, q conference.Question) ([]conference.Running, error) {
@@ -364,7 +365,7 @@ func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old 
 
 func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error)) *pair {
 	testenv.Pace(t)
-	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]Handover{}}, nodes: map[string]*testNode{},
+	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]focus.Handover{}}, nodes: map[string]*testNode{},
 		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
 	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id, false) }
 	p.focus.Store(&store.Place{Site: "here", Node: "b"})

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/store"
@@ -32,7 +32,7 @@ func TestSilentCallersAreAsked(t *testing.T) {
 	silent(0)
 	lost := silent(1)
 	lost.dialog.Abandon()
-	for _, c := range node.engine.Node.Calls.Matching(control.Filter{}) { // both have been silent for long
+	for _, c := range node.engine.Node.Calls.Matching(callinfo.Filter{}) { // both have been silent for long
 		p.must(c.Leg.Media().Apply(c.Leg.Media().Agreed(), node.media.Now()-2*mediaTimeout))
 	}
 	p.eventually("one knows the call, and one does not", func() bool {

@@ -19,9 +19,9 @@ import (
 
 func (n *testNode) registerQueues() *queue.Application {
 	e := n.engine
-	queues := queue.New(e.Node, e.Dialer, e.Directory)
+	queues := queue.New(e.Node, e.Dialer, e.Directory, n.groups)
 	e.Register(store.ApplicationQueue, queues)
-	e.Register(store.ApplicationAgents, agentcodes.Application{Groups: e.Dialer.Groups, Directory: e.Directory})
+	e.Register(store.ApplicationAgents, agentcodes.Application{Groups: n.groups, Directory: e.Directory})
 	return queues
 }
 
@@ -32,13 +32,13 @@ func (f *firm) putQueue(name, extension string, s store.GroupSettings) store.Gro
 
 func (f *firm) logIn(g store.Group, users ...string) {
 	for _, name := range users {
-		f.must(f.dialer().Groups.SetLoggedIn(g, f.user(name), true))
+		f.must(f.nodes["a"].groups.SetLoggedIn(g, f.user(name), true))
 	}
 }
 
 func (f *firm) hasStatus(g store.Group, user string, want groups.Status) {
 	f.Helper()
-	f.eventually(user+" is "+string(want), func() bool { return f.dialer().Groups.Status(g, f.user(user)) == want })
+	f.eventually(user+" is "+string(want), func() bool { return f.nodes["a"].groups.Status(g, f.user(user)) == want })
 }
 
 // waitsIn returns a new caller of a queue, which has been answered.

@@ -10,7 +10,8 @@ import (
 	"testing"
 	"time"
 
-	rules "github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -50,9 +51,9 @@ func (h *handset) isTold(status int) {
 }
 
 // forwardedCall has ann call bob, who forwards the call to cat.
-func forwardedCall(when rules.Condition, prepare func(*firm)) func(*firm) (ann, cat *firmLine) {
+func forwardedCall(when dialplan.ForwardCondition, prepare func(*firm)) func(*firm) (ann, cat *firmLine) {
 	return func(f *firm) (ann, cat *firmLine) {
-		f.must(f.dialer().Forwarding.Forward(f.room.CustomerID, f.user("bob"), when, "cat"))
+		f.must(f.nodes["a"].forwarding.Forward(f.room.CustomerID, f.user("bob"), when, "cat"))
 		prepare(f)
 		ann, cat = f.line("ann"), f.registered("cat")
 		answered := ann.dial("bob")
@@ -120,7 +121,7 @@ func TestServicesOfRFC5359(t *testing.T) {
 		"2.5 attended transfer through one of our own numbers": func(f *firm) (_, _ *firmLine) {
 			ann, bob, cat := f.line("ann"), f.registered("bob"), f.registered("cat")
 			f.addUser("dan", f.room.AccountID)
-			f.must(f.dialer().Forwarding.Forward(f.room.CustomerID, f.user("dan"), rules.Always, catsNumber))
+			f.must(f.nodes["a"].forwarding.Forward(f.room.CustomerID, f.user("dan"), dialplan.ForwardAlways, catsNumber))
 			answered := ann.dial("bob")
 			bob.answers(ann)
 			f.must(<-answered)
@@ -131,11 +132,11 @@ func TestServicesOfRFC5359(t *testing.T) {
 			bob.notified(bob.refer(second.replaces()), 200)
 			return ann, cat
 		},
-		"2.7 forwarding, unconditional": forwardedCall(rules.Always, func(*firm) {}),
-		"2.8 forwarding, busy": forwardedCall(rules.Busy, func(f *firm) {
-			f.must(f.dialer().Forwarding.SetDoNotDisturb(f.room.CustomerID, f.user("bob"), true))
+		"2.7 forwarding, unconditional": forwardedCall(dialplan.ForwardAlways, func(*firm) {}),
+		"2.8 forwarding, busy": forwardedCall(dialplan.ForwardBusy, func(f *firm) {
+			f.must(f.nodes["a"].forwarding.SetDoNotDisturb(f.room.CustomerID, f.user("bob"), true))
 		}),
-		"2.9 forwarding, no answer": forwardedCall(rules.NoAnswer, func(f *firm) {
+		"2.9 forwarding, no answer": forwardedCall(dialplan.ForwardNoAnswer, func(f *firm) {
 			f.registered("bob")
 			_, err := f.store.EditOffice(f.ctx, f.room.CustomerID, func(o *store.Office) error { o.RingTime = 5 * time.Second; return nil })
 			f.must(err)
@@ -164,7 +165,7 @@ func TestServicesOfRFC5359(t *testing.T) {
 		},
 		"2.18 click to dial": func(f *firm) (ann, cat *firmLine) {
 			ann, cat = f.registered("ann"), f.registered("cat")
-			_, err := f.dialer().Connect(f.ctx, Connection{Account: f.editAccount(store.AccountEdit{}), First: "ann", Second: "cat", By: "test"})
+			_, err := f.dialer().Connect(f.ctx, outbound.Connection{Account: f.editAccount(store.AccountEdit{}), First: "ann", Second: "cat", By: "test"})
 			f.must(err)
 			ann.awaitRing()
 			ann.lift()

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	rules "github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/groups"
+	"github.com/conclave-voice/conclave/callflow/messaging"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -20,13 +21,20 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// registerUserSettings gives a node forwarding, speed dials, and a mailbox that can be told from a phone.
+type userSettings struct {
+	forwarding *rules.Settings
+	speedDials *speeddial.Lists
+	groups     *groups.State
+}
+
+// registerUserSettings gives a node forwarding, speed dials, messages in calls, and a mailbox that can be told from a phone.
 func (n *testNode) registerUserSettings(trail forwardcodes.Trail) error {
 	e := n.engine
 	state, err := officestate.Open(officestate.Config{Clock: e.Node.Clock, Logger: e.Node.Logger})
-	e.Dialer.Forwarding, e.Dialer.SpeedDials = rules.New(state), speeddial.New(state)
-	e.Register(store.ApplicationForwarding, forwardcodes.New(e.Dialer.Forwarding, e.Dialer, e.Directory, trail))
-	e.Dialer.Groups = groups.New(state, e.Node.Activity, e.Node.Clock)
+	n.forwarding, n.speedDials, n.groups = rules.New(state), speeddial.New(state), groups.New(state, e.Node.Activity, e.Node.Clock)
+	e.Dialer.Forwarding, e.Dialer.SpeedDials, e.Dialer.Groups = n.forwarding, n.speedDials, n.groups
+	e.Register(store.ApplicationForwarding, forwardcodes.New(n.forwarding, e.Dialer, e.Directory, trail))
+	e.Node.InDialog.Message = messaging.NewInCall(e.Members).Serve
 	e.Register(store.ApplicationVoiceMail, tracingMailbox{})
 	return err
 }
@@ -51,9 +59,9 @@ func (o *office) user(name string) store.SIPUser {
 	return u
 }
 
-func (o *office) settings() *rules.Settings { return o.nodes["b"].engine.Dialer.Forwarding }
+func (o *office) settings() *rules.Settings { return o.nodes["b"].forwarding }
 
-func (o *office) forwards(name string, when rules.Condition, to string) {
+func (o *office) forwards(name string, when dialplan.ForwardCondition, to string) {
 	o.must(o.settings().Forward(o.room.CustomerID, o.user(name), when, to))
 }
 
@@ -79,22 +87,22 @@ func (o *office) arrives(calls <-chan arrival, station, shown, reason string) {
 // unavailable makes dan a user who takes no calls, in the ways that the test names.
 var unavailable = map[string]struct {
 	prepare func(t *testing.T, o *office)
-	when    rules.Condition
+	when    dialplan.ForwardCondition
 	reason  string
 	status  int // without forwarding and mailbox; 0 if the phone would ring on
 }{
-	"busy":     {func(t *testing.T, o *office) { o.addDan(t).refusal.Store(486) }, rules.Busy, "user-busy", 486},
-	"declines": {func(t *testing.T, o *office) { o.addDan(t).refusal.Store(603) }, rules.Busy, "user-busy", 603},
+	"busy":     {func(t *testing.T, o *office) { o.addDan(t).refusal.Store(486) }, dialplan.ForwardBusy, "user-busy", 486},
+	"declines": {func(t *testing.T, o *office) { o.addDan(t).refusal.Store(603) }, dialplan.ForwardBusy, "user-busy", 603},
 	"do not disturb": {func(t *testing.T, o *office) {
 		o.addDan(t)
 		o.must(o.settings().SetDoNotDisturb(o.room.CustomerID, o.user("dan"), true))
-	}, rules.Busy, "user-busy", 486},
-	"no answer": {func(_ *testing.T, o *office) { o.deskPhone("dan", "") }, rules.NoAnswer, "no-answer", 0},
+	}, dialplan.ForwardBusy, "user-busy", 486},
+	"no answer": {func(_ *testing.T, o *office) { o.deskPhone("dan", "") }, dialplan.ForwardNoAnswer, "no-answer", 0},
 	"unregistered": {func(_ *testing.T, o *office) {
 		dan := o.user("cat")
 		dan.Username = "dan"
 		o.must(o.store.PutSIPUser(o.ctx, dan))
-	}, rules.Unregistered, "unavailable", 480},
+	}, dialplan.ForwardUnregistered, "unavailable", 480},
 }
 
 func (o *office) addDan(t *testing.T) *station {
@@ -110,7 +118,7 @@ func TestUnansweredCalls(t *testing.T) {
 			o := newOffice(t)
 			c.prepare(t, o)
 			o.editOffice(func(s *store.Office) { s.RingTime = time.Second })
-			for _, other := range []rules.Condition{rules.Busy, rules.NoAnswer, rules.Unregistered} {
+			for _, other := range []dialplan.ForwardCondition{dialplan.ForwardBusy, dialplan.ForwardNoAnswer, dialplan.ForwardUnregistered} {
 				if other != c.when {
 					o.forwards("dan", other, "cat")
 				}
@@ -140,7 +148,7 @@ func TestForwardingOfAllCalls(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	const viaNumber = " via +" + bobsNumber
-	o.forwards("bob", rules.Always, personNumber)
+	o.forwards("bob", dialplan.ForwardAlways, personNumber)
 	before := o.account(o.room.AccountID).Balance
 	o.eveCalls(bobsNumber)
 	o.arrives(o.calls, "carrier", "Eve "+evesNumber[1:]+" via "+bobsNumber+" via "+bobsNumber, "reason=unconditional")
@@ -151,14 +159,14 @@ func TestForwardingOfAllCalls(t *testing.T) {
 	o.eveCalls(bobsNumber)
 	o.arrives(o.atBob, "bob", "Eve "+evesNumber+viaNumber, "")
 	o.setState("fine")
-	o.forwards("cat", rules.Always, personNumber) // without the right to call out
+	o.forwards("cat", dialplan.ForwardAlways, personNumber) // without the right to call out
 	o.bob.dials(o.ctx, "cat")
 	o.arrives(o.calls, "cat", "Bob bob", "")
 
 	t.Log("a loop ends at the last user before it closes")
-	o.forwards("bob", rules.Always, "cat")
+	o.forwards("bob", dialplan.ForwardAlways, "cat")
 	for _, back := range []string{"bob", "+" + bobsNumber} {
-		o.forwards("cat", rules.Always, back)
+		o.forwards("cat", dialplan.ForwardAlways, back)
 		o.eveCalls(bobsNumber)
 		o.arrives(o.calls, "cat", "Eve "+evesNumber+" via bob"+viaNumber, "")
 	}
@@ -172,9 +180,9 @@ func TestWhereForwardingApplies(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.editOffice(func(s *store.Office) { s.VoiceMail = true })
-	o.forwards("bob", rules.Always, "cat")
+	o.forwards("bob", dialplan.ForwardAlways, "cat")
 	// outcome calls bob, and returns the station that answers, or the cause of the failure.
-	outcome := func(in Invitation) string {
+	outcome := func(in outbound.Invitation) string {
 		failed := make(chan store.Ending, 1)
 		in.To, in.Told = dialplan.User("bob"), func(e store.Ending) { failed <- e }
 		_, err := o.nodes["b"].engine.Dialer.Invite(o.ctx, in)
@@ -199,22 +207,22 @@ func TestWhereForwardingApplies(t *testing.T) {
 		o.must(o.settings().SetDoNotDisturb(o.room.CustomerID, o.user("bob"), doNotDisturb))
 		member := map[bool]string{false: "bob", true: "busy"}[doNotDisturb]
 		for name, c := range map[string]struct {
-			in   Invitation
+			in   outbound.Invitation
 			want string
 		}{
-			"a dial-out":     {Invitation{Room: o.room}, "cat"},
-			"one of several": {Invitation{Room: o.room, Parallel: true}, member},
-			"a ring-back":    {Invitation{Room: o.room, Delivery: outbound.DeliverBack}, "bob"},
+			"a dial-out":     {outbound.Invitation{Room: o.room}, "cat"},
+			"one of several": {outbound.Invitation{Room: o.room, Parallel: true}, member},
+			"a ring-back":    {outbound.Invitation{Room: o.room, Delivery: outbound.DeliverBack}, "bob"},
 		} {
 			if got := outcome(c.in); got != c.want {
 				t.Errorf("%s, do not disturb %v: %s, want %s", name, doNotDisturb, got, c.want)
 			}
 		}
 	}
-	o.forwards("bob", rules.Always, "*99bob")
+	o.forwards("bob", dialplan.ForwardAlways, "*99bob")
 	bridge := outbound.TwoPartyRoom(o.account(o.room.AccountID), "click", "here")
 	bridge.Calls = []string{personNumber[1:]}
-	for name, in := range map[string]Invitation{"a room": {Room: o.room}, "a click to call": {Room: bridge, Role: store.RoleModerator}} {
+	for name, in := range map[string]outbound.Invitation{"a room": {Room: o.room}, "a click to call": {Room: bridge, Role: store.RoleModerator}} {
 		if got := outcome(in); got != "busy" {
 			t.Errorf("%s must not reach a mailbox: %s", name, got)
 		}
@@ -242,8 +250,8 @@ func TestForwardingCodes(t *testing.T) {
 	dial(o.cat, "*92"+personNumber, "may not call outside numbers")
 	dial(o.cat, "*92cat", "to itself")
 	s, bob := o.settings(), o.user("bob")
-	if always := s.Rule(customer, bob, rules.Always); always != (rules.Rule{To: personNumber}) || !s.DoNotDisturb(customer, bob) ||
-		s.Destination(customer, bob, rules.Busy) != "cat" || s.Destination(customer, o.user("cat"), rules.NoAnswer) != "" {
+	if always := s.Rule(customer, bob, dialplan.ForwardAlways); always != (rules.Rule{To: personNumber}) || !s.DoNotDisturb(customer, bob) ||
+		s.Destination(customer, bob, dialplan.ForwardBusy) != "cat" || s.Destination(customer, o.user("cat"), dialplan.ForwardNoAnswer) != "" {
 		t.Errorf("the settings are not those that were dialled; always: %+v", always)
 	}
 	target, err := o.nodes["b"].engine.Dialer.Explain(o.ctx, outbound.Question{Dialled: "bob", User: "cat"})
@@ -258,7 +266,7 @@ func TestSpeedDialRedialAndCallingBack(t *testing.T) {
 	if _, status := o.bob.dials(o.ctx, "*66"); status != 404 {
 		t.Errorf("a redial before any call: %d", status)
 	}
-	o.must(o.nodes["b"].engine.Dialer.SpeedDials.Edit(o.room.CustomerID, o.user("bob"), map[string]string{"1": "cat"}))
+	o.must(o.nodes["b"].speedDials.Edit(o.room.CustomerID, o.user("bob"), map[string]string{"1": "cat"}))
 	o.bob.dials(o.ctx, "*01")
 	o.arrives(o.calls, "cat", "Bob bob", "")
 	o.cat.dials(o.ctx, "bob") // as it was shown

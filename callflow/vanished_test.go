@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
@@ -84,7 +84,7 @@ func (p *pair) silentCaller(ctx context.Context) (h *handset, k checkpoint) {
 	h.sendKeys(testCode + "#")
 	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
 	p.eventually("its RTP has arrived", func() bool {
-		return p.nodes["a"].engine.Node.Calls.Matching(control.Filter{})[0].Leg.Live().Stats().Received > 0
+		return p.nodes["a"].engine.Node.Calls.Matching(callinfo.Filter{})[0].Leg.Live().Stats().Received > 0
 	})
 	h.set(func() { h.gone = true })
 	p.eventually("its absence is replicated", func() bool { k, _ = p.kept(); return k.Absent > 0 })

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/activity"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 )
 
@@ -122,7 +122,7 @@ func (u *userDialog) publish() {
 }
 
 // Describe names the user only to its own customer.
-func (u *userDialog) Describe(v *control.Call) {
+func (u *userDialog) Describe(v *callinfo.Call) {
 	if d := u.dialog; d.Customer == v.Customer {
 		v.User, v.Remote, v.RemoteName, v.Holds = d.Name, d.Remote, d.RemoteName, d.Holds
 	}

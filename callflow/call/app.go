@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,7 +21,7 @@ type Part interface {
 	// part uses.
 	Save() any
 	// Describe adds to the view that the API and the event stream have of the call.
-	Describe(*control.Call)
+	Describe(*callinfo.Call)
 }
 
 // App is the part that decides what the caller hears and where the call goes.
@@ -37,11 +37,11 @@ type Compactor interface{ SaveCompact() any }
 // NopPart is a Part that does nothing.
 type NopPart struct{}
 
-func (NopPart) Handle(Event) bool      { return false }
-func (NopPart) Due() time.Time         { return time.Time{} }
-func (NopPart) Ready() func()          { return nil }
-func (NopPart) Save() any              { return nil }
-func (NopPart) Describe(*control.Call) {}
+func (NopPart) Handle(Event) bool       { return false }
+func (NopPart) Due() time.Time          { return time.Time{} }
+func (NopPart) Ready() func()           { return nil }
+func (NopPart) Save() any               { return nil }
+func (NopPart) Describe(*callinfo.Call) {}
 
 // Factory creates the App of each inbound call to its access numbers.
 type Factory interface {

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -47,8 +47,8 @@ func endCalls(n *Node, accounts []store.AccountID, asked time.Time) {
 	for _, c := range n.Calls.all() {
 		v := c.Live()
 		switch {
-		case v == nil || v.StartedAt.After(asked) || !control.Concerns(v, blocked):
-		case v.Direction == Outbound && v.Status == control.Ringing:
+		case v == nil || v.StartedAt.After(asked) || !callinfo.Concerns(v, blocked):
+		case v.Direction == Outbound && v.Status == callinfo.Ringing:
 			c.Cancelled.byBlock.Store(true)
 			c.Cancelled.Set()
 		default:

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -22,7 +22,7 @@ func TestABlockSparesCallsThatAreNewerThanTheReplica(t *testing.T) {
 	for age, ends := range map[time.Duration]bool{0: true, time.Second: true, time.Hour: false} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newTestCall(store.Call{ID: "1"})
-			c.live.Store(&control.Call{Account: "blocked", Direction: Outbound, Status: control.Ringing, StartedAt: c.Now().Add(-time.Minute)})
+			c.live.Store(&callinfo.Call{Account: "blocked", Direction: Outbound, Status: callinfo.Ringing, StartedAt: c.Now().Add(-time.Minute)})
 			c.Node.Calls.adopt(c)
 			blocks := &Blocks{Catalogue: oldReplica(age)}
 			blocks.Poll(c.Node)

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/store"
@@ -44,7 +44,7 @@ type Call struct {
 	closed       chan struct{} // likewise; nil while nobody waits for the end
 	answeredAt   time.Time     // by this node's clock, whichever node answered
 	hangUpAt     time.Time     // at the latest, while releasing
-	live         atomic.Pointer[control.Call]
+	live         atomic.Pointer[callinfo.Call]
 	renegotiated atomic.Pointer[func()]
 }
 

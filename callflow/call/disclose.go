@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -26,7 +26,7 @@ var (
 
 // Disclose sets Party.Invite for an admitted call. Any header may name a caller who withholds its identity, so it then has none.
 func Disclose(c *Call, in *signaling.Invite) {
-	invite := &control.Invite{Transport: c.Row.Transport}
+	invite := &callinfo.Invite{Transport: c.Row.Transport}
 	c.Party.Invite = invite
 	if in.Flow().Internal() { // its INVITE only stands for the call of one of our own nodes
 		invite.To = c.Node.Country.Read("+" + c.Row.To).String()

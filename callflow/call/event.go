@@ -3,7 +3,7 @@ package call
 import (
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/store"
@@ -39,11 +39,11 @@ type (
 // Events of a running call.
 type (
 	// Responded reports each INVITE of an outbound call, and each response to it. It comes before the call has begun.
-	Responded struct{ control.Response }
+	Responded struct{ callinfo.Response }
 	// Progressed reports each response from 180 to 183 to an outbound call, likewise.
 	Progressed struct{ Status int }
 	// Answered comes once, when the answer is published.
-	Answered struct{ View control.Call }
+	Answered struct{ View callinfo.Call }
 	// Delivered is emitted by a part when the call has reached its destination. It may come more than once.
 	Delivered struct{}
 	// FundsLow comes shortly before the stay's money or time runs out. Neutral is set if the funds are not the reason.

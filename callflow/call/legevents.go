@@ -33,6 +33,9 @@ func (c legEvents) Thawed(since time.Time)             { c.Failover.Thawed(since
 func (c legEvents) Over() bool                         { return c.state == ended }
 
 func (c legEvents) Message(ctx context.Context, r signaling.Request) (_ signaling.Response, taken bool) {
+	if c.Node.InDialog.Message == nil {
+		return signaling.Response{}, false
+	}
 	return c.Node.InDialog.Message(ctx, c.Call, r)
 }
 

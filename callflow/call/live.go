@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/events"
-	"github.com/conclave-voice/conclave/store"
-
 	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // Live returns the last published view of the call, or nil before the first. Any goroutine may call it.
-func (c *Call) Live() *control.Call { return c.live.Load() }
+func (c *Call) Live() *callinfo.Call { return c.live.Load() }
 
 // Flush writes the trace so far and publishes the call. Call it at milestones, not after each step.
 func (c *Call) Flush() {
@@ -29,32 +28,32 @@ func (c *Call) Publish() {
 	is := c.view()
 	was := c.live.Swap(is)
 	if was == nil {
-		if is.Status == control.Ended { // anybody can cause a flood of refused calls
+		if is.Status == callinfo.Ended { // anybody can cause a flood of refused calls
 			return
 		}
-		was = &control.Call{Status: control.Ringing}
+		was = &callinfo.Call{Status: callinfo.Ringing}
 		c.announce(store.EventCallStarted, is)
 	}
-	if is.Status == control.Answered && was.Status == control.Ringing {
+	if is.Status == callinfo.Answered && was.Status == callinfo.Ringing {
 		c.announce(store.EventCallAnswered, is)
 		c.Emit(Answered{*is})
 	}
 	if is.Conference != "" && is.Conference != was.Conference {
 		c.announce(store.EventCallJoined, is)
 	}
-	if is.Status == control.Ended {
+	if is.Status == callinfo.Ended {
 		c.announce(store.EventCallEnded, is)
 	}
 }
 
-func (c *Call) view() *control.Call {
+func (c *Call) view() *callinfo.Call {
 	row := &c.Row
-	v := &control.Call{
+	v := &callinfo.Call{
 		ID: row.ID, Known: row.ID, Direction: row.Direction, From: row.From, To: row.To, Name: c.Party.Name, SIPCallID: row.SIPCallID,
 		Verstat:  c.Party.Verstat,
 		Customer: cmp.Or(row.CustomerID, c.Payer.Customer, c.Number.CustomerID),
 		Account:  cmp.Or(c.Payer.Account, c.Number.Forwarding.AccountID),
-		Status:   control.Ringing, SIPStatus: row.SIPStatus, StartedAt: row.StartedAt, AnsweredAt: row.AnsweredAt.UTC(), Node: row.Node,
+		Status:   callinfo.Ringing, SIPStatus: row.SIPStatus, StartedAt: row.StartedAt, AnsweredAt: row.AnsweredAt.UTC(), Node: row.Node,
 	}
 	if stay := c.Charge.Stay; stay != nil && stay.Participant.AccountID != v.Account && !fault.Planted(fault.PayerNotOwner) {
 		v.Payer = stay.Participant.AccountID
@@ -68,9 +67,9 @@ func (c *Call) view() *control.Call {
 		v.From, v.Name = Anonymous, ""
 	}
 	if !row.EndedAt.IsZero() {
-		v.Status, v.Cause = control.Ended, row.Cause
+		v.Status, v.Cause = callinfo.Ended, row.Cause
 	} else if c.Answered() {
-		v.Status = control.Answered
+		v.Status = callinfo.Answered
 	}
 	for p := range c.handlers {
 		p.Describe(v)
@@ -78,7 +77,7 @@ func (c *Call) view() *control.Call {
 	return v
 }
 
-func (c *Call) announce(t store.EventType, v *control.Call) {
+func (c *Call) announce(t store.EventType, v *callinfo.Call) {
 	data := events.Call{
 		CallID: v.ID, ParentID: v.Parent, CustomerID: v.Customer, AccountID: v.Account, Direction: v.Direction, From: v.From, To: v.To,
 		ConferenceID: v.Conference, ParticipantID: v.Participant, Cause: v.Cause,
@@ -96,7 +95,7 @@ func (c *Call) announce(t store.EventType, v *control.Call) {
 }
 
 // About returns the keys by which readers of the event stream filter a call's events.
-func About(v *control.Call) events.About {
+func About(v *callinfo.Call) events.About {
 	return events.About{
 		Customer: v.Customer, Account: v.Account, Payer: v.Payer, From: strings.TrimPrefix(v.From, "+"), To: strings.TrimPrefix(v.To, "+"),
 	}

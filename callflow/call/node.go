@@ -63,7 +63,7 @@ type Limits struct {
 type Requests struct {
 	Refer     func(*Call, signaling.Contact)
 	Subscribe func(*Call, *signaling.Subscription)
-	// Message is as in signaling.Messenger. It runs outside the turn.
+	// Message is as in signaling.Messenger. It runs outside the turn. The office sets it before the first call.
 	Message func(context.Context, *Call, signaling.Request) (_ signaling.Response, taken bool)
 	// Video may attach a VideoPart before an offer with video is answered. It runs on the goroutine that negotiates, and may be nil.
 	Video func(*Call)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/store"
@@ -44,7 +44,7 @@ type Party struct {
 	// Shown is the number of the other party, once the endpoint has been told of one; see Connected.
 	Shown string
 	// Invite is set for an inbound call to a customer application, until a failover.
-	Invite *control.Invite
+	Invite *callinfo.Invite
 
 	// The following fields are as in store.CallerIdentity. A failover keeps only Customer and Outside.
 

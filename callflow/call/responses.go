@@ -6,7 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 )
@@ -17,7 +17,7 @@ func emitsResponses(c *Call, dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 		r.CallID = cmp.Or(r.CallID, rand.Text())
 		emit := func(status int, phrase string, media bool) {
-			c.Emit(Responded{control.Response{SIPCallID: r.CallID, Status: status, Phrase: Readable(phrase), Media: media}})
+			c.Emit(Responded{callinfo.Response{SIPCallID: r.CallID, Status: status, Phrase: Readable(phrase), Media: media}})
 		}
 		also, seen := r.Progress, map[bool]bool{}
 		r.Progress = func(status int, sdp []byte) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -112,10 +112,10 @@ func (t *Table) all() []*Call {
 }
 
 // Matching returns the published calls that pass a filter.
-func (t *Table) Matching(f control.Filter) (list []*Call) {
+func (t *Table) Matching(f callinfo.Filter) (list []*Call) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if c := t.calls[f.Call]; c != nil && passes(f, c.Live()) && c.Live().Status == control.Answered {
+	if c := t.calls[f.Call]; c != nil && passes(f, c.Live()) && c.Live().Status == callinfo.Answered {
 		return []*Call{c}
 	}
 	for _, c := range t.calls {
@@ -126,14 +126,14 @@ func (t *Table) Matching(f control.Filter) (list []*Call) {
 	return list
 }
 
-// Live returns the views of the calls that pass a filter, ordered by id and at most control.MaxListed.
-func (t *Table) Live(f control.Filter) (list []control.Call) {
-	var views []*control.Call // a view is large, so only those that are returned are copied
+// Live returns the views of the calls that pass a filter, ordered by id and at most callinfo.MaxListed.
+func (t *Table) Live(f callinfo.Filter) (list []callinfo.Call) {
+	var views []*callinfo.Call // a view is large, so only those that are returned are copied
 	for _, c := range t.Matching(f) {
 		views = append(views, c.Live())
 	}
-	slices.SortFunc(views, func(a, b *control.Call) int { return cmp.Compare(a.ID, b.ID) })
-	views = views[:min(len(views), control.MaxListed)]
+	slices.SortFunc(views, func(a, b *callinfo.Call) int { return cmp.Compare(a.ID, b.ID) })
+	views = views[:min(len(views), callinfo.MaxListed)]
 	list = slices.Grow(list, len(views))
 	for _, v := range views {
 		list = append(list, *v)
@@ -141,8 +141,8 @@ func (t *Table) Live(f control.Filter) (list []control.Call) {
 	return list
 }
 
-func passes(f control.Filter, c *control.Call) bool {
-	if c == nil || c.Status == control.Ended || f.Call != "" && f.Call != c.ID && f.Call != c.Known {
+func passes(f callinfo.Filter, c *callinfo.Call) bool {
+	if c == nil || c.Status == callinfo.Ended || f.Call != "" && f.Call != c.ID && f.Call != c.Known {
 		return false
 	}
 	about := About(c)
@@ -150,7 +150,7 @@ func passes(f control.Filter, c *control.Call) bool {
 		return f.Scope.Covers(c.Customer, a) && (f.Account == "" || f.Account == a)
 	}
 	return (has(c.Account) || c.Payer != "" && has(c.Payer)) &&
-		(f.User == "" || f.User == c.User) && (f.Bridges == nil || f.Bridges[control.BridgeOf(*c)]) &&
+		(f.User == "" || f.User == c.User) && (f.Bridges == nil || f.Bridges[callinfo.BridgeOf(*c)]) &&
 		(f.Room == "" || f.Room == c.Room) && (f.Invited == "" || f.Invited == c.Invited) &&
 		(len(f.Numbers) == 0 || slices.Contains(f.Numbers, about.From) || slices.Contains(f.Numbers, about.To)) &&
 		c.ID > f.After

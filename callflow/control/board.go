@@ -10,6 +10,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -83,48 +84,48 @@ func askOthers[T any](
 }
 
 // Live are the calls that a filter lets through, by their ids, and whether all nodes have told theirs.
-func (b *Board) Live(ctx context.Context, f Filter) (calls []Call, whole bool) {
+func (b *Board) Live(ctx context.Context, f callinfo.Filter) (calls []callinfo.Call, whole bool) {
 	calls, _ = b.here.Live(ctx, f) // it does not fail
 	whole = true
-	for more, err := range askOthers(ctx, b, listTime, func(ctx context.Context, n Node) ([]Call, error) { return n.Live(ctx, f) }) {
+	for more, err := range askOthers(ctx, b, listTime, func(ctx context.Context, n Node) ([]callinfo.Call, error) { return n.Live(ctx, f) }) {
 		calls, whole = append(calls, more...), whole && err == nil
 	}
-	slices.SortFunc(calls, func(a, b Call) int { return cmp.Compare(a.ID, b.ID) })
-	calls = slices.CompactFunc(calls, func(a, b Call) bool { return a.ID == b.ID }) // one may be on its way to another node
-	return calls[:min(len(calls), MaxListed)], whole
+	slices.SortFunc(calls, func(a, b callinfo.Call) int { return cmp.Compare(a.ID, b.ID) })
+	calls = slices.CompactFunc(calls, func(a, b callinfo.Call) bool { return a.ID == b.ID }) // one may be on its way to another node
+	return calls[:min(len(calls), callinfo.MaxListed)], whole
 }
 
 // Find finds one call.
-func (b *Board) Find(ctx context.Context, f Filter) (Call, error) {
+func (b *Board) Find(ctx context.Context, f callinfo.Filter) (callinfo.Call, error) {
 	calls, _ := b.here.Live(ctx, f)
 	whole := true
 	if len(calls) == 0 {
 		calls, whole = b.Live(ctx, f)
 	}
 	if len(calls) == 0 {
-		return Call{}, b.missing(f.Call, whole)
+		return callinfo.Call{}, b.missing(f.Call, whole)
 	}
-	return calls[max(0, slices.IndexFunc(calls, func(c Call) bool { return c.Status == Answered }))], nil
+	return calls[max(0, slices.IndexFunc(calls, func(c callinfo.Call) bool { return c.Status == callinfo.Answered }))], nil
 }
 
 func (b *Board) missing(call store.CallID, sure bool) error {
 	if !sure || b.cluster != nil && b.cluster.Kept(call) {
-		return ErrUnsure
+		return callinfo.ErrUnsure
 	}
-	return fmt.Errorf("call %.64s: %w", call, ErrNoCall)
+	return fmt.Errorf("call %.64s: %w", call, callinfo.ErrNoCall)
 }
 
 // Do has a command carried out by the node that has the call.
 func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
-	if o, err := b.here.Control(ctx, k); !errors.Is(err, ErrNoCall) {
+	if o, err := b.here.Control(ctx, k); !errors.Is(err, callinfo.ErrNoCall) {
 		return o, err
 	}
 	sure := true
 	for o, err := range askOthers(ctx, b, commandTime, b.ownerFirst(k)) {
-		if !errors.Is(err, ErrNoCall) && !errors.Is(err, ErrUnsure) {
+		if !errors.Is(err, callinfo.ErrNoCall) && !errors.Is(err, callinfo.ErrUnsure) {
 			return o, err
 		}
-		sure = sure && errors.Is(err, ErrNoCall)
+		sure = sure && errors.Is(err, callinfo.ErrNoCall)
 	}
 	if k.Verb == Attend && sure {
 		return Outcome{}, fmt.Errorf("%w: the conference is not in progress", store.ErrNotFound)
@@ -144,8 +145,8 @@ func (b *Board) Make(ctx context.Context, o Order) (Outcome, error) {
 			if err == nil {
 				return made, nil
 			}
-			if !errors.Is(err, ErrNoCall) {
-				doubt = fmt.Errorf("another node may be making this call: %w", ErrUnsure)
+			if !errors.Is(err, callinfo.ErrNoCall) {
+				doubt = fmt.Errorf("another node may be making this call: %w", callinfo.ErrUnsure)
 			}
 		}
 		return Outcome{}, doubt

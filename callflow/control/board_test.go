@@ -12,6 +12,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -25,12 +26,14 @@ type node struct {
 func (n *node) reached(ctx context.Context) error {
 	if n.silent {
 		<-ctx.Done()
-		return ErrUnsure
+		return callinfo.ErrUnsure
 	}
 	return nil
 }
 
-func (n *node) Live(ctx context.Context, _ Filter) ([]Call, error) { return nil, n.reached(ctx) }
+func (n *node) Live(ctx context.Context, _ callinfo.Filter) ([]callinfo.Call, error) {
+	return nil, n.reached(ctx)
+}
 
 func (n *node) Places(ctx context.Context, _ store.AccountID, _ string) ([]Place, error) {
 	return slices.Clone(n.places), n.reached(ctx)
@@ -41,7 +44,7 @@ func (n *node) Control(ctx context.Context, k Command) (Outcome, error) {
 		return Outcome{}, err
 	}
 	if !slices.ContainsFunc(n.places, func(p Place) bool { return p.Call == k.Call }) {
-		return Outcome{}, ErrNoCall
+		return Outcome{}, callinfo.ErrNoCall
 	}
 	return Outcome{Call: k.Call}, nil
 }
@@ -50,7 +53,7 @@ func (n *node) Made(ctx context.Context, key Key) (Outcome, error) {
 	if err := n.reached(ctx); err != nil || n.made[key] != "" {
 		return Outcome{Call: n.made[key]}, err
 	}
-	return Outcome{}, ErrNoCall
+	return Outcome{}, callinfo.ErrNoCall
 }
 
 func (n *node) Make(_ context.Context, _ Order, vacant func() (Outcome, error)) (Outcome, error) {
@@ -80,9 +83,9 @@ func TestCommandFindsItsCall(t *testing.T) {
 			takes time.Duration
 		}{
 			{board(&node{}, silent, there), "ann", nil, 0},
-			{board(&node{}, there), "bob", ErrNoCall, 0},
-			{board(&node{}, there), "moving", ErrUnsure, 0},
-			{board(&node{}, there, silent), "bob", ErrUnsure, commandTime},
+			{board(&node{}, there), "bob", callinfo.ErrNoCall, 0},
+			{board(&node{}, there), "moving", callinfo.ErrUnsure, 0},
+			{board(&node{}, there, silent), "bob", callinfo.ErrUnsure, commandTime},
 		} {
 			began := time.Now()
 			if _, err := c.board.Do(t.Context(), Command{Call: c.call}); !errors.Is(err, c.want) || time.Since(began) != c.takes {
@@ -100,7 +103,7 @@ func TestCallIsMadeByOneNode(t *testing.T) {
 				t.Errorf("%s: %+v, %v", key, o, err)
 			}
 		}
-		if o, err := board(&node{}, there, &node{silent: true}).Make(t.Context(), Order{Key: "unknown"}); !errors.Is(err, ErrUnsure) {
+		if o, err := board(&node{}, there, &node{silent: true}).Make(t.Context(), Order{Key: "unknown"}); !errors.Is(err, callinfo.ErrUnsure) {
 			t.Errorf("while a node is silent: %+v, %v", o, err)
 		}
 	})

@@ -3,113 +3,23 @@ package control
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
-)
-
-// Refusals. Besides them: store.ErrInvalid, and those of calls to the outside.
-var (
-	ErrNoCall = errors.New("no such active call")
-	// ErrNotNow is wrapped with what stands in the way.
-	ErrNotNow = errors.New("not possible now")
-	// ErrUnsure: the same request may be sent again.
-	ErrUnsure = errors.New("the call's node is not responding, or a failover is in progress; try again")
 )
 
 // Node is the calls of one node.
 type Node interface {
 	// Live are its calls that a filter lets through, MaxListed at most.
-	Live(ctx context.Context, f Filter) ([]Call, error)
+	Live(ctx context.Context, f callinfo.Filter) ([]callinfo.Call, error)
 	// Places are those in queues of an account; name is that of one, or empty for all.
 	Places(ctx context.Context, account store.AccountID, name string) ([]Place, error)
 	// Control carries out a command. ErrNoCall: the call is not at this node.
 	Control(ctx context.Context, k Command) (Outcome, error)
 	// Made is what has come of a request for a call that had this key. ErrNoCall: none had. ErrUnsure: it is being made.
 	Made(ctx context.Context, key Key) (Outcome, error)
-}
-
-// MaxListed calls fit the answer of a node.
-const MaxListed = 1000
-
-// Status is how far a call has come.
-type Status string
-
-const (
-	Ringing  Status = "ringing"
-	Answered Status = "answered"
-	Ended    Status = "ended"
-)
-
-// Call is a running call.
-type Call struct {
-	ID store.CallID `json:"ID"`
-	// Known is the id that programs know it by. It is another one than ID where one request has several telephones rung.
-	Known       store.CallID        `json:"Known"`
-	Parent      store.CallID        `json:"Parent,omitempty"`
-	Customer    store.CustomerID    `json:"Customer"`
-	Account     store.AccountID     `json:"Account"`
-	Application store.ApplicationID `json:"Application,omitempty"`
-	Direction   string              `json:"Direction"`
-	From        string              `json:"From"`
-	To          string              `json:"To"`
-	Name        string              `json:"Name,omitempty"`    // of the caller
-	Verstat     string              `json:"Verstat,omitempty"` // the STIR/SHAKEN verdict about the caller's number
-	SIPCallID   string              `json:"SIPCallID"`
-	Status      Status              `json:"Status"`
-	SIPStatus   int                 `json:"SIPStatus"`
-	Cause       store.ReleaseCause  `json:"Cause,omitempty"`
-	StartedAt   time.Time           `json:"StartedAt"`
-	AnsweredAt  time.Time           `json:"AnsweredAt,omitzero"`
-	Node        store.Place         `json:"Node"`
-	Tag         string              `json:"Tag,omitempty"`   // by which other calls in its conference address it
-	Queue       string              `json:"Queue,omitempty"` // in which it waits
-	Interests
-	Membership
-	Line
-	Payload  Payload  `json:"Payload,omitzero"`
-	Response Response `json:"Response,omitzero"` // of a call that an application has made
-}
-
-// Interests are those that others than Call.Account have in a call.
-type Interests struct {
-	// Payer pays for the call, if that is not Call.Account. It may see the call, and end it.
-	Payer store.AccountID `json:"Payer,omitempty"`
-	// Involved are the accounts of its phone and of its ad-hoc conference, if any.
-	Involved [2]store.AccountID `json:"Involved,omitzero"`
-	Stream   string             `json:"Stream,omitempty"` // the host that gets its audio
-}
-
-// Concerns reports whether a call ends with the block of an account.
-func Concerns(c *Call, blocked map[store.AccountID]bool) bool {
-	return blocked[c.Account] || blocked[c.Payer] || blocked[c.Involved[0]] || blocked[c.Involved[1]]
-}
-
-// Membership is a call's place in a conference. It is the zero value outside of one.
-type Membership struct {
-	Room        store.RoomID        `json:"Room,omitempty"`
-	RoomName    string              `json:"RoomName,omitempty"`
-	Pair        bool                `json:"Pair,omitempty"` // the conference is a two-party call
-	Conference  store.ConferenceID  `json:"Conference,omitempty"`
-	Participant store.ParticipantID `json:"Participant,omitempty"`
-	Muted       bool                `json:"Muted,omitempty"`
-	Held        bool                `json:"Held,omitempty"`
-}
-
-// Filter says which calls are wanted. An empty field leaves none out.
-type Filter struct {
-	Scope   store.Scope     `json:"Scope,omitzero"`
-	Account store.AccountID `json:"Account,omitempty"`
-	Call    store.CallID    `json:"Call,omitempty"`
-	Room    store.RoomID    `json:"Room,omitempty"`
-	Numbers []string        `json:"Numbers,omitempty"` // forms of one that calls or is called
-	After   store.CallID    `json:"After,omitempty"`
-
-	User    string                `json:"User,omitempty"`    // as in Line
-	Invited store.RoomID          `json:"Invited,omitempty"` // as in Line
-	Bridges map[store.RoomID]bool `json:"Bridges,omitempty"` // as BridgeOf returns them
 }
 
 // Verb says what a Command is about. Nodes of two versions know one another's.
@@ -197,7 +107,7 @@ type Order struct {
 	Rings   time.Duration // at most; 0: as long as telephones do
 	// Inviter is the SIP user who is shown as the caller, if any.
 	Inviter string
-	// Name and Headers are as in program.Steering.
+	// Name and Headers are as in outbound.AppState.
 	Name    string
 	Headers []store.Header
 	// TimeLimit ends the call so long after its answer, unless it is 0.

@@ -4,10 +4,11 @@
 // neither the database nor other sites. Queues are not stored either: each waiting call holds its own place, which is
 // replicated with the call and survives a failover.
 //
-//	control.go  calls and commands, as they travel between nodes
+//	control.go  commands, as they travel between nodes
 //	board.go    sends queries and commands to all nodes
+//	rpc.go      the RPCs for that
 //	joining.go  commands that involve two calls
-//	lines.go    what a switchboard shows of a call, and its other party
+//	lines.go    a switchboard's commands, and the other party of a call
 //	queues.go   assembles a queue from the places of its calls
 //	once.go     idempotency keys: a repeated command is executed once
 package control

@@ -3,6 +3,7 @@ package control
 import (
 	"context"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -12,8 +13,8 @@ type Invitees struct {
 	Board func() *Board
 }
 
-func (i Invitees) of(ctx context.Context, room store.RoomID) []Call {
-	calls, _ := i.Board().Live(ctx, Filter{Invited: room})
+func (i Invitees) of(ctx context.Context, room store.RoomID) []callinfo.Call {
+	calls, _ := i.Board().Live(ctx, callinfo.Filter{Invited: room})
 	return calls
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,18 +32,18 @@ type AdHoc struct {
 }
 
 // PairOf is a new room in which a call talks to one other.
-func PairOf(c Call, with string) store.Room {
+func PairOf(c callinfo.Call, with string) store.Room {
 	r := RoomOf(c.Customer, c.Account, "", c.Node.Site)
 	r.Name, r.Pair, r.MaxParticipants = c.From+" to "+with, true, 2
 	return r
 }
 
 // both finds the call of a command, and another one of the same account.
-func (b *Board) both(ctx context.Context, k Command, other store.CallID) (first, second Call, err error) {
-	if first, err = b.Find(ctx, Filter{Scope: k.Scope, Account: k.Account, Call: k.Call}); err != nil {
+func (b *Board) both(ctx context.Context, k Command, other store.CallID) (first, second callinfo.Call, err error) {
+	if first, err = b.Find(ctx, callinfo.Filter{Scope: k.Scope, Account: k.Account, Call: k.Call}); err != nil {
 		return first, second, err
 	}
-	second, err = b.Find(ctx, Filter{Scope: k.Scope, Call: other})
+	second, err = b.Find(ctx, callinfo.Filter{Scope: k.Scope, Call: other})
 	if err == nil && (first.Account != second.Account || first.ID == second.ID) {
 		err = fmt.Errorf("%w call %s: name another call of the same account", store.ErrInvalid, other)
 	}
@@ -55,8 +56,8 @@ func (b *Board) Bridge(ctx context.Context, k Command, other store.CallID) error
 	if err != nil {
 		return err
 	}
-	if second.Status != Answered && second.Direction == "out" {
-		return fmt.Errorf("%w: call %s is still ringing", ErrNotNow, other)
+	if second.Status != callinfo.Answered && second.Direction == "out" {
+		return fmt.Errorf("%w: call %s is still ringing", callinfo.ErrNotNow, other)
 	}
 	k.Verb, k.Room, k.Role = Enter, new(PairOf(first, second.From)), store.RoleModerator
 	entered, err := b.Do(ctx, k)

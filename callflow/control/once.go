@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/fault"
 )
 
@@ -56,7 +57,7 @@ func (m *Memory) Once(ctx context.Context, key Key, now time.Time, do func() (Ou
 		case <-d.over:
 			return d.outcome, d.err
 		case <-ctx.Done():
-			return Outcome{}, ErrUnsure
+			return Outcome{}, callinfo.ErrUnsure
 		}
 	}
 	defer m.end(d)
@@ -77,7 +78,7 @@ func (m *Memory) begin(key Key, now time.Time) (d *deed, first bool) {
 	if m.done == nil {
 		m.done = map[Key]*deed{}
 	}
-	d = &deed{key: key, at: now, over: make(chan struct{}), err: ErrUnsure} // should it panic
+	d = &deed{key: key, at: now, over: make(chan struct{}), err: callinfo.ErrUnsure} // should it panic
 	m.done[key], m.order = d, append(m.order, d)
 	return d, true
 }
@@ -103,12 +104,12 @@ func (m *Memory) Recall(key Key) (Outcome, error) {
 	defer m.mu.Unlock()
 	d := m.done[key]
 	if d == nil {
-		return Outcome{}, ErrNoCall
+		return Outcome{}, callinfo.ErrNoCall
 	}
 	select {
 	case <-d.over:
 		return d.outcome, nil
 	default:
-		return Outcome{}, ErrUnsure
+		return Outcome{}, callinfo.ErrUnsure
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -34,11 +35,11 @@ func TestRequestIsCarriedOutOnce(t *testing.T) {
 			})
 		}
 		synctest.Wait()
-		if _, err := m.Recall(key); !errors.Is(err, ErrUnsure) {
+		if _, err := m.Recall(key); !errors.Is(err, callinfo.ErrUnsure) {
 			t.Errorf("while it is carried out: %v", err)
 		}
 		all.Wait()
-		got := []store.CallID{request(KeyOf("mine", "mute", "bob"), nil), request(KeyOf("", "mute", "ann"), nil), request("fails", ErrNotNow), request("fails", nil), request(key, nil)}
+		got := []store.CallID{request(KeyOf("mine", "mute", "bob"), nil), request(KeyOf("", "mute", "ann"), nil), request("fails", callinfo.ErrNotNow), request("fails", nil), request(key, nil)}
 		time.Sleep(KeyTime)
 		if got = append(got, request(key, nil)); fmt.Sprint(got) != "[2 3 4 5 1 6]" {
 			t.Errorf("another request, one without a key, one that fails, that again, the first again, and much later: %v", got)

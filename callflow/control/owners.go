@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -54,14 +55,14 @@ func (b *Board) ownerFirst(k Command) func(context.Context, Node) (Outcome, erro
 			case <-missed:
 			case <-b.clock.After(headStart):
 			case <-ctx.Done():
-				return Outcome{}, ErrUnsure
+				return Outcome{}, callinfo.ErrUnsure
 			}
 		}
 		o, err := n.Control(ctx, k)
 		switch {
 		case err == nil && k.Call != "":
 			b.owners.set(k.Call, n)
-		case n == owner && (errors.Is(err, ErrNoCall) || errors.Is(err, ErrUnsure)):
+		case n == owner && (errors.Is(err, callinfo.ErrNoCall) || errors.Is(err, callinfo.ErrUnsure)):
 			close(missed)
 		}
 		return o, err

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -125,9 +126,9 @@ func (b *Board) Next(ctx context.Context, k Command) (Outcome, error) {
 	list, _ := b.Queues(ctx, k.Account, k.Text)
 	for _, caller := range append(list, Queue{})[0].Callers {
 		k.Call = caller.Call
-		if o, err := b.Do(ctx, k); !errors.Is(err, ErrNoCall) && !errors.Is(err, ErrNotNow) {
+		if o, err := b.Do(ctx, k); !errors.Is(err, callinfo.ErrNoCall) && !errors.Is(err, callinfo.ErrNotNow) {
 			return o, err
 		}
 	}
-	return Outcome{}, fmt.Errorf("%w: no caller is waiting in the queue %q", ErrNotNow, k.Text)
+	return Outcome{}, fmt.Errorf("%w: no caller is waiting in the queue %q", callinfo.ErrNotNow, k.Text)
 }

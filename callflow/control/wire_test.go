@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
@@ -17,10 +18,10 @@ func TestRPCJSONIsFrozen(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	call := Call{
+	call := callinfo.Call{
 		ID: "call", Known: "first-fork", Parent: "parent", Customer: "customer", Account: "account", Application: "application",
 		Direction: "in", From: "+15550100", To: "+15550199", Name: "Ann", SIPCallID: "a84b4c76e66710",
-		Status: Answered, SIPStatus: 200, Cause: store.CauseHangup, StartedAt: at, AnsweredAt: at.Add(time.Second),
+		Status: callinfo.Answered, SIPStatus: 200, Cause: store.CauseHangup, StartedAt: at, AnsweredAt: at.Add(time.Second),
 		Node: store.Place{Site: "west", Node: "a"}, Queue: "sales",
 	}
 	call.Room, call.RoomName, call.Pair, call.Conference, call.Participant = "room", "Weekly", true, "conference", "participant"
@@ -28,7 +29,7 @@ func TestRPCJSONIsFrozen(t *testing.T) {
 	wiretest.Frozen(t, "call", call)
 
 	scope := store.Scope{CustomerID: "customer"}
-	wiretest.Frozen(t, "filter", Filter{
+	wiretest.Frozen(t, "filter", callinfo.Filter{
 		Scope: scope, Account: "account", Call: "call", Room: "room", Numbers: []string{"+15550100"}, After: "earlier",
 	})
 	wiretest.Frozen(t, "place", Place{Queue: "sales", Call: "call", Part: Waits, Priority: 5, Since: at})
@@ -43,7 +44,7 @@ func TestRPCJSONIsFrozen(t *testing.T) {
 	wiretest.Frozen(t, "outcome", Outcome{Call: "call", Room: &room, Participant: "participant", Data: json.RawMessage(`[]`)})
 
 	wiretest.Frozen(t, "constants", map[string]any{
-		"Status": []Status{Ringing, Answered, Ended},
+		"Status": []callinfo.Status{callinfo.Ringing, callinfo.Answered, callinfo.Ended},
 		"Part":   []Part{Waits, Absent, Agent, Attended},
 		"Verb": []Verb{
 			Answer, End, Redirect, Whisper, Mute, Hold, Record, Keys, Tag, Member, Coach, Leave, Stream, Pause, Open, Enter, Claim, Ask, Attend,

@@ -101,3 +101,8 @@ func (t Target) describe() string {
 	}
 	return "+" + t.Name + " is an outside number"
 }
+
+// DialInstead is the error of a referral that the node must carry out itself, by a call to the target.
+type DialInstead struct{ Target Target }
+
+func (DialInstead) Error() string { return "the peer must not be asked to make this call" }

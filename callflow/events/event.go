@@ -25,7 +25,7 @@ const noCustomer store.CustomerID = "none"
 type About struct {
 	Customer store.CustomerID `json:"Customer,omitempty"` // empty: operators alone
 	Account  store.AccountID  `json:"Account,omitempty"`
-	Payer    store.AccountID  `json:"Payer,omitempty"` // as in control.Call
+	Payer    store.AccountID  `json:"Payer,omitempty"` // as in callinfo.Call
 	// From and To are those of its call, without a plus sign.
 	From string `json:"From,omitempty"`
 	To   string `json:"To,omitempty"`

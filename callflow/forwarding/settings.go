@@ -4,18 +4,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/store"
-)
-
-// Condition says when a call is forwarded. Its values name stored records.
-type Condition string
-
-const (
-	Always       Condition = "always"
-	Busy         Condition = "busy" // also when the call is declined, or do not disturb is on
-	NoAnswer     Condition = "no-answer"
-	Unregistered Condition = "unregistered" // also when no registered phone can be reached
 )
 
 // Rule is a user's forwarding for one condition. Its field names are the stored format.
@@ -40,13 +31,13 @@ func New(state *officestate.State) *Settings {
 }
 
 // Rule returns a user's rule, which is the zero value if it has never been set.
-func (s *Settings) Rule(customer store.CustomerID, user store.SIPUser, c Condition) Rule {
+func (s *Settings) Rule(customer store.CustomerID, user store.SIPUser, c dialplan.ForwardCondition) Rule {
 	r, _ := s.rules.Get(officestate.UserKey(customer, user, string(c)))
 	return r
 }
 
 // Destination returns where a user's calls are forwarded under a condition, or "".
-func (s *Settings) Destination(customer store.CustomerID, user store.SIPUser, c Condition) string {
+func (s *Settings) Destination(customer store.CustomerID, user store.SIPUser, c dialplan.ForwardCondition) string {
 	if r := s.Rule(customer, user, c); r.On {
 		return r.To
 	}
@@ -54,12 +45,12 @@ func (s *Settings) Destination(customer store.CustomerID, user store.SIPUser, c 
 }
 
 // Forward turns a forwarding on, or off if the destination is empty.
-func (s *Settings) Forward(customer store.CustomerID, user store.SIPUser, c Condition, to string) error {
-	return s.Edit(customer, user, map[Condition]string{c: to}, nil)
+func (s *Settings) Forward(customer store.CustomerID, user store.SIPUser, c dialplan.ForwardCondition, to string) error {
+	return s.Edit(customer, user, map[dialplan.ForwardCondition]string{c: to}, nil)
 }
 
 // Edit is Forward for several conditions, and SetDoNotDisturb unless that is nil. If one change is refused, none is made.
-func (s *Settings) Edit(customer store.CustomerID, user store.SIPUser, destinations map[Condition]string, doNotDisturb *bool) error {
+func (s *Settings) Edit(customer store.CustomerID, user store.SIPUser, destinations map[dialplan.ForwardCondition]string, doNotDisturb *bool) error {
 	var batch officestate.Batch
 	for c, to := range destinations {
 		r := Rule{To: to, On: true}

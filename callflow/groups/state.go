@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -82,6 +83,11 @@ func (s *State) Status(g store.Group, user store.SIPUser) Status {
 		return WrapUp
 	}
 	return Idle
+}
+
+// Describe implements outbound.Groups.
+func (s *State) Describe(g store.Group, user store.SIPUser) string {
+	return fmt.Sprintf("%s (%s)", user.Username, s.Status(g, user))
 }
 
 // Sort puts members, which are in the group's order, into the order of its strategy.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -60,7 +60,7 @@ func Declare(c *call.Call, use roster.Use) {
 	}
 }
 
-func (e *end) Describe(v *control.Call) { v.Hairpin = e.peer }
+func (e *end) Describe(v *callinfo.Call) { v.Hairpin = e.peer }
 
 // other returns the other end, or nil if this node does not have it.
 func (e *end) other() *end {

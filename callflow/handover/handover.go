@@ -12,7 +12,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,7 +49,7 @@ type Handovers struct {
 	used  *used
 }
 
-var _ callflow.Handovers = (*Handovers)(nil)
+var _ focus.Handovers = (*Handovers)(nil)
 
 // New makes one for the node at self.
 func New(self store.Place, keys Keys, clock clockwork.Clock) *Handovers {
@@ -65,7 +65,7 @@ type claims struct {
 }
 
 // Sign makes the proof for an INVITE with this Call-ID.
-func (h *Handovers) Sign(of callflow.Handover, sipCallID string) (string, error) {
+func (h *Handovers) Sign(of focus.Handover, sipCallID string) (string, error) {
 	now := h.clock.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, claims{
 		RegisteredClaims: jwt.RegisteredClaims{
@@ -85,29 +85,29 @@ func (h *Handovers) Sign(of callflow.Handover, sipCallID string) (string, error)
 
 // Verify checks the proof in an INVITE with this Call-ID, and takes it: it is not taken
 // again.
-func (h *Handovers) Verify(header, sipCallID string) (callflow.Handover, error) {
+func (h *Handovers) Verify(header, sipCallID string) (focus.Handover, error) {
 	var c claims
 	if len(header) > maxHeader {
-		return callflow.Handover{}, ErrMalformed
+		return focus.Handover{}, ErrMalformed
 	}
 	parser := jwt.NewParser(jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Alg()}), jwt.WithTimeFunc(h.clock.Now),
 		jwt.WithLeeway(Skew), jwt.WithIssuedAt(), jwt.WithExpirationRequired(), jwt.WithStrictDecoding())
 	if _, err := parser.ParseWithClaims(header, &c, h.key); err != nil {
-		return callflow.Handover{}, fmt.Errorf("%w (%w)", reason(err), err)
+		return focus.Handover{}, fmt.Errorf("%w (%w)", reason(err), err)
 	}
 	from, okFrom := place(c.Issuer)
 	switch {
 	case !okFrom || c.Subject == "" || c.ID == "" || c.IssuedAt == nil || c.ExpiresAt.Sub(c.IssuedAt.Time) > Lifetime:
-		return callflow.Handover{}, ErrMalformed
+		return focus.Handover{}, ErrMalformed
 	case c.SIP != digest(sipCallID):
-		return callflow.Handover{}, ErrOtherCall
+		return focus.Handover{}, ErrOtherCall
 	case len(c.Audience) != 1 || c.Audience[0] != name(h.self):
-		return callflow.Handover{}, ErrOtherNode
+		return focus.Handover{}, ErrOtherNode
 	}
 	if err := h.used.take(c.ID, c.ExpiresAt.Add(Skew), h.clock.Now()); err != nil {
-		return callflow.Handover{}, err
+		return focus.Handover{}, err
 	}
-	return callflow.Handover{Participant: store.ParticipantID(c.Subject), Call: c.Call, From: from, To: h.self}, nil
+	return focus.Handover{Participant: store.ParticipantID(c.Subject), Call: c.Call, From: from, To: h.self}, nil
 }
 
 // key finds the key that a token names.

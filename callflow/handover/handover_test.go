@@ -11,7 +11,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,9 +31,9 @@ func pair(signs, believes Keys) (from, to *Handovers, clock *clockwork.FakeClock
 	return New(west, signs, clock), New(east, believes, clock), clock
 }
 
-var handed = callflow.Handover{Participant: "p1", Call: "c1", From: west, To: east}
+var handed = focus.Handover{Participant: "p1", Call: "c1", From: west, To: east}
 
-func sign(t testing.TB, h *Handovers, of callflow.Handover) string {
+func sign(t testing.TB, h *Handovers, of focus.Handover) string {
 	t.Helper()
 	proof, err := h.Sign(of, callID)
 	if err != nil {
@@ -67,16 +67,16 @@ func TestRefused(t *testing.T) {
 		clock      *clockwork.FakeClock
 	}
 	for name, x := range map[string]struct {
-		of   func(h *callflow.Handover)
+		of   func(h *focus.Handover)
 		then func(p *presented)
 		want error
 	}{
 		"another call":   {then: func(p *presented) { p.sip = "other" }, want: ErrOtherCall},
-		"another node":   {of: func(h *callflow.Handover) { h.To.Node = "c" }, want: ErrOtherNode},
+		"another node":   {of: func(h *focus.Handover) { h.To.Node = "c" }, want: ErrOtherNode},
 		"expired":        {then: func(p *presented) { p.clock.Advance(Lifetime + Skew + time.Second) }, want: ErrTime},
 		"of the future":  {then: func(p *presented) { p.clock.Advance(-Skew - 2*time.Second) }, want: ErrTime},
-		"no participant": {of: func(h *callflow.Handover) { h.Participant = "" }, want: ErrMalformed},
-		"no sender":      {of: func(h *callflow.Handover) { h.From = store.Place{} }, want: ErrMalformed},
+		"no participant": {of: func(h *focus.Handover) { h.Participant = "" }, want: ErrMalformed},
+		"no sender":      {of: func(h *focus.Handover) { h.From = store.Place{} }, want: ErrMalformed},
 		"signature":      {then: func(p *presented) { p.proof = flip(p.proof, len(p.proof)-10) }, want: ErrForged},
 		"nothing":        {then: func(p *presented) { p.proof = "" }, want: ErrMalformed},
 		"very long":      {then: func(p *presented) { p.proof += strings.Repeat("A", maxHeader) }, want: ErrMalformed},

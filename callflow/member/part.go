@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -102,9 +102,9 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	return nil
 }
 
-func (m part) Describe(v *control.Call) {
+func (m part) Describe(v *callinfo.Call) {
 	if id := m.Participant(); id != "" {
-		v.Membership = control.Membership{
+		v.Membership = callinfo.Membership{
 			Room: m.room.ID, RoomName: m.room.Name, Pair: m.Policy().TwoParty, Conference: m.conference, Participant: id,
 			Muted: m.standing.Muted || m.standing.MutedByModerator, Held: m.onHold(),
 		}

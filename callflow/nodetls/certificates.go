@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/store"
@@ -38,5 +38,5 @@ func (c Certificates) Peer(state tls.ConnectionState) (string, error) {
 	if err == nil {
 		err = c.Bundle.Revoked(state.PeerCertificates)
 	}
-	return callflow.NodeName(store.Place{Site: id.Site, Node: id.Node}), err
+	return focus.NodeName(store.Place{Site: id.Site, Node: id.Node}), err
 }

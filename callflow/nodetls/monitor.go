@@ -15,7 +15,7 @@ import (
 	"github.com/jonboulle/clockwork"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
@@ -106,7 +106,7 @@ func (m *Monitor) Problems() []Problem {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return slices.SortedFunc(maps.Values(m.problems), func(a, b Problem) int {
-		return strings.Compare(callflow.NodeName(a.Peer), callflow.NodeName(b.Peer))
+		return strings.Compare(focus.NodeName(a.Peer), focus.NodeName(b.Peer))
 	})
 }
 
@@ -159,7 +159,7 @@ func (m *Monitor) due(peers []Peer) (due []Peer) {
 		_, failing := m.failing[p.Place]
 		switch {
 		case !p.Alive:
-		case failing || m.problems[p.Place].Cause != "" || m.pins[callflow.NodeName(p.Place)] != p.Incarnation:
+		case failing || m.problems[p.Place].Cause != "" || m.pins[focus.NodeName(p.Place)] != p.Incarnation:
 			due = append(due, p)
 		default:
 			healthy = append(healthy, p)
@@ -173,7 +173,7 @@ func (m *Monitor) due(peers []Peer) (due []Peer) {
 }
 
 func (m *Monitor) check(ctx context.Context, sip Endpoint, p Peer) {
-	name := callflow.NodeName(p.Place)
+	name := focus.NodeName(p.Place)
 	m.mu.Lock()
 	_, pinned := m.pins[name]
 	m.mu.Unlock()
@@ -195,7 +195,7 @@ func (m *Monitor) probe(ctx context.Context, sip Endpoint, p Peer, pinned bool) 
 		defer cancel()
 		return do(ctx)
 	}
-	overTLS := func(ctx context.Context) error { return sip.PingNode(ctx, callflow.NodeName(p.Place), p.SIP) }
+	overTLS := func(ctx context.Context) error { return sip.PingNode(ctx, focus.NodeName(p.Place), p.SIP) }
 	overRPC := func(ctx context.Context) error { return m.config.Ping(ctx, p.Place) }
 	plain := func(ctx context.Context) error {
 		err := sip.Probe(ctx, "sip:"+p.SIP.String()+";transport=tcp")
@@ -240,7 +240,7 @@ func (m *Monitor) noteFailure(p Peer, broken bool) (lasting bool) {
 }
 
 func (m *Monitor) pin(p Peer) {
-	name := callflow.NodeName(p.Place)
+	name := focus.NodeName(p.Place)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.pins[name] = max(m.pins[name], p.Incarnation)
@@ -250,7 +250,7 @@ func (m *Monitor) pin(p Peer) {
 // clear forgets a peer's problem. The lock is held.
 func (m *Monitor) clear(p Peer) {
 	if _, had := m.problems[p.Place]; had {
-		m.config.Logger.Info("calls to node are encrypted now", "node", callflow.NodeName(p.Place))
+		m.config.Logger.Info("calls to node are encrypted now", "node", focus.NodeName(p.Place))
 		delete(m.problems, p.Place)
 	}
 }
@@ -262,7 +262,7 @@ func (m *Monitor) report(p Peer, cause Cause, detail string) {
 		return
 	}
 	m.problems[p.Place] = Problem{Peer: p.Place, Cause: cause, Detail: detail, Since: m.config.Clock.Now().UTC()}
-	name := callflow.NodeName(p.Place)
+	name := focus.NodeName(p.Place)
 	if cause == Broken {
 		m.config.Logger.Error("calls to node fail: TLS is blocked, and they do not fall back to plain SIP", "node", name, "error", detail)
 		return

@@ -61,7 +61,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		c.Charge.Stay = d.node.Billing.Unpaid(d.Participant(in.Room, in.id, in.Role, c.Row.From, c.Row.To))
 	}
 	a.free = func() {}
-	if in.forked.phone != nil || in.Contact != "" && in.Steering != nil {
+	if in.forked.phone != nil || in.Contact != "" && in.App != nil {
 		if a.free, err = d.SIPCalls.Take(in.Room.AccountID, 1); err != nil {
 			return nil, ErrSIPCalls
 		}

@@ -8,16 +8,23 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
-	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // Deflection sends a call that rings a user's phone elsewhere, as a redirect by that phone would. Its JSON is the format between
 // nodes.
 type Deflection struct {
-	Call store.CallID `json:"Call"` // to the phone
-	To   verb.Target  `json:"To"`
-	By   string       `json:"By"` // for the trace
+	Call store.CallID     `json:"Call"` // to the phone
+	To   DeflectionTarget `json:"To"`
+	By   string           `json:"By"` // for the trace
+}
+
+// DeflectionTarget has the field that its type names.
+type DeflectionTarget struct {
+	Type   string `json:"type"` // phone, user or sip
+	Number string `json:"number,omitempty"`
+	Name   string `json:"name,omitempty"`
+	SIPURI string `json:"sipUri,omitempty"`
 }
 
 var errOffered = notNow("a queue or a park slot offers this call; transfer the caller's call instead")
@@ -26,7 +33,7 @@ var errOffered = notNow("a queue or a park slot offers this call; transfer the c
 type Deflector struct{ Dialer *Dialer }
 
 // DeflectPhone deflects a call that this node makes to a phone.
-func (x Deflector) DeflectPhone(ctx context.Context, c *call.Call, to verb.Target, by string) error {
+func (x Deflector) DeflectPhone(ctx context.Context, c *call.Call, to DeflectionTarget, by string) error {
 	d := x.Dialer
 	a, err := ringingPhone(c)
 	if err != nil {
@@ -55,7 +62,7 @@ func (x Deflector) Deflect(ctx context.Context, want Deflection) error {
 	ctx, cancel := d.node.StoreContext(ctx)
 	defer cancel()
 	user, _ := d.config.Directory.User(ctx, f.users[want.Call])
-	next := f.in.redirectedBy(user, deflectionTarget(want.To), "")
+	next := f.in.redirectedBy(user, want.To.destination(), "")
 	next.By = fmt.Sprintf("call %s, which %s has deflected", want.Call, want.By)
 	target, err := d.Check(ctx, next)
 	switch err = cmp.Or(err, next.checkPath(target)); {
@@ -69,8 +76,8 @@ func (x Deflector) Deflect(ctx context.Context, want Deflection) error {
 	return nil
 }
 
-// deflectionTarget reads a number as a phone dials it, so that it may also be a feature code.
-func deflectionTarget(to verb.Target) dialplan.Destination {
+// destination reads a number as a phone dials it, so that it may also be a feature code.
+func (to DeflectionTarget) destination() dialplan.Destination {
 	switch to.Type {
 	case "phone":
 		return dialplan.Any(to.Number)

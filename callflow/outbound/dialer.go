@@ -9,14 +9,11 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/earlymedia"
-	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/gate"
-	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
-	"github.com/conclave-voice/conclave/callflow/speeddial"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
@@ -77,9 +74,9 @@ type Dialer struct {
 	Gate gate.Gate
 	// Forwarding and SpeedDials have the settings of SIP users. They may be nil, like Groups, if no customer has a group. Set them before
 	// the first call.
-	Forwarding *forwarding.Settings
-	SpeedDials *speeddial.Lists
-	Groups     *groups.State
+	Forwarding Forwarding
+	SpeedDials SpeedDials
+	Groups     Groups
 
 	node     *call.Node
 	config   Config

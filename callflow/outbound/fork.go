@@ -13,7 +13,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/identity"
-	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -36,7 +35,7 @@ type Ringing struct {
 	By       string                 `json:"By"`
 	Caller   string                 `json:"Caller"`
 	Phone    *registrar.Binding     `json:"Phone"` // nil if the room is forwarded to a URI
-	Steering *program.Steering      `json:"Steering,omitempty"`
+	App      *AppState              `json:"Steering,omitempty"`
 	Stay     *billing.StayState     `json:"Stay,omitempty"` // for the call that is answered; nil if the fork has no usage record
 	Shown    *identity.Presentation `json:"Shown,omitempty"`
 	Role     store.Role             `json:"Role,omitempty"`
@@ -217,7 +216,7 @@ func (d *Dialer) ringBranches(
 	for i, b := range branches {
 		r := Ringing{
 			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
-			Steering: in.Steering, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
+			App: in.App, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
 			Waiting: in.forked.waiting,
 		}
 		r.Room.Forward.Hops, r.Answered = in.hops(), in.Waiting.answered || in.forked.claim != nil

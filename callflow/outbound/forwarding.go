@@ -10,7 +10,6 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
-	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/conference"
@@ -18,9 +17,9 @@ import (
 )
 
 // reasons are those of the Diversion header (RFC 5806).
-var reasons = map[forwarding.Condition]string{
-	forwarding.Always: identity.Unconditional, forwarding.Busy: identity.Busy, forwarding.NoAnswer: identity.NoAnswer,
-	forwarding.Unregistered: identity.Unavailable,
+var reasons = map[dialplan.ForwardCondition]string{
+	dialplan.ForwardAlways: identity.Unconditional, dialplan.ForwardBusy: identity.Busy, dialplan.ForwardNoAnswer: identity.NoAnswer,
+	dialplan.ForwardUnregistered: identity.Unavailable,
 }
 
 // callee applies a SIP user's forwarding, do not disturb and mailbox to one call. A forwarding that is refused counts as not set.
@@ -31,7 +30,7 @@ type callee struct {
 }
 
 // settings returns nil if none apply.
-func (c callee) settings() *forwarding.Settings {
+func (c callee) settings() Forwarding {
 	if c.user.Username == "" || c.in.Delivery == DeliverBack {
 		return nil
 	}
@@ -46,11 +45,11 @@ func (c callee) mayDivert() bool {
 // callerWaits reports whether a person waits for this callee alone, and so could leave a message. A room and the first party of a
 // click to call could not, and a customer application decides for itself what follows an unanswered call.
 func (c callee) callerWaits() bool {
-	return conference.PolicyOf(c.in.Room).TwoParty && c.in.Role != store.RoleModerator && c.in.Steering == nil
+	return conference.PolicyOf(c.in.Room).TwoParty && c.in.Role != store.RoleModerator && c.in.App == nil
 }
 
 // destination returns where the call is forwarded under a condition, or "".
-func (c callee) destination(when forwarding.Condition) string {
+func (c callee) destination(when dialplan.ForwardCondition) string {
 	if !c.mayDivert() {
 		return ""
 	}
@@ -64,10 +63,10 @@ func (c callee) office(ctx context.Context) store.Office {
 // forwardAlways makes the call to the destination for all the user's calls, if there is one. It comes before the call to the user is
 // authorized, so that only one of the two counts toward a limit.
 func (c callee) forwardAlways(ctx context.Context, payer store.Account, target dialplan.Target) (id store.CallID, forwarded bool) {
-	if c.destination(forwarding.Always) == "" || c.dialer.Gate.Check(ctx, payer, target) != nil {
+	if c.destination(dialplan.ForwardAlways) == "" || c.dialer.Gate.Check(ctx, payer, target) != nil {
 		return "", false
 	}
-	return c.forward(ctx, forwarding.Always)
+	return c.forward(ctx, dialplan.ForwardAlways)
 }
 
 // refuse ends the call as busy and reports true, if the user has turned do not disturb on.
@@ -84,7 +83,7 @@ func (c callee) refuse(permit *gate.Permit) bool {
 
 // ringTime returns after how long an unanswered call is diverted, or 0 if it is not.
 func (c callee) ringTime(ctx context.Context) time.Duration {
-	forwards := c.destination(forwarding.NoAnswer) != ""
+	forwards := c.destination(dialplan.ForwardNoAnswer) != ""
 	if !forwards && !(c.mayDivert() && c.callerWaits()) {
 		return 0
 	}
@@ -115,18 +114,18 @@ func (c callee) divert(e store.Ending, registered bool) (diverted bool) {
 	return err == nil
 }
 
-func conditionOf(cause store.ReleaseCause, registered bool) (_ forwarding.Condition, applies bool) {
+func conditionOf(cause store.ReleaseCause, registered bool) (_ dialplan.ForwardCondition, applies bool) {
 	switch {
 	case !registered, cause == store.CauseError, cause == store.CauseNoNumber, cause == store.CauseNodeFailure:
-		return forwarding.Unregistered, true
+		return dialplan.ForwardUnregistered, true
 	case cause == store.CauseBusy, cause == store.CauseDeclined:
-		return forwarding.Busy, true
+		return dialplan.ForwardBusy, true
 	}
-	return forwarding.NoAnswer, cause == store.CauseNoAnswer
+	return dialplan.ForwardNoAnswer, cause == store.CauseNoAnswer
 }
 
 // forward makes the call to the destination for a condition, if there is one.
-func (c callee) forward(ctx context.Context, when forwarding.Condition) (id store.CallID, forwarded bool) {
+func (c callee) forward(ctx context.Context, when dialplan.ForwardCondition) (id store.CallID, forwarded bool) {
 	to := c.destination(when)
 	if to == "" {
 		return "", false
@@ -152,14 +151,14 @@ func (c callee) comesFrom(t dialplan.Target) bool {
 		(t.Name == c.in.Caller.User || slices.Contains(c.in.Caller.Headers, referredBy(c.dialer.config.Directory.AddressOf(t.Name))))
 }
 
-func (c callee) next(to dialplan.Destination, when forwarding.Condition) Invitation {
+func (c callee) next(to dialplan.Destination, when dialplan.ForwardCondition) Invitation {
 	next := c.in.redirectedBy(c.user, to, reasons[when])
 	next.By = forwardedBy(c.in.By, c.user.Username, when)
 	return next
 }
 
 // forwardedBy returns the Invitation.By of a call that a user or a group has forwarded.
-func forwardedBy(before, name string, when forwarding.Condition) string {
+func forwardedBy(before, name string, when dialplan.ForwardCondition) string {
 	const mark = ", forwarded by "
 	originator, _, _ := strings.Cut(before, mark) // the text is in the checkpoint, so it must not grow with each forwarding
 	return fmt.Sprintf("%s%s%s (%s)", originator, mark, name, when)
@@ -170,13 +169,13 @@ func (c callee) explain(ctx context.Context) (notes []string) {
 	if c.settings() == nil {
 		return nil
 	}
-	if to := c.destination(forwarding.Always); to != "" {
+	if to := c.destination(dialplan.ForwardAlways); to != "" {
 		return []string{"but all calls are forwarded to " + to}
 	}
 	if c.settings().DoNotDisturb(c.in.Room.CustomerID, c.user) {
 		notes = append(notes, "but do not disturb is on, which counts as busy")
 	}
-	for _, when := range []forwarding.Condition{forwarding.Busy, forwarding.NoAnswer, forwarding.Unregistered} {
+	for _, when := range []dialplan.ForwardCondition{dialplan.ForwardBusy, dialplan.ForwardNoAnswer, dialplan.ForwardUnregistered} {
 		if to := c.destination(when); to != "" {
 			notes = append(notes, fmt.Sprintf("%s: forwarded to %s", when, to))
 		}

@@ -154,7 +154,7 @@ var strategyTexts = map[store.Strategy]string{
 func (g groupCall) explain(ctx context.Context) (notes []string) {
 	var names []string
 	for _, u := range g.dialer.config.Directory.Members(ctx, g.group) {
-		names = append(names, fmt.Sprintf("%s (%s)", u.Username, g.dialer.Groups.Status(g.group, u)))
+		names = append(names, g.dialer.Groups.Describe(g.group, u))
 	}
 	who := "members"
 	if g.waits() {

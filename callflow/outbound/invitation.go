@@ -10,7 +10,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/identity"
-	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -58,8 +57,8 @@ type Invitation struct {
 	// Waiting is the zero value unless a caller waits for this call.
 	Waiting Waiting `json:"-"`
 
-	// Steering is the call-control state of a call that a customer application makes, or nil. It names the call's id.
-	Steering *program.Steering `json:"-"`
+	// App is the call-control state of a call that a customer application makes, or nil. It names the call's id.
+	App *AppState `json:"-"`
 
 	id     store.CallID
 	shown  identity.Presentation
@@ -173,8 +172,8 @@ func (in *Invitation) cancelReason() signaling.Reason {
 }
 
 func (in *Invitation) newCallID() store.CallID {
-	if in.Steering != nil && in.id == "" { // a redirected call has had that id already
-		return in.Steering.Known
+	if in.App != nil && in.id == "" { // a redirected call has had that id already
+		return in.App.Known
 	}
 	return store.NewCallID()
 }

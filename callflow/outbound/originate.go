@@ -45,7 +45,7 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 		return "", err
 	}
 	// A call belongs to its payer. An application's stays with the application, or else its verbs would run at the payer's cost.
-	if permit.Stay() != nil && in.Steering == nil && !fault.Planted(fault.PayerNotOwner) {
+	if permit.Stay() != nil && in.App == nil && !fault.Planted(fault.PayerNotOwner) {
 		in.Room.AccountID = payer.ID
 	}
 	if len(in.passed.users) > 0 {
@@ -146,7 +146,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 
 // customize adds a customer application's display name and headers to what the callee is shown. One of our own numbers is shown Caller.
 func (in *Invitation) customize(inside bool) {
-	custom := in.Steering
+	custom := in.App
 	if custom == nil {
 		return
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
 )
@@ -19,7 +19,7 @@ const talkTimeout = 4 * time.Second
 
 var errNoTalk = notNow("this phone cannot be answered remotely; answer at the phone (it would need Allow-Events: talk)")
 
-func notNow(why any) error { return fmt.Errorf("%w: %v", control.ErrNotNow, why) }
+func notNow(why any) error { return fmt.Errorf("%w: %v", callinfo.ErrNotNow, why) }
 
 // alerting is what a phone that rings has said about remote control. Any goroutine may use it.
 type alerting struct {
@@ -35,14 +35,14 @@ func (a *alerting) set(talk signaling.Talk) {
 }
 
 // Describe shows the line of a call that rings, which is published before its INVITE is sent.
-func (a *attempt) Describe(v *control.Call) {
+func (a *attempt) Describe(v *callinfo.Call) {
 	if !a.delivered && conference.PolicyOf(a.in.Room).TwoParty { // also between the answer and the joining
 		v.Bridge = a.in.Room.ID
 	}
 	if !a.delivered && a.in.Room.Opener != "" {
 		v.Invited = a.in.Room.ID
 	}
-	if b := a.in.forked.branch; b != nil && v.Status == control.Ringing {
+	if b := a.in.forked.branch; b != nil && v.Status == callinfo.Ringing {
 		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(a.in.shown.Number, call.Anonymous), a.in.shown.Name
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/identity"
-	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/spokenname"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -45,7 +44,7 @@ type Reroute struct {
 	Asked         bool                   `json:"Asked"`           // the sender wants the cause of a failure
 	Joins         bool                   `json:"Joins,omitempty"` // and also a success, as the empty cause
 	Back          *roster.Standing       `json:"Back,omitempty"`
-	Steering      *program.Steering      `json:"Steering,omitempty"`
+	App           *AppState              `json:"Steering,omitempty"`
 	Shown         *identity.Presentation `json:"Shown,omitempty"`
 	Parallel      bool                   `json:"Parallel,omitempty"`
 	RingTime      time.Duration          `json:"RingTime,omitzero"` // as in Ringing
@@ -140,7 +139,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 	c.Step("reroute", call.OK, fmt.Sprintf("to node %s at site %s: %s", node.Node, node.Site, why))
 	c.Flush()
 	r := Reroute{
-		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, Steering: in.Steering, Shown: &in.shown,
+		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, App: in.App, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
 		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.Told != nil, Joins: true, Parallel: in.Parallel,
 		RingTime: in.Waiting.RingTime,
@@ -188,7 +187,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	in := &Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Inviter: spokenname.Decode(r.Inviter), InviterNumber: r.InviterNumber, Parallel: r.Parallel,
-		Back: r.Back, Steering: r.Steering, passed: history{sites: r.Tried}, Waiting: waitingAt(d, from, r.Call.ID, r.RingTime),
+		Back: r.Back, App: r.App, passed: history{sites: r.Tried}, Waiting: waitingAt(d, from, r.Call.ID, r.RingTime),
 		shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From},
 	}
 	if r.Shown != nil {

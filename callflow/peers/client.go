@@ -8,6 +8,8 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -54,11 +56,11 @@ func (c *Client) identity(node store.Place) certs.Identity {
 }
 
 // Reserve reserves a seat at the focus.
-func (c *Client) Reserve(ctx context.Context, node store.Place, r callflow.Reservation) (callflow.Reserved, error) {
+func (c *Client) Reserve(ctx context.Context, node store.Place, r focus.Reservation) (focus.Reserved, error) {
 	got, err := rpc.Call[reserveRequest, reserveResponse](ctx, c.rpc, c.identity(node), methodReserve,
 		reserveRequest{Admission: r.Admission, Name: pack(r.Name), Term: r.Term, Mixes: r.Mixes})
 	got.Row.ID = got.Conference
-	return callflow.Reserved{Conference: got.Row, Expected: got.Expected, Mixed: got.Mixed}, err
+	return focus.Reserved{Conference: got.Row, Expected: got.Expected, Mixed: got.Mixed}, err
 }
 
 func (c *Client) notify(ctx context.Context, node store.Place, method string, a seatRequest) error {
@@ -130,17 +132,17 @@ func (c *Client) Qualities(ctx context.Context, node store.Place, callers []stor
 }
 
 // MediaEnded sends a participant's final media report to its ingress.
-func (c *Client) MediaEnded(ctx context.Context, node store.Place, p store.ParticipantID, r callflow.MediaReport) error {
+func (c *Client) MediaEnded(ctx context.Context, node store.Place, p store.ParticipantID, r mediastats.Report) error {
 	_, err := rpc.Call[mediaEndedRequest, empty](ctx, c.rpc, c.identity(node), methodMediaEnded,
 		mediaEndedRequest{Participant: p, Report: r})
 	return err
 }
 
 // Reroute has a node place an outbound call.
-func (c *Client) Reroute(ctx context.Context, node store.Place, r callflow.Reroute) error {
-	_, err := rpc.Call[callflow.Reroute, empty](ctx, c.rpc, c.identity(node), methodReroute, r)
+func (c *Client) Reroute(ctx context.Context, node store.Place, r outbound.Reroute) error {
+	_, err := rpc.Call[outbound.Reroute, empty](ctx, c.rpc, c.identity(node), methodReroute, r)
 	if errors.Is(err, rpc.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("%w: %w", callflow.ErrUnsure, err)
+		return fmt.Errorf("%w: %w", outbound.ErrUnsure, err)
 	}
 	return err
 }

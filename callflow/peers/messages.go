@@ -8,7 +8,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
@@ -62,8 +63,8 @@ func Codes() rpc.Codes {
 		"account-full": conference.ErrAccountFull, "node-full": conference.ErrNodeFull, "gone": conference.ErrGone,
 		"epoch-over": conference.ErrEpochOver,
 		"not-in":     roster.ErrNotIn, "forbidden": roster.ErrForbidden, "hard-muted": roster.ErrHardMuted, "no-such": conference.ErrNoSuch,
-		"stale-epoch": store.ErrStaleEpoch, "not-home": sites.ErrNotHome, "no-such-caller": callflow.ErrNoSuchCaller,
-		"taken-over": callflow.ErrTaken,
+		"stale-epoch": store.ErrStaleEpoch, "not-home": sites.ErrNotHome, "no-such-caller": focus.ErrNoSuchCaller,
+		"taken-over": focus.ErrTaken,
 		"behind":     conference.ErrBehind, "no-recording": roster.ErrNoRecording, "no-recorder": conference.ErrNoRecorder,
 		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrToItself, "old-node": conference.ErrOldNode,
 		"not-in-lobby": roster.ErrNotInLobby, "waiting": conference.ErrWaiting, "chat-busy": textlog.ErrBusy,
@@ -72,7 +73,7 @@ func Codes() rpc.Codes {
 	}
 }
 
-// reserveRequest is a callflow.Reservation. Samples are 16 bits, little endian.
+// reserveRequest is a focus.Reservation. Samples are 16 bits, little endian.
 type reserveRequest struct {
 	Admission conference.Admission `json:"Admission"`
 	Name      []byte               `json:"Name,omitempty"`
@@ -124,13 +125,13 @@ type mediaRequest struct {
 }
 
 type (
-	mediaReports   = map[store.ParticipantID]callflow.MediaReport
-	qualityReports = map[store.ParticipantID]callflow.Quality
+	mediaReports   = map[store.ParticipantID]mediastats.Report
+	qualityReports = map[store.ParticipantID]mediastats.Quality
 )
 
 type mediaEndedRequest struct {
-	Participant store.ParticipantID  `json:"Participant"`
-	Report      callflow.MediaReport `json:"Report"`
+	Participant store.ParticipantID `json:"Participant"`
+	Report      mediastats.Report   `json:"Report"`
 }
 
 type whereRequest struct {

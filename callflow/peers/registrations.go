@@ -13,6 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/signaling"
@@ -44,9 +45,9 @@ const (
 // Phones is a node's side of calls to registered phones. PhonesOf returns that of an engine.
 type Phones interface {
 	Bindings() *registrar.Table
-	Ring(from store.Place, r callflow.Ringing) error
+	Ring(from store.Place, r outbound.Ringing) error
 	Unring(call store.CallID, why signaling.Reason)
-	Rung(r callflow.Rung) bool
+	Rung(r outbound.Rung) bool
 	Deflect(ctx context.Context, d outbound.Deflection) error
 }
 
@@ -91,7 +92,7 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 		}
 		return all, nil
 	})
-	rpc.Handle(s, methodRing, func(_ context.Context, peer certs.Identity, want callflow.Ringing) (empty, error) {
+	rpc.Handle(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) (empty, error) {
 		return empty{}, phones.Ring(topology.PlaceOf(peer), want)
 	})
 	rpc.Handle(s, methodUnring, func(_ context.Context, _ certs.Identity, call store.CallID) (empty, error) {
@@ -102,7 +103,7 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 		phones.Unring(r.Call, r.Reason)
 		return empty{}, nil
 	})
-	rpc.Handle(s, methodRung, func(_ context.Context, _ certs.Identity, result callflow.Rung) (bool, error) {
+	rpc.Handle(s, methodRung, func(_ context.Context, _ certs.Identity, result outbound.Rung) (bool, error) {
 		return phones.Rung(result), nil
 	})
 	rpc.Handle(s, methodDeflect, func(ctx context.Context, _ certs.Identity, d outbound.Deflection) (empty, error) {
@@ -180,8 +181,8 @@ func (r Registrars) Edge() (store.Place, bool) {
 }
 
 // Ring has a node call a phone that is registered there.
-func (r Registrars) Ring(ctx context.Context, node store.Place, want callflow.Ringing) error {
-	_, err := rpc.Call[callflow.Ringing, empty](ctx, r.Client, r.Topology.Identity(node), methodRing, want)
+func (r Registrars) Ring(ctx context.Context, node store.Place, want outbound.Ringing) error {
+	_, err := rpc.Call[outbound.Ringing, empty](ctx, r.Client, r.Topology.Identity(node), methodRing, want)
 	return err
 }
 
@@ -196,13 +197,13 @@ func (r Registrars) Unring(ctx context.Context, node store.Place, call store.Cal
 }
 
 // Rung reports the result of such a call to the node that requested it.
-func (r Registrars) Rung(ctx context.Context, node store.Place, result callflow.Rung) (bool, error) {
-	return rpc.Ask[callflow.Rung, bool](ctx, r.Client, r.Topology.Identity(node), methodRung, result)
+func (r Registrars) Rung(ctx context.Context, node store.Place, result outbound.Rung) (bool, error) {
+	return rpc.Ask[outbound.Rung, bool](ctx, r.Client, r.Topology.Identity(node), methodRung, result)
 }
 
 // Deflect asks the node that requested such a call to send its caller elsewhere.
 func (r Registrars) Deflect(ctx context.Context, node store.Place, d outbound.Deflection) error {
-	_, err := controlResult(rpc.Call[outbound.Deflection, empty](ctx, r.Client, r.Topology.Identity(node), methodDeflect, d))
+	_, err := callinfo.FromRPC(rpc.Call[outbound.Deflection, empty](ctx, r.Client, r.Topology.Identity(node), methodDeflect, d))
 	return err
 }
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -19,7 +19,7 @@ const queryTimeout = time.Second
 
 // Origins reports details of callers that only their ingress knows; a member.Service.
 type Origins interface {
-	Origins(callers []store.ParticipantID) map[store.ParticipantID]callflow.Origin
+	Origins(callers []store.ParticipantID) map[store.ParticipantID]member.Origin
 }
 
 // Silence is a node that did not respond, with the reason.
@@ -59,9 +59,9 @@ func (c *Client) Running(ctx context.Context, node store.Place, q conference.Que
 }
 
 // Origins asks all nodes about callers, until each is known.
-func (e *Everywhere) Origins(ctx context.Context, callers []store.ParticipantID) map[store.ParticipantID]callflow.Origin {
+func (e *Everywhere) Origins(ctx context.Context, callers []store.ParticipantID) map[store.ParticipantID]member.Origin {
 	var mu sync.Mutex
-	known := map[store.ParticipantID]callflow.Origin{}
+	known := map[store.ParticipantID]member.Origin{}
 	e.each(ctx, func(ctx context.Context, node store.Place) (enough bool, err error) {
 		got, err := e.originsAt(ctx, node, callers)
 		mu.Lock()
@@ -73,7 +73,7 @@ func (e *Everywhere) Origins(ctx context.Context, callers []store.ParticipantID)
 }
 
 func (e *Everywhere) originsAt(ctx context.Context, node store.Place,
-	callers []store.ParticipantID) (map[store.ParticipantID]callflow.Origin, error) {
+	callers []store.ParticipantID) (map[store.ParticipantID]member.Origin, error) {
 	if node == e.self {
 		return e.calls.Origins(callers), nil
 	}
@@ -81,7 +81,7 @@ func (e *Everywhere) originsAt(ctx context.Context, node store.Place,
 	if err != nil {
 		return nil, err
 	}
-	return expand[map[store.ParticipantID]callflow.Origin](answer)
+	return expand[map[store.ParticipantID]member.Origin](answer)
 }
 
 // each queries all nodes in parallel, until one response is enough. Otherwise it returns the nodes that failed.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
@@ -38,9 +38,9 @@ func (h hosts) Running(q conference.Question) (list []conference.Running) {
 }
 
 // callers are those that a node has answered.
-type callers map[store.ParticipantID]callflow.Origin
+type callers map[store.ParticipantID]member.Origin
 
-func (c callers) Origins([]store.ParticipantID) map[store.ParticipantID]callflow.Origin { return c }
+func (c callers) Origins([]store.ParticipantID) map[store.ParticipantID]member.Origin { return c }
 
 // fakeDirectory holds all nodes for alive but one.
 type fakeDirectory struct{}

@@ -6,6 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -46,7 +47,7 @@ func HostingOf(e *callflow.Engine) Hosting {
 
 // Focus serves callers whom other nodes have answered; a focus.Service.
 type Focus interface {
-	Reserve(ctx context.Context, r callflow.Reservation) (callflow.Reserved, error)
+	Reserve(ctx context.Context, r focus.Reservation) (focus.Reserved, error)
 	Cancel(from store.Place, p store.ParticipantID)
 	Key(from store.Place, p store.ParticipantID, digit byte) error
 	Hold(from store.Place, p store.ParticipantID, held bool) error
@@ -63,14 +64,14 @@ type Focus interface {
 type Ingress interface {
 	Standing(from store.Place, p store.ParticipantID, st roster.Standing) error
 	Qualities(ctx context.Context, callers []store.ParticipantID) qualityReports
-	MediaEnded(from store.Place, p store.ParticipantID, r callflow.MediaReport) error
+	MediaEnded(from store.Place, p store.ParticipantID, r mediastats.Report) error
 	Message(ctx context.Context, m member.Message) (status int)
 	Origins
 }
 
 // Dialer makes calls for other nodes; an outbound.Dialer.
 type Dialer interface {
-	Reroute(ctx context.Context, from store.Place, r callflow.Reroute) error
+	Reroute(ctx context.Context, from store.Place, r outbound.Reroute) error
 	Fate(call store.CallID, e store.Ending)
 	Progress(p outbound.Progress)
 }
@@ -88,7 +89,7 @@ type Locator interface {
 // Serve registers the methods that Client calls. A request about a caller is accepted only from that caller's ingress.
 func Serve(s *rpc.Server, h Hosting, l Locator) {
 	rpc.Handle(s, methodReserve, func(ctx context.Context, peer certs.Identity, r reserveRequest) (reserveResponse, error) {
-		got, err := h.Reserve(ctx, callflow.Reservation{Admission: r.Admission, Name: unpack(r.Name), Term: r.Term, Mixes: r.Mixes,
+		got, err := h.Reserve(ctx, focus.Reservation{Admission: r.Admission, Name: unpack(r.Name), Term: r.Term, Mixes: r.Mixes,
 			From: topology.PlaceOf(peer)})
 		return reserveResponse{got.Conference.ID, got.Conference, got.Expected, got.Mixed}, err
 	})
@@ -126,7 +127,7 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 	rpc.Handle(s, methodMediaEnded, func(_ context.Context, peer certs.Identity, r mediaEndedRequest) (empty, error) {
 		return empty{}, h.MediaEnded(topology.PlaceOf(peer), r.Participant, r.Report)
 	})
-	rpc.Handle(s, methodReroute, func(ctx context.Context, peer certs.Identity, r callflow.Reroute) (empty, error) {
+	rpc.Handle(s, methodReroute, func(ctx context.Context, peer certs.Identity, r outbound.Reroute) (empty, error) {
 		return empty{}, h.Reroute(ctx, topology.PlaceOf(peer), r)
 	})
 	rpc.Handle(s, methodCallResult, func(_ context.Context, _ certs.Identity, f callResult) (empty, error) {

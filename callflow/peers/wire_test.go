@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
@@ -14,7 +14,7 @@ import (
 func TestCompressedWireFormat(t *testing.T) {
 	wiretest.Check(t, "testdata/compressed.golden", map[string]reflect.Type{
 		methodRunning: reflect.TypeFor[[]conference.Running](),
-		methodOrigins: reflect.TypeFor[map[store.ParticipantID]callflow.Origin](),
+		methodOrigins: reflect.TypeFor[map[store.ParticipantID]member.Origin](),
 		methodRoster:  reflect.TypeFor[[]store.ConferenceEvent](),
 	})
 }

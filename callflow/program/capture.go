@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,7 +21,7 @@ type Capture struct {
 const maxSequences = 32
 
 // calleeCapture returns nil if a dial does not want its callee's digits.
-func calleeCapture(v *verb.Dial, room store.Room, callee control.Call) *Capture {
+func calleeCapture(v *verb.Dial, room store.Room, callee callinfo.Call) *Capture {
 	wanted := v.Capture.Callee
 	if v.Capture.Listed && speaksJambonz(callee) {
 		wanted = v.Capture.Caller

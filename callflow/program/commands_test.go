@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -127,7 +128,7 @@ func TestCommandsToACall(t *testing.T) {
 		},
 		"a bridge whose other call does not come": {
 			verbs:  pause,
-			during: commands(control.Command{Verb: control.Enter, Room: new(control.PairOf(control.Call{From: "100"}, "300"))}),
+			during: commands(control.Command{Verb: control.Enter, Room: new(control.PairOf(callinfo.Call{From: "100"}, "300"))}),
 			want: `
 				1s enter "100 to 300" as moderator
 				6s leave
@@ -172,18 +173,18 @@ func TestCommandsToACall(t *testing.T) {
 					{Verb: control.Ask, Data: json.RawMessage(`{"parent_call_sid": "another"}`)},
 					{Verb: control.Redirect, On: true, Verbs: slices.Repeat(hello, verb.MaxVerbs)},
 				} {
-					call.refused(t, k, control.ErrNotNow)
+					call.refused(t, k, callinfo.ErrNotNow)
 				}
 			},
 			want: paused,
 		},
 		"a call to a room cannot be steered": {
-			verbs: pause, refuses: map[string]error{"Steerable": control.ErrNotNow},
+			verbs: pause, refuses: map[string]error{"Steerable": callinfo.ErrNotNow},
 			during: func(t *testing.T, n *testNode, call *fakeLine) {
 				n.at(1)
 				steering := []control.Verb{control.Redirect, control.Stream, control.Open, control.Enter, control.Leave, control.Record, control.Coach}
 				for _, v := range steering {
-					call.refused(t, control.Command{Verb: v}, control.ErrNotNow)
+					call.refused(t, control.Command{Verb: v}, callinfo.ErrNotNow)
 				}
 				call.command(t, control.Command{Verb: control.Mute, On: true})
 			},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/conference"
@@ -210,12 +211,12 @@ func (cs *conferences) stream(ctx context.Context, want verb.Listen) error {
 }
 
 // notifyEvents sends the subscribed events to the statusHook. The first caller reports the start, and the last one the end.
-func (cs *conferences) notifyEvents(v *verb.Conference, me control.Call, events ...string) {
+func (cs *conferences) notifyEvents(v *verb.Conference, me callinfo.Call, events ...string) {
 	if v.StatusHook.URL == "" {
 		return
 	}
 	members := cs.members(context.Background(), me)
-	alone := !slices.ContainsFunc(members, func(c control.Call) bool { return c.ID != me.ID })
+	alone := !slices.ContainsFunc(members, func(c callinfo.Call) bool { return c.ID != me.ID })
 	for _, event := range events {
 		if slices.Contains(v.StatusEvents, event) && (alone || event == "join" || event == "leave") {
 			cs.client.notify(verbHook, v.StatusHook, object{"event": event, "conference_sid": fmt.Sprintf("conf:%s:%s", me.Account, v.Name),
@@ -231,7 +232,7 @@ func (cs *conferences) coach(ctx context.Context, tag string) error {
 	}
 	me := cs.line.Call()
 	members := cs.members(ctx, me)
-	found := slices.IndexFunc(members, func(c control.Call) bool { return c.Tag == tag && c.ID != me.ID })
+	found := slices.IndexFunc(members, func(c callinfo.Call) bool { return c.Tag == tag && c.ID != me.ID })
 	if found < 0 {
 		return notNow("no member of the call's conference has the tag %.100q", tag)
 	}
@@ -239,10 +240,10 @@ func (cs *conferences) coach(ctx context.Context, tag string) error {
 }
 
 // members returns the calls in the same conference as a call.
-func (cs *conferences) members(ctx context.Context, of control.Call) []control.Call {
+func (cs *conferences) members(ctx context.Context, of callinfo.Call) []callinfo.Call {
 	if of.Room == "" {
 		return nil
 	}
-	calls, _ := cs.config.Board.Live(ctx, control.Filter{Account: of.Account, Room: of.Room})
+	calls, _ := cs.config.Board.Live(ctx, callinfo.Filter{Account: of.Account, Room: of.Room})
 	return calls
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -29,8 +30,8 @@ const defaultRingTimeout = time.Minute
 
 // dialed is the result of the call to one target.
 type dialed struct {
-	store.Ending              // the empty cause if it is connected
-	call         control.Call // as the application sees it
+	store.Ending               // the empty cause if it is connected
+	call         callinfo.Call // as the application sees it
 }
 
 // unmade returns a result that belongs to none of the calls.
@@ -40,11 +41,11 @@ func (dl *dialer) unmade(cause store.ReleaseCause) dialed {
 }
 
 // callee returns what all dialled calls have in common.
-func (dl *dialer) callee() control.Call {
+func (dl *dialer) callee() callinfo.Call {
 	me := dl.line.Call()
-	return control.Call{
+	return callinfo.Call{
 		Parent: me.Known, Account: me.Account, Application: me.Application, Direction: "out", From: me.From,
-		Payload: control.Payload{Dialect: me.Payload.Dialect, From: me.Payload.From},
+		Payload: callinfo.Payload{Dialect: me.Payload.Dialect, From: me.Payload.From},
 	}
 }
 
@@ -195,9 +196,9 @@ func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with diale
 }
 
 // bridged is the part of talk that goes on after a failover.
-func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other control.Call, until time.Time, resumed bool) {
+func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other callinfo.Call, until time.Time, resumed bool) {
 	defer func() {
-		if other.Status = control.Ended; !dl.current().consumedVerb().Adopted {
+		if other.Status = callinfo.Ended; !dl.current().consumedVerb().Adopted {
 			dl.client.notifyStatus(other)
 		}
 	}()

@@ -3,17 +3,17 @@ package program
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/verb"
 )
 
 // Consumed is a running dial or conference, whose hooks the next node continues.
 type Consumed struct {
-	Verb    verb.Verb     `json:"Verb,omitzero"`
-	Callee  *control.Call `json:"Callee,omitempty"`  // of a dial, once it has answered
-	Adopted bool          `json:"Adopted,omitempty"` // the callee has verbs of its own, and reports its own end
-	Opened  bool          `json:"Opened,omitempty"`  // the conference's recording and stream have been requested
-	Coaches bool          `json:"Coaches,omitempty"` // speakOnlyTo has found its member
+	Verb    verb.Verb      `json:"Verb,omitzero"`
+	Callee  *callinfo.Call `json:"Callee,omitempty"`  // of a dial, once it has answered
+	Adopted bool           `json:"Adopted,omitempty"` // the callee has verbs of its own, and reports its own end
+	Opened  bool           `json:"Opened,omitempty"`  // the conference's recording and stream have been requested
+	Coaches bool           `json:"Coaches,omitempty"` // speakOnlyTo has found its member
 }
 
 // consumed returns nil for a verb that needs only its action hook after a failover.

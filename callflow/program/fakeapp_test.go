@@ -21,7 +21,7 @@ import (
 
 	"github.com/gobwas/ws"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/soundfile"
@@ -104,7 +104,7 @@ func (a *fakeApp) request(i int) request {
 
 // describe lists a message's fields, without those that every message or every new call has.
 func describe(data object) (text string) {
-	common := Facts(control.Call{Parent: "any"})
+	common := Facts(callinfo.Call{Parent: "any"})
 	common["sip"], common["defaults"] = nil, nil
 	for _, key := range slices.Sorted(maps.Keys(data)) {
 		if _, is := common[key]; !is {

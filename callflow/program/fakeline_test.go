@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -23,7 +24,7 @@ type fakeLine struct {
 	refuses map[string]error // by method; set it before the method is called
 
 	mu     sync.Mutex
-	call   control.Call
+	call   callinfo.Call
 	ended  bool
 	seat   *Seat
 	entry  Entry
@@ -59,13 +60,13 @@ func (l *fakeLine) do(method, entry string, change func()) error {
 
 func (l *fakeLine) log(entry string) { l.node.actions.add(l.name + strings.TrimSpace(entry)) }
 
-func (l *fakeLine) Call() control.Call {
+func (l *fakeLine) Call() callinfo.Call {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.call
 }
 
-func (l *fakeLine) Invite() control.Invite { return l.node.invite }
+func (l *fakeLine) Invite() callinfo.Invite { return l.node.invite }
 
 func (l *fakeLine) Steerable() error { return l.do("Steerable", "", nil) }
 
@@ -73,9 +74,9 @@ func (l *fakeLine) HasEarlyMedia() bool { return true }
 
 func (l *fakeLine) Answer() error {
 	return l.do("Answer", "", func() {
-		if l.call.Status != control.Answered {
+		if l.call.Status != callinfo.Answered {
 			l.log("answer")
-			l.call.Status, l.call.SIPStatus, l.call.AnsweredAt = control.Answered, 200, time.Now()
+			l.call.Status, l.call.SIPStatus, l.call.AnsweredAt = callinfo.Answered, 200, time.Now()
 		}
 	})
 }
@@ -85,7 +86,7 @@ func (l *fakeLine) End(cause store.ReleaseCause, status int) {
 	if status != 0 {
 		entry += fmt.Sprint(" ", status)
 	}
-	if l.do("End", entry, func() { l.ended, l.call.Status, l.call.Cause = true, control.Ended, cause }) == nil {
+	if l.do("End", entry, func() { l.ended, l.call.Status, l.call.Cause = true, callinfo.Ended, cause }) == nil {
 		l.stopSession(false)
 	}
 }
@@ -222,7 +223,7 @@ func (l *fakeLine) Ring(r Ring) (store.CallID, error) {
 	to := r.To.String()
 	id, err := store.CallID("to-"+to), l.do("Ring", "ring "+to+listed(r.Headers), func() { l.rings[to] = r })
 	if err == nil {
-		r.Responded(id, control.Response{Status: 100})
+		r.Responded(id, callinfo.Response{Status: 100})
 	}
 	return id, err
 }

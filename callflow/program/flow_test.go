@@ -9,7 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -203,7 +203,7 @@ func TestUnansweredCallsAreReported(t *testing.T) {
 		n := newTestNode(t, nil)
 		causes := []store.ReleaseCause{store.CauseBusy, store.CauseDeclined, store.CauseNoAnswer, store.CauseNoNumber}
 		for _, cause := range causes {
-			call := control.Call{Known: store.CallID(cause), Status: control.Ended, Cause: cause, SIPStatus: 400}
+			call := callinfo.Call{Known: store.CallID(cause), Status: callinfo.Ended, Cause: cause, SIPStatus: 400}
 			TellUnanswered(n.config, store.Program{StatusURL: "http://app.test/status"}, State{}, call)
 		}
 		n.notifications.check(t, strings.ReplaceAll(`

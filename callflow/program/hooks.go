@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/script"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -240,9 +240,9 @@ func (cl *client) actionHook(ctx context.Context, hook verb.Hook, data object) (
 type verbID struct{}
 
 // notifyStatus sends a call:status notification.
-func (cl *client) notifyStatus(c control.Call) {
+func (cl *client) notifyStatus(c callinfo.Call) {
 	data := Facts(c)
-	if c.Status == control.Ended {
+	if c.Status == callinfo.Ended {
 		data["call_termination_by"], data["duration"] = "jambonz", 0
 		if c.Cause == store.CauseHangup || c.Cause == store.CauseCancelled {
 			data["call_termination_by"] = "caller"

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -20,11 +21,11 @@ func TestStatusesOfADialledCall(t *testing.T) {
 		return func(_ *testing.T, n *testNode, call *fakeLine) {
 			n.at(1)
 			ring := call.ringOf("bob")
-			for _, r := range []control.Response{{Status: 180}, {Status: 100}, {Status: 180}, {Status: 183, Media: true}, {Status: status}} {
+			for _, r := range []callinfo.Response{{Status: 180}, {Status: 100}, {Status: 180}, {Status: 183, Media: true}, {Status: status}} {
 				ring.Responded("to-bob", r)
 			}
 			ring.Told("to-bob", store.Ending{Cause: cause, Status: status})
-			ring.Responded("to-bob", control.Response{Status: 180})
+			ring.Responded("to-bob", callinfo.Response{Status: 180})
 		}
 	}
 	scenarios := map[string]scenario{}
@@ -60,10 +61,10 @@ func TestStatusesOfADialledCall(t *testing.T) {
 func TestStatusesOfAPlacedCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newTestNode(t, nil)
-		p := NewPlaced(n.config, store.Program{StatusURL: "http://app.test/status"}, State{}, control.Call{Direction: "out"})
-		p.Responded("out", control.Response{SIPCallID: "first", Status: 180}) // it has overtaken the 100
-		p.Responded("out", control.Response{SIPCallID: "first", Status: 410, Phrase: "Moved Away"})
-		p.Responded("out", control.Response{SIPCallID: "second", Status: 100})
+		p := NewPlaced(n.config, store.Program{StatusURL: "http://app.test/status"}, State{}, callinfo.Call{Direction: "out"})
+		p.Responded("out", callinfo.Response{SIPCallID: "first", Status: 180}) // it has overtaken the 100
+		p.Responded("out", callinfo.Response{SIPCallID: "first", Status: 410, Phrase: "Moved Away"})
+		p.Responded("out", callinfo.Response{SIPCallID: "second", Status: 100})
 		p.Conclude("out", store.Ending{Cause: store.CauseNoNumber, Status: 410})()
 		n.notifications.check(t, "0s out trying 100\n0s out ringing 180\n0s out failed 410 *", false)
 		if last := payload(t, n, 2); last["call_id"] != "first" || last["sip_reason"] != "Moved Away" {
@@ -85,7 +86,7 @@ func TestPayloadOfANewCall(t *testing.T) {
 		return scenario{
 			app: app, hooks: map[string]string{"/": `[{"verb": "hangup"}]`}, want: "0s hook /\n0s end program",
 			setup: func(_ *testing.T, n *testNode) {
-				n.invite = control.Invite{Source: netip.MustParseAddrPort("192.0.2.1:5060"), Headers: []store.Header{
+				n.invite = callinfo.Invite{Source: netip.MustParseAddrPort("192.0.2.1:5060"), Headers: []store.Header{
 					{Name: "X-Ticket", Value: "7"}, {Name: "X-Ticket", Value: "8"}, {Name: "from", Value: "<sip:ann@example.com>"},
 				}}
 			},
@@ -249,7 +250,7 @@ func TestRedirectOfBothParties(t *testing.T) {
 		during: func(t *testing.T, n *testNode, call *fakeLine) {
 			n.at(1)
 			_, err := call.session.Do(t.Context(), control.Command{Verb: control.Split, Data: []byte(`{}`)})
-			if !errors.Is(err, control.ErrNotNow) {
+			if !errors.Is(err, callinfo.ErrNotNow) {
 				t.Errorf("got %v", err)
 			}
 		},

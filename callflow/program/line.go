@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -16,12 +17,12 @@ import (
 var ErrEnded = errors.New("the call has ended")
 
 // Line is the call that a session controls. Its methods are safe for concurrent use. Unless they say otherwise, their errors are
-// ErrEnded or wrap control.ErrNotNow.
+// ErrEnded or wrap callinfo.ErrNotNow.
 type Line interface {
 	// Call is what it is now.
-	Call() control.Call
+	Call() callinfo.Call
 	// Invite is that of an inbound call. After a failover it is the zero value.
-	Invite() control.Invite
+	Invite() callinfo.Invite
 	// Steerable returns an error if an application may not route the call.
 	Steerable() error
 	Answer() error
@@ -32,7 +33,7 @@ type Line interface {
 	// Decline ends the call as the application has asked. Only a redirect can fail, with the errors of Refer.
 	Decline(f Farewell) error
 	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, over must be
-	// called once, with the final status of that call; 0: the telephone has told none. The error may be a DialInstead.
+	// called once, with the final status of that call; 0: the telephone has told none. The error may be a dialplan.DialInstead.
 	Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error)
 	// Alert sends a 180 with Alert-Info, and Send a request in the call's dialog. They may return any error.
 	Alert(info string) error
@@ -141,11 +142,11 @@ type Ring struct {
 	// AnsweredElsewhere reports, once Over is closed, whether another target has answered.
 	AnsweredElsewhere func() bool
 	// Payload, Capture and Watched are as in Steering.
-	Payload control.Payload
+	Payload callinfo.Payload
 	Capture *Capture
 	Watched bool
 	// Responded gets the responses to the call until Told. It must not wait.
-	Responded func(store.CallID, control.Response)
+	Responded func(store.CallID, callinfo.Response)
 	// Told is told once which call has come in, or why none has. It must not wait.
 	Told func(call store.CallID, e store.Ending)
 }

@@ -5,65 +5,65 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // outboundCall reports the statuses of an outbound call until its answer or failure: trying first, and each only once. Its responses
 // may come from several phones and nodes, in any order and late.
 type outboundCall struct {
-	notify func(control.Call) // must not block
+	notify func(callinfo.Call) // must not block
 
 	mu       sync.Mutex
-	view     control.Call
+	view     callinfo.Call
 	reported []string
-	finals   []control.Response
+	finals   []callinfo.Response
 	over     bool
 }
 
 // maxFinals final responses of a call are kept for their Call-IDs and reason phrases.
 const maxFinals = 16
 
-func (o *outboundCall) responded(id store.CallID, r control.Response) {
+func (o *outboundCall) responded(id store.CallID, r callinfo.Response) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.over {
 		return
 	}
 	o.view.Known, o.view.Response = id, r
-	o.report(control.Response{SIPCallID: r.SIPCallID})
+	o.report(callinfo.Response{SIPCallID: r.SIPCallID})
 	if o.report(r); r.Status >= 200 && len(o.finals) < maxFinals {
 		o.finals = append(o.finals, r)
 	}
 }
 
-func (o *outboundCall) report(r control.Response) {
+func (o *outboundCall) report(r callinfo.Response) {
 	if status := progressOf(r); !slices.Contains(o.reported, status) {
 		ringing := o.view
-		ringing.Status, ringing.Response, o.reported = control.Ringing, r, append(o.reported, status)
+		ringing.Status, ringing.Response, o.reported = callinfo.Ringing, r, append(o.reported, status)
 		o.notify(ringing)
 	}
 }
 
 // conclude returns the call as it has been answered, or has failed. The id is empty if the call was refused before it was made.
-func (o *outboundCall) conclude(id store.CallID, e store.Ending) control.Call {
+func (o *outboundCall) conclude(id store.CallID, e store.Ending) callinfo.Call {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.view.Known, o.over = id, true; id != "" {
-		o.report(control.Response{})
+		o.report(callinfo.Response{})
 	}
 	c := ended(o.view, e)
-	if i := slices.IndexFunc(o.finals, func(r control.Response) bool { return r.Status == c.SIPStatus }); i >= 0 {
+	if i := slices.IndexFunc(o.finals, func(r callinfo.Response) bool { return r.Status == c.SIPStatus }); i >= 0 {
 		c.Response = o.finals[i]
 	}
 	return c
 }
 
 // ended returns an outbound call with an ending, whose empty cause stands for the answer.
-func ended(c control.Call, e store.Ending) control.Call {
-	c.Status, c.Cause, c.SIPStatus = control.Ended, e.Cause, cmp.Or(e.Status, assumedStatuses[e.Cause], 503)
+func ended(c callinfo.Call, e store.Ending) callinfo.Call {
+	c.Status, c.Cause, c.SIPStatus = callinfo.Ended, e.Cause, cmp.Or(e.Status, assumedStatuses[e.Cause], 503)
 	if e.Cause == "" {
-		c.Status = control.Answered
+		c.Status = callinfo.Answered
 	}
 	return c
 }
@@ -81,7 +81,7 @@ type Placed struct {
 }
 
 // NewPlaced takes the call as it was asked for. Conclude must be called if it is made.
-func NewPlaced(c *Config, app store.Program, st State, call control.Call) *Placed {
+func NewPlaced(c *Config, app store.Program, st State, call callinfo.Call) *Placed {
 	s := unansweredSession(c, app, st, call)
 	return &Placed{session: s, call: outboundCall{notify: s.client.notifyStatus, view: call}}
 }
@@ -90,7 +90,7 @@ func NewPlaced(c *Config, app store.Program, st State, call control.Call) *Place
 func (p *Placed) Wanted() bool { return p.session.current().StatusHook.URL != "" }
 
 // Responded takes a response to the call. It does not block.
-func (p *Placed) Responded(id store.CallID, r control.Response) { p.call.responded(id, r) }
+func (p *Placed) Responded(id store.CallID, r callinfo.Response) { p.call.responded(id, r) }
 
 // Conclude takes the call's failure, or the empty cause for its answer. The returned function waits until all is sent.
 func (p *Placed) Conclude(id store.CallID, e store.Ending) (wait func()) {
@@ -101,11 +101,11 @@ func (p *Placed) Conclude(id store.CallID, e store.Ending) (wait func()) {
 }
 
 // TellUnanswered notifies an application that a call for it has failed before its session began. It blocks until that is sent.
-func TellUnanswered(c *Config, app store.Program, st State, call control.Call) {
+func TellUnanswered(c *Config, app store.Program, st State, call callinfo.Call) {
 	unansweredSession(c, app, st, call).End(false)()
 }
 
-func unansweredSession(c *Config, app store.Program, st State, call control.Call) *Session {
+func unansweredSession(c *Config, app store.Program, st State, call callinfo.Call) *Session {
 	s := New(c, unanswered{call: call})
 	st.StatusHook.URL = cmp.Or(st.StatusHook.URL, app.StatusURL)
 	s.app, s.state = app, st
@@ -115,7 +115,7 @@ func unansweredSession(c *Config, app store.Program, st State, call control.Call
 // unanswered is the Line of such a session, which only sends notifications and so calls no other method.
 type unanswered struct {
 	Line
-	call control.Call
+	call callinfo.Call
 }
 
-func (u unanswered) Call() control.Call { return u.call }
+func (u unanswered) Call() callinfo.Call { return u.call }

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -26,7 +26,7 @@ func (cl *client) withCallInfo(data object) object {
 }
 
 // Facts returns the call info fields of the jambonz protocol.
-func Facts(c control.Call) map[string]any {
+func Facts(c callinfo.Call) map[string]any {
 	from, to := numbersOf(c)
 	status, phrase := responseOf(c)
 	id := cmp.Or(c.Response.SIPCallID, c.SIPCallID)
@@ -45,9 +45,9 @@ func Facts(c control.Call) map[string]any {
 	return o
 }
 
-func speaksJambonz(c control.Call) bool { return c.Payload.Dialect == store.DialectJambonz }
+func speaksJambonz(c callinfo.Call) bool { return c.Payload.Dialect == store.DialectJambonz }
 
-func numbersOf(c control.Call) (from, to string) {
+func numbersOf(c callinfo.Call) (from, to string) {
 	if speaksJambonz(c) {
 		return cmp.Or(c.Payload.From, c.From), cmp.Or(c.Payload.To, c.To)
 	}
@@ -55,8 +55,8 @@ func numbersOf(c control.Call) (from, to string) {
 }
 
 // responseOf returns the latest SIP status of a call's INVITE, and its reason phrase.
-func responseOf(c control.Call) (status int, phrase string) {
-	if status = c.SIPStatus; c.Status == control.Ringing && c.Response.Status < 200 {
+func responseOf(c callinfo.Call) (status int, phrase string) {
+	if status = c.SIPStatus; c.Status == callinfo.Ringing && c.Response.Status < 200 {
 		status = c.Response.Status
 	}
 	if status = cmp.Or(status, 100); status == c.Response.Status {
@@ -65,11 +65,11 @@ func responseOf(c control.Call) (status int, phrase string) {
 	return status, cmp.Or(phrase, signaling.Phrase(status))
 }
 
-func statusOf(c control.Call) string {
+func statusOf(c callinfo.Call) string {
 	switch {
-	case c.Status == control.Answered:
+	case c.Status == callinfo.Answered:
 		return "in-progress"
-	case c.Status == control.Ringing:
+	case c.Status == callinfo.Ringing:
 		return progressOf(c.Response)
 	case !c.AnsweredAt.IsZero():
 		return "completed"
@@ -84,7 +84,7 @@ func statusOf(c control.Call) string {
 }
 
 // progressOf returns the status of a call that is not answered yet.
-func progressOf(r control.Response) string {
+func progressOf(r callinfo.Response) string {
 	switch {
 	case r.Status <= 100 || r.Status >= 200:
 		return "trying"
@@ -115,7 +115,7 @@ func (cl *client) sessionInfo() object {
 }
 
 // sipMessage returns the INVITE as jambonz serializes it. Applications rely on some headers, which are made up if it lacks them.
-func sipMessage(c control.Call, invite control.Invite) object {
+func sipMessage(c callinfo.Call, invite callinfo.Invite) object {
 	headers := map[string]string{}
 	for _, h := range invite.Headers {
 		if before, repeated := headers[h.Name]; repeated {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -212,8 +213,8 @@ func NoteIgnored(note func(step, detail string), step string, ignored []string) 
 
 func (s *Session) hangUp(ctx context.Context, f Farewell) error {
 	err := s.line.Decline(f)
-	if instead, is := errors.AsType[DialInstead](err); is {
-		if _, err = s.dialer.handOver(ctx, instead.Target, func() {}); err == nil {
+	if instead, is := errors.AsType[dialplan.DialInstead](err); is {
+		if _, err = s.dialer.handOver(ctx, dialTarget(instead.Target), func() {}); err == nil {
 			s.line.End(store.CauseProgram, 0)
 		}
 		return cmp.Or(err, ErrEnded)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -68,7 +69,7 @@ func (qs *queues) enqueue(ctx context.Context, v *verb.Enqueue) ([]verb.Verb, er
 			"queue_result": result}
 	}
 	for {
-		if err := qs.stand(&place, ""); errors.Is(err, control.ErrNotNow) {
+		if err := qs.stand(&place, ""); errors.Is(err, callinfo.ErrNotNow) {
 			qs.client.reportIfFailed(fmt.Errorf("enqueue: %w", err))
 			qs.stand(nil, "")
 			return qs.client.actionHook(ctx, v.ActionHook, outcome("error"))
@@ -205,7 +206,7 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 }
 
 // claimNext waits for the agent's turn, claims a caller, and returns the room of their bridge. It returns nil when ctx is done.
-func (qs *queues) claimNext(ctx context.Context, me control.Call, v *verb.Dequeue) (*store.Room, control.Place) {
+func (qs *queues) claimNext(ctx context.Context, me callinfo.Call, v *verb.Dequeue) (*store.Room, control.Place) {
 	for ; ctx.Err() == nil; qs.sleep(ctx, control.GlanceTime/2) {
 		q := qs.config.Board.Glance(me.Account, v.Name)
 		turn := slices.IndexFunc(q.Agents, func(p control.Place) bool { return p.Call == me.Known })

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 )
 
@@ -88,7 +89,7 @@ func TestEnqueue(t *testing.T) {
 				1.5s hook /queued queue_result=hangup *`,
 		},
 		"the queue is full": {
-			verbs: enqueueSales(""), refuses: map[string]error{"Stand": fmt.Errorf("%w: full", control.ErrNotNow)},
+			verbs: enqueueSales(""), refuses: map[string]error{"Stand": fmt.Errorf("%w: full", callinfo.ErrNotNow)},
 			want: `
 				0s answer
 				0s error enqueue: *full
@@ -99,10 +100,10 @@ func TestEnqueue(t *testing.T) {
 			verbs: enqueueSales(""),
 			during: func(t *testing.T, n *testNode, call *fakeLine) {
 				n.at(2)
-				call.refused(t, control.Command{Verb: control.Claim, Text: "support"}, control.ErrNotNow)
+				call.refused(t, control.Command{Verb: control.Claim, Text: "support"}, callinfo.ErrNotNow)
 				claim := control.Command{Verb: control.Claim, Text: "sales", Verbs: parse(t, `[{"verb": "say", "text": "your turn"}]`)}
 				call.command(t, claim)
-				call.refused(t, claim, control.ErrNotNow)
+				call.refused(t, claim, callinfo.ErrNotNow)
 			},
 			want: queued + `
 				0s play music

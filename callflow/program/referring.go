@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -15,11 +16,6 @@ import (
 
 // referTimeout is how long a phone has to report the result of a transfer.
 const referTimeout = 30 * time.Second
-
-// DialInstead is the error of a referral that the node must carry out itself, by a call to the target.
-type DialInstead struct{ Target verb.Target }
-
-func (DialInstead) Error() string { return "the peer must not be asked to make this call" }
 
 func (dl *dialer) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error) {
 	if err := dl.line.Answer(); err != nil {
@@ -30,8 +26,8 @@ func (dl *dialer) refer(ctx context.Context, v *verb.Refer) ([]verb.Verb, error)
 	waiting, cancel := dl.withTimeout(ctx, referTimeout)
 	defer cancel()
 	statuses, over, err := dl.line.Refer(waiting, v.To, v.Headers.Allowed)
-	if instead, is := errors.AsType[DialInstead](err); is {
-		return dl.referInside(ctx, v, instead.Target)
+	if instead, is := errors.AsType[dialplan.DialInstead](err); is {
+		return dl.referInside(ctx, v, dialTarget(instead.Target))
 	}
 	if refused := (*signaling.StatusError)(nil); errors.As(err, &refused) {
 		outcome["refer_status"] = refused.Status
@@ -107,4 +103,14 @@ func (dl *dialer) handOver(ctx context.Context, to verb.Target, connected func()
 	}
 	dl.line.End(store.CauseProgram, 0)
 	return 200, ErrEnded
+}
+
+func dialTarget(t dialplan.Target) verb.Target {
+	switch {
+	case t.IsNumber():
+		return verb.Target{Type: "phone", Number: t.CallerID()}
+	case t.Kind == dialplan.SIPHost:
+		return verb.Target{Type: "sip", SIPURI: t.URI}
+	}
+	return verb.Target{Type: "user", Name: t.AddressName()}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/audiostream"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/verb"
@@ -84,7 +85,7 @@ type testNode struct {
 	control.Here
 	config                 *Config
 	program                store.Program
-	invite                 control.Invite
+	invite                 callinfo.Invite
 	app                    *fakeApp
 	sounds                 soundServer
 	actions, notifications transcript
@@ -128,10 +129,10 @@ func newTestNode(t *testing.T, hooks map[string]string) *testNode {
 
 func (n *testNode) newLine(id store.CallID, refuses map[string]error) *fakeLine {
 	l := &fakeLine{node: n, refuses: refuses, rings: map[string]Ring{}, notify: make(chan int, 8)}
-	l.call = control.Call{
+	l.call = callinfo.Call{
 		ID: id, Known: id, Customer: "customer", Account: "account", Application: "application", Direction: "in",
-		From: "100", To: "200", Name: "Ann", SIPCallID: "sip-call-id", Status: control.Ringing, Node: store.Place{Site: "west"},
-		Payload: control.Payload{Dialect: n.program.Dialect, To: "+200"},
+		From: "100", To: "200", Name: "Ann", SIPCallID: "sip-call-id", Status: callinfo.Ringing, Node: store.Place{Site: "west"},
+		Payload: callinfo.Payload{Dialect: n.program.Dialect, To: "+200"},
 	}
 	if id != "call" {
 		l.name = string(id) + ": "
@@ -209,7 +210,7 @@ func (n *testNode) bridge(room store.RoomID, seat *Seat) {
 	n.bridges[room] = seat
 }
 
-func (n *testNode) Live(_ context.Context, f control.Filter) (calls []control.Call, _ error) {
+func (n *testNode) Live(_ context.Context, f callinfo.Filter) (calls []callinfo.Call, _ error) {
 	for _, l := range n.all() {
 		if c := l.Call(); c.Room == f.Room {
 			calls = append(calls, c)
@@ -238,7 +239,7 @@ func (n *testNode) Control(ctx context.Context, k control.Command) (control.Outc
 	l := n.lines[k.Call]
 	n.mu.Unlock()
 	if l == nil {
-		return control.Outcome{}, control.ErrNoCall
+		return control.Outcome{}, callinfo.ErrNoCall
 	}
 	return l.session.Do(ctx, k)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/audiostream"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/recognizer"
 	"github.com/conclave-voice/conclave/callflow/socket"
@@ -205,8 +206,8 @@ func (s *Session) SetConfidential(on bool) {
 }
 
 // Changed notifies the application of the status of a call: its own, or one that it has dialled. It does not block.
-func (s *Session) Changed(c control.Call) { s.client.notifyStatus(c) }
+func (s *Session) Changed(c callinfo.Call) { s.client.notifyStatus(c) }
 
 func notNow(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", control.ErrNotNow, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", callinfo.ErrNotNow, fmt.Sprintf(format, args...))
 }

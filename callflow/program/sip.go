@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 )
@@ -69,7 +70,7 @@ func (s *Session) commandedRequest(verbs []verb.Verb) error {
 	if err := verb.Only(verbs, "in this command", "sip:request"); err != nil || len(verbs) != 1 {
 		return invalid(errors.New("it needs one sip:request"))
 	}
-	if s.line.Call().Status != control.Answered {
+	if s.line.Call().Status != callinfo.Answered {
 		return notNow("the call has not been answered")
 	}
 	if s.requests.Add(1) > maxRequests {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 )
@@ -62,7 +63,7 @@ func (s *Session) split(k control.Command) error {
 	return nil
 }
 
-func (s *Session) releaseCallee(callee control.Call, next continuation, caller control.Command) (err error) {
+func (s *Session) releaseCallee(callee callinfo.Call, next continuation, caller control.Command) (err error) {
 	if next.Hook.URL != "" {
 		if next.Verbs, err = s.client.request(s.ctx, sessionRedirect, next.Hook, Facts(callee)); err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -12,7 +13,7 @@ import (
 // Steering is the call-control state of a call. It is part of the call's checkpoint, and travels with a call that another node is to
 // make. Its JSON is the format between nodes.
 type Steering struct {
-	Known       store.CallID        `json:"Known,omitempty"` // see control.Call
+	Known       store.CallID        `json:"Known,omitempty"` // see callinfo.Call
 	Parent      store.CallID        `json:"Parent,omitempty"`
 	Application store.ApplicationID `json:"Application,omitempty"`
 	Program     *State              `json:"Program,omitempty"`    // nil if no verbs run
@@ -27,15 +28,10 @@ type Steering struct {
 	TimeLimit   time.Duration       `json:"TimeLimit,omitempty"` // from the answer
 	Ignored     []string            `json:"Ignored,omitempty"`   // as in control.Order, until it is in the trace
 
-	Payload  control.Payload  `json:"Payload,omitzero"`
-	Response control.Response `json:"Response,omitzero"`
-	Watched  bool             `json:"Watched,omitempty"` // another node that has asked for the call wants its responses
-	Capture  *Capture         `json:"Capture,omitempty"`
-
-	// Name is the display name for an outbound call, unless that is anonymous, and Headers are for its INVITE. They reach other nodes
-	// as part of identity.Presentation.
-	Name    string         `json:"-"`
-	Headers []store.Header `json:"-"`
+	Payload  callinfo.Payload  `json:"Payload,omitzero"`
+	Response callinfo.Response `json:"Response,omitzero"`
+	Watched  bool              `json:"Watched,omitempty"` // another node that has asked for the call wants its responses
+	Capture  *Capture          `json:"Capture,omitempty"`
 
 	// The following fields are for a call that an application makes.
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/verb"
 )
@@ -170,7 +171,7 @@ func (t *transcription) setForParent(v *verb.Transcribe) {
 // tellParent sends a result to the parent. If that no longer wants any, the transcription ends.
 func (t *transcription) tellParent(ctx context.Context, data object) ([]verb.Verb, error) {
 	_, err := t.askParent(ctx, control.Transcribed, data)
-	if errors.Is(err, control.ErrNotNow) {
+	if errors.Is(err, callinfo.ErrNotNow) {
 		t.change(func(*State) { t.setForParent(nil) })
 		return nil, nil
 	}

@@ -11,10 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/gate"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -25,7 +23,7 @@ var ErrReferNumbers = errors.New("the application may not refer calls to telepho
 
 // Referral is a customer application's request that the peer call somebody. A carrier charges us for that call, and we do not see it.
 // So a number needs the operator's permission, and is authorized like an outbound call. Every referral has a usage record.
-// Where the peer must not make the call, the error is a program.DialInstead.
+// Where the peer must not make the call, the error is a dialplan.DialInstead.
 type Referral struct {
 	service *Service
 	app     store.Program
@@ -108,7 +106,7 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 		err = ErrReferNumbers
 	}
 	if err == nil && r.staysInside(target) && !fault.Planted(fault.ReferralDialled) {
-		return nil, contact, program.DialInstead{Target: dialTarget(target)}
+		return nil, contact, dialplan.DialInstead{Target: target}
 	}
 	if err == nil {
 		contact, err = signaling.ReadContact(r.uriOf(target))
@@ -128,16 +126,6 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 // a telephone number.
 func (r *Referral) staysInside(t dialplan.Target) bool {
 	return r.inside || t.Kind == dialplan.Group || t.Kind == dialplan.SIPUser && dialplan.Address{User: t.Name}.Number() != ""
-}
-
-func dialTarget(t dialplan.Target) verb.Target {
-	switch {
-	case t.IsNumber():
-		return verb.Target{Type: "phone", Number: t.CallerID()}
-	case t.Kind == dialplan.SIPHost:
-		return verb.Target{Type: "sip", SIPURI: t.URI}
-	}
-	return verb.Target{Type: "user", Name: t.AddressName()}
 }
 
 // uriOf returns the URI that the peer is to call. Our own users and numbers are at this node, so that no carrier is needed for them.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/conclave-voice/conclave/callflow/forwarding"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/fault"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -20,10 +20,10 @@ type Trail interface {
 // fields returns the user's settings under their names in the API.
 func (s *session) fields() map[string]string {
 	settings, customer := s.app.settings, s.call.Number.CustomerID
-	to := func(when forwarding.Condition) string { return settings.Destination(customer, s.user, when) }
+	to := func(when dialplan.ForwardCondition) string { return settings.Destination(customer, s.user, when) }
 	return map[string]string{
-		"always": to(forwarding.Always), "busy": to(forwarding.Busy), "noAnswer": to(forwarding.NoAnswer),
-		"unregistered": to(forwarding.Unregistered), "doNotDisturb": strconv.FormatBool(settings.DoNotDisturb(customer, s.user)),
+		"always": to(dialplan.ForwardAlways), "busy": to(dialplan.ForwardBusy), "noAnswer": to(dialplan.ForwardNoAnswer),
+		"unregistered": to(dialplan.ForwardUnregistered), "doNotDisturb": strconv.FormatBool(settings.DoNotDisturb(customer, s.user)),
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/ivr"
@@ -16,13 +17,13 @@ import (
 
 // switches are the features that turn a forwarding on or off.
 var switches = map[store.Feature]struct {
-	when forwarding.Condition
+	when dialplan.ForwardCondition
 	on   bool
 }{
-	store.FeatureForwardAlways: {forwarding.Always, true}, store.FeatureForwardAlwaysOff: {forwarding.Always, false},
-	store.FeatureForwardBusy: {forwarding.Busy, true}, store.FeatureForwardBusyOff: {forwarding.Busy, false},
-	store.FeatureForwardNoAnswer: {forwarding.NoAnswer, true}, store.FeatureForwardNoAnswerOff: {forwarding.NoAnswer, false},
-	store.FeatureForwardUnregistered: {forwarding.Unregistered, true}, store.FeatureForwardUnregisteredOff: {forwarding.Unregistered, false},
+	store.FeatureForwardAlways: {dialplan.ForwardAlways, true}, store.FeatureForwardAlwaysOff: {dialplan.ForwardAlways, false},
+	store.FeatureForwardBusy: {dialplan.ForwardBusy, true}, store.FeatureForwardBusyOff: {dialplan.ForwardBusy, false},
+	store.FeatureForwardNoAnswer: {dialplan.ForwardNoAnswer, true}, store.FeatureForwardNoAnswerOff: {dialplan.ForwardNoAnswer, false},
+	store.FeatureForwardUnregistered: {dialplan.ForwardUnregistered, true}, store.FeatureForwardUnregisteredOff: {dialplan.ForwardUnregistered, false},
 }
 
 // Application is a call.Factory.

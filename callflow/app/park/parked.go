@@ -7,7 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -69,11 +69,11 @@ func (p *parked) publish() {
 	})
 }
 
-func (p *parked) Describe(v *control.Call) {
+func (p *parked) Describe(v *callinfo.Call) {
 	v.Slot, _ = strconv.Atoi(p.call.Number.Feature.Argument) // the dial plan allows one digit
 	v.Remote, v.RemoteName = p.state.Number, p.state.Name
 	if other := hairpin.Other(p.call); other != nil && other.Live() != nil {
-		v.Bridge = control.BridgeOf(*other.Live())
+		v.Bridge = callinfo.BridgeOf(*other.Live())
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -77,8 +78,8 @@ func (q *queues) claimed(k control.Command) *Absentee {
 
 // callAbsentee calls an absentee back, once. It keeps its place if a limit prevents the call for now.
 func (a *Application) callAbsentee(ctx context.Context, absent *Absentee, k control.Command) (o control.Outcome, err error) {
-	if k.By == "" && !mayCommand(k, &control.Call{Account: absent.Account}) || !a.removeAbsentee(absent.Place.Call) {
-		return o, control.ErrNoCall
+	if k.By == "" && !mayCommand(k, &callinfo.Call{Account: absent.Account}) || !a.removeAbsentee(absent.Place.Call) {
+		return o, callinfo.ErrNoCall
 	}
 	if k.Room == nil {
 		o.Call, err = a.originate(ctx, control.Order{

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -32,7 +33,7 @@ type Config struct {
 	// Sessions configures the interpreter. New fills in its Board.
 	Sessions interp.Config
 	// VoiceMail sends a message that a caller has left. It may be nil.
-	VoiceMail func(ctx context.Context, of control.Call, to string, wav []byte) error
+	VoiceMail func(ctx context.Context, of callinfo.Call, to string, wav []byte) error
 
 	// Cluster reaches the calls of other nodes. It is nil outside a cluster, and so is Enabled.
 	Cluster control.Cluster
@@ -88,8 +89,8 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	return call.Acceptance{App: verbs{controller: ctl}, EarlyMedia: true}, nil
 }
 
-func payloadOf(app store.Program, invite control.Invite) control.Payload {
-	p := control.Payload{Dialect: app.Dialect, From: invite.From, To: invite.To}
+func payloadOf(app store.Program, invite callinfo.Invite) callinfo.Payload {
+	p := callinfo.Payload{Dialect: app.Dialect, From: invite.From, To: invite.To}
 	if invite.Source.IsValid() {
 		p.Source = invite.Source.Addr().String()
 	}
@@ -125,13 +126,6 @@ func (a *Application) ExtendRestored(c *call.Call, cp *call.Checkpoint) error {
 	return err
 }
 
-// ExtendOutbound gives a call that a customer application makes its controller.
-func (a *Application) ExtendOutbound(c *call.Call, in *outbound.Invitation) {
-	if in.Steering != nil {
-		a.controllerOf(c).load(*in.Steering)
-	}
-}
-
 // Adopt takes over a checkpoint if it is that of an absentee or of a conference's audio stream.
 func (a *Application) Adopt(cp *call.Checkpoint) bool {
 	var saved Saved
@@ -158,4 +152,4 @@ func (a *Application) Lost(id store.CallID) {
 // Stop hands the audio streams of conferences over to other nodes, or ends them. It does not wait.
 func (a *Application) Stop() { a.followers.stop() }
 
-func notNow(why string) error { return fmt.Errorf("%w: %s", control.ErrNotNow, why) }
+func notNow(why string) error { return fmt.Errorf("%w: %s", callinfo.ErrNotNow, why) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	interp "github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/conference"
@@ -15,7 +16,7 @@ import (
 var _ control.Here = (*Application)(nil)
 
 // Live returns the calls of this node that pass a filter.
-func (a *Application) Live(_ context.Context, f control.Filter) ([]control.Call, error) {
+func (a *Application) Live(_ context.Context, f callinfo.Filter) ([]callinfo.Call, error) {
 	return a.node.Calls.Live(f), nil
 }
 
@@ -23,10 +24,10 @@ func (a *Application) Live(_ context.Context, f control.Filter) ([]control.Call,
 func (a *Application) Control(ctx context.Context, k control.Command) (control.Outcome, error) {
 	execute := a.executorOf(ctx, k)
 	if execute == nil {
-		if o, err := a.done.Recall(k.Key); k.Key == "" || !errors.Is(err, control.ErrUnsure) {
+		if o, err := a.done.Recall(k.Key); k.Key == "" || !errors.Is(err, callinfo.ErrUnsure) {
 			return o, err
 		}
-		execute = func() (control.Outcome, error) { return control.Outcome{}, control.ErrNoCall }
+		execute = func() (control.Outcome, error) { return control.Outcome{}, callinfo.ErrNoCall }
 	}
 	return a.done.Once(ctx, k.Key, a.node.Clock.Now(), execute)
 }
@@ -51,21 +52,21 @@ func (a *Application) executorOf(ctx context.Context, k control.Command) func() 
 	if absent := a.queues.claimed(k); absent != nil {
 		return func() (control.Outcome, error) { return a.callAbsentee(ctx, absent, k) }
 	}
-	calls := a.node.Calls.Matching(control.Filter{Scope: k.Scope, Account: k.Account, Call: k.Call})
+	calls := a.node.Calls.Matching(callinfo.Filter{Scope: k.Scope, Account: k.Account, Call: k.Call})
 	if len(calls) == 0 {
 		return nil
 	}
-	answered := slices.IndexFunc(calls, func(c *call.Call) bool { return c.Live().Status == control.Answered }) // of a fork
+	answered := slices.IndexFunc(calls, func(c *call.Call) bool { return c.Live().Status == callinfo.Answered }) // of a fork
 	return func() (control.Outcome, error) { return a.execute(ctx, calls[max(0, answered)], k) }
 }
 
 // mayCommand reports whether another call's verbs may send a command to a call.
-func mayCommand(k control.Command, c *control.Call) bool {
+func mayCommand(k control.Command, c *callinfo.Call) bool {
 	switch k.Verb {
 	case control.Claim:
 		return k.Room != nil && conference.PolicyOf(*k.Room).AppControlled && k.Room.AccountID == c.Account
 	case control.Deflect, control.Refer: // by the other party of its bridge
-		return k.Room != nil && k.Room.ID == control.BridgeOf(*c)
+		return k.Room != nil && k.Room.ID == callinfo.BridgeOf(*c)
 	case control.Ask, control.AskHold, control.Referred, control.Transcribed:
 		return true
 	case control.Enter, control.Open:
@@ -85,7 +86,7 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	if o, handled, err := (officeCommand{a, c, *live, k}).execute(ctx); handled {
 		return o, err
 	}
-	if live.Direction == call.Outbound && live.Status == control.Ringing {
+	if live.Direction == call.Outbound && live.Status == callinfo.Ringing {
 		if k.Verb != control.End {
 			return o, notNow("it still rings")
 		}
@@ -102,10 +103,10 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	if err == nil {
 		o, err = ctl.session.Do(ctx, k)
 	}
-	failedOver := call.IsClosed(c.Done()) && c.Live().Status != control.Ended
+	failedOver := call.IsClosed(c.Done()) && c.Live().Status != callinfo.Ended
 	switch o.Call = live.Known; {
 	case errors.Is(err, interp.ErrEnded) && (k.Verb != control.End || failedOver):
-		return o, control.ErrNoCall
+		return o, callinfo.ErrNoCall
 	case errors.Is(err, interp.ErrEnded):
 		return o, nil
 	case err == nil && k.Key != "":
@@ -132,7 +133,7 @@ func (a *Application) Made(_ context.Context, key control.Key) (control.Outcome,
 func (a *Application) recall(keys []control.Key, id store.CallID) {
 	outcome := func() (control.Outcome, error) { return control.Outcome{Call: id}, nil }
 	for _, key := range keys {
-		if _, err := a.done.Recall(key); errors.Is(err, control.ErrNoCall) {
+		if _, err := a.done.Recall(key); errors.Is(err, callinfo.ErrNoCall) {
 			_, _ = a.done.Once(context.Background(), key, a.node.Clock.Now(), outcome) // cannot fail
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/member"
 	interp "github.com/conclave-voice/conclave/callflow/program"
@@ -182,7 +183,7 @@ func (ctl *controller) SaveCompact() any {
 	return Saved{Steering: s}
 }
 
-func (ctl *controller) Describe(v *control.Call) {
+func (ctl *controller) Describe(v *callinfo.Call) {
 	s := &ctl.state
 	v.Payload, v.Response, v.Stream = s.Payload, s.Response, ctl.session.StreamHost()
 	if v.Known, v.Parent, v.Application, v.Tag = cmp.Or(s.Known, v.ID), s.Parent, s.Application, s.Member; ctl.waits() {

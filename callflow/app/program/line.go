@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/events"
 	interp "github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -41,10 +41,10 @@ func (l line) ifAudible(f func() error) error {
 	})
 }
 
-func (l line) Call() control.Call { return *l.call.Live() }
+func (l line) Call() callinfo.Call { return *l.call.Live() }
 
 // Invite is set before the call begins.
-func (l line) Invite() control.Invite { return *cmp.Or(l.call.Party.Invite, &control.Invite{}) }
+func (l line) Invite() callinfo.Invite { return *cmp.Or(l.call.Party.Invite, &callinfo.Invite{}) }
 
 // Language does not change during a controlled call.
 func (l line) Language() string { return l.call.Number.Language }

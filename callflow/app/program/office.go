@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -28,20 +29,21 @@ const (
 type officeCommand struct {
 	app  *Application
 	call *call.Call
-	live control.Call
+	live callinfo.Call
 	control.Command
 }
 
 // execute returns false if the command is left to the call's verbs.
 func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled bool, err error) {
-	rings := k.live.Direction == call.Outbound && k.live.Status == control.Ringing
+	rings := k.live.Direction == call.Outbound && k.live.Status == callinfo.Ringing
 	switch handled = true; {
 	case (k.Verb == control.Answer || k.Verb == control.Deflect) && rings && !k.mayActFor(ctx, k.live.User):
 		err = errOthersPhone
 	case k.Verb == control.Answer && rings:
 		err = outbound.AnswerPhone(ctx, k.call)
 	case k.Verb == control.Deflect && rings:
-		err = outbound.Deflector{Dialer: k.app.config.Dialer}.DeflectPhone(ctx, k.call, k.To, k.By+k.Text)
+		to := outbound.DeflectionTarget{Type: k.To.Type, Number: k.To.Number, Name: k.To.Name, SIPURI: k.To.SIPURI}
+		err = outbound.Deflector{Dialer: k.app.config.Dialer}.DeflectPhone(ctx, k.call, to, k.By+k.Text)
 	case k.Verb == control.Deflect:
 		handled, err = k.deflectCaller(ctx)
 	case k.Verb == control.Park:
@@ -82,20 +84,20 @@ func (k officeCommand) mayActFor(ctx context.Context, name string) bool {
 }
 
 // peer returns the other party's call, or the zero value.
-func (k officeCommand) peer(ctx context.Context) (control.Call, error) {
-	peers, whole := k.app.Board().Peers(ctx, store.Scope{CustomerID: k.live.Customer}, []control.Call{k.live})
+func (k officeCommand) peer(ctx context.Context) (callinfo.Call, error) {
+	peers, whole := k.app.Board().Peers(ctx, store.Scope{CustomerID: k.live.Customer}, []callinfo.Call{k.live})
 	peer, found := peers[k.live.ID]
 	if !found && !whole {
-		return peer, control.ErrUnsure
+		return peer, callinfo.ErrUnsure
 	}
 	return peer, nil
 }
 
 // tellPeer sends a command to the other party's call.
-func (k officeCommand) tellPeer(ctx context.Context, peer control.Call, next control.Command) (control.Outcome, error) {
+func (k officeCommand) tellPeer(ctx context.Context, peer callinfo.Call, next control.Command) (control.Outcome, error) {
 	next.Call, next.From, next.Room = peer.ID, k.live.ID, &store.Room{ID: k.live.Room}
 	o, err := k.app.Board().Do(ctx, next)
-	if errors.Is(err, control.ErrNoCall) { // to the board it would mean that the command's own call is not at this node
+	if errors.Is(err, callinfo.ErrNoCall) { // to the board it would mean that the command's own call is not at this node
 		err = notNow("the other party has gone")
 	}
 	return o, err
@@ -106,9 +108,9 @@ func (k officeCommand) deflectCaller(ctx context.Context) (handled bool, err err
 	peer, err := k.peer(ctx)
 	switch {
 	case err != nil:
-	case peer.User != "" && peer.Status == control.Ringing && !peer.Pair && k.mayActFor(ctx, peer.User):
+	case peer.User != "" && peer.Status == callinfo.Ringing && !peer.Pair && k.mayActFor(ctx, peer.User):
 		_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Deflect, To: k.To, Text: k.By})
-	case k.live.Status != control.Ringing:
+	case k.live.Status != callinfo.Ringing:
 		err = notNow("the call has been answered; transfer it instead")
 	default:
 		return false, nil
@@ -208,7 +210,7 @@ func (k officeCommand) refer(ctx context.Context) (status int, err error) {
 		return nil
 	})
 	if errors.Is(err, call.ErrEnded) {
-		return 0, control.ErrNoCall
+		return 0, callinfo.ErrNoCall
 	} else if err != nil || k.On {
 		return 0, err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -23,10 +24,10 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 	state.Choose(r.To)
 	in := outbound.Invitation{
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
-		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel, Steering: &state,
+		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel,
+		App:     appState(&state, call.Readable(r.Name), r.Headers),
 		Waiting: outbound.Waiting{RingTime: c.Node.RingTime, Progress: call.Progress(c)},
 	}
-	state.Name, state.Headers = call.Readable(r.Name), r.Headers
 	state.Payload, state.Capture, state.Watched = r.Payload, r.Capture, r.Watched
 	state.Payload.From, state.Payload.To = call.Readable(r.Payload.From), call.Readable(r.Payload.To) // they go into checkpoints
 	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Number.Language
@@ -94,8 +95,8 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 	}
 	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
 	state.Choose(o.To)
-	state.Payload = control.Payload{Dialect: app.Dialect, From: call.Readable(o.From), To: call.Readable(o.To.String())}
-	if state.Name, state.Headers = o.Name, o.Headers; o.Key != "" {
+	state.Payload = callinfo.Payload{Dialect: app.Dialect, From: call.Readable(o.From), To: call.Readable(o.To.String())}
+	if o.Key != "" {
 		state.Keys = []control.Key{o.Key}
 	}
 	if o.Room == nil {
@@ -106,7 +107,8 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 	wanted, giveUp := context.WithCancel(context.Background())
 	timeout := a.node.Clock.AfterFunc(cmp.Or(o.Rings, outbound.RingTimeout+outbound.JoinTimeout), giveUp)
 	in := outbound.Invitation{
-		Room: *o.Room, Origin: dialplan.FromAPI, To: destinationOf(o.To), Shown: o.From, By: o.By, Over: wanted.Done(), Steering: &state,
+		Room: *o.Room, Origin: dialplan.FromAPI, To: destinationOf(o.To), Shown: o.From, By: o.By, Over: wanted.Done(),
+		App: appState(&state, o.Name, o.Headers),
 	}
 	in.Room.Forward.Trusted = app.Trusted
 	if o.Inviter != "" {
@@ -176,7 +178,7 @@ func (a *Application) reportPlaced(
 		return func(store.Ending) {}, func() {}
 	}
 	id := state.Known
-	placed := interp.NewPlaced(&a.config.Sessions, app, *state.Program, control.Call{
+	placed := interp.NewPlaced(&a.config.Sessions, app, *state.Program, callinfo.Call{
 		Known: id, Customer: o.Account.CustomerID, Account: o.Account.ID, Application: app.ID, Direction: call.Outbound,
 		From: o.From, To: o.To.String(), Name: o.Name, Payload: state.Payload,
 	})

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -17,7 +18,7 @@ const watchTimeout = 10 * time.Minute
 type watches struct{ byCall sync.Map }
 
 // responder gets the responses to a call. It must not wait.
-type responder func(store.CallID, control.Response)
+type responder func(store.CallID, callinfo.Response)
 
 // watch passes the responses to a call on until stop is called.
 func (a *Application) watch(id store.CallID, r responder) (stop func()) {
@@ -38,7 +39,7 @@ func (w *watches) of(id store.CallID) responder {
 
 // executorOf is Application.executorOf for a Progress command.
 func (w *watches) executorOf(k control.Command) func() (control.Outcome, error) {
-	var response control.Response
+	var response callinfo.Response
 	r := w.of(k.Call)
 	if r == nil || json.Unmarshal(k.Data, &response) != nil {
 		return nil
@@ -50,7 +51,7 @@ func (w *watches) executorOf(k control.Command) func() (control.Outcome, error) 
 }
 
 // responded records a response to the call's INVITE, and passes it to the node that watches the call. It does not wait.
-func (ctl *controller) responded(response control.Response) {
+func (ctl *controller) responded(response callinfo.Response) {
 	a, c, id := ctl.app, ctl.call, ctl.state.Known
 	ctl.state.Response = response
 	c.Publish()

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 )
 
@@ -12,6 +12,6 @@ import (
 func TestCommandDataFormat(t *testing.T) {
 	wiretest.Check(t, "testdata/commands.golden", map[string]reflect.Type{
 		"reattend": reflect.TypeFor[SavedStream](),
-		"progress": reflect.TypeFor[control.Response](),
+		"progress": reflect.TypeFor[callinfo.Response](),
 	})
 }

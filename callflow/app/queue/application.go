@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
@@ -18,14 +19,15 @@ type Application struct {
 	node       *call.Node
 	dialer     *outbound.Dialer
 	directory  directory.Directory
+	groups     *groups.State
 	dispatcher *dispatcher
 
 	admitting sync.Mutex // makes counting the callers and adding one a single step
 }
 
-// New returns the application. The dialer must have its Groups. Call Run.
-func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory) *Application {
-	return &Application{node: node, dialer: dialer, directory: names, dispatcher: newDispatcher(node, names, dialer.Groups)}
+// New returns the application. Call Run.
+func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory, state *groups.State) *Application {
+	return &Application{node: node, dialer: dialer, directory: names, groups: state, dispatcher: newDispatcher(node, names, state)}
 }
 
 // Run offers the node's waiting callers to agents until ctx is done.
@@ -46,7 +48,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 
 	a.admitting.Lock()
 	defer a.admitting.Unlock()
-	ahead := len(a.dialer.Groups.Waiting(queue))
+	ahead := len(a.groups.Waiting(queue))
 	if ahead >= queue.MostWaiting() {
 		return call.Acceptance{}, &call.Rejection{Status: 486, Cause: store.CauseBusy, Step: "queue", Detail: "the queue is full"}
 	}

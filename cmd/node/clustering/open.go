@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -71,7 +71,7 @@ func codes() rpc.Codes {
 	list["not-found"], list["invalid"], list["no-quorum"] = store.ErrNotFound, store.ErrInvalid, raftgroup.ErrNoQuorum
 	list["not-now"], list["no-funds"] = membership.ErrNotNow, store.ErrInsufficientFunds
 	list["outage"] = billing.ErrOutage
-	list["no-call"], list["call-not-now"], list["call-unsure"] = control.ErrNoCall, control.ErrNotNow, control.ErrUnsure
+	list["no-call"], list["call-not-now"], list["call-unsure"] = callinfo.ErrNoCall, callinfo.ErrNotNow, callinfo.ErrUnsure
 	return list
 }
 

@@ -70,7 +70,7 @@ func (c *Cluster) ServeRecordings(archive peers.Archive) {
 
 // ShareCalls lets other nodes list and control this node's calls.
 func (c *Cluster) ShareCalls(local control.Node) {
-	peers.ServeControl(c.server, local, c.users.MayControl)
+	control.Serve(c.server, local, c.users.MayControl)
 }
 
 // ShareClients lets calls reach the applications that have connected to other nodes.
@@ -80,7 +80,7 @@ func (c *Cluster) ShareClients(hub *tunnel.Hub) {
 
 // Switchboards reaches the calls of other nodes.
 func (c *Cluster) Switchboards() control.Cluster {
-	return peers.CallControl{Topology: c.Map, Client: c.client, Group: c.group}
+	return control.Remote{Topology: c.Map, Client: c.client, Group: c.group}
 }
 
 // ShareEvents connects a hub to the cluster. Config.Events must be its Applied.

@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/park"
 	"github.com/conclave-voice/conclave/callflow/app/pickup"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/standby"
@@ -78,7 +79,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.Office().ServePhones(nil)
 	new(park.Application).Join(park.Cluster{}, c.server)
 	new(pickup.Application).Join(pickup.Cluster{}, c.server)
-	c.Office().ServeClips(nil)
+	clips.Serve(c.server, nil)
 
 	types := map[string]reflect.Type{}
 	for method, s := range c.server.Signatures() {

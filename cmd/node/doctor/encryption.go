@@ -6,7 +6,7 @@ import (
 	"net"
 
 	"github.com/conclave-voice/conclave/api"
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certs"
@@ -44,7 +44,7 @@ func encryption(ctx context.Context, p *patient) {
 
 // trySIPOverTLS does the handshake with the node at an RPC address, for a node that does not run yet.
 func (p *patient) trySIPOverTLS(ctx context.Context, bundle *certs.Bundle, node certs.Identity, address string, dialer *net.Dialer) {
-	name := callflow.NodeName(store.Place{Site: node.Site, Node: node.Node})
+	name := focus.NodeName(store.Place{Site: node.Site, Node: node.Node})
 	report, err := clustering.AskEncryption(ctx, bundle, node, address, dialer)
 	if err != nil {
 		p.add("encryption", Warning, "upgrade that node", "calls to node %s may not be encrypted: %v", name, err)

@@ -12,7 +12,7 @@ func (s *System) addGroups() {
 	core := s.config.Core
 	s.Groups = groups.New(s.State, s.Activity, core.Node.Clock)
 	core.Dialer.Groups = s.Groups
-	queues := queue.New(core.Node, core.Dialer, core.Directory)
+	queues := queue.New(core.Node, core.Dialer, core.Directory, s.Groups)
 	core.Register(store.ApplicationQueue, queues)
 	core.Register(store.ApplicationAgents, agentcodes.Application{Groups: s.Groups, Directory: core.Directory})
 	s.background(queues.Run)

@@ -33,5 +33,6 @@ func (s *System) addMessages() {
 	}
 	messages := messaging.New(c)
 	core.Handle("MESSAGE", messages.Serve)
+	core.Node.InDialog.Message = messaging.NewInCall(core.Members).Serve
 	s.background(messages.Run)
 }

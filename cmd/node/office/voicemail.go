@@ -30,7 +30,8 @@ func (s *System) addVoiceMail() {
 	clock, logger := core.Node.Clock, core.Node.Logger.ResetNamed("voicemail")
 	audio := &clips.Store{Dir: filepath.Join(c.DataDir, voiceMailDir), Self: core.Node.Place, MinFree: c.VoiceMail.MinFree}
 	if c.Peers != nil {
-		audio.Peers = c.Peers.ServeClips(audio)
+		audio.Peers = clips.Remote{Topology: c.Peers.Topology, Client: c.Peers.Client}
+		clips.Serve(c.Peers.Server, audio)
 	}
 	emailer := mailbox.NewEmailer(mailbox.EmailConfig{User: core.Directory.User, Send: c.VoiceMail.Email, Clock: clock, Logger: logger})
 	transcriber := mailbox.NewTranscriber(c.VoiceMail.Recognizer, emailer.Queue)

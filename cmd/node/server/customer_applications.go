@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/audiostream"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/sounds"
@@ -59,7 +59,7 @@ func (n *Node) programs(s settings) program.Config {
 }
 
 // sendVoiceMail e-mails the message of the verb voicemail.
-func (n *Node) sendVoiceMail(ctx context.Context, call control.Call, to string, wav []byte) error {
+func (n *Node) sendVoiceMail(ctx context.Context, call callinfo.Call, to string, wav []byte) error {
 	text := fmt.Sprintf("%s has called %s at %s UTC, and left the message that is attached.\n",
 		call.From, call.To, call.StartedAt.Format(time.DateTime))
 	return n.emailMessage(ctx, mailbox.Email{Customer: call.Customer, To: to, Subject: "Voice mail from " + call.From, Text: text, WAV: wav})

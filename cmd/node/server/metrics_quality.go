@@ -3,12 +3,12 @@ package server
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/mediastats"
 )
 
 // stayGrades collects how good the media of ended stays was.
 type stayGrades struct {
-	grades func() map[callflow.Grade]callflow.Grades
+	grades func() map[mediastats.Grade]mediastats.Grades
 }
 
 var gradesDesc = prometheus.NewDesc("conclave_stay_mos",

@@ -1,4 +1,4 @@
-package control
+package callinfo
 
 import (
 	"net/netip"
