@@ -24,11 +24,8 @@ var arrows = map[string][]string{
 	"cluster":    {},
 	"media":      {},
 	"store":      {},
-	"fault":      {},
-	"contain":    {"fault"},
-	"quota":      {},
+	"internal":   {},
 	"version":    {},
-	"isolate":    {"quota"},
 	// These drive the program from outside: processes, SIP, SQL, the network.
 	"testenv":  {},
 	"chaos":    {"testenv"},
@@ -39,7 +36,7 @@ var arrows = map[string][]string{
 // The folders of the product may also import these small packages.
 var (
 	product   = []string{"cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
-	utilities = []string{"fault", "contain", "quota", "isolate", "version"}
+	utilities = []string{"internal", "version"}
 )
 
 // exceptions are single packages that may import more, folders or single packages of them;

@@ -14,7 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/store"
 )
 

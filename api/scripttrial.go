@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/script"
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 )
 
 // scriptTrial has the variables with which a script is checked.

@@ -23,7 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/callflow/events"
-	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/store"
 )
 

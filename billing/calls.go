@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // A call to the outside is a stay, too: first of the call alone, and then of the called person in a

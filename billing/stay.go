@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // extendTime bounds one attempt to reserve more. Tick takes no longer, and the pause

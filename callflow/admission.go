@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 
 	"github.com/conclave-voice/conclave/callflow/concurrency"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // senderOf returns whose share of the node a new call uses under overload: the customer of its login or its number, or else its trunk.

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
 )

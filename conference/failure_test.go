@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -3,7 +3,7 @@ package conference
 import (
 	"cmp"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/media/video/selection"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/store"

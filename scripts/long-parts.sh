@@ -48,7 +48,7 @@ step_node() {
 
 step_packages() {
 	say "planted faults"
-	run_raced -tags faults ./fault
+	run_raced -tags faults ./internal/fault
 }
 
 step_release() {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/store/money"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Place is where something runs.

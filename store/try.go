@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 )
 
 // Try runs a write. One that panics would do so each time: it is refused for good, with

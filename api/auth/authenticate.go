@@ -11,7 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -11,7 +11,7 @@ import (
 	"image/png"
 	"time"
 
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 )
 
 // The limits of an uploaded image.

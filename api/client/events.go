@@ -12,7 +12,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/internal/socket"
 )
 
 // maxEvent bounds a message, in bytes.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/events"
-	"github.com/conclave-voice/conclave/callflow/socket"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/socket"
 )
 
 // maxReason is in characters. A close frame has room for 123 bytes (RFC 6455, section 5.5).

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // proxyHeaders are those that proxies add besides X-Forwarded-*, in canonical form.

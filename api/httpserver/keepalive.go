@@ -5,7 +5,7 @@ import (
 	"net"
 	"sync"
 
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

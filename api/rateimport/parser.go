@@ -5,7 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing/pricelist"
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 

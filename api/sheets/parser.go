@@ -3,7 +3,7 @@ package sheets
 import (
 	"time"
 
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 

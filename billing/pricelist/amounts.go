@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // No list of headings covers all that carriers call their fees. So a number in a column without a field may be money or a

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/conclave-voice/conclave/isolate"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

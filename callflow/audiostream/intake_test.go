@@ -13,9 +13,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
 	"github.com/conclave-voice/conclave/callflow/verb"
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/socket"
 )
 
 // streamOf runs a stream whose application sends these messages and then disconnects. It returns the stream's error.

@@ -21,8 +21,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
-	"github.com/conclave-voice/conclave/quota/ratelimit"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/signaling"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/signaling"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/turn"
-	"github.com/conclave-voice/conclave/quota"
-	"github.com/conclave-voice/conclave/quota/ratelimit"
+	"github.com/conclave-voice/conclave/internal/quota"
+	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Key names a request, so that it is carried out once however often it comes. The empty key names none.

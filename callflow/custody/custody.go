@@ -11,7 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/registry"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

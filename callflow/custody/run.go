@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

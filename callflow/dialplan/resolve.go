@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Refusals. ErrUnknown, ErrUntrusted and ErrNumberAtCarrier come together with store.ErrInvalid, as does a malformed destination.

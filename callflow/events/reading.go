@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

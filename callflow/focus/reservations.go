@@ -9,7 +9,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

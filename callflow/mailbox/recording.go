@@ -11,7 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/callflow/officestate"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/callflow/recognizer"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

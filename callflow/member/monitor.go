@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/focus"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

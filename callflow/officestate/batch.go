@@ -3,7 +3,7 @@ package officestate
 import (
 	"fmt"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Batch collects changes to different records of one State, in any of its tables. The zero value is empty.

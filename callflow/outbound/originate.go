@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Invite originates a call. It returns when the call is authorized; the call's trace has the rest. The errors are refusals, or the

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/quota/ratelimit"
+	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/store"
 )
 

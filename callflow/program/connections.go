@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
+	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/store"
 )
 

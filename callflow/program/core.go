@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/control"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

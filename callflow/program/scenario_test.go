@@ -24,8 +24,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/verb"
-	"github.com/conclave-voice/conclave/isolate"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -16,11 +16,11 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/recognizer"
-	"github.com/conclave-voice/conclave/callflow/socket"
 	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/callflow/verb"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
+	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/store"
 )
 

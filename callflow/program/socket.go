@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/socket"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/verb"
 	"github.com/conclave-voice/conclave/media/prompt"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // streams sends the call's audio to a WebSocket, for the verb listen or in the background. A call has one stream at a time.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
 	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/internal/socket"
 )
 
 // conn is what a socketPeer needs of a socket.Conn or a tunnel.Conn.

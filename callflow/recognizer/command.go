@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/media/soundfile"
-	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

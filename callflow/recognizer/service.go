@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/contain"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/internal/socket"
 )
 
 const (

@@ -3,7 +3,7 @@ package screening
 import (
 	"time"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 )
 
 // tasks owns the goroutines of an endpoint. They stop in two groups: calls first and I/O last, so that the last BYEs are answered.

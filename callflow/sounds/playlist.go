@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/media/prompt"
-	"github.com/conclave-voice/conclave/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

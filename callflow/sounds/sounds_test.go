@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )

@@ -15,7 +15,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )

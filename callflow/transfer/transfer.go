@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Refusal is why a transfer does not begin. Its JSON is the format between nodes.

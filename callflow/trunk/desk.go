@@ -16,7 +16,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/routing"
 	"github.com/conclave-voice/conclave/callflow/signaling"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 )
 

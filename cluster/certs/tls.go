@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Check returns an error unless the node is an acceptable TLS peer.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 const (

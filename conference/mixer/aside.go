@@ -1,6 +1,6 @@
 package mixer
 
-import "github.com/conclave-voice/conclave/fault"
+import "github.com/conclave-voice/conclave/internal/fault"
 
 // Talks aside: a port that one other alone hears. Its voice is never a part of the mix, nor of what is recorded.
 

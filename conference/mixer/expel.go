@@ -3,7 +3,7 @@ package mixer
 import (
 	"slices"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/warm"
 )
 

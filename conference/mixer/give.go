@@ -1,7 +1,7 @@
 package mixer
 
 import (
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/vector"
 )

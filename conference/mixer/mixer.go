@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/noise"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/vector"

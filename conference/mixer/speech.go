@@ -1,6 +1,6 @@
 package mixer
 
-import "github.com/conclave-voice/conclave/fault"
+import "github.com/conclave-voice/conclave/internal/fault"
 
 // SpeechRate is the sample rate of a SpeechTap, in Hz.
 const SpeechRate = 16000

@@ -1,6 +1,6 @@
 package roster
 
-import "github.com/conclave-voice/conclave/fault"
+import "github.com/conclave-voice/conclave/internal/fault"
 
 // Atomically runs several commands so that all take effect, or none. It tries them on a copy of the roster first, so they must change
 // nothing but the roster that they are given.

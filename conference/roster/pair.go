@@ -6,7 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // A bridge ends when either party hangs up. It waits for a party whose node has failed or is cut off, because that one may rejoin.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Party is one of the two parties of a bridge, as the other one knows it. It is in no event, because those are stored. Its JSON is the

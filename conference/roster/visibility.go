@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -23,7 +23,7 @@ import (
 	"github.com/pion/srtp/v3"
 	"github.com/pion/transport/v5/deadline"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 

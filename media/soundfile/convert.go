@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/isolate"
+	"github.com/conclave-voice/conclave/internal/isolate"
 )
 
 // Conversion says how a customer's file is made fit for callers.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/durable"
 	"github.com/conclave-voice/conclave/store/journal/retained"

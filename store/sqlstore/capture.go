@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/revision"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 

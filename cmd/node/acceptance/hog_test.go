@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/node"

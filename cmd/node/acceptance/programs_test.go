@@ -17,7 +17,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/socket"
+	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/presence"
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )

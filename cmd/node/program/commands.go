@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/manual"
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/version"
 )

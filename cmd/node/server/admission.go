@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing/lease"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"

@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/program"
 	"github.com/conclave-voice/conclave/callflow/sounds"
-	"github.com/conclave-voice/conclave/quota"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 

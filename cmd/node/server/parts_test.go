@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 )
 
 func TestPartsStopInReverseOrder(t *testing.T) {

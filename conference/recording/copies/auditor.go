@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/recording"
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 

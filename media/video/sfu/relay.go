@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/contain"
+	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/video"
 	"github.com/conclave-voice/conclave/media/video/stream"
 )

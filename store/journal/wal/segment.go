@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/conclave-voice/conclave/fault"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 const extension = ".segment"
