@@ -30,10 +30,10 @@ var sizes = map[string]struct{ files, lines int }{
 
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{
-	{`^callflow($|/)`, `^callflow/app/`, "only cmd/node knows the applications, and they do not know one another"},
+	{`^(callflow|sip|replication|office|jambonz)($|/)`, `^callflow/app/`, "only cmd/node knows the applications, and they do not know one another"},
 	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|program|browser|transfer)$)`,
 		"a call knows no conference, customer application or browser"},
-	{`^callflow/app/`, `^(callflow$|callflow/(signaling|leg)$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
+	{`^callflow/app/`, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
 		"an application sees neither SIP nor RTP"},
 	{`^callflow/(member|focus)$`, `^callflow/(outbound|program|browser|transfer)$`, "a conference membership is the same for every call"},
 	{`^api/(auth|sheets)$`, `^api$`, "the API uses these packages, and not the other way round"},
@@ -43,7 +43,7 @@ var forbiddenImports = []struct{ pkg, imports, why string }{
 // forbiddenCode are regular expressions for a package, and for source text that it must not have.
 var forbiddenCode = []struct{ pkg, code, why string }{
 	{`^callflow/app/`, `\.Leg\b`, "an application uses call.Call and member.Member, and not the leg"},
-	{`^callflow($|/)`, `\.Kept\(\)|(oom|Room\(\))\.(Pair|Made)\b`, "test a field of conference.Policy, and not the kind of room"},
+	{`^(callflow|sip|replication|office|jambonz)($|/)`, `\.Kept\(\)|(oom|Room\(\))\.(Pair|Made)\b`, "test a field of conference.Policy, and not the kind of room"},
 	{`^callflow/member$`, `\.\(\*?(\w+Seat|focusLeg)\)|case \*?\w+Seat\b`, "add a method to seat instead of testing its kind"},
 	{`^callflow/(call|member|focus|outbound|transfer|subscription|browser|app/.*)$`, `\.Application [!=]= store\.`,
 		"add an event or a method to the application instead of testing the kind of call"},
@@ -123,7 +123,7 @@ func TestLayersOfTheCallCore(t *testing.T) {
 
 func TestTypesOfCallflowStaySmall(t *testing.T) {
 	for _, dir := range packageDirs(t) {
-		if !matches(`^callflow($|/)`, dir) {
+		if !matches(`^(callflow|sip|replication|office|jambonz)($|/)`, dir) {
 			continue
 		}
 		structs, methods := map[string]*ast.StructType{}, map[string]int{}

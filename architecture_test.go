@@ -15,9 +15,10 @@ const module = "github.com/conclave-voice/conclave/"
 // arrows says which other folders at the root each folder may import. What is not
 // listed is forbidden; a folder may always import itself.
 var arrows = map[string][]string{
-	"cmd":        {"api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"api":        {"callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"callflow":   {"conference", "billing", "sites", "cluster", "media", "store"},
+	"cmd":        {"sip", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"api":        {"sip", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"callflow":   {"sip", "conference", "billing", "sites", "cluster", "media", "store"},
+	"sip":        {"cluster", "media", "store"},
 	"conference": {"cluster", "media", "store"},
 	"billing":    {"cluster", "media", "store"},
 	"sites":      {"cluster", "media", "store"},
@@ -35,7 +36,7 @@ var arrows = map[string][]string{
 
 // The folders of the product may also import these small packages.
 var (
-	product   = []string{"cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
+	product   = []string{"sip", "cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
 	utilities = []string{"internal", "version"}
 )
 

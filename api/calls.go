@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/ladder"
+	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/ladder"
+	"github.com/conclave-voice/conclave/sip/ladder"
 )
 
 // ladderView is what is known of a call's SIP messages. Who may not see the cluster from within, or by whom it

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/sip/screening"
 )
 
 // phoneSettings makes a request that returns a password, and checks that the user has it.

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/replaces"
-	"github.com/conclave-voice/conclave/callflow/screening"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/screening"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 

@@ -23,7 +23,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/callflow/turn"
@@ -32,6 +31,7 @@ import (
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/video/phone"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )

@@ -19,12 +19,12 @@ import (
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/replaces"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/subscription"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/callflow/videometer"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

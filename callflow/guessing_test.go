@@ -11,8 +11,8 @@ import (
 
 	"github.com/icholy/digest"
 
-	"github.com/conclave-voice/conclave/callflow/screening"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/screening"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/telephone"

@@ -8,9 +8,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/identity"
-	"github.com/conclave-voice/conclave/callflow/screening"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/sip/screening"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

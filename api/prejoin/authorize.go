@@ -12,7 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/accesscode"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
-	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
 

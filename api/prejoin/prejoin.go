@@ -13,7 +13,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/invitation"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
-	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )

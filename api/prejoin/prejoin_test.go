@@ -15,7 +15,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/joinlink"
-	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"
 )

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/conclave-voice/conclave/callflow/screening"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -19,10 +19,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

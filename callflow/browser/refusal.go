@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // refusalHeader carries a refusalCode, by which the page translates the refusal of its INVITE.

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/calllink"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

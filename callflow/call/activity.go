@@ -6,7 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // userDialog is the Part that keeps the call of a SIP user on Node.Activity. The call updates it directly, because another part may

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/sockets"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

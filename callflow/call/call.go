@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
 )
 

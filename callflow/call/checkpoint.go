@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/ladder"
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/sip/ladder"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/conclave-voice/conclave/callflow/ladder"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/ladder"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

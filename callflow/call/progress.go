@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // reminderInterval is between the provisional responses that keep proxies waiting for an answer (RFC 3261 section 13.3.1.1).

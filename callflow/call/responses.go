@@ -7,8 +7,8 @@ import (
 	"errors"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/ladder"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/ladder"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // emitsResponses makes dial emit Progressed and Responded. The latter leaves out repeated provisional responses, of which a peer can

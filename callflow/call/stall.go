@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/custody"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/ladder"
+	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
 )

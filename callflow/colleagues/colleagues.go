@@ -11,10 +11,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

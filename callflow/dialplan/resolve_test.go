@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/routing"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Alert sends a 180 with Alert-Info. It does not wait.

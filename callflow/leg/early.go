@@ -7,10 +7,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // An outbound leg has one media session, but may have several callees: the branches of a fork, and the carriers that were tried

@@ -3,7 +3,7 @@ package leg
 import (
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Idle does nothing about what happens to a leg. A simple application has it, and adds what it needs.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // ErrUnusableAnswer: the telephone has taken the call, but its answer to our offer cannot be used.

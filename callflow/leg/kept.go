@@ -3,9 +3,9 @@ package leg
 import (
 	"net/netip"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // State is what another node needs to go on with a leg. It encodes as JSON.

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // carrier answers every call, with G.711.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Who holds while more keys wait than there is room for leaves the application what it needs to take them.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Dial calls, and returns when the telephone has answered. The request has no offer: the leg makes it,

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/netip"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Replace answers an INVITE by which the endpoint continues its call. The application notices nothing. Once the offer is accepted,

@@ -9,7 +9,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // A leg's SRTP keys and its carrier's password are part of its state, which gets to the disks of the site. So they are sealed by a

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/focus"
-	"github.com/conclave-voice/conclave/callflow/ladder"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/ladder"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

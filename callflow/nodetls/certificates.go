@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/focus"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

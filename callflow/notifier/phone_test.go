@@ -16,7 +16,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // message is a SIP message with the first line, which is "" if there is none.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

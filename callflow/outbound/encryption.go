@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // errLeavesTLS refuses the redirect of an encrypted call.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // talkTimeout is how long a phone may take to begin ringing, and then to respond to the request to answer.

@@ -11,11 +11,11 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/video"
 	"github.com/conclave-voice/conclave/media/video/selection"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

@@ -3,8 +3,8 @@ package peers_test
 import (
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

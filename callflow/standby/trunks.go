@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

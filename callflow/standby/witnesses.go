@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // testimony is a node's answer about a site. It has durations, because clocks differ. Its JSON is the format between nodes.

@@ -8,8 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/conferenceinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/conferenceinfo"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Last digits of numbers. Whoever has another one answers, presses a key to join, and plays music.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Offered is the call.Event of a received REFER. A part that consumes it handles the REFER in place of this package, and must call

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // subscription sends the NOTIFYs of one REFER, in order. Any goroutine may use it.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/identity"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/identity"
 	"github.com/conclave-voice/conclave/callflow/routing"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 

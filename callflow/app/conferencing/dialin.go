@@ -10,10 +10,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/ivr"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/spokenname"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"
 )

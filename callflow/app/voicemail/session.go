@@ -9,9 +9,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/mailbox/menu"
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 
 	"github.com/conclave-voice/conclave/internal/fault"

@@ -14,8 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/mailbox"
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 const (

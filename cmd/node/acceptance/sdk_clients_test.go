@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/node"

@@ -11,7 +11,7 @@ import (
 
 // Torture messages, garbage, and many strange sources do not
 // stop the node; a caller gets through right after. What each message is answered
-// is tested in callflow/signaling.
+// is tested in sip/signaling.
 func TestTortureMessagesDoNotStopTheNode(t *testing.T) {
 	ctx := within(t, 90*time.Second)
 	n := startNode(t, ctx)

@@ -9,11 +9,11 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/peers"
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/media/link"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )

@@ -3,7 +3,7 @@ package server
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // carrierSignaling asks carriers, once the ports are bound.

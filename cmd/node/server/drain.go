@@ -3,10 +3,10 @@ package server
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/media/overload"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // drain refuses new calls or accepts them again. It does not block: evacuate does the rest.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/nodetls"
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // nodeCertificates authenticate other nodes at the SIP port; nil without a cluster.

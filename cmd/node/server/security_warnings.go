@@ -10,8 +10,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/conclave-voice/conclave/callflow/screening"
 	"github.com/conclave-voice/conclave/media/addresses"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
 	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // usualSIP and usualSIPTLS are the ports of RFC 3261.

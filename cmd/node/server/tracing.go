@@ -9,8 +9,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/capture"
 	"github.com/conclave-voice/conclave/callflow/tracing"
+	"github.com/conclave-voice/conclave/sip/capture"
 	"github.com/conclave-voice/conclave/version"
 )
 

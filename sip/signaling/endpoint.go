@@ -11,8 +11,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/callflow/sipdns"
 	"github.com/conclave-voice/conclave/cluster/stuck"
+	"github.com/conclave-voice/conclave/sip/sipdns"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"crypto/rand"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/signaling"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // Dial makes calls; a method of a signaling.Endpoint.

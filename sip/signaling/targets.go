@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/sipdns"
+	"github.com/conclave-voice/conclave/sip/sipdns"
 )
 
 const (
