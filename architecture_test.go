@@ -15,18 +15,19 @@ const module = "github.com/conclave-voice/conclave/"
 // arrows says which other folders at the root each folder may import. What is not
 // listed is forbidden; a folder may always import itself.
 var arrows = map[string][]string{
-	"cmd":        {"sip", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"api":        {"sip", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"callflow":   {"sip", "conference", "billing", "sites", "cluster", "media", "store"},
-	"sip":        {"cluster", "media", "store"},
-	"conference": {"cluster", "media", "store"},
-	"billing":    {"cluster", "media", "store"},
-	"sites":      {"cluster", "media", "store"},
-	"cluster":    {},
-	"media":      {},
-	"store":      {},
-	"internal":   {},
-	"version":    {},
+	"cmd":         {"replication", "sip", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"api":         {"replication", "sip", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"callflow":    {"replication", "sip", "conference", "billing", "sites", "cluster", "media", "store"},
+	"sip":         {"cluster", "media", "store"},
+	"replication": {"cluster", "store"},
+	"conference":  {"cluster", "media", "store"},
+	"billing":     {"cluster", "media", "store"},
+	"sites":       {"cluster", "media", "store"},
+	"cluster":     {},
+	"media":       {},
+	"store":       {},
+	"internal":    {},
+	"version":     {},
 	// These drive the program from outside: processes, SIP, SQL, the network.
 	"testenv":  {},
 	"chaos":    {"testenv"},
@@ -36,7 +37,7 @@ var arrows = map[string][]string{
 
 // The folders of the product may also import these small packages.
 var (
-	product   = []string{"sip", "cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
+	product   = []string{"replication", "sip", "cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
 	utilities = []string{"internal", "version"}
 )
 

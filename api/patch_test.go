@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/replication/officestate"
 )
 
 // Each edit has a field that is valid, and one that is refused. TestControl shows that a conference gets an edit as one command.

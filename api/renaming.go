@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/conclave-voice/conclave/callflow/forwarding"
-	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 

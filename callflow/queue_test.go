@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/app/agentcodes"
 	"github.com/conclave-voice/conclave/callflow/app/queue"
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -13,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/groups"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 )

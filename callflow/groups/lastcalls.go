@@ -8,7 +8,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/activity"
+	"github.com/conclave-voice/conclave/replication/activity"
 )
 
 // memory is how long the end of a user's last call is remembered at least.

@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/feed"
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
-	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/replication/feed"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 

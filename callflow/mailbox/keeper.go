@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
-	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 

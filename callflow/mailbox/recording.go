@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
-	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/replication/officestate"
 )
 
 const (

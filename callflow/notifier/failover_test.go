@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/media/addresses"
+	"github.com/conclave-voice/conclave/replication/officestate"
 )
 
 // staysOrdered fails if the phone has seen a version or a CSeq go backwards.

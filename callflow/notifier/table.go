@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )

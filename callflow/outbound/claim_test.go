@@ -11,9 +11,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/activity"
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/feed"
+	"github.com/conclave-voice/conclave/replication/activity"
+	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -3,10 +3,10 @@ package peers
 import (
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/activity"
-	"github.com/conclave-voice/conclave/callflow/officestate"
-	"github.com/conclave-voice/conclave/callflow/officesync"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/replication/activity"
+	"github.com/conclave-voice/conclave/replication/officestate"
+	"github.com/conclave-voice/conclave/replication/officesync"
 	"github.com/conclave-voice/conclave/sites/topology"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/officestate"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 

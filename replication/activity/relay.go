@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/feed"
+	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
 )
 

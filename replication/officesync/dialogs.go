@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/activity"
-	"github.com/conclave-voice/conclave/callflow/feed"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/replication/activity"
+	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
 )
 

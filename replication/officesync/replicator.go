@@ -7,12 +7,12 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/activity"
-	"github.com/conclave-voice/conclave/callflow/feed"
-	"github.com/conclave-voice/conclave/callflow/officestate"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/replication/activity"
+	"github.com/conclave-voice/conclave/replication/feed"
+	"github.com/conclave-voice/conclave/replication/officestate"
 )
 
 const (
