@@ -28,12 +28,15 @@ var sizes = map[string]struct{ files, lines int }{
 	"cmd/node/server":     {50, 4600},
 }
 
+// handlers matches the packages that implement call.App.
+const handlers = `^(callflow/app/.*|office/(park|pickup|queue|voicemail|agentcodes|forwardcodes)|jambonz)$`
+
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{
-	{`^(callflow|sip|replication|office|jambonz)($|/)`, `^callflow/app/`, "only cmd/node knows the applications, and they do not know one another"},
+	{`^(callflow|sip|replication|office|jambonz)($|/)`, handlers, "only cmd/node knows the applications, and they do not know one another"},
 	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|program|browser|transfer)$)`,
 		"a call knows no conference, customer application or browser"},
-	{`^callflow/app/`, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
+	{handlers, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
 		"an application sees neither SIP nor RTP"},
 	{`^callflow/(member|focus)$`, `^callflow/(outbound|program|browser|transfer)$`, "a conference membership is the same for every call"},
 	{`^api/(auth|sheets)$`, `^api$`, "the API uses these packages, and not the other way round"},
@@ -42,12 +45,12 @@ var forbiddenImports = []struct{ pkg, imports, why string }{
 
 // forbiddenCode are regular expressions for a package, and for source text that it must not have.
 var forbiddenCode = []struct{ pkg, code, why string }{
-	{`^callflow/app/`, `\.Leg\b`, "an application uses call.Call and member.Member, and not the leg"},
+	{handlers, `\.Leg\b`, "an application uses call.Call and member.Member, and not the leg"},
 	{`^(callflow|sip|replication|office|jambonz)($|/)`, `\.Kept\(\)|(oom|Room\(\))\.(Pair|Made)\b`, "test a field of conference.Policy, and not the kind of room"},
 	{`^callflow/member$`, `\.\(\*?(\w+Seat|focusLeg)\)|case \*?\w+Seat\b`, "add a method to seat instead of testing its kind"},
-	{`^callflow/(call|member|focus|outbound|transfer|subscription|browser|app/.*)$`, `\.Application [!=]= store\.`,
+	{handlers + `|^callflow/(call|member|focus|outbound|transfer|subscription|browser)$`, `\.Application [!=]= store\.`,
 		"add an event or a method to the application instead of testing the kind of call"},
-	{`^callflow($|/(call|member|focus|transfer|subscription|browser|program|app/.*)$)`,
+	{handlers + `|^callflow/program$|^callflow($|/(call|member|focus|transfer|subscription|browser)$)`,
 		`Carriers\.Dial\(|Billing\.Authorize(Call|Free|Inside)\(|gate\.Delegated`,
 		"originate calls with outbound.Dialer.Invite, which applies the dial plan and the gate"},
 	{`^cmd/`, `\brpc\.(Handle|Call|Ask|Order)[[(]`, "cmd holds wiring and commands; a protocol belongs to the package of its subject"},

@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/groups"
-	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/office/groups"
+	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
-	"github.com/conclave-voice/conclave/callflow/forwarding"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/speeddial"
 	"github.com/conclave-voice/conclave/store"
 )
 

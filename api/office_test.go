@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/forwarding"
-	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/speeddial"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )

@@ -3,7 +3,7 @@ package api
 import (
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 )

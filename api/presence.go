@@ -9,7 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/conclave-voice/conclave/callflow/forwarding"
-	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/speeddial"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -15,10 +15,10 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/mailbox"
-	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/media/soundfile"
+	"github.com/conclave-voice/conclave/office/mailbox"
+	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/store"
 )
 

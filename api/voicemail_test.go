@@ -11,9 +11,9 @@ import (
 
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/mailbox"
-	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
 	"github.com/conclave-voice/conclave/media/soundfile"
+	"github.com/conclave-voice/conclave/office/mailbox"
+	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"

@@ -12,10 +12,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
-	"github.com/conclave-voice/conclave/callflow/app/park"
 	programapp "github.com/conclave-voice/conclave/callflow/app/program"
-	"github.com/conclave-voice/conclave/callflow/app/queue"
-	"github.com/conclave-voice/conclave/callflow/app/voicemail"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -25,6 +22,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/office/park"
+	"github.com/conclave-voice/conclave/office/queue"
+	"github.com/conclave-voice/conclave/office/voicemail"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 )
 

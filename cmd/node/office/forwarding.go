@@ -1,9 +1,9 @@
 package office
 
 import (
-	"github.com/conclave-voice/conclave/callflow/app/forwardcodes"
-	"github.com/conclave-voice/conclave/callflow/forwarding"
-	"github.com/conclave-voice/conclave/callflow/speeddial"
+	"github.com/conclave-voice/conclave/office/forwardcodes"
+	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/speeddial"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -1,9 +1,9 @@
 package office
 
 import (
-	"github.com/conclave-voice/conclave/callflow/app/agentcodes"
-	"github.com/conclave-voice/conclave/callflow/app/queue"
-	"github.com/conclave-voice/conclave/callflow/groups"
+	"github.com/conclave-voice/conclave/office/agentcodes"
+	"github.com/conclave-voice/conclave/office/groups"
+	"github.com/conclave-voice/conclave/office/queue"
 	"github.com/conclave-voice/conclave/store"
 )
 

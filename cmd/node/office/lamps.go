@@ -1,6 +1,6 @@
 package office
 
-import "github.com/conclave-voice/conclave/callflow/lamps"
+import "github.com/conclave-voice/conclave/office/lamps"
 
 // addLamps serves the busy lamps.
 func (s *System) addLamps() {

@@ -1,8 +1,8 @@
 package office
 
 import (
-	"github.com/conclave-voice/conclave/callflow/app/park"
-	"github.com/conclave-voice/conclave/callflow/app/pickup"
+	"github.com/conclave-voice/conclave/office/park"
+	"github.com/conclave-voice/conclave/office/pickup"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -1,9 +1,9 @@
 package office
 
 import (
-	"github.com/conclave-voice/conclave/callflow/messaging"
 	"github.com/conclave-voice/conclave/callflow/notifier"
-	"github.com/conclave-voice/conclave/callflow/presence"
+	"github.com/conclave-voice/conclave/office/messaging"
+	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -1,6 +1,6 @@
 package office
 
-import "github.com/conclave-voice/conclave/callflow/colleagues"
+import "github.com/conclave-voice/conclave/office/colleagues"
 
 // addSoftphone serves the list of colleagues. In all else the page is an ordinary phone.
 func (s *System) addSoftphone() {

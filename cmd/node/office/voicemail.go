@@ -4,11 +4,11 @@ import (
 	"context"
 	"path/filepath"
 
-	"github.com/conclave-voice/conclave/callflow/app/voicemail"
-	"github.com/conclave-voice/conclave/callflow/mailbox"
-	"github.com/conclave-voice/conclave/callflow/mailbox/clips"
-	"github.com/conclave-voice/conclave/callflow/mailbox/mwi"
 	"github.com/conclave-voice/conclave/callflow/recognizer"
+	"github.com/conclave-voice/conclave/office/mailbox"
+	"github.com/conclave-voice/conclave/office/mailbox/clips"
+	"github.com/conclave-voice/conclave/office/mailbox/mwi"
+	"github.com/conclave-voice/conclave/office/voicemail"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -1,0 +1,84 @@
+package queue
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/callflow/identity"
+	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/office/groups"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Application is a call.Factory.
+type Application struct {
+	node       *call.Node
+	dialer     *outbound.Dialer
+	directory  directory.Directory
+	groups     *groups.State
+	dispatcher *dispatcher
+
+	admitting sync.Mutex // makes counting the callers and adding one a single step
+}
+
+// New returns the application. Call Run.
+func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory, state *groups.State) *Application {
+	return &Application{node: node, dialer: dialer, directory: names, groups: state, dispatcher: newDispatcher(node, names, state)}
+}
+
+// Run offers the node's waiting callers to agents until ctx is done.
+func (a *Application) Run(ctx context.Context) error {
+	a.dispatcher.run(ctx)
+	return nil
+}
+
+// Accept puts a call at the end of its queue. It refuses it as busy if the queue is full, and the dialer then calls the fallback.
+func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
+	c.Row.CustomerID = c.Number.CustomerID
+	queue, err := a.queueOf(ctx, c)
+	if err != nil {
+		return call.Acceptance{}, c.StoreFailed("queue", err)
+	}
+	setPayer(c)
+	shown := identity.Present(c.Identity(), identity.Phone, identity.Payer{Customer: c.Payer.Customer})
+
+	a.admitting.Lock()
+	defer a.admitting.Unlock()
+	ahead := len(a.groups.Waiting(queue))
+	if ahead >= queue.MostWaiting() {
+		return call.Acceptance{}, &call.Rejection{Status: 486, Cause: store.CauseBusy, Step: "queue", Detail: "the queue is full"}
+	}
+	now := c.Now().UTC()
+	a.enqueue(c, state{Number: shown.Number, Name: shown.Name, Since: now, Until: now.Add(queue.LongestWait())})
+	c.Step("queue", call.OK, fmt.Sprintf("%s, position %d", queue.Name, ahead+1))
+	return call.Acceptance{App: call.Music{Call: c}}, nil
+}
+
+// Restore publishes a waiting call at once, so that no later caller overtakes it.
+func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, error) {
+	var s Saved
+	if err := cp.Decode(&s); err != nil {
+		return nil, err
+	} else if s.InQueue == nil {
+		return nil, errors.New("the checkpoint of a queue's call lacks its place")
+	}
+	setPayer(c)
+	a.enqueue(c, *s.InQueue)
+	return call.Music{Call: c}, nil
+}
+
+func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, error) {
+	ctx, cancel := a.node.StoreContext(ctx)
+	defer cancel()
+	return a.directory.Group(ctx, c.Number.CustomerID, string(queueID(c)))
+}
+
+func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Number.Feature.Argument) }
+
+func setPayer(c *call.Call) {
+	c.Payer = call.Payer{Customer: c.Number.CustomerID, Account: c.Number.Forwarding.AccountID}
+}
