@@ -34,11 +34,11 @@ const handlers = `^(callflow/app/.*|office/(park|pickup|queue|voicemail|agentcod
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{
 	{`^(callflow|sip|replication|office|jambonz)($|/)`, handlers, "only cmd/node knows the applications, and they do not know one another"},
-	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|program|browser|transfer)$)`,
+	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|browser|transfer)$)`,
 		"a call knows no conference, customer application or browser"},
 	{handlers, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
 		"an application sees neither SIP nor RTP"},
-	{`^callflow/(member|focus)$`, `^callflow/(outbound|program|browser|transfer)$`, "a conference membership is the same for every call"},
+	{`^callflow/(member|focus)$`, `^callflow/(outbound|browser|transfer)$`, "a conference membership is the same for every call"},
 	{`^api/(auth|sheets)$`, `^api$`, "the API uses these packages, and not the other way round"},
 	{`^cmd/node/clustering$`, `^api$`, "joining a cluster does not depend on the API"},
 }
@@ -50,7 +50,7 @@ var forbiddenCode = []struct{ pkg, code, why string }{
 	{`^callflow/member$`, `\.\(\*?(\w+Seat|focusLeg)\)|case \*?\w+Seat\b`, "add a method to seat instead of testing its kind"},
 	{handlers + `|^callflow/(call|member|focus|outbound|transfer|subscription|browser)$`, `\.Application [!=]= store\.`,
 		"add an event or a method to the application instead of testing the kind of call"},
-	{handlers + `|^callflow/program$|^callflow($|/(call|member|focus|transfer|subscription|browser)$)`,
+	{handlers + `|^jambonz/program$|^callflow($|/(call|member|focus|transfer|subscription|browser)$)`,
 		`Carriers\.Dial\(|Billing\.Authorize(Call|Free|Inside)\(|gate\.Delegated`,
 		"originate calls with outbound.Dialer.Invite, which applies the dial plan and the gate"},
 	{`^cmd/`, `\brpc\.(Handle|Call|Ask|Order)[[(]`, "cmd holds wiring and commands; a protocol belongs to the package of its subject"},

@@ -15,12 +15,13 @@ const module = "github.com/conclave-voice/conclave/"
 // arrows says which other folders at the root each folder may import. What is not
 // listed is forbidden; a folder may always import itself.
 var arrows = map[string][]string{
-	"cmd":         {"office", "replication", "sip", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"api":         {"office", "replication", "sip", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"cmd":         {"jambonz", "office", "replication", "sip", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
+	"api":         {"jambonz", "office", "replication", "sip", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
 	"callflow":    {"replication", "sip", "conference", "billing", "sites", "cluster", "media", "store"},
 	"sip":         {"cluster", "media", "store"},
 	"replication": {"cluster", "store"},
 	"office":      {"callflow", "conference", "billing", "sites", "sip", "replication", "cluster", "media", "store"},
+	"jambonz":     {"callflow", "conference", "billing", "sites", "sip", "replication", "cluster", "media", "store"},
 	"conference":  {"cluster", "media", "store"},
 	"billing":     {"cluster", "media", "store"},
 	"sites":       {"cluster", "media", "store"},
@@ -38,7 +39,7 @@ var arrows = map[string][]string{
 
 // The folders of the product may also import these small packages.
 var (
-	product   = []string{"office", "replication", "sip", "cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
+	product   = []string{"jambonz", "office", "replication", "sip", "cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
 	utilities = []string{"internal", "version"}
 )
 
@@ -57,7 +58,7 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 
 // core are the packages that decide: no I/O, no clock, no goroutine of their own.
 var core = []string{
-	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "callflow/verb",
+	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "jambonz/verb",
 	"callflow/dialplan", "callflow/identity", "office/mailbox/menu",
 	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
 	"store/revision", "store/losses",

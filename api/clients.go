@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/callflow/tunnel"
+	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/store"
 )
 

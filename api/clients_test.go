@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/tunnel"
+	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/store"
 )
 

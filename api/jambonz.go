@@ -16,9 +16,9 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/control"
-	"github.com/conclave-voice/conclave/callflow/program"
-	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/program"
+	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 )
 

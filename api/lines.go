@@ -5,8 +5,8 @@ import (
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/control"
-	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 )
 

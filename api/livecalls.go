@@ -20,13 +20,13 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/control"
-	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// Switchboard gives access to the live calls of all nodes. callflow/app/program implements it.
+// Switchboard gives access to the live calls of all nodes. jambonz implements it.
 type Switchboard interface {
 	Board() *control.Board
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/control"
+	"github.com/conclave-voice/conclave/jambonz/control"
 )
 
 func (h *liveCalls) registerQueues(s *server) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/script"
+	"github.com/conclave-voice/conclave/jambonz/script"
 	"github.com/conclave-voice/conclave/store"
 )
 

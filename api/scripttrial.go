@@ -3,8 +3,8 @@ package api
 import (
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/script"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/jambonz/script"
 )
 
 // scriptTrial has the variables with which a script is checked.

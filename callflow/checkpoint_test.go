@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
-	programapp "github.com/conclave-voice/conclave/callflow/app/program"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -22,6 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/jambonz"
 	"github.com/conclave-voice/conclave/office/park"
 	"github.com/conclave-voice/conclave/office/queue"
 	"github.com/conclave-voice/conclave/office/voicemail"
@@ -45,7 +45,7 @@ type (
 	registrarState    = registrar.Saved
 	browserState      = browser.Saved
 	conferencingState = conferencing.Saved
-	programState      = programapp.Saved
+	programState      = jambonz.Saved
 )
 
 // checkpointParts has the snapshot, and the state of every part. TestCheckpointPartsAreListed keeps it complete.
@@ -60,7 +60,7 @@ var checkpointParts = map[string]reflect.Type{
 	"outbound":     reflect.TypeFor[outbound.Saved](),
 	"park":         reflect.TypeFor[park.Saved](),
 	"phonevideo":   reflect.TypeFor[phonevideo.Saved](),
-	"program":      reflect.TypeFor[programapp.Saved](),
+	"program":      reflect.TypeFor[jambonz.Saved](),
 	"queue":        reflect.TypeFor[queue.Saved](),
 	"registrar":    reflect.TypeFor[registrar.Saved](),
 	"transfer":     reflect.TypeFor[transfer.Saved](),

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/control"
-	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"

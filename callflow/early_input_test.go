@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	programapp "github.com/conclave-voice/conclave/callflow/app/program"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/internal/socket"
+	"github.com/conclave-voice/conclave/jambonz"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -60,10 +60,10 @@ func TestEarlyKeysAnswerTheCall(t *testing.T) {
 	h := p.handset(0, 0)
 	answered := h.earlyCall(ctx, scriptNumber)
 	c := p.onlyCall("a")
-	for n := 1; n <= programapp.MaxEarlyDigits+1; n++ {
+	for n := 1; n <= jambonz.MaxEarlyDigits+1; n++ {
 		p.must(c.InTurn(func() error { c.Emit(call.DTMF{Digit: '1'}); return nil }))
-		if p.isAnswered("a") != (n > programapp.MaxEarlyDigits) {
-			t.Fatalf("after %d keys, answered is %v", n, n <= programapp.MaxEarlyDigits)
+		if p.isAnswered("a") != (n > jambonz.MaxEarlyDigits) {
+			t.Fatalf("after %d keys, answered is %v", n, n <= jambonz.MaxEarlyDigits)
 		}
 	}
 	p.must(<-answered)

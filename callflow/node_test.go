@@ -21,14 +21,14 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/bridge"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
-	programapp "github.com/conclave-voice/conclave/callflow/app/program"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/program"
-	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/jambonz"
+	"github.com/conclave-voice/conclave/jambonz/program"
+	"github.com/conclave-voice/conclave/jambonz/sounds"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/link"
@@ -54,7 +54,7 @@ type testNode struct {
 	ports  *sockets.Ports
 	voices *link.Hub
 
-	control   *programapp.Application
+	control   *jambonz.Application
 	catalogue *faultyCatalogue
 	lastLeg   atomic.Pointer[focusLeg]
 
@@ -167,7 +167,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 func (n *testNode) register(db *sqlstore.Store) {
 	e := n.engine
 	allow := func(string) error { return nil }
-	n.control = programapp.New(e.Node, programapp.Config{
+	n.control = jambonz.New(e.Node, jambonz.Config{
 		Catalogue: db, Directory: e.Directory, Dialer: e.Dialer, Transfers: e.Transfers, Host: n.host,
 		Sessions: program.Config{
 			Check: allow, Client: &http.Client{}, Dial: new(net.Dialer).DialContext, Clock: e.Node.Clock, Logger: e.Node.Logger,

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/callflow/verb"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/conclave-voice/conclave/callflow/tunnel"
+	"github.com/conclave-voice/conclave/jambonz/tunnel"
 )
 
 // typeCallError is the jambonz protocol's message about an application's error.

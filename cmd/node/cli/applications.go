@@ -18,7 +18,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/script"
+	"github.com/conclave-voice/conclave/jambonz/script"
 )
 
 func applicationsCommand() *cobra.Command {

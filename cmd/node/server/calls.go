@@ -7,14 +7,14 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/bridge"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
-	programapp "github.com/conclave-voice/conclave/callflow/app/program"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/peers"
-	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cmd/node/office"
+	"github.com/conclave-voice/conclave/jambonz"
+	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -56,14 +56,14 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 func (n *Node) registerApplications(s settings) {
 	core := n.calls
 	n.clients = tunnel.NewHub(n.run.Place, n.clock)
-	config := programapp.Config{
+	config := jambonz.Config{
 		Catalogue: n.reader, Dialer: core.Dialer, Transfers: core.Transfers, Host: n.host, Sessions: n.programs(s), VoiceMail: n.sendVoiceMail,
 		Directory: core.Directory,
 	}
 	if n.cluster != nil {
 		config.Cluster = n.cluster.Switchboards()
 	}
-	n.control = programapp.New(core.Node, config)
+	n.control = jambonz.New(core.Node, config)
 	n.callbacks = callback.New(core.Node, core.Dialer, n.reader, n.reader)
 
 	core.Register(store.ApplicationConference, conferencing.New(core.Codes, core.Dialer, dialogue.DefaultConfig()))

@@ -12,11 +12,11 @@ import (
 
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/webhook"
-	"github.com/conclave-voice/conclave/callflow/audiostream"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
-	"github.com/conclave-voice/conclave/callflow/program"
-	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/internal/quota"
+	"github.com/conclave-voice/conclave/jambonz/audiostream"
+	"github.com/conclave-voice/conclave/jambonz/program"
+	"github.com/conclave-voice/conclave/jambonz/sounds"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -27,19 +27,15 @@ import (
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
-	programapp "github.com/conclave-voice/conclave/callflow/app/program"
-	"github.com/conclave-voice/conclave/callflow/control"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/joinlink"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/callflow/sounds"
 	"github.com/conclave-voice/conclave/callflow/tracing"
 	"github.com/conclave-voice/conclave/callflow/trial"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/callflow/tunnel"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
@@ -51,6 +47,10 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/jambonz"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/sounds"
+	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
@@ -127,7 +127,7 @@ type Node struct {
 	calls      *callflow.Engine
 	office     *office.System
 	callbacks  *callback.Application
-	control    *programapp.Application
+	control    *jambonz.Application
 	tests      *trial.Caller
 	trunks     *trunk.Book
 	desk       *trunk.Desk

@@ -1,0 +1,18 @@
+// Package jambonz lets customer applications control calls. It connects the verb interpreter (package jambonz/program) and the
+// commands of the API (package control) to the call core.
+//
+// A call gets a controller when its number leads to a customer application, when such an application makes it, or with its first
+// command. The controller is a part of the call, so it can mute or hold the call of any application. When verbs run, it also replaces
+// that application. The account pays for such a call from its answer to its end, whatever conferences it is in meanwhile.
+//
+//	application.go   inbound calls, and calls that fail over
+//	commands.go      finds the call of a command
+//	office.go        commands that act for a SIP user's phone: answer, deflect, transfer, park
+//	originate.go     calls that verbs and the API make; responses.go reports their progress
+//	controller.go    the call-control state of one call
+//	line.go          what verbs do to the call; conference.go has those about conferences
+//	sip.go           SIP messages that verbs send, and REFERs for a referHook; overlays.go plays the tracks of dub
+//	adhoc.go         turns a call into an ad-hoc conference
+//	queues.go        places in queues; absentee.go keeps them for callers who are called back
+//	listeners.go     audio streams that are participants; follower.go takes them along when a conference moves
+package jambonz

@@ -1,0 +1,222 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/jambonz/verb"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// dialer implements the verbs dial and, in referring.go, sip:refer. A dial is a two-party bridge: the caller enters first, and the first target
+// that answers takes the other seat.
+type dialer struct {
+	*core
+	client        *client
+	flow          *flow
+	ivr           *ivr
+	streams       *streams
+	conferences   *conferences
+	transcription *transcription
+}
+
+// defaultRingTimeout applies to a dial without a timeout.
+const defaultRingTimeout = time.Minute
+
+// dialed is the result of the call to one target.
+type dialed struct {
+	store.Ending               // the empty cause if it is connected
+	call         callinfo.Call // as the application sees it
+}
+
+// unmade returns a result that belongs to none of the calls.
+func (dl *dialer) unmade(cause store.ReleaseCause) dialed {
+	e := store.Ending{Cause: cause}
+	return dialed{e, ended(dl.callee(), e)}
+}
+
+// callee returns what all dialled calls have in common.
+func (dl *dialer) callee() callinfo.Call {
+	me := dl.line.Call()
+	return callinfo.Call{
+		Parent: me.Known, Account: me.Account, Application: me.Application, Direction: "out", From: me.From,
+		Payload: callinfo.Payload{Dialect: me.Payload.Dialect, From: me.Payload.From},
+	}
+}
+
+func (d dialed) outcome() object {
+	o := object{"dial_call_status": statusOf(d.call), "dial_sip_status": d.call.SIPStatus, "dial_call_sid": d.call.Known}
+	if d.Cause == "" {
+		o["dial_call_status"] = "completed"
+	}
+	if id := d.call.Response.SIPCallID; id != "" {
+		o["dial_sbc_callid"] = id
+	}
+	return o
+}
+
+func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
+	if err := dl.ivr.answerUnless(v.AnswerOnBridge); err != nil {
+		return nil, err
+	}
+	room := control.PairOf(dl.line.Call(), v.Targets[0].String())
+	room.Music = v.Music == ""
+	result := dl.unmade(store.CauseNoAnswer)
+	dl.flow.consume(v.ActionHook, result.outcome())
+	seat, err := dl.line.Enter(Entry{Room: room, Role: store.RoleModerator})
+	if err != nil {
+		return nil, err
+	}
+	if dl.conferences.await(ctx, seat, seat.In) {
+		result = dl.ring(ctx, v, room, seat)
+	} else if ctx.Err() == nil {
+		result = dl.unmade(store.CauseError)
+	}
+	if result.Cause == "" {
+		dl.talk(ctx, v, seat, result)
+	} else if ctx.Err() == nil {
+		dl.line.PassOn(result.ForCaller())
+	}
+	dl.line.Leave()
+	return dl.client.actionHook(ctx, v.ActionHook, result.outcome())
+}
+
+// ring calls all targets in parallel, until one is bridged with the caller.
+func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room store.Room, seat *Seat) dialed {
+	ctx, stop := dl.withTimeout(ctx, cmp.Or(v.Timeout.Duration(), defaultRingTimeout))
+	defer stop()
+	var answered atomic.Bool
+	ring := Ring{Room: room, Shown: v.CallerID, Over: ctx.Done(), AnsweredElsewhere: answered.Load, Parallel: len(v.Targets) > 1}
+	ring.Name, ring.Hooks, ring.Background = v.CallerName, hooksOf(v), dl.transcription.forCallee(dl.calleeTracks(v))
+	if v.Music != "" {
+		dl.background(func() { dl.dialMusic(ctx, v.Music) })
+	}
+	results := make(chan dialed, len(v.Targets))
+	for _, target := range v.Targets {
+		dl.ringTarget(v, ring, target, results)
+	}
+	result := dl.unmade(store.CauseError)
+	for range v.Targets {
+		select {
+		case d := <-results:
+			if d.Cause == "" {
+				answered.Store(true)
+				return d
+			}
+			if result.Cause != store.CauseBusy && (d.Cause != store.CauseError || result.call.Known == "") { // the most informative
+				result = d
+			}
+		case <-seat.Connected: // its result comes by another path
+			answered.Store(true)
+			return dl.winner(results)
+		case <-seat.Out:
+			return dl.unmade(store.CauseNoAnswer)
+		case <-ctx.Done():
+			return dl.unmade(store.CauseNoAnswer)
+		}
+	}
+	return result
+}
+
+// winner waits briefly for the result of the call that has been bridged.
+func (dl *dialer) winner(results <-chan dialed) dialed {
+	for late := dl.config.Clock.After(time.Second / 4); ; {
+		select {
+		case d := <-results:
+			if d.Cause == "" {
+				return d
+			}
+		case <-late:
+			return dl.unmade("")
+		}
+	}
+}
+
+func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results chan<- dialed) {
+	callee := &outboundCall{notify: dl.client.notifyStatus, view: dl.callee()}
+	callee.view.To, callee.view.Payload.To = target.String(), target.String()
+	callee.view.Payload.From = cmp.Or(v.CallerID, callee.view.Payload.From)
+	dl.mu.Lock()
+	r.To, r.Trusted, r.Headers = target, dl.app.Trusted, v.Headers.Allowed
+	if hook := cmp.Or(target.ConfirmHook, v.ConfirmHook); hook.URL != "" {
+		r.Confirm = &State{Parent: callee.view.Parent, Hook: hook, Voice: dl.state.Voice}
+	}
+	mayChoose := dl.app.MayChoose(target.Trunk)
+	dl.mu.Unlock()
+	if target.Type == "phone" && target.Trunk != "" && !mayChoose {
+		r.To.Trunk = ""
+		dl.line.Note("dial", "ignored: target."+TrunkNotAllowed)
+	}
+	r.Payload, r.Capture, r.Responded = callee.view.Payload, calleeCapture(v, r.Room, callee.view), callee.responded
+	r.Watched = dl.client.reaches(dl.current().StatusHook)
+	r.Told = func(call store.CallID, e store.Ending) {
+		d := dialed{e, callee.conclude(call, e)}
+		if e.Cause != "" {
+			dl.client.notifyStatus(d.call)
+		}
+		results <- d
+	}
+	if _, err := dl.line.Ring(r); err != nil {
+		dl.client.reportIfFailed(fmt.Errorf("dial %.64s: %w", target, err))
+		r.Told("", store.Ending{Cause: store.CauseRefused})
+	}
+}
+
+func (dl *dialer) dialMusic(ctx context.Context, address string) {
+	list := dl.ivr.playlist()
+	defer list.Close()
+	music, err := dl.ivr.file(ctx, list, address)
+	if err == nil {
+		dl.ivr.loop(ctx, music)
+	} else if ctx.Err() == nil {
+		dl.client.reportIfFailed(fmt.Errorf("dialMusic: %w", err))
+		dl.ivr.loop(ctx, dl.line.Music())
+	}
+}
+
+// talk returns when the bridge has ended.
+func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with dialed) {
+	other := with.call
+	other.AnsweredAt = dl.now()
+	dl.client.notifyStatus(other)
+	var until time.Time
+	if v.TimeLimit > 0 {
+		until = dl.now().Add(v.TimeLimit.Duration())
+	}
+	dl.change(func(st *State) {
+		st.Due, st.Until = &Due{v.ActionHook, with.outcome()}, until
+		st.progress(func(c *Consumed) { c.Callee = &other })
+	})
+	dl.bridged(ctx, v, seat, other, until, false)
+}
+
+// bridged is the part of talk that goes on after a failover.
+func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other callinfo.Call, until time.Time, resumed bool) {
+	defer func() {
+		if other.Status = callinfo.Ended; !dl.current().consumedVerb().Adopted {
+			dl.client.notifyStatus(other)
+		}
+	}()
+	if want := v.Wanted(); want != nil {
+		if !resumed { // otherwise it is State.Stream, unless it has ended
+			dl.client.reportIfFailed(dl.streams.setBackground(want))
+		}
+		defer dl.streams.setBackground(nil)
+	}
+	defer dl.transcription.beside(ctx, dl.transcription.ofDial(verb.CallerChannel))()
+	if len(v.Capture.Caller) > 0 && v.DTMFHook.URL != "" {
+		watching, stop := context.WithCancel(ctx)
+		watched := make(chan struct{})
+		defer func() { stop(); <-watched }()
+		go func() {
+			defer close(watched)
+			dl.ivr.capture(watching, v.Capture.Caller, v.DTMFHook)
+		}()
+	}
+	dl.conferences.remain(ctx, seat, until)
+}
