@@ -58,8 +58,8 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 
 // core are the packages that decide: no I/O, no clock, no goroutine of their own.
 var core = []string{
-	"conference/roster", "callflow/dialogue", "callflow/journey", "callflow/conferenceinfo", "callflow/routing", "jambonz/verb",
-	"callflow/dialplan", "callflow/identity", "office/mailbox/menu",
+	"conference/roster", "callflow/ivr/dialogue", "callflow/member/journey", "callflow/notifier/conferenceinfo", "callflow/dialplan/routing", "jambonz/verb",
+	"callflow/dialplan", "callflow/dialplan/identity", "office/mailbox/menu",
 	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
 	"store/revision", "store/losses",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/nodetls"
+	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 )
 
 // encryption raises one alarm for each node that is not called over TLS, however many nodes report it.

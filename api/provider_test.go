@@ -15,8 +15,8 @@ import (
 	"github.com/zitadel/oidc/v3/example/server/storage"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/console"
-	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/browser"

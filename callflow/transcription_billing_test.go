@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/recognizer"
-	"github.com/conclave-voice/conclave/callflow/transcriber"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/transcriber"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/baresip"

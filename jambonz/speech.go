@@ -3,8 +3,8 @@ package jambonz
 import (
 	"errors"
 
-	"github.com/conclave-voice/conclave/callflow/recognizer"
-	"github.com/conclave-voice/conclave/callflow/transcriber"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/transcriber"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -65,7 +65,7 @@ type CarrierUsage struct {
 	CostCurrency string       // empty: that is not known
 }
 
-// Route says that calls to some numbers may go by a carrier. Package callflow/routing chooses among
+// Route says that calls to some numbers may go by a carrier. Package callflow/dialplan/routing chooses among
 // routes.
 type Route struct {
 	ID        RouteID

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/conclave-voice/conclave/api/authenticator"
+	"github.com/conclave-voice/conclave/api/auth/authenticator"
+	"github.com/conclave-voice/conclave/api/auth/password"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/password"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/api/auth/openid"
+	"github.com/conclave-voice/conclave/api/auth/password"
 	"github.com/conclave-voice/conclave/api/mail"
-	"github.com/conclave-voice/conclave/api/openid"
-	"github.com/conclave-voice/conclave/api/password"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/conclave-voice/conclave/api/authenticator"
+	"github.com/conclave-voice/conclave/api/auth/authenticator"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/sip/screening"

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/transcriber"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/callflow/recognizer"
-	"github.com/conclave-voice/conclave/callflow/transcriber"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 	"github.com/conclave-voice/conclave/callflow/events"
-	"github.com/conclave-voice/conclave/callflow/recognizer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"

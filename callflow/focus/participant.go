@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/mediastats"
+	"github.com/conclave-voice/conclave/callflow/call/tracing"
+	"github.com/conclave-voice/conclave/callflow/focus/spokenname"
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/mediastats"
-	"github.com/conclave-voice/conclave/callflow/spokenname"
-	"github.com/conclave-voice/conclave/callflow/tracing"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"

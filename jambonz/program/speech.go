@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
 

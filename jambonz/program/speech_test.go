@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 	"github.com/conclave-voice/conclave/store"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/conclave-voice/conclave/callflow/identity"
+	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/store"
 )
 

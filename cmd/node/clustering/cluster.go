@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/callflow/custody"
-	"github.com/conclave-voice/conclave/callflow/handover"
+	"github.com/conclave-voice/conclave/callflow/focus/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/certs"

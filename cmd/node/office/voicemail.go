@@ -4,7 +4,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"github.com/conclave-voice/conclave/callflow/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/office/mailbox/mwi"

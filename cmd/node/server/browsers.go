@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/joinlink"
-	"github.com/conclave-voice/conclave/callflow/turn"
+	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/cluster/certs"
 )
 

@@ -12,16 +12,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/api/mail"
-	"github.com/conclave-voice/conclave/api/openid"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow"
+	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/ims"
-	"github.com/conclave-voice/conclave/callflow/turn"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
@@ -90,7 +90,7 @@ type Config struct {
 	MailPlain        bool // without TLS
 	MailPerDay       int  // of one customer
 
-	// An OpenID Connect provider that people sign in by; see package api/openid.
+	// An OpenID Connect provider that people sign in by; see package api/auth/openid.
 	OIDCIssuer           string // URL; empty: there is none
 	OIDCClientID         string
 	OIDCClientSecretFile string

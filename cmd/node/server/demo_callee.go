@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/telephone"
+	"github.com/conclave-voice/conclave/cmd/node/telephone"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/nodetls"
+	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 

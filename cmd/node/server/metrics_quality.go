@@ -3,7 +3,7 @@ package server
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/conclave-voice/conclave/callflow/mediastats"
+	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 )
 
 // stayGrades collects how good the media of ended stays was.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api"
-	"github.com/conclave-voice/conclave/api/openid"
+	"github.com/conclave-voice/conclave/api/auth/openid"
 )
 
 // provider is the OpenID Connect provider that people sign in by; nil: there is none. It need not answer yet.

@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/tracing"
+	"github.com/conclave-voice/conclave/callflow/call/tracing"
 	"github.com/conclave-voice/conclave/sip/capture"
 	"github.com/conclave-voice/conclave/version"
 )

@@ -11,9 +11,9 @@ import (
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/httpserver"
 	"github.com/conclave-voice/conclave/api/join"
-	"github.com/conclave-voice/conclave/api/localrelay"
+	"github.com/conclave-voice/conclave/api/join/localrelay"
+	"github.com/conclave-voice/conclave/api/join/prejoin"
 	"github.com/conclave-voice/conclave/api/phone"
-	"github.com/conclave-voice/conclave/api/prejoin"
 	"github.com/conclave-voice/conclave/store/replica"
 )
 

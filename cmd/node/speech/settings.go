@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/callflow/recognizer"
+	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 )
 
 // Settings are the operator's settings for speech recognition.
