@@ -50,10 +50,8 @@ type Snapshot struct {
 	NoGrace bool `json:"NoGrace,omitempty"`
 	// Forked is set if the checkpoint has only the Stay of a call to several phones.
 	Forked bool `json:"Forked,omitempty"`
-	// Migration is set if the call has come from another site.
+	// Migration is set if the call has come from another site, or may go to one.
 	Migration Migration `json:"Migration,omitzero"`
-	// Standby is the site that may have a copy. There is none while the call is fenced, because that site must not learn the new CSeq.
-	Standby string `json:"Standby,omitempty"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,
 	// which the other nodes know by their own clocks.

@@ -14,10 +14,12 @@ import (
 
 // A call migrates when it continues at its site's standby site. No Raft group spans both, so the endpoint decides: see package standby.
 
-// Migration is a checkpoint's record of the call's last move between sites. Its JSON is the format between nodes.
+// Migration is a checkpoint's record of the call's last move between sites, and of its next. Its JSON is the format between nodes.
 type Migration struct {
 	From string `json:"From"` // a site
 	Term uint64 `json:"Term"` // counts the moves
+	// Standby is the site that may have a copy. There is none while the call is fenced, because that site must not learn the new CSeq.
+	Standby string `json:"Standby,omitempty"`
 
 	// The following fields are set until the endpoint has accepted.
 
@@ -40,7 +42,6 @@ func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	delete(fields, "Standby")
 	m.Term = cp.Migration.Term + 1
 	if fields["Migration"], err = json.Marshal(m); err != nil {
 		return nil, err

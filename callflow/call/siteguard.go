@@ -91,7 +91,7 @@ func (g *siteGuard) saving(s *Snapshot, isNew bool) {
 	}
 	g.withheld = lapse != 0 && (lapse == g.defended || lapse == g.fenced.Load())
 	if !g.withheld {
-		s.Standby = g.standby().Site()
+		s.Migration.Standby = g.standby().Site()
 	}
 	if s.Dialog.Network != signaling.Internal {
 		g.call.Leg.Dialog().WithholdBye(g.doubtful)

@@ -24,7 +24,7 @@ import (
 
 func checkpointOf(t *testing.T, id store.CallID, bridge store.RoomID, pin store.CallID) *call.Checkpoint {
 	t.Helper()
-	s := call.Snapshot{Call: store.Call{ID: id}, Standby: "b"}
+	s := call.Snapshot{Call: store.Call{ID: id}, Migration: call.Migration{Standby: "b"}}
 	s.Dialog.CallID, s.Dialog.Network = string(id), "UDP"
 	if pin != "" {
 		s.Dialog.Network = signaling.Internal
@@ -109,7 +109,7 @@ func TestCallsThatBelongTogetherGoToOneNode(t *testing.T) {
 			got = append(got, fmt.Sprint(node, " ", len(g.Endpoints), "+", len(g.Hairpins)))
 			for _, e := range g.Endpoints {
 				want := call.Migration{From: "a", Term: 1, LastAlive: t0, WithAddress: e.Call == "callee"}
-				if cp, err := call.ReadCheckpoint(e.State); err != nil || cp.Migration != want || cp.Standby != "" {
+				if cp, err := call.ReadCheckpoint(e.State); err != nil || cp.Migration != want {
 					t.Errorf("%s: %+v, %v", e.Call, cp.Migration, err)
 				}
 			}

@@ -106,7 +106,7 @@ func (s *sender) prepare() (more bool, err error) {
 	for _, d := range changed {
 		sent := sentVersion{d.Version, s.versions[d.Call].copied}
 		if state, err := s.Sealer.Open(d.Call, d.State); err == nil { // else its node saves it anew
-			if cp, err := call.ReadCheckpoint(state); err == nil && cp.Standby == s.Site {
+			if cp, err := call.ReadCheckpoint(state); err == nil && cp.Migration.Standby == s.Site {
 				b.Calls[store.CallID(d.Call)], sent.copied = cp.JSON(), true
 			} else if sent.copied {
 				b.Ended, sent.copied = append(b.Ended, store.CallID(d.Call)), false
