@@ -28,12 +28,15 @@ var sizes = map[string]struct{ files, lines int }{
 	"cmd/node/server":     {50, 4600},
 }
 
+// telephony matches the packages that deal with calls.
+const telephony = `^(callflow|sip|replication|office|jambonz)($|/)`
+
 // handlers matches the packages that implement call.App.
 const handlers = `^(callflow/app/.*|office/(park|pickup|queue|voicemail|agentcodes|forwardcodes)|jambonz)$`
 
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{
-	{`^(callflow|sip|replication|office|jambonz)($|/)`, handlers, "only cmd/node knows the applications, and they do not know one another"},
+	{telephony, handlers, "only cmd/node knows the applications, and they do not know one another"},
 	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|browser|transfer)$)`,
 		"a call knows no conference, customer application or browser"},
 	{handlers, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
@@ -46,7 +49,7 @@ var forbiddenImports = []struct{ pkg, imports, why string }{
 // forbiddenCode are regular expressions for a package, and for source text that it must not have.
 var forbiddenCode = []struct{ pkg, code, why string }{
 	{handlers, `\.Leg\b`, "an application uses call.Call and member.Member, and not the leg"},
-	{`^(callflow|sip|replication|office|jambonz)($|/)`, `\.Kept\(\)|(oom|Room\(\))\.(Pair|Made)\b`, "test a field of conference.Policy, and not the kind of room"},
+	{telephony, `\.Kept\(\)|(oom|Room\(\))\.(Pair|Made)\b`, "test a field of conference.Policy, and not the kind of room"},
 	{`^callflow/member$`, `\.\(\*?(\w+Seat|focusLeg)\)|case \*?\w+Seat\b`, "add a method to seat instead of testing its kind"},
 	{handlers + `|^callflow/(call|member|focus|outbound|transfer|notifier/subscription|browser)$`, `\.Application [!=]= store\.`,
 		"add an event or a method to the application instead of testing the kind of call"},
@@ -126,7 +129,7 @@ func TestLayersOfTheCallCore(t *testing.T) {
 
 func TestTypesOfCallflowStaySmall(t *testing.T) {
 	for _, dir := range packageDirs(t) {
-		if !matches(`^(callflow|sip|replication|office|jambonz)($|/)`, dir) {
+		if !matches(telephony, dir) {
 			continue
 		}
 		structs, methods := map[string]*ast.StructType{}, map[string]int{}

@@ -12,36 +12,29 @@ import (
 
 const module = "github.com/conclave-voice/conclave/"
 
-// arrows says which other folders at the root each folder may import. What is not
-// listed is forbidden; a folder may always import itself.
-var arrows = map[string][]string{
-	"cmd":         {"jambonz", "office", "replication", "sip", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"api":         {"jambonz", "office", "replication", "sip", "callflow", "conference", "billing", "sites", "cluster", "media", "store"},
-	"callflow":    {"replication", "sip", "conference", "billing", "sites", "cluster", "media", "store"},
-	"sip":         {"cluster", "media", "store"},
-	"replication": {"cluster", "store"},
-	"office":      {"callflow", "conference", "billing", "sites", "sip", "replication", "cluster", "media", "store"},
-	"jambonz":     {"callflow", "conference", "billing", "sites", "sip", "replication", "cluster", "media", "store"},
-	"conference":  {"cluster", "media", "store"},
-	"billing":     {"cluster", "media", "store"},
-	"sites":       {"cluster", "media", "store"},
-	"cluster":     {},
-	"media":       {},
-	"store":       {},
-	"internal":    {},
-	"version":     {},
-	// These drive the program from outside: processes, SIP, SQL, the network.
-	"testenv":  {},
-	"chaos":    {"testenv"},
-	"deploy":   {},
-	"examples": {},
+// layers are the product's folders. Each may import itself and those of later layers.
+var layers = [][]string{
+	{"cmd"},
+	{"api"},
+	{"office", "jambonz"},
+	{"callflow"},
+	{"conference", "billing", "sites", "sip", "replication"},
+	{"cluster", "media", "store"},
+	{"internal", "version"},
 }
 
-// The folders of the product may also import these small packages.
-var (
-	product   = []string{"jambonz", "office", "replication", "sip", "cmd", "api", "callflow", "conference", "billing", "sites", "cluster", "media", "store"}
-	utilities = []string{"internal", "version"}
-)
+// outside has the imports of the folders that drive the program from outside: by processes, SIP, SQL and the network.
+var outside = map[string][]string{"testenv": {}, "chaos": {"testenv"}, "deploy": {}, "examples": {}}
+
+func allowedImports(folder string) (allowed []string, known bool) {
+	for i, layer := range layers {
+		if slices.Contains(layer, folder) {
+			return slices.Concat(layers[i+1:]...), true
+		}
+	}
+	allowed, known = outside[folder]
+	return allowed, known
+}
 
 // exceptions are single packages that may import more, folders or single packages of them;
 // ARCHITECTURE.md says why.
@@ -58,8 +51,8 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 
 // core are the packages that decide: no I/O, no clock, no goroutine of their own.
 var core = []string{
-	"conference/roster", "callflow/ivr/dialogue", "callflow/member/journey", "callflow/notifier/conferenceinfo", "callflow/dialplan/routing", "jambonz/verb",
-	"callflow/dialplan", "callflow/dialplan/identity", "office/mailbox/menu",
+	"conference/roster", "callflow/ivr/dialogue", "callflow/member/journey", "callflow/notifier/conferenceinfo", "jambonz/verb",
+	"callflow/dialplan", "callflow/dialplan/routing", "callflow/dialplan/identity", "office/mailbox/menu",
 	"billing/rating", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
 	"store/revision", "store/losses",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
@@ -79,13 +72,10 @@ func TestImportsFollowTheArrows(t *testing.T) {
 		if dir == "." {
 			continue
 		}
-		allowed, known := arrows[from]
+		allowed, known := allowedImports(from)
 		if !known {
 			t.Errorf("folder %s is not in the architecture; see ARCHITECTURE.md", from)
 			continue
-		}
-		if slices.Contains(product, from) {
-			allowed = slices.Concat(allowed, utilities)
 		}
 		for _, path := range pkg.Imports {
 			inside, ours := strings.CutPrefix(path, module)

@@ -1,24 +1,22 @@
 // Package callflow screens the SIP requests of a node and dispatches them. It assembles the call core, and gives each admitted
 // INVITE to the application of the called number. It imports no application: cmd/node/server and cmd/node/office register them.
 //
-//	app/*  ──►  member, outbound, transfer  ──►  call  ──►  leg  ──►  signaling
+//	app/*, office, jambonz  ──►  member, outbound, transfer  ──►  call  ──►  leg  ──►  sip/signaling
 //
-//	call           one leg with its trace, charge and failover
-//	member, focus  a call in a conference: at its ingress, and at the node that hosts the conference
-//	outbound       calls to numbers, SIP URIs and SIP users
-//	hairpin        calls to our own numbers
-//	transfer, subscription, registrar, browser
-//	               REFER, SUBSCRIBE, REGISTER, and the join page
-//	app/conferencing, app/bridge, app/callback, app/program
-//	               the applications for rooms, two-party calls, callback and customers' call control
-//	app/park, app/pickup, app/queue, app/agentcodes, app/voicemail, app/forwardcodes
-//	               the office's applications; docs/contributor/recipes.md says how to add one
-//	activity, officestate, officesync
-//	               the office's live calls, the state that phones change, and their replication
-//	forwarding, speeddial, groups, mailbox, messaging
-//	               the office's features on that state
-//	notifier, lamps, presence
-//	               phones' subscriptions, and their event packages
+//	call, leg            one call with its trace and charge; its SIP dialog and media
+//	callinfo, events     calls as the API and other nodes see them
+//	custody, standby     failover to another node, and to another site
+//	member, focus        a call in a conference: at its ingress, and at the node that hosts the conference
+//	dialplan, directory  the meaning of a dialled number or name
+//	outbound, trunk      calls to numbers, SIP URIs and SIP users; carriers
+//	hairpin              calls to our own numbers
+//	intake, concurrency  overload control, and limits of concurrent calls
+//	transfer, notifier, registrar
+//	                     REFER, SUBSCRIBE and REGISTER
+//	browser, ims         calls from the meeting page, and from an IMS core
+//	ivr, video, captions access codes and menus; phones' video; speech recognition
+//	peers                the RPCs about calls and conferences
+//	app                  the applications for rooms, two-party calls and callback
 //
 // The tests of this package run the whole core, with all applications, on three nodes.
 //

@@ -4,7 +4,6 @@
 //	mixing.go               roster updates and media links between the nodes that mix one conference
 //	conferences.go          API commands to conferences; running.go lists them while the database is unavailable
 //	qualities.go            media quality of live calls
-//	control.go              call control and queues
 //	failover.go             hands calls, and SIP requests for them, to another node of the site; scout.go finds one that reaches a trunk
 //	losses.go               the calls that a stopping node has ended
 //	witness.go              tells when a failed node was last heard
