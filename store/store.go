@@ -75,6 +75,17 @@ type Catalogue interface {
 	// Names are those of the customers, accounts, tariffs, products, rooms and applications with these ids.
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 
+	Customers
+	AccessNumbers
+	CallRules
+	SIPUsers
+	Tariffs
+	Products
+	Tokens
+}
+
+// Customers stores customers.
+type Customers interface {
 	CreateCustomer(ctx context.Context, c Customer) error
 	// Customer is one with an id, removed or not.
 	Customer(ctx context.Context, s Scope, id CustomerID) (Customer, error)
@@ -88,7 +99,10 @@ type Catalogue interface {
 	DeleteCustomer(ctx context.Context, id CustomerID, at time.Time) error
 	// RestoreCustomer undoes a removal. ErrConflict: another one has the name now.
 	RestoreCustomer(ctx context.Context, id CustomerID) (Customer, error)
+}
 
+// AccessNumbers stores access numbers.
+type AccessNumbers interface {
 	// CreateAccessNumber adds a number. Its room, if it has one, must be there;
 	// when that room is removed, the number asks for codes.
 	CreateAccessNumber(ctx context.Context, n AccessNumber) error
@@ -105,14 +119,20 @@ type Catalogue interface {
 	CodeSpaces(ctx context.Context, c CustomerID, space string) ([]string, error)
 	// AccessNumberByNumber finds what was dialled.
 	AccessNumberByNumber(ctx context.Context, number string) (AccessNumber, error)
+}
 
+// CallRules stores call rules.
+type CallRules interface {
 	CreateCallRule(ctx context.Context, r CallRule) error
 	// ListCallRules returns all rules by ascending position.
 	ListCallRules(ctx context.Context) ([]CallRule, error)
 	// UpdateCallRule replaces the rule with this id.
 	UpdateCallRule(ctx context.Context, r CallRule) error
 	DeleteCallRule(ctx context.Context, id RuleID) error
+}
 
+// SIPUsers stores SIP users.
+type SIPUsers interface {
 	// PutSIPUser adds or replaces a user. ErrInvalid: its Number changes, and is no access number of its customer.
 	PutSIPUser(ctx context.Context, u SIPUser) error
 	SIPUser(ctx context.Context, realm, username string) (SIPUser, error)
@@ -124,7 +144,10 @@ type Catalogue interface {
 	// one has the new name.
 	RenameSIPUser(ctx context.Context, username string, u SIPUser) error
 	DeleteSIPUser(ctx context.Context, realm, username string) error
+}
 
+// Tariffs stores tariffs and their rates.
+type Tariffs interface {
 	CreateTariff(ctx context.Context, t Tariff) error
 	ListTariffs(ctx context.Context, p Page) ([]Tariff, error)
 	// TariffNamed finds the tariff with this id or name or, if there is none, with one of the
@@ -154,14 +177,20 @@ type Catalogue interface {
 	// the rate, within the tariff that its product has for the service and number, or else
 	// its own. ErrNotFound: it may not use the service by that number. It may be ErrBlockedPrefix.
 	RateFor(ctx context.Context, a Account, s Service, number string, at time.Time) (Rate, error)
+}
 
+// Products stores products.
+type Products interface {
 	// PutProduct adds a product, or gives it another name and other services.
 	PutProduct(ctx context.Context, p Product) error
 	ListProducts(ctx context.Context, p Page) ([]Product, error)
 	// ProductNamed finds a product as TariffNamed finds a tariff.
 	ProductNamed(ctx context.Context, idOrName string) (Product, error)
 	DeleteProduct(ctx context.Context, id ProductID) error
+}
 
+// Tokens stores API tokens.
+type Tokens interface {
 	CreateToken(ctx context.Context, t APIToken) error
 	// TokenByHash finds a token by the hex SHA-256 of its secret. Expiry is the caller's to check.
 	TokenByHash(ctx context.Context, hash string) (APIToken, error)
