@@ -163,7 +163,7 @@ func bodies(d tenantData) map[string]string {
 	}
 	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
 	all["edit-customer-branding"] = all["edit-branding"]
-	for _, k := range spreadsheetResources() {
+	for _, k := range spreadsheetKinds(new(server)) {
 		all["import-"+k.kind.Name] = "name,username,number\nnew,new,4989123\n"
 	}
 	return all
@@ -172,7 +172,7 @@ func bodies(d tenantData) map[string]string {
 // queries are those that operations cannot do without.
 func queries(d tenantData) map[string]string {
 	all := map[string]string{"add-prompt": "?name=welcome&customer=" + string(d.customer.ID)}
-	for _, k := range spreadsheetResources() {
+	for _, k := range spreadsheetKinds(new(server)) {
 		all["import-"+k.kind.Name] = "?dryRun=true"
 	}
 	return all

@@ -3,11 +3,8 @@ package api
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"time"
-
-	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -15,39 +12,55 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) accounts() {
+type accountResource struct {
+	store interface {
+		lookups
+		Accounts
+	}
+	leases Leases
+	events *events.Hub
+	now    func() time.Time
+}
+
+func newAccountResource(s *server) accountResource {
+	return accountResource{store: s.Store, leases: s.Leases, events: s.Events, now: s.now}
+}
+
+func registerAccounts(s *server) {
+	h := newAccountResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/accounts", id: "list-accounts", tag: "Accounts",
-		summary: "List accounts", access: auth.Reader}, s.listAccounts)
+		summary: "List accounts", access: auth.Reader}, h.listAccounts)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts", id: "add-account", tag: "Accounts",
 		summary: "Add an account", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
-		drafted(s, (*server).addAccount))
+		drafted(s.drafts, addAccount))
 	register(s, endpoint{method: http.MethodGet, path: "/accounts/{account}", id: "get-account", tag: "Accounts",
-		summary: "Show an account", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getAccount)
+		summary: "Show an account", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getAccount)
 	register(s, endpoint{method: http.MethodPatch, path: "/accounts/{account}", id: "limit-account", tag: "Accounts",
 		summary: "Change an account's name, limits or tariff, or block it", access: auth.Operator,
 		errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s, (*server).limitAccount))
+		drafted(s.drafts, limitAccount))
 	register(s, endpoint{method: http.MethodDelete, path: "/accounts/{account}", id: "remove-account", tag: "Accounts",
 		summary: "Remove an account",
 		doc: "It must have a zero balance, no active calls, and no rooms, SIP users, numbers, callbacks or tokens. " +
 			"Its ledger and xDRs stay readable, and it can be restored.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeAccount)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeAccount)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/restore", id: "restore-account", tag: "Accounts",
 		summary: "Restore a removed account", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		s.restoreAccount)
+		h.restoreAccount)
 	register(s, endpoint{method: http.MethodGet, path: "/accounts/{account}/entries", id: "list-entries", tag: "Accounts",
-		summary: "List an account's ledger entries", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.listEntries)
+		summary: "List an account's ledger entries", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.listEntries)
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/top-ups", id: "top-up", tag: "Accounts",
 		summary: "Top up an account", access: auth.Operator, status: http.StatusCreated,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.post(s.Ledger.TopUp))
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.post(s.Ledger.TopUp))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/refunds", id: "refund", tag: "Accounts",
 		summary: "Refund an amount", access: auth.Operator, status: http.StatusCreated,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.post(s.Ledger.Refund))
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.post(s.Ledger.Refund))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/adjustments", id: "adjust", tag: "Accounts",
 		summary: "Adjust an account's balance", doc: "A reason is required. Ledger entries never change: an adjustment adds one.",
-		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.post(s.Ledger.Adjust))
+		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.post(s.Ledger.Adjust))
 }
 
 // Named is an account in a path.
@@ -75,8 +88,8 @@ func accountLabels(who auth.Caller) func(*v1.Account) []label {
 	}
 }
 
-func (s *server) showAccount(ctx context.Context, a store.Account) (*reply[v1.Account], error) {
-	return answerNamed(ctx, s, accountView(a), accountLabels(auth.CallerOf(ctx)))
+func showAccount(ctx context.Context, db lookups, a store.Account) (*reply[v1.Account], error) {
+	return answerNamed(ctx, db, accountView(a), accountLabels(auth.CallerOf(ctx)))
 }
 
 func entryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
@@ -86,32 +99,7 @@ func entryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
 	}
 }
 
-// account finds one by id or name, within what the caller may see.
-func (s *server) account(ctx context.Context, idOrName string) (store.Account, error) {
-	scope := auth.CallerOf(ctx).Scope
-	if uuid.Validate(idOrName) == nil {
-		a, err := s.Store.Account(ctx, scope, store.AccountID(idOrName))
-		if !errors.Is(err, store.ErrNotFound) {
-			return a, err
-		}
-	}
-	return s.Store.AccountByName(ctx, scope, idOrName)
-}
-
-// accountIn is account for one that a body or a query names: that it is not there is
-// the request's fault and not the path's.
-func (s *server) accountIn(ctx context.Context, idOrName string) (store.Account, error) {
-	a, err := s.account(ctx, idOrName)
-	switch {
-	case errors.Is(err, store.ErrNotFound):
-		return a, problem.New(http.StatusUnprocessableEntity, "account %q not found; list the accounts to check its id or name", idOrName)
-	case err == nil && !a.RemovedAt.IsZero():
-		return a, problem.New(http.StatusUnprocessableEntity, "account %q has been removed; restore it first", a.Name)
-	}
-	return a, err
-}
-
-func (s *server) listAccounts(ctx context.Context, in *struct {
+func (h accountResource) listAccounts(ctx context.Context, in *struct {
 	Tenant
 	Gone
 	SearchPaging
@@ -122,21 +110,21 @@ func (s *server) listAccounts(ctx context.Context, in *struct {
 	}
 	page := in.page()
 	page.Removed = in.Removed
-	rows, err := s.Store.ListAccounts(ctx, scope, page)
+	rows, err := h.store.ListAccounts(ctx, scope, page)
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(page, rows, func(a store.Account) string { return string(a.ID) }, accountView)
-	return out, named(ctx, s, out.Body.Items, accountLabels(auth.CallerOf(ctx)))
+	return out, named(ctx, h.store, out.Body.Items, accountLabels(auth.CallerOf(ctx)))
 }
 
-func (s *server) addAccount(ctx context.Context, in *struct{ Body v1.NewAccount }) (*reply[v1.Account], error) {
+func addAccount(ctx context.Context, d *draft, in *struct{ Body v1.NewAccount }) (*reply[v1.Account], error) {
 	b := in.Body
-	tariff, err := s.tariff(ctx, b.TariffID)
+	tariff, err := lookUpTariff(ctx, d, b.TariffID)
 	if err != nil {
 		return nil, err
 	}
-	product, err := s.productID(ctx, b.ProductID)
+	product, err := productID(ctx, d, b.ProductID)
 	if err != nil {
 		return nil, err
 	}
@@ -144,99 +132,99 @@ func (s *server) addAccount(ctx context.Context, in *struct{ Body v1.NewAccount 
 	if err != nil {
 		return nil, err
 	}
-	customer, err := s.customerIn(ctx, b.CustomerID)
+	customer, err := customerIn(ctx, d, b.CustomerID)
 	if err != nil {
 		return nil, err
 	}
 	a := store.Account{ID: store.NewAccountID(), CustomerID: customer, Name: name, Currency: tariff.Currency,
 		TariffID: tariff.ID, ProductID: product, Balance: b.OpeningBalance, CreditLimit: b.CreditLimit, Blocked: b.Blocked,
-		MaxParticipants: b.MaxParticipants, Calls: store.SafeCallLimits(), CreatedAt: s.now()}
-	if a = auth.CallerOf(ctx).Ceiling.Lowered(a, s.Country.Code()); a.Blocked && blockerOf(ctx) == store.BlockedByReseller {
+		MaxParticipants: b.MaxParticipants, Calls: store.SafeCallLimits(), CreatedAt: d.now()}
+	if a = auth.CallerOf(ctx).Ceiling.Lowered(a, d.country.Code()); a.Blocked && blockerOf(ctx) == store.BlockedByReseller {
 		a.BlockedBy = store.BlockedByReseller
 	}
-	if err := checkCeiling(ctx, s.Country, store.Account{}, a); err != nil {
+	if err := checkCeiling(ctx, d.country, store.Account{}, a); err != nil {
 		return nil, err
 	}
-	if err := s.Store.CreateAccount(ctx, a, authorOf(ctx).String()); err != nil {
+	if err := d.CreateAccount(ctx, a, authorOf(ctx).String()); err != nil {
 		return nil, problem.Reference(err, "customer "+b.CustomerID)
 	}
-	return s.showAccount(ctx, a)
+	return showAccount(ctx, d, a)
 }
 
-func (s *server) getAccount(ctx context.Context, in *Named) (*reply[v1.Account], error) {
-	a, err := s.account(ctx, in.Account)
+func (h accountResource) getAccount(ctx context.Context, in *Named) (*reply[v1.Account], error) {
+	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err != nil {
 		return nil, err
 	}
-	return s.showAccount(ctx, a)
+	return showAccount(ctx, h.store, a)
 }
 
-func (s *server) removeAccount(ctx context.Context, in *Named) (*empty, error) {
-	a, err := s.account(ctx, in.Account)
+func (h accountResource) removeAccount(ctx context.Context, in *Named) (*empty, error) {
+	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err != nil {
 		return nil, err
 	}
 	if !a.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "account %q is already removed", a.Name)
 	}
-	s.recallLeases(ctx, a.ID)
-	return &empty{}, s.Store.DeleteAccount(ctx, a.ID, s.now())
+	recallLeases(ctx, h.leases, a.ID)
+	return &empty{}, h.store.DeleteAccount(ctx, a.ID, h.now())
 }
 
-func (s *server) restoreAccount(ctx context.Context, in *Named) (*reply[v1.Account], error) {
-	a, err := s.account(ctx, in.Account)
+func (h accountResource) restoreAccount(ctx context.Context, in *Named) (*reply[v1.Account], error) {
+	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err == nil {
 		err = restorable("account", in.Account, a.Name, a.RemovedAt)
 	}
 	if err == nil {
-		a, err = s.Store.RestoreAccount(ctx, a.ID)
+		a, err = h.store.RestoreAccount(ctx, a.ID)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.showAccount(ctx, a)
+	return showAccount(ctx, h.store, a)
 }
 
-func (s *server) limitAccount(ctx context.Context, in *struct {
+func limitAccount(ctx context.Context, d *draft, in *struct {
 	Named
 	Body v1.AccountLimits
 }) (*reply[v1.Account], error) {
-	a, err := s.account(ctx, in.Account)
+	a, err := lookUpAccount(ctx, d, in.Account)
 	if err != nil {
 		return nil, err
 	}
-	edit, err := s.accountEdit(ctx, in.Body)
+	edit, err := accountEdit(ctx, d, in.Body)
 	if err != nil {
 		return nil, err
 	}
 	after := edit.Applied(a)
-	if err := cmp.Or(checkCallerID(ctx, s, a, edit.CallsFrom), checkCeiling(ctx, s.Country, a, after)); err != nil {
+	if err := cmp.Or(checkCallerID(ctx, d, a, edit.CallsFrom), checkCeiling(ctx, d.country, a, after)); err != nil {
 		return nil, err
 	}
 	if a.Blocked && !after.Blocked {
 		err = mayLift(ctx, a.Blocker())
 	}
 	if after.MaxCallTime != 0 && after.MaxCallTime != a.MaxCallTime || after.MaxInbound != 0 && after.MaxInbound != a.MaxInbound {
-		err = cmp.Or(err, needFraudLimits(s.Config))
+		err = cmp.Or(err, needFraudLimits(d.cluster))
 	}
 	if err != nil {
 		return nil, err
 	}
 	if edit.CreditLimit != nil && *edit.CreditLimit < a.CreditLimit {
-		s.limited = append(s.limited, a.ID)
+		d.limited = append(d.limited, a.ID)
 	}
-	if a, err = s.Store.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, edit); err != nil {
+	if a, err = d.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, edit); err != nil {
 		return nil, err
 	}
-	return s.showAccount(ctx, a)
+	return showAccount(ctx, d, a)
 }
 
 // checkCallerID lets only the operator give an account a new caller ID that is not an access number of its customer.
-func checkCallerID(ctx context.Context, s *server, a store.Account, from *string) error {
+func checkCallerID(ctx context.Context, d *draft, a store.Account, from *string) error {
 	if auth.CallerOf(ctx).Role == store.TokenOperator || from == nil || *from == "" || *from == a.Calls.From {
 		return nil
 	}
-	n, err := s.number(ctx, *from)
+	n, err := lookUpNumber(ctx, d, d.country, *from)
 	if problem.Status(err) == http.StatusNotFound || err == nil && n.CustomerID != a.CustomerID {
 		return problem.New(http.StatusForbidden, "calls.from: only an operator can set a number that is not an access number of the customer")
 	}
@@ -244,7 +232,7 @@ func checkCallerID(ctx context.Context, s *server, a store.Account, from *string
 }
 
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.
-func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.AccountEdit, err error) {
+func accountEdit(ctx context.Context, d *draft, b v1.AccountLimits) (e store.AccountEdit, err error) {
 	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked, BlockedBy: blockerOf(ctx)}
 	if e.MaxInbound = b.MaxInbound; b.MaxCallSeconds != nil {
 		e.MaxCallTime = new(time.Duration(*b.MaxCallSeconds) * time.Second)
@@ -263,14 +251,14 @@ func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.A
 		e.Name = &name
 	}
 	if b.TariffID != nil {
-		t, err := s.tariff(ctx, *b.TariffID)
+		t, err := lookUpTariff(ctx, d, *b.TariffID)
 		if err != nil {
 			return e, err
 		}
 		e.TariffID = &t.ID
 	}
 	if b.ProductID != nil {
-		id, err := s.productID(ctx, *b.ProductID)
+		id, err := productID(ctx, d, *b.ProductID)
 		if err != nil {
 			return e, err
 		}
@@ -282,16 +270,16 @@ func (s *server) accountEdit(ctx context.Context, b v1.AccountLimits) (e store.A
 	if e.OfflineCredit, err = amountOrNone("offlineCredit", b.OfflineCredit); err != nil || b.Calls == nil {
 		return e, err
 	}
-	return e, s.callsEdit(&e, *b.Calls)
+	return e, callsEdit(d.country, &e, *b.Calls)
 }
 
 // callsEdit reads the limits of calls to the outside.
-func (s *server) callsEdit(e *store.AccountEdit, b v1.AccountCallsEdit) (err error) {
+func callsEdit(country telephone.Country, e *store.AccountEdit, b v1.AccountCallsEdit) (err error) {
 	e.CallsPrice, e.CallsAtOnce, e.CallsADay = b.PerMinute, b.AtOnce, b.ADay
 	if b.From != nil {
 		from := ""
 		if *b.From != "" {
-			if from, err = s.Country.Typed(*b.From); err != nil {
+			if from, err = country.Typed(*b.From); err != nil {
 				return problem.New(http.StatusUnprocessableEntity, "calls.from: %s", err)
 			}
 		}
@@ -300,7 +288,7 @@ func (s *server) callsEdit(e *store.AccountEdit, b v1.AccountCallsEdit) (err err
 	if b.To == nil {
 		return nil
 	}
-	to, err := readPrefixes(s.Country, "calls.to", *b.To)
+	to, err := readPrefixes(country, "calls.to", *b.To)
 	e.CallsTo = &to
 	return err
 }
@@ -321,18 +309,18 @@ func amountOrNone(name string, text *string) (**money.Amount, error) {
 	return &amount, nil
 }
 
-func (s *server) listEntries(ctx context.Context, in *struct {
+func (h accountResource) listEntries(ctx context.Context, in *struct {
 	Named
 	Recent
 	Paging
 }) (*reply[v1.Page[v1.LedgerEntry]], error) {
-	a, err := s.account(ctx, in.Account)
+	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err != nil {
 		return nil, err
 	}
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := s.Store.ListEntries(ctx, auth.CallerOf(ctx).Scope, a.ID, page)
+	rows, err := h.store.ListEntries(ctx, auth.CallerOf(ctx).Scope, a.ID, page)
 	if err != nil {
 		return nil, err
 	}
@@ -346,9 +334,9 @@ type entryRequest struct {
 }
 
 // post is the handler that makes entries of a kind.
-func (s *server) post(make func(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry, error)) func(context.Context, *entryRequest) (*reply[v1.LedgerEntry], error) {
+func (h accountResource) post(make func(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry, error)) func(context.Context, *entryRequest) (*reply[v1.LedgerEntry], error) {
 	return func(ctx context.Context, in *entryRequest) (*reply[v1.LedgerEntry], error) {
-		a, err := s.payable(ctx, in)
+		a, err := h.payable(ctx, in)
 		if err != nil {
 			return nil, err
 		}
@@ -357,9 +345,9 @@ func (s *server) post(make func(ctx context.Context, id store.EntryID, account s
 			return nil, err
 		}
 		if e.Amount < 0 {
-			s.recallLeases(ctx, a.ID)
+			recallLeases(ctx, h.leases, a.ID)
 		}
-		s.Events.Emit(store.EventBalanceChanged, events.About{Customer: a.CustomerID, Account: a.ID},
+		h.events.Emit(store.EventBalanceChanged, events.About{Customer: a.CustomerID, Account: a.ID},
 			events.Balance{CustomerID: a.CustomerID, AccountID: a.ID, Amount: e.Amount, Currency: a.Currency, EntryID: e.ID,
 				Balance: &e.Balance})
 		return &reply[v1.LedgerEntry]{entryView(a.Currency)(e)}, nil
@@ -367,15 +355,15 @@ func (s *server) post(make func(ctx context.Context, id store.EntryID, account s
 }
 
 // recallLeases keeps nodes from promising funds that are taken away.
-func (s *server) recallLeases(ctx context.Context, accounts ...store.AccountID) {
-	if s.Leases != nil && len(accounts) > 0 {
-		s.Leases.Recall(ctx, accounts...)
+func recallLeases(ctx context.Context, leases Leases, accounts ...store.AccountID) {
+	if leases != nil && len(accounts) > 0 {
+		leases.Recall(ctx, accounts...)
 	}
 }
 
 // payable is the account of an entry, if the entry is in its currency.
-func (s *server) payable(ctx context.Context, in *entryRequest) (store.Account, error) {
-	a, err := s.account(ctx, in.Account)
+func (h accountResource) payable(ctx context.Context, in *entryRequest) (store.Account, error) {
+	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err == nil {
 		about(ctx, store.Object{Kind: "account", ID: string(a.ID), Name: a.Name}, a.CustomerID)
 	}

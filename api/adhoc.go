@@ -17,12 +17,15 @@ import (
 
 // adHocConferences has the handlers of conferences that are made from live calls. adhoc_list.go has their list.
 type adHocConferences struct {
-	live   *liveCalls
-	server *server
+	store    Conferences
+	database *Database
+	nodes    Nodes
+	live     *liveCalls
+	active   activeConferences
 }
 
 func (h *liveCalls) registerAdHoc(s *server) {
-	a := adHocConferences{live: h, server: s}
+	a := adHocConferences{store: s.Store, database: s.Database, nodes: s.Nodes, live: s.live, active: newActiveConferences(s)}
 	open := commandEndpoint("conference", "Turn a call and its peer into an ad-hoc conference")
 	open.doc, open.errors = "The owner pays for each participant's time.", append(open.errors, http.StatusPaymentRequired)
 	register(s, open, a.open)

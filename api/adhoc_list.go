@@ -26,7 +26,6 @@ func (a adHocConferences) list(ctx context.Context, in *struct {
 	After   string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
 	Limit   int    `query:"limit" minimum:"1" maximum:"50" default:"20" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.AdHocConference]], error) {
-	s := a.server
 	scope, err := in.scope(auth.CallerOf(ctx))
 	if err != nil {
 		return nil, err
@@ -35,16 +34,16 @@ func (a adHocConferences) list(ctx context.Context, in *struct {
 	if q.AdHocOf.Owner, err = a.live.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
-	running, silent := s.Nodes.Running(ctx, q)
+	running, silent := a.nodes.Running(ctx, q)
 	items := make([]v1.AdHocConference, len(running))
 	for i, c := range running {
-		state, err := s.stateOf(c)
+		state, err := a.active.stateOf(c)
 		if err != nil {
 			return nil, err
 		}
 		items[i] = v1.AdHocConference{Conference: state.Conference, Present: state.Participants}
 	}
-	gone, err := ask(ctx, s.Database, func(ctx context.Context) ([][]v1.GoneMember, error) { return a.allGone(ctx, scope, items) })
+	gone, err := ask(ctx, a.database, func(ctx context.Context) ([][]v1.GoneMember, error) { return a.allGone(ctx, scope, items) })
 	if err != nil && !errors.Is(err, errAway) {
 		return nil, err
 	}
@@ -53,7 +52,7 @@ func (a adHocConferences) list(ctx context.Context, in *struct {
 	}
 	out := pageOf(q.Page, items, func(c v1.AdHocConference) string { return c.ID }, func(c v1.AdHocConference) v1.AdHocConference { return c })
 	if err != nil || len(silent) > 0 {
-		out.Body.Source = s.fromNodes(silent)
+		out.Body.Source = a.active.fromNodes(silent)
 	}
 	return out, nil
 }
@@ -74,12 +73,12 @@ func (a adHocConferences) allGone(ctx context.Context, scope store.Scope, list [
 
 // history returns the events of all conferences of a room, because a conference gets a new id when it moves to another node.
 func (a adHocConferences) history(ctx context.Context, scope store.Scope, room store.RoomID) (all []roster.Event, err error) {
-	conferences, err := a.server.Store.ListConferences(ctx, scope, room, true, store.Page{})
+	conferences, err := a.store.ListConferences(ctx, scope, room, true, store.Page{})
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range conferences {
-		rows, err := a.server.Store.ConferenceEvents(ctx, scope, c.ID, time.Time{})
+		rows, err := a.store.ConferenceEvents(ctx, scope, c.ID, time.Time{})
 		if err != nil {
 			return nil, err
 		}

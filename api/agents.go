@@ -22,7 +22,7 @@ type agents struct {
 	realm    string
 }
 
-func (s *server) agents() {
+func registerAgents(s *server) {
 	h := agents{state: s.Groups, presence: s.Presence, replica: s.Copy, realm: s.Realm}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}/status", id: "get-group-status", tag: "Office",

@@ -130,7 +130,7 @@ type Config struct {
 	Logger    hclog.Logger
 }
 
-// server holds the state that the handlers share.
+// server runs the middlewares, and gives each resource its dependencies. No handler refers to it.
 type server struct {
 	Config
 	huma      huma.API
@@ -141,11 +141,7 @@ type server struct {
 	strangers refusals // of anonymous ones, counted apart so that they cannot crowd out the others
 	turns     turns
 	requests  *quota.Pool[store.CustomerID] // of customers, in progress
-	// rescheduled are the rooms whose schedules a draft has changed.
-	rescheduled []store.Room
-	// limited are the accounts whose credit limits a draft has lowered.
-	limited []store.AccountID
-	renamed []renaming
+	drafts    drafter
 }
 
 // New returns the handler of all paths under /api/.
@@ -165,27 +161,24 @@ func New(c Config) http.Handler {
 	})
 	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), live: newLiveCalls(c), turns: newTurns(c.ProcessorShare, c.Crowded)}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
+	s.drafts = newDrafter(s)
 	s.huma = humachi.New(router, document())
 	openapi.Serve(router, prefix+"/openapi", s.huma.OpenAPI())
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI(s.huma.OpenAPI()))
 	router.Handle(brand.Prefix+"*", brand.Handler(c.Copy, c.Logger))
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
-	for _, resource := range []func(){
-		s.customers, s.accounts, s.tariffs, s.carriers, s.callbacks, s.products, s.billing, s.numbers, s.rules, s.users,
-		s.tokens, s.people, s.sessions, s.rooms, s.invitations, s.joinLinks, s.callLinks, s.conferences, s.participants, s.recordings,
-		s.breakoutRooms,
-		s.prompts, s.webhooks, s.calls, s.xdrs, s.usage, s.cluster, s.journal, s.codecs, s.trail, s.spreadsheets,
-		statements{s}.register, revenue{s}.register, transcripts{s}.register,
-		s.offices, s.userSettings, s.controlSocket,
-		s.mailboxes, s.callGroups, s.agents, phoneAccounts{s}.register, scripts{s}.register,
-		s.applications, s.applicationClients, s.liveCalls, s.events, s.presence,
+	for _, resource := range []func(*server){
+		registerCustomers, registerAccounts, registerTariffs, registerCarriers, registerCallbacks, registerProducts, registerBilling,
+		registerNumbers, registerRules, registerUsers, registerTokens, registerPeople, registerSessions, registerRooms,
+		registerInvitations, registerJoinLinks, registerCallLinks, registerConferences, registerParticipants, registerRecordings,
+		registerBreakoutRooms, registerPrompts, registerWebhooks, registerCalls, registerXDRs, registerUsage, registerCluster,
+		registerJournal, registerCodecs, registerTrail, registerSpreadsheets, registerStatements, registerRevenue, registerTranscripts,
+		registerOffices, registerUserSettings, registerControlSocket, registerMailboxes, registerCallGroups, registerAgents,
+		registerPhoneAccounts, registerScripts, registerApplications, registerApplicationClients, registerLiveCalls, registerEvents,
+		registerPresence, registerUserCalls, registerPhoneSetup, registerSetup, registerBranding,
 	} {
-		resource()
+		resource(s)
 	}
-	registerUserCalls(s)
-	registerPhoneSetup(s)
-	registerSetup(s)
-	registerBranding(s)
 	return router
 }
 

@@ -7,32 +7,51 @@ import (
 	"maps"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) applications() {
+type applicationResource struct {
+	store interface {
+		lookups
+		store.Applications
+	}
+	workers *isolate.Workers
+	speech  bool
+	reach   webhook.Reach
+	place   store.Place
+	now     func() time.Time
+}
+
+func newApplicationResource(s *server) applicationResource {
+	return applicationResource{store: s.Store, workers: s.Workers, speech: s.Speech, reach: s.Webhooks, place: s.Place, now: s.now}
+}
+
+func registerApplications(s *server) {
+	h := newApplicationResource(s)
 	const tag = "Applications"
 	missing := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/applications", id: "list-applications", tag: tag,
-		summary: "List customer applications", access: auth.Reader}, s.listApplications)
+		summary: "List customer applications", access: auth.Reader}, h.listApplications)
 	register(s, endpoint{method: http.MethodPost, path: "/applications", id: "add-application", tag: tag,
 		summary: "Add a customer application",
 		doc:     "Only this response contains its secret. An operator routes an access number to it.", access: auth.Manager,
-		status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addApplication)
+		status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addApplication)
 	register(s, endpoint{method: http.MethodGet, path: "/applications/{application}", id: "get-application", tag: tag,
-		summary: "Show a customer application", access: auth.Reader, errors: missing}, s.getApplication)
+		summary: "Show a customer application", access: auth.Reader, errors: missing}, h.getApplication)
 	register(s, endpoint{method: http.MethodPatch, path: "/applications/{application}", id: "edit-application", tag: tag,
 		summary: "Change a customer application",
-		doc:     "Active calls are not affected.", access: auth.Manager, errors: missing}, s.editApplication)
+		doc:     "Active calls are not affected.", access: auth.Manager, errors: missing}, h.editApplication)
 	register(s, endpoint{method: http.MethodDelete, path: "/applications/{application}", id: "remove-application", tag: tag,
 		summary: "Remove a customer application",
-		doc:     "This fails while an access number is routed to it.", access: auth.Manager, errors: missing}, s.removeApplication)
+		doc:     "This fails while an access number is routed to it.", access: auth.Manager, errors: missing}, h.removeApplication)
 }
 
 // InApplication is an application in a path.
@@ -61,7 +80,7 @@ func applicationLabels(a *v1.Application) []label {
 	return []label{{a.CustomerID, &a.CustomerName}, {a.AccountID, &a.AccountName}}
 }
 
-func (s *server) listApplications(ctx context.Context, in *struct {
+func (h applicationResource) listApplications(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Application]], error) {
@@ -69,24 +88,24 @@ func (s *server) listApplications(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.Store.ListApplications(ctx, scope, in.page())
+	rows, err := h.store.ListApplications(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(p store.Program) string { return string(p.ID) }, applicationView(auth.CallerOf(ctx)))
-	return out, named(ctx, s, out.Body.Items, applicationLabels)
+	return out, named(ctx, h.store, out.Body.Items, applicationLabels)
 }
 
-func (s *server) getApplication(ctx context.Context, in *InApplication) (*reply[v1.Application], error) {
-	p, err := s.Store.Application(ctx, auth.CallerOf(ctx).Scope, in.Application)
+func (h applicationResource) getApplication(ctx context.Context, in *InApplication) (*reply[v1.Application], error) {
+	p, err := h.store.Application(ctx, auth.CallerOf(ctx).Scope, in.Application)
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, applicationView(auth.CallerOf(ctx))(p), applicationLabels)
+	return answerNamed(ctx, h.store, applicationView(auth.CallerOf(ctx))(p), applicationLabels)
 }
 
-func (s *server) addApplication(ctx context.Context, in *struct{ Body v1.NewApplication }) (*reply[v1.Application], error) {
-	account, err := s.accountIn(ctx, in.Body.Account)
+func (h applicationResource) addApplication(ctx context.Context, in *struct{ Body v1.NewApplication }) (*reply[v1.Application], error) {
+	account, err := accountIn(ctx, h.store, in.Body.Account)
 	if err != nil {
 		return nil, err
 	}
@@ -95,23 +114,23 @@ func (s *server) addApplication(ctx context.Context, in *struct{ Body v1.NewAppl
 		return nil, err
 	}
 	in.Body.NewSecret = true
-	return s.putApplication(ctx, store.Program{ID: store.NewApplicationID(), CustomerID: account.CustomerID, AccountID: account.ID,
-		Name: name, HomeSite: s.Place.Site, CreatedAt: s.now()},
+	return h.putApplication(ctx, store.Program{ID: store.NewApplicationID(), CustomerID: account.CustomerID, AccountID: account.ID,
+		Name: name, HomeSite: h.place.Site, CreatedAt: h.now()},
 		in.Body.ApplicationEdit)
 }
 
-func (s *server) editApplication(ctx context.Context, in *struct {
+func (h applicationResource) editApplication(ctx context.Context, in *struct {
 	InApplication
 	Body v1.ApplicationEdit
 }) (*reply[v1.Application], error) {
-	p, err := s.Store.Application(ctx, auth.CallerOf(ctx).Scope, in.Application)
+	p, err := h.store.Application(ctx, auth.CallerOf(ctx).Scope, in.Application)
 	if err != nil {
 		return nil, err
 	}
-	return s.putApplication(ctx, p, in.Body)
+	return h.putApplication(ctx, p, in.Body)
 }
 
-func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.ApplicationEdit) (*reply[v1.Application], error) {
+func (h applicationResource) putApplication(ctx context.Context, p store.Program, edit v1.ApplicationEdit) (*reply[v1.Application], error) {
 	if edit.Trusted != nil && auth.CallerOf(ctx).Role != store.TokenOperator {
 		return nil, problem.New(http.StatusForbidden, "trusted: only an operator can set the SIP hosts that an application may call")
 	}
@@ -140,14 +159,14 @@ func (s *server) putApplication(ctx context.Context, p store.Program, edit v1.Ap
 	if maps.Copy(p.Variables, edit.Variables); edit.NewSecret {
 		p.Secret = webhook.NewSecret()
 	}
-	if err := s.checkApplication(p); err != nil {
+	if err := h.checkApplication(p); err != nil {
 		return nil, err
 	}
-	warnings, err := checkScriptOf(ctx, s, &p, edit.Variables)
+	warnings, err := h.checkScriptOf(ctx, &p, edit.Variables)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.Store.PutApplication(ctx, p); err != nil {
+	if err := h.store.PutApplication(ctx, p); err != nil {
 		return nil, err
 	}
 	view := wholeApplication(p)
@@ -172,11 +191,11 @@ func setDialect(p *store.Program, name *string) {
 }
 
 // checkApplication validates all but the script.
-func (s *server) checkApplication(p store.Program) error {
+func (h applicationResource) checkApplication(p store.Program) error {
 	if err := p.Validate(); err != nil {
 		return err
 	}
-	if err := errors.Join(s.Webhooks.CheckURL(p.URL), s.Webhooks.CheckURL(p.FallbackURL), s.Webhooks.CheckURL(p.StatusURL)); err != nil {
+	if err := errors.Join(h.reach.CheckURL(p.URL), h.reach.CheckURL(p.FallbackURL), h.reach.CheckURL(p.StatusURL)); err != nil {
 		return err
 	}
 	if strings.HasPrefix(p.StatusURL, "ws") {
@@ -194,11 +213,11 @@ func (s *server) checkApplication(p store.Program) error {
 }
 
 // checkScriptOf validates an application's script, and removes the variables of an earlier one that this request has not given.
-func checkScriptOf(ctx context.Context, s *server, p *store.Program, given map[string]string) (warnings []string, _ error) {
+func (h applicationResource) checkScriptOf(ctx context.Context, p *store.Program, given map[string]string) (warnings []string, _ error) {
 	if p.Script == "" {
 		return nil, nil
 	}
-	result, err := parse(ctx, s, tryScript, scriptTrial{Variables: p.Variables, Given: given, Alone: p.URL == ""}, []byte(p.Script))
+	result, err := parse(ctx, h.workers, tryScript, scriptTrial{Variables: p.Variables, Given: given, Alone: p.URL == ""}, []byte(p.Script))
 	if err != nil {
 		return nil, err
 	}
@@ -208,23 +227,23 @@ func checkScriptOf(ctx context.Context, s *server, p *store.Program, given map[s
 	for _, name := range result.Unused {
 		delete(p.Variables, name)
 	}
-	for _, warning := range result.warnings(s.Speech) {
+	for _, warning := range result.warnings(h.speech) {
 		warnings = append(warnings, warning.Error())
 	}
 	return warnings, nil
 }
 
-func (s *server) removeApplication(ctx context.Context, in *InApplication) (*empty, error) {
-	p, err := s.Store.Application(ctx, auth.CallerOf(ctx).Scope, in.Application)
+func (h applicationResource) removeApplication(ctx context.Context, in *InApplication) (*empty, error) {
+	p, err := h.store.Application(ctx, auth.CallerOf(ctx).Scope, in.Application)
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.Store.DeleteApplication(ctx, auth.CallerOf(ctx).Scope, p.ID)
+	return &empty{}, h.store.DeleteApplication(ctx, auth.CallerOf(ctx).Scope, p.ID)
 }
 
-// steer has the calls to a number go to an application.
-func (s *server) steer(ctx context.Context, n *store.AccessNumber, application string) error {
-	p, err := s.Store.Application(ctx, store.Scope{CustomerID: n.CustomerID}, application)
+// setApplication has the calls to a number go to an application.
+func setApplication(ctx context.Context, d *draft, n *store.AccessNumber, application string) error {
+	p, err := d.Application(ctx, store.Scope{CustomerID: n.CustomerID}, application)
 	if err != nil {
 		return problem.Reference(err, "application "+problem.Excerpt(application))
 	}

@@ -8,30 +8,37 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-func (s *server) billing() {
+type billingResource struct {
+	store   Accounts
+	losses  Losses
+	rewinds Rewinds
+}
+
+func registerBilling(s *server) {
+	h := billingResource{store: s.Store, losses: s.Losses, rewinds: s.Rewinds}
 	register(s, endpoint{method: http.MethodGet, path: "/billing/audit", id: "audit", tag: "Accounts",
 		summary: "Reconcile balances, ledgers and xDRs",
 		doc:     "Reads every ledger entry, open stay and xDR. With many millions it takes minutes.",
-		access:  auth.Operator, streaming: true}, s.auditBooks)
+		access:  auth.Operator, streaming: true}, h.auditBooks)
 	register(s, endpoint{method: http.MethodPost, path: "/billing/lost-nodes/{node}", id: "settle-lost-node", tag: "Accounts",
 		summary: "Charge the open stays of a permanently lost node",
 		doc: "The stays end at its last heartbeat, and their reservations are released. The xDRs are provisional: if the node returns, " +
 			"its records correct them. Make sure that the node is gone, and not just cut off from the database.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.settleLost)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.settleLost)
 }
 
-func (s *server) settleLost(ctx context.Context, in *struct {
+func (h billingResource) settleLost(ctx context.Context, in *struct {
 	Node string `path:"node" maxLength:"255"`
 }) (*reply[v1.SettledStays], error) {
-	n, err := s.Losses.Settle(ctx, in.Node)
+	n, err := h.losses.Settle(ctx, in.Node)
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.SettledStays]{v1.SettledStays{Stays: n}}, nil
 }
 
-func (s *server) auditBooks(ctx context.Context, _ *struct{}) (*reply[v1.Audit], error) {
-	a, err := s.Store.Audit(ctx)
+func (h billingResource) auditBooks(ctx context.Context, _ *struct{}) (*reply[v1.Audit], error) {
+	a, err := h.store.Audit(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +50,7 @@ func (s *server) auditBooks(ctx context.Context, _ *struct{}) (*reply[v1.Audit],
 	for _, b := range a.Books {
 		v.Books = append(v.Books, v1.BookSum{Currency: b.Currency, Book: string(b.Book), Sum: b.Sum})
 	}
-	evidence, err := s.Rewinds.Losses(ctx)
+	evidence, err := h.rewinds.Losses(ctx)
 	for _, span := range evidence.Spans() {
 		v.Lost, v.Pending = append(v.Lost, span.Lost()...), append(v.Pending, span.Pending()...)
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jonboulle/clockwork"
+
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -22,10 +24,20 @@ const (
 )
 
 // blocks has the handlers that stop an account or a customer at once.
-type blocks struct{ server *server }
+type blocks struct {
+	store interface {
+		lookups
+		Drafts
+	}
+	switchboard Switchboard
+	blockWait   time.Duration
+	clock       clockwork.Clock
+	drafts      drafter
+}
 
 func registerBlocks(s *server) {
-	h, refusals := blocks{s}, []int{http.StatusNotFound, http.StatusConflict}
+	h := blocks{store: s.Store, switchboard: s.Switchboard, blockWait: s.BlockWait, clock: s.Clock, drafts: s.drafts}
+	refusals := []int{http.StatusNotFound, http.StatusConflict}
 	const ending = "The response is sent when the calls have ended at all sites, or after six seconds."
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/block", id: "block-account", tag: "Accounts",
 		summary: "Block an account and end its calls", doc: ending + " To lift the block, set the account's blocked to false.",
@@ -56,10 +68,10 @@ func mayLift(ctx context.Context, block store.Blocker) error {
 
 func (h blocks) blockAccount(ctx context.Context, in *Named) (*reply[v1.Blocked], error) {
 	var a store.Account
-	err := h.server.draft(ctx, func(ctx context.Context, s *server) (err error) {
-		if a, err = s.account(ctx, in.Account); err == nil {
+	err := h.drafts.run(ctx, func(ctx context.Context, d *draft) (err error) {
+		if a, err = lookUpAccount(ctx, d, in.Account); err == nil {
 			block := store.AccountEdit{Blocked: new(true), BlockedBy: blockerOf(ctx), EndsCalls: true}
-			a, err = s.Store.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, block)
+			a, err = d.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, block)
 		}
 		return err
 	})
@@ -88,12 +100,12 @@ func (h blocks) unblockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.
 
 // setBlock lifts a customer's block if by is empty.
 func (h blocks) setBlock(ctx context.Context, idOrName string, by store.Blocker) (store.Customer, error) {
-	c, err := h.server.customer(ctx, idOrName)
+	c, err := lookUpCustomer(ctx, h.store, idOrName)
 	if err != nil {
 		return c, err
 	}
 	id := c.ID
-	err = h.server.Store.Draft(ctx, func(ctx context.Context, d store.Draft) (err error) {
+	err = h.store.Draft(ctx, func(ctx context.Context, d store.Draft) (err error) {
 		if c, err = d.Customer(ctx, store.Scope{}, id); err == nil && by == "" {
 			err = mayLift(ctx, c.BlockedBy)
 		}
@@ -107,9 +119,9 @@ func (h blocks) setBlock(ctx context.Context, idOrName string, by store.Blocker)
 
 // awaitEnd waits for the end of a customer's calls, except those that are spared.
 func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, spared func(callinfo.Call) bool) *reply[v1.Blocked] {
-	clock := h.server.Clock
-	for end := clock.Now().Add(h.server.BlockWait); ; {
-		calls, whole := h.server.Switchboard.Board().Live(ctx, callinfo.Filter{Scope: store.Scope{CustomerID: customer}})
+	clock := h.clock
+	for end := clock.Now().Add(h.blockWait); ; {
+		calls, whole := h.switchboard.Board().Live(ctx, callinfo.Filter{Scope: store.Scope{CustomerID: customer}})
 		if calls = slices.DeleteFunc(calls, spared); len(calls) == 0 || !clock.Now().Before(end) || ctx.Err() != nil {
 			return &reply[v1.Blocked]{v1.Blocked{LiveCalls: len(calls), Partial: !whole}}
 		}

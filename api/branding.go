@@ -21,8 +21,8 @@ type branding struct {
 }
 
 func registerBranding(s *server) {
-	h := branding{store: s.Store, findCustomer: s.customer, convertLogo: func(ctx context.Context) ([]byte, error) {
-		return parse(ctx, s, brand.ConvertLogo, brand.LogoBox, uploaded(ctx))
+	h := branding{store: s.Store, findCustomer: customerFinder(s.Store), convertLogo: func(ctx context.Context) ([]byte, error) {
+		return parse(ctx, s.Workers, brand.ConvertLogo, brand.LogoBox, uploaded(ctx))
 	}}
 	h.registerOperators(s)
 	h.registerCustomers(s)

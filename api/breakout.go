@@ -11,18 +11,23 @@ import (
 	"github.com/conclave-voice/conclave/conference/roster"
 )
 
-func (s *server) breakoutRooms() {
+type breakoutResource struct {
+	control conferenceControl
+}
+
+func registerBreakoutRooms(s *server) {
+	h := breakoutResource{control: newConferenceControl(s)}
 	const path = "/conferences/{conference}/breakout"
 	refusals := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodPut, path: path, id: "open-breakout-rooms", tag: "Conferences",
 		summary: "Open breakout rooms, or change their number or timer",
 		doc:     "To assign participants by hand, set breakoutRoom of each.",
-		access:  auth.Manager, errors: refusals, asks: true}, s.openBreakout)
+		access:  auth.Manager, errors: refusals, asks: true}, h.openBreakout)
 	register(s, endpoint{method: http.MethodDelete, path: path, id: "close-breakout-rooms", tag: "Conferences",
-		summary: "Bring everybody back to the main room", access: auth.Manager, errors: refusals, asks: true}, s.closeBreakout)
+		summary: "Bring everybody back to the main room", access: auth.Manager, errors: refusals, asks: true}, h.closeBreakout)
 }
 
-func (s *server) openBreakout(ctx context.Context, in *struct {
+func (h breakoutResource) openBreakout(ctx context.Context, in *struct {
 	InConference
 	Body v1.BreakoutEdit
 }) (*empty, error) {
@@ -30,17 +35,17 @@ func (s *server) openBreakout(ctx context.Context, in *struct {
 	if seconds := in.Body.Seconds; seconds != nil {
 		plan.Timer = new(time.Duration(*seconds) * time.Second)
 	}
-	return s.commandBreakout(ctx, conference.Command{Verb: conference.OpenBreakout, Conference: in.id(), Breakout: plan})
+	return h.commandBreakout(ctx, conference.Command{Verb: conference.OpenBreakout, Conference: in.id(), Breakout: plan})
 }
 
-func (s *server) closeBreakout(ctx context.Context, in *InConference) (*empty, error) {
-	return s.commandBreakout(ctx, conference.Command{Verb: conference.CloseBreakout, Conference: in.id()})
+func (h breakoutResource) closeBreakout(ctx context.Context, in *InConference) (*empty, error) {
+	return h.commandBreakout(ctx, conference.Command{Verb: conference.CloseBreakout, Conference: in.id()})
 }
 
-func (s *server) commandBreakout(ctx context.Context, k conference.Command) (*empty, error) {
-	c, err := s.running(ctx, k.Conference)
+func (h breakoutResource) commandBreakout(ctx context.Context, k conference.Command) (*empty, error) {
+	c, err := h.control.running(ctx, k.Conference)
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.command(ctx, c.Focus, k)
+	return &empty{}, h.control.command(ctx, c.Focus, k)
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"time"
 
 	"golang.org/x/crypto/bcrypt"
 
@@ -12,19 +13,30 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) callbacks() {
+type callbackResource struct {
+	store interface {
+		lookups
+		store.Callbacks
+	}
+	country telephone.Country
+	now     func() time.Time
+}
+
+func registerCallbacks(s *server) {
+	h := callbackResource{store: s.Store, country: s.Country, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/callbacks", id: "list-callbacks", tag: "Calls",
-		summary: "List the phones enabled for callback", access: auth.Reader}, s.listCallbacks)
+		summary: "List the phones enabled for callback", access: auth.Reader}, h.listCallbacks)
 	register(s, endpoint{method: http.MethodPut, path: "/callbacks/{number}", id: "put-callback", tag: "Calls",
 		summary: "Enable callback for a phone",
 		doc: "A callback is triggered by a call to a callback number, or on the page /callback. A customer's own callback numbers serve " +
 			"all its phones. Shared ones serve only phones that an operator has added, which grants them.",
-		access: auth.Manager, errors: []int{http.StatusConflict}}, s.putCallback)
+		access: auth.Manager, errors: []int{http.StatusConflict}}, h.putCallback)
 	register(s, endpoint{method: http.MethodDelete, path: "/callbacks/{number}", id: "remove-callback", tag: "Calls",
 		summary: "Disable callback for a phone", access: auth.Manager, status: http.StatusNoContent,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeCallback)
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeCallback)
 }
 
 func callbackView(p store.CallbackPhone) v1.Callback {
@@ -37,7 +49,7 @@ type Telephone struct {
 	Number string `path:"number" maxLength:"64" doc:"In any common notation, with the country code" example:"+49 89 123456"`
 }
 
-func (s *server) listCallbacks(ctx context.Context, in *struct {
+func (h callbackResource) listCallbacks(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Callback]], error) {
@@ -46,32 +58,32 @@ func (s *server) listCallbacks(ctx context.Context, in *struct {
 		return nil, err
 	}
 	page := in.page()
-	page.Search = in.searchNumbers(s.Country)
-	rows, err := s.Store.ListCallbackPhones(ctx, scope, page)
+	page.Search = in.searchNumbers(h.country)
+	rows, err := h.store.ListCallbackPhones(ctx, scope, page)
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(page, rows, store.CallbackPhone.Cursor, callbackView)
-	return out, named(ctx, s, out.Body.Items, func(c *v1.Callback) []label {
+	return out, named(ctx, h.store, out.Body.Items, func(c *v1.Callback) []label {
 		return []label{{c.CustomerID, &c.CustomerName}, {c.AccountID, &c.AccountName}}
 	})
 }
 
-func (s *server) putCallback(ctx context.Context, in *struct {
+func (h callbackResource) putCallback(ctx context.Context, in *struct {
 	Telephone
 	Body v1.PutCallback
 }) (*reply[v1.Callback], error) {
-	account, err := s.accountIn(ctx, in.Body.Account)
+	account, err := accountIn(ctx, h.store, in.Body.Account)
 	if err != nil {
 		return nil, err
 	}
-	p := store.CallbackPhone{CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: s.now()}
+	p := store.CallbackPhone{CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
 	p.Ungranted = auth.CallerOf(ctx).Role != store.TokenOperator
-	if p.Number, err = s.Country.Typed(in.Number); err != nil {
+	if p.Number, err = h.country.Typed(in.Number); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}
 	if in.Body.To != "" {
-		if p.To, err = s.Country.Typed(in.Body.To); err != nil {
+		if p.To, err = h.country.Typed(in.Body.To); err != nil {
 			return nil, problem.New(http.StatusUnprocessableEntity, "to: %s", err)
 		}
 	}
@@ -82,22 +94,22 @@ func (s *server) putCallback(ctx context.Context, in *struct {
 		}
 		p.PIN = string(hash)
 	} else if in.Body.KeepPIN {
-		old, err := s.Store.CallbackPhone(ctx, store.Scope{CustomerID: p.CustomerID}, p.Number)
+		old, err := h.store.CallbackPhone(ctx, store.Scope{CustomerID: p.CustomerID}, p.Number)
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return nil, err
 		}
 		p.PIN = old.PIN
 	}
-	if err := s.Store.PutCallbackPhone(ctx, p); err != nil {
+	if err := h.store.PutCallbackPhone(ctx, p); err != nil {
 		return nil, err
 	}
-	if p, err = s.Store.CallbackPhone(ctx, store.Scope{CustomerID: p.CustomerID}, p.Number); err != nil { // an earlier grant has stayed
+	if p, err = h.store.CallbackPhone(ctx, store.Scope{CustomerID: p.CustomerID}, p.Number); err != nil { // an earlier grant has stayed
 		return nil, err
 	}
 	return &reply[v1.Callback]{callbackView(p)}, nil
 }
 
-func (s *server) removeCallback(ctx context.Context, in *struct {
+func (h callbackResource) removeCallback(ctx context.Context, in *struct {
 	Telephone
 	Tenant
 }) (*struct{}, error) {
@@ -105,9 +117,9 @@ func (s *server) removeCallback(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	number, err := s.Country.Typed(in.Number)
+	number, err := h.country.Typed(in.Number)
 	if err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}
-	return nil, s.Store.DeleteCallbackPhone(ctx, scope, number)
+	return nil, h.store.DeleteCallbackPhone(ctx, scope, number)
 }

@@ -34,11 +34,14 @@ type callLinks struct {
 	findNumber   func(ctx context.Context, idOrNumber string) (store.AccessNumber, error)
 }
 
-func (s *server) callLinks() {
+func registerCallLinks(s *server) {
 	h := callLinks{
-		links: s.Store, supported: func() error { return needFraudLimits(s.Config) },
+		links: s.Store, supported: func() error { return needFraudLimits(s.Cluster) },
 		directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
-		now: s.now, findCustomer: s.customer, findNumber: s.number,
+		now: s.now, findCustomer: customerFinder(s.Store),
+		findNumber: func(ctx context.Context, number string) (store.AccessNumber, error) {
+			return lookUpNumber(ctx, s.Store, s.Country, number)
+		},
 	}
 	const path = "/customers/{customer}/call-links"
 	refusals := []int{http.StatusNotFound, http.StatusConflict}

@@ -14,16 +14,27 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) calls() {
+type callResource struct {
+	store interface {
+		Calls
+		store.Rooms
+	}
+	switchboard Switchboard
+	country     telephone.Country
+}
+
+func registerCalls(s *server) {
+	h := callResource{store: s.Store, switchboard: s.Switchboard, country: s.Country}
 	register(s, endpoint{method: http.MethodGet, path: "/calls", id: "list-calls", tag: "Calls",
 		summary: "List and search calls",
 		doc: "A customer sees the calls that joined its rooms. A search may return a short or empty page that has a next cursor; " +
 			"the search continues there.",
-		access: auth.Reader}, s.listCalls)
+		access: auth.Reader}, h.listCalls)
 	register(s, endpoint{method: http.MethodGet, path: "/calls/{call}", id: "get-call", tag: "Calls",
-		summary: "Show a call and its trace", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getCall)
+		summary: "Show a call and its trace", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getCall)
 }
 
 // Window is a span of time of a list.
@@ -47,7 +58,7 @@ func callView(c store.Call) v1.Call {
 		EndedAt: c.EndedAt, SIPStatus: c.SIPStatus, Cause: string(c.Cause), Q850: int(c.Q850)}
 }
 
-func (s *server) listCalls(ctx context.Context, in *struct {
+func (h callResource) listCalls(ctx context.Context, in *struct {
 	Window
 	Tenant
 	Recent
@@ -72,12 +83,12 @@ func (s *server) listCalls(ctx context.Context, in *struct {
 	reader := auth.CallerOf(ctx).Scope
 	f.From, f.To, f.ByOperator = in.From, in.To, reader.CustomerID == ""
 	if strings.TrimSpace(in.Number) != "" {
-		f.Number = s.Country.Sought(in.Number)
+		f.Number = h.country.Sought(in.Number)
 	}
-	if f.Room, err = s.roomCalled(ctx, scope, in.Room); err != nil {
+	if f.Room, err = h.roomCalled(ctx, scope, in.Room); err != nil {
 		return nil, err
 	}
-	rows, next, err := s.Store.SearchCalls(ctx, scope, f, page)
+	rows, next, err := h.store.SearchCalls(ctx, scope, f, page)
 	if err != nil {
 		return nil, err
 	}
@@ -87,11 +98,11 @@ func (s *server) listCalls(ctx context.Context, in *struct {
 }
 
 // roomCalled is the one room that has an id or name; empty: none is asked for.
-func (s *server) roomCalled(ctx context.Context, scope store.Scope, name string) (store.RoomID, error) {
+func (h callResource) roomCalled(ctx context.Context, scope store.Scope, name string) (store.RoomID, error) {
 	if name == "" || uuid.Validate(name) == nil {
 		return store.RoomID(name), nil
 	}
-	rooms, err := s.Store.RoomsNamed(ctx, scope, name, store.Page{Limit: 2})
+	rooms, err := h.store.RoomsNamed(ctx, scope, name, store.Page{Limit: 2})
 	switch {
 	case err != nil:
 		return "", err
@@ -103,12 +114,12 @@ func (s *server) roomCalled(ctx context.Context, scope store.Scope, name string)
 	return rooms[0].ID, nil
 }
 
-func (s *server) getCall(ctx context.Context, in *struct {
+func (h callResource) getCall(ctx context.Context, in *struct {
 	Call string `path:"call" maxLength:"64" doc:"Id"`
 }) (*reply[v1.CallTrace], error) {
-	c, steps, err := s.Store.Call(ctx, auth.CallerOf(ctx).Scope, store.CallID(in.Call))
+	c, steps, err := h.store.Call(ctx, auth.CallerOf(ctx).Scope, store.CallID(in.Call))
 	if errors.Is(err, store.ErrNotFound) {
-		if trace, found := s.unrecordedCall(ctx, store.CallID(in.Call)); found {
+		if trace, found := h.unrecordedCall(ctx, store.CallID(in.Call)); found {
 			return &reply[v1.CallTrace]{trace}, nil
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/callflow/trunk/trial"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
 )
 
@@ -26,36 +27,52 @@ type TestCalls interface {
 	Call(ctx context.Context, ways []routing.Way, to trunk.Call) (trial.Report, error)
 }
 
-func (s *server) carriers() {
+type carrierResource struct {
+	store interface {
+		lookups
+		store.Carriers
+		Records
+	}
+	routes    *trunk.Book
+	health    *trunk.Desk
+	inviter   Inviter
+	testCalls TestCalls
+	country   telephone.Country
+}
+
+func registerCarriers(s *server) {
+	h := carrierResource{
+		store: s.Store, routes: s.Trunks, health: s.Carriers, inviter: s.Inviter, testCalls: s.TestCalls, country: s.Country,
+	}
 	register(s, endpoint{method: http.MethodGet, path: "/carriers", id: "list-carriers", tag: "Calls to the outside",
-		summary: "List carriers", access: auth.Operator}, s.listCarriers)
+		summary: "List carriers", access: auth.Operator}, h.listCarriers)
 	register(s, endpoint{method: http.MethodPut, path: "/carriers/{carrier}", id: "put-carrier", tag: "Calls to the outside",
 		summary: "Create or replace a carrier", doc: "The carrier is created if it does not exist.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putCarrier)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putCarrier)
 	register(s, endpoint{method: http.MethodGet, path: "/carriers/{carrier}", id: "get-carrier", tag: "Calls to the outside",
-		summary: "Show a carrier", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.getCarrier)
+		summary: "Show a carrier", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.getCarrier)
 	register(s, endpoint{method: http.MethodPatch, path: "/carriers/{carrier}", id: "edit-carrier", tag: "Calls to the outside",
 		summary: "Rename a carrier, or switch it off or on", doc: "Its other settings are unchanged. Past calls keep the old name.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editCarrier)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editCarrier)
 	register(s, endpoint{method: http.MethodDelete, path: "/carriers/{carrier}", id: "remove-carrier", tag: "Calls to the outside",
-		summary: "Remove a carrier and its routes", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeCarrier)
+		summary: "Remove a carrier and its routes", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.removeCarrier)
 	register(s, endpoint{method: http.MethodGet, path: "/routes", id: "list-routes", tag: "Calls to the outside",
-		summary: "List routes", access: auth.Operator}, s.listRoutes)
+		summary: "List routes", access: auth.Operator}, h.listRoutes)
 	register(s, endpoint{method: http.MethodPost, path: "/routes", id: "add-route", tag: "Calls to the outside",
 		summary: "Add a route", doc: "Matching routes are ordered by longest prefix, then priority, then carrier cost, then weight.",
-		access: auth.Operator, status: http.StatusCreated}, s.addRoute)
+		access: auth.Operator, status: http.StatusCreated}, h.addRoute)
 	register(s, endpoint{method: http.MethodDelete, path: "/routes/{route}", id: "remove-route", tag: "Calls to the outside",
-		summary: "Remove a route", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeRoute)
+		summary: "Remove a route", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.removeRoute)
 	register(s, endpoint{method: http.MethodGet, path: "/ways/{number}", id: "list-ways", tag: "Calls to the outside",
 		summary: "List the carriers that a call to a number would use now",
 		doc:     "In the order in which they would be tried. There are none for an access number.",
-		access:  auth.Operator}, s.listWays)
+		access:  auth.Operator}, h.listWays)
 	register(s, endpoint{method: http.MethodGet, path: "/carrier-usage", id: "list-carrier-usage", tag: "Calls to the outside",
-		summary: "Show revenue and cost by carrier", access: auth.Operator}, s.listCarrierUsage)
+		summary: "Show revenue and cost by carrier", access: auth.Operator}, h.listCarrierUsage)
 	register(s, endpoint{method: http.MethodPost, path: "/test-calls", id: "make-test-call", tag: "Calls to the outside",
 		summary: "Place a test call through a carrier",
 		doc:     "The callee hears a test announcement. The response is sent when the call ends, after up to a minute.",
-		access:  auth.Operator, streaming: true, errors: []int{http.StatusNotFound}}, s.makeTestCall)
+		access:  auth.Operator, streaming: true, errors: []int{http.StatusNotFound}}, h.makeTestCall)
 }
 
 func carrierView(c store.Carrier) v1.Carrier {
@@ -65,15 +82,15 @@ func carrierView(c store.Carrier) v1.Carrier {
 }
 
 // carrierNow is a carrier with how it is.
-func (s *server) carrierNow(c store.Carrier) v1.Carrier {
-	v, is := carrierView(c), s.Carriers.Condition(c)
+func (h carrierResource) carrierNow(c store.Carrier) v1.Carrier {
+	v, is := carrierView(c), h.health.Condition(c)
 	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.Rests, Reached: is.Reached, Registered: is.Registered, Problem: is.Problem}
 	return v
 }
 
 // carrier finds one by id or name.
-func (s *server) carrier(ctx context.Context, idOrName string) (store.Carrier, error) {
-	c, err := s.Store.CarrierNamed(ctx, idOrName)
+func (h carrierResource) carrier(ctx context.Context, idOrName string) (store.Carrier, error) {
+	c, err := h.store.CarrierNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {
 		err = problem.New(http.StatusNotFound, "carrier %q not found; list the carriers to check its id or name", idOrName)
 	}
@@ -85,49 +102,49 @@ type InCarrier struct {
 	Carrier string `path:"carrier" minLength:"1" maxLength:"255" doc:"Id or name" example:"Example Telecom"`
 }
 
-func (s *server) listCarriers(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Carrier]], error) {
-	rows, err := s.Store.ListCarriers(ctx, in.page())
+func (h carrierResource) listCarriers(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Carrier]], error) {
+	rows, err := h.store.ListCarriers(ctx, in.page())
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(in.page(), rows, func(c store.Carrier) string { return string(c.ID) }, s.carrierNow)
-	return out, named(ctx, s, out.Body.Items, carrierLabels)
+	out := pageOf(in.page(), rows, func(c store.Carrier) string { return string(c.ID) }, h.carrierNow)
+	return out, named(ctx, h.store, out.Body.Items, carrierLabels)
 }
 
 func carrierLabels(c *v1.Carrier) []label { return []label{{c.TariffID, &c.TariffName}} }
 
-func (s *server) getCarrier(ctx context.Context, in *InCarrier) (*reply[v1.Carrier], error) {
-	c, err := s.carrier(ctx, in.Carrier)
+func (h carrierResource) getCarrier(ctx context.Context, in *InCarrier) (*reply[v1.Carrier], error) {
+	c, err := h.carrier(ctx, in.Carrier)
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, s.carrierNow(c), carrierLabels)
+	return answerNamed(ctx, h.store, h.carrierNow(c), carrierLabels)
 }
 
-func (s *server) editCarrier(ctx context.Context, in *struct {
+func (h carrierResource) editCarrier(ctx context.Context, in *struct {
 	InCarrier
 	Body v1.CarrierEdit
 }) (*reply[v1.Carrier], error) {
-	c, err := s.carrier(ctx, in.Carrier)
+	c, err := h.carrier(ctx, in.Carrier)
 	if err == nil && in.Body.Name != nil {
 		c.Name, err = store.CleanName(*in.Body.Name)
 	}
 	if err == nil {
 		set(&c.Off, in.Body.Off)
-		err = s.Store.PutCarrier(ctx, c)
+		err = h.store.PutCarrier(ctx, c)
 	}
 	if err != nil {
 		return nil, err
 	}
-	s.Trunks.Fresh()
-	return answerNamed(ctx, s, s.carrierNow(c), carrierLabels)
+	h.routes.Fresh()
+	return answerNamed(ctx, h.store, h.carrierNow(c), carrierLabels)
 }
 
-func (s *server) putCarrier(ctx context.Context, in *struct {
+func (h carrierResource) putCarrier(ctx context.Context, in *struct {
 	InCarrier
 	Body v1.PutCarrier
 }) (*reply[v1.Carrier], error) {
-	c, err := s.Store.CarrierNamed(ctx, in.Carrier)
+	c, err := h.store.CarrierNamed(ctx, in.Carrier)
 	found := !errors.Is(err, store.ErrNotFound)
 	switch {
 	case found && err != nil:
@@ -152,7 +169,7 @@ func (s *server) putCarrier(ctx context.Context, in *struct {
 		c.Password = ""
 	}
 	if b.Tariff != "" {
-		t, err := s.tariff(ctx, b.Tariff)
+		t, err := lookUpTariff(ctx, h.store, b.Tariff)
 		if err != nil {
 			return nil, err
 		}
@@ -163,20 +180,20 @@ func (s *server) putCarrier(ctx context.Context, in *struct {
 			return nil, err
 		}
 	}
-	if err := s.Store.PutCarrier(ctx, c); err != nil {
+	if err := h.store.PutCarrier(ctx, c); err != nil {
 		return nil, err
 	}
-	s.Trunks.Fresh()
-	return answerNamed(ctx, s, s.carrierNow(c), carrierLabels)
+	h.routes.Fresh()
+	return answerNamed(ctx, h.store, h.carrierNow(c), carrierLabels)
 }
 
-func (s *server) removeCarrier(ctx context.Context, in *InCarrier) (*empty, error) {
-	c, err := s.carrier(ctx, in.Carrier)
+func (h carrierResource) removeCarrier(ctx context.Context, in *InCarrier) (*empty, error) {
+	c, err := h.carrier(ctx, in.Carrier)
 	if err != nil {
 		return nil, err
 	}
-	defer s.Trunks.Fresh()
-	return &empty{}, s.Store.DeleteCarrier(ctx, c.ID)
+	defer h.routes.Fresh()
+	return &empty{}, h.store.DeleteCarrier(ctx, c.ID)
 }
 
 // routeView shows a route with the name of its carrier, or its id.
@@ -189,14 +206,14 @@ func routeView(r store.Route, carrier string) v1.Route {
 	return v
 }
 
-func (s *server) listRoutes(ctx context.Context, _ *none) (*reply[v1.Page[v1.Route]], error) {
-	routes, err := s.Store.ListRoutes(ctx)
+func (h carrierResource) listRoutes(ctx context.Context, _ *none) (*reply[v1.Page[v1.Route]], error) {
+	routes, err := h.store.ListRoutes(ctx)
 	if err != nil {
 		return nil, err
 	}
 	names := map[store.CarrierID]string{}
 	for page := (store.Page{Limit: maxPage}); ; {
-		list, err := s.Store.ListCarriers(ctx, page)
+		list, err := h.store.ListCarriers(ctx, page)
 		if err != nil {
 			return nil, err
 		}
@@ -211,14 +228,14 @@ func (s *server) listRoutes(ctx context.Context, _ *none) (*reply[v1.Page[v1.Rou
 	return whole(routes, func(r store.Route) v1.Route { return routeView(r, names[r.CarrierID]) }), nil
 }
 
-func (s *server) addRoute(ctx context.Context, in *struct{ Body v1.NewRoute }) (*reply[v1.Route], error) {
+func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRoute }) (*reply[v1.Route], error) {
 	b := in.Body
-	c, err := s.carrier(ctx, b.Carrier)
+	c, err := h.carrier(ctx, b.Carrier)
 	if err != nil {
 		return nil, err
 	}
 	r := store.Route{ID: store.NewRouteID(), CarrierID: c.ID, Priority: b.Priority, Weight: cmp.Or(b.Weight, 1), Zone: b.Zone}
-	if r.Prefix, err = s.Country.Prefix(b.Prefix); err != nil {
+	if r.Prefix, err = h.country.Prefix(b.Prefix); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "prefix: %s", err)
 	}
 	if b.When != "" {
@@ -226,37 +243,37 @@ func (s *server) addRoute(ctx context.Context, in *struct{ Body v1.NewRoute }) (
 			return nil, problem.New(http.StatusUnprocessableEntity, "when: %s", err)
 		}
 	}
-	if err := s.Store.CreateRoute(ctx, r); err != nil {
+	if err := h.store.CreateRoute(ctx, r); err != nil {
 		return nil, err
 	}
-	s.Trunks.Fresh()
+	h.routes.Fresh()
 	return &reply[v1.Route]{routeView(r, c.Name)}, nil
 }
 
-func (s *server) removeRoute(ctx context.Context, in *struct {
+func (h carrierResource) removeRoute(ctx context.Context, in *struct {
 	Route string `path:"route" maxLength:"64"`
 }) (*empty, error) {
-	defer s.Trunks.Fresh()
-	return &empty{}, s.Store.DeleteRoute(ctx, store.RouteID(in.Route))
+	defer h.routes.Fresh()
+	return &empty{}, h.store.DeleteRoute(ctx, store.RouteID(in.Route))
 }
 
 // waysTo are the carriers for a number that somebody has typed.
-func (s *server) waysTo(ctx context.Context, typed string) (number string, ways []routing.Way, err error) {
-	if number, err = s.Country.Typed(typed); err != nil {
+func (h carrierResource) waysTo(ctx context.Context, typed string) (number string, ways []routing.Way, err error) {
+	if number, err = h.country.Typed(typed); err != nil {
 		return "", nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}
-	ways, err = s.Trunks.Ways(ctx, number)
+	ways, err = h.routes.Ways(ctx, number)
 	return number, ways, err
 }
 
-func (s *server) listWays(ctx context.Context, in *struct {
+func (h carrierResource) listWays(ctx context.Context, in *struct {
 	Number string `path:"number" minLength:"1" maxLength:"64" example:"+4989123456"`
 }) (*reply[v1.Page[v1.Way]], error) {
-	_, ways, err := s.waysTo(ctx, in.Number)
+	_, ways, err := h.waysTo(ctx, in.Number)
 	if err != nil {
 		return nil, err
 	}
-	if target, _ := s.Inviter.Explain(ctx, outbound.Question{Dialled: in.Number}); target.Kind == dialplan.OwnNumber {
+	if target, _ := h.inviter.Explain(ctx, outbound.Question{Dialled: in.Number}); target.Kind == dialplan.OwnNumber {
 		ways = nil
 	}
 	return whole(ways, func(w routing.Way) v1.Way {
@@ -268,13 +285,13 @@ func (s *server) listWays(ctx context.Context, in *struct {
 	}), nil
 }
 
-func (s *server) makeTestCall(ctx context.Context, in *struct{ Body v1.NewTestCall }) (*reply[v1.TestCall], error) {
-	number, ways, err := s.waysTo(ctx, in.Body.Number)
+func (h carrierResource) makeTestCall(ctx context.Context, in *struct{ Body v1.NewTestCall }) (*reply[v1.TestCall], error) {
+	number, ways, err := h.waysTo(ctx, in.Body.Number)
 	if err != nil {
 		return nil, err
 	}
 	if in.Body.Carrier != "" {
-		c, err := s.carrier(ctx, in.Body.Carrier)
+		c, err := h.carrier(ctx, in.Body.Carrier)
 		if err != nil {
 			return nil, err
 		}
@@ -285,11 +302,11 @@ func (s *server) makeTestCall(ctx context.Context, in *struct{ Body v1.NewTestCa
 	}
 	to := trunk.Call{To: number}
 	if in.Body.From != "" {
-		if to.From, err = s.Country.Typed(in.Body.From); err != nil {
+		if to.From, err = h.country.Typed(in.Body.From); err != nil {
 			return nil, problem.New(http.StatusUnprocessableEntity, "from: %s", err)
 		}
 	}
-	r, err := s.TestCalls.Call(ctx, ways, to)
+	r, err := h.testCalls.Call(ctx, ways, to)
 	if err != nil {
 		return nil, err
 	}
@@ -302,11 +319,11 @@ func (s *server) makeTestCall(ctx context.Context, in *struct{ Body v1.NewTestCa
 	return &reply[v1.TestCall]{v}, nil
 }
 
-func (s *server) listCarrierUsage(ctx context.Context, in *struct{ Window }) (*reply[v1.Page[v1.CarrierUsage]], error) {
+func (h carrierResource) listCarrierUsage(ctx context.Context, in *struct{ Window }) (*reply[v1.Page[v1.CarrierUsage]], error) {
 	if err := in.check(); err != nil {
 		return nil, err
 	}
-	rows, err := s.Store.CarrierUsage(ctx, in.From, in.To)
+	rows, err := h.store.CarrierUsage(ctx, in.From, in.To)
 	if err != nil {
 		return nil, err
 	}

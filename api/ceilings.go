@@ -24,17 +24,17 @@ func ceilingView(c store.Ceiling) *v1.Ceiling {
 }
 
 // setCeiling replaces a token's ceiling, unless none is given.
-func setCeiling(c Config, t *store.APIToken, given *v1.Ceiling) error {
+func setCeiling(cluster Cluster, country telephone.Country, t *store.APIToken, given *v1.Ceiling) error {
 	if given == nil {
 		return nil
 	}
-	to, err := readPrefixes(c.Country, "ceiling.to", given.To)
+	to, err := readPrefixes(country, "ceiling.to", given.To)
 	t.Ceiling = store.Ceiling{To: to, Price: given.PerMinute, AtOnce: given.AtOnce, ADay: given.ADay, CreditLimit: given.CreditLimit,
 		MaxCallTime: time.Duration(given.MaxCallSeconds) * time.Second}
 	if err != nil || t.Ceiling.IsZero() {
 		return err
 	}
-	return needFraudLimits(c)
+	return needFraudLimits(cluster)
 }
 
 // checkCeiling refuses a change of an account that raises a limit above the caller's ceiling.
@@ -46,8 +46,8 @@ func checkCeiling(ctx context.Context, country telephone.Country, before, after 
 }
 
 // needFraudLimits refuses a limit that a node of the previous release would ignore.
-func needFraudLimits(c Config) error {
-	if err := c.Cluster.Supports(membership.FraudLimits); err != nil {
+func needFraudLimits(cluster Cluster) error {
+	if err := cluster.Supports(membership.FraudLimits); err != nil {
 		return problem.New(http.StatusConflict, "%s", err)
 	}
 	return nil

@@ -21,7 +21,7 @@ type inClient struct {
 	Application string `path:"application" maxLength:"255" doc:"Id or name"`
 }
 
-func (s *server) applicationClients() {
+func registerApplicationClients(s *server) {
 	h := applicationClients{s.Clients, s.live}
 	e := endpoint{path: "/applications/{application}/client", tag: controlTag, access: auth.Manager, asks: true,
 		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusUpgradeRequired}}

@@ -10,15 +10,20 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 )
 
-func (s *server) codecs() {
+type codecResource struct {
+	codecs []v1.Codec
+}
+
+func registerCodecs(s *server) {
+	h := codecResource{codecs: s.Codecs}
 	register(s, endpoint{method: http.MethodGet, path: "/codecs", id: "list-codecs", tag: "Cluster",
 		summary: "List the codecs",
 		doc: "The codecs of the node that serves the request, in order of preference, with the reason if one is unavailable. " +
-			"The node tests them at startup.", access: auth.Reader}, s.listCodecs)
+			"The node tests them at startup.", access: auth.Reader}, h.listCodecs)
 }
 
-func (s *server) listCodecs(context.Context, *empty) (*reply[[]v1.Codec], error) {
-	return &reply[[]v1.Codec]{s.Codecs}, nil
+func (h codecResource) listCodecs(context.Context, *empty) (*reply[[]v1.Codec], error) {
+	return &reply[[]v1.Codec]{h.codecs}, nil
 }
 
 // Codecs lists a registry's codecs.

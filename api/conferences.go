@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -16,21 +18,35 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) conferences() {
+type conferenceResource struct {
+	store    Conferences
+	database *Database
+	focus    func(node store.Place) Focus
+	now      func() time.Time
+	logger   hclog.Logger
+	active   activeConferences
+	control  conferenceControl
+}
+
+func registerConferences(s *server) {
+	h := conferenceResource{
+		store: s.Store, database: s.Database, focus: s.Focus, now: s.now, logger: s.logger, active: newActiveConferences(s),
+		control: newConferenceControl(s),
+	}
 	register(s, endpoint{method: http.MethodGet, path: "/conferences", id: "list-conferences", tag: "Conferences",
-		summary: "List conferences", access: auth.Reader, asks: true}, s.listConferences)
+		summary: "List conferences", access: auth.Reader, asks: true}, h.listConferences)
 	register(s, endpoint{method: http.MethodGet, path: "/conferences/{conference}", id: "get-conference", tag: "Conferences",
 		summary: "Show a conference, now or at a past instant",
 		doc:     "Shows the participants, their roles, and who could hear whom.",
-		access:  auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, s.getConference)
+		access:  auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, h.getConference)
 	register(s, endpoint{method: http.MethodGet, path: "/conferences/{conference}/events", id: "list-conference-events", tag: "Conferences",
-		summary: "List a conference's events", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.listEvents)
+		summary: "List a conference's events", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.listEvents)
 	register(s, endpoint{method: http.MethodPatch, path: "/conferences/{conference}", id: "control-conference", tag: "Conferences",
 		summary: "Lock a conference, mute all participants, or switch the lobby",
-		access:  auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlConference)
+		access:  auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, h.controlConference)
 	register(s, endpoint{method: http.MethodPost, path: "/conferences/{conference}/end", id: "end-conference", tag: "Conferences",
 		summary: "End a conference", access: auth.Manager, status: http.StatusNoContent,
-		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.endConference)
+		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, h.endConference)
 }
 
 // InConference is a conference in a path.
@@ -48,7 +64,7 @@ func conferenceView(c store.Conference) v1.Conference {
 		StartedAt: c.StartedAt, EndedAt: c.EndedAt, EndReason: c.EndReason}
 }
 
-func (s *server) listConferences(ctx context.Context, in *struct {
+func (h conferenceResource) listConferences(ctx context.Context, in *struct {
 	Tenant
 	Recent
 	SearchPaging
@@ -66,35 +82,35 @@ func (s *server) listConferences(ctx context.Context, in *struct {
 	}
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := ask(ctx, s.Database, func(ctx context.Context) ([]store.Conference, error) {
+	rows, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Conference, error) {
 		if in.RoomName != "" {
-			return s.Store.ConferencesNamed(ctx, scope, in.RoomName, page)
+			return h.store.ConferencesNamed(ctx, scope, in.RoomName, page)
 		}
-		return s.Store.ListConferences(ctx, scope, store.RoomID(in.Room), in.Ended, page)
+		return h.store.ListConferences(ctx, scope, store.RoomID(in.Room), in.Ended, page)
 	})
 	q := conference.Question{Scope: scope, Room: store.RoomID(in.Room), Page: page}
 	if errors.Is(err, errAway) && !in.Ended {
-		return s.listRunning(ctx, q, in.RoomName), nil
+		return h.active.listRunning(ctx, q, in.RoomName), nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	rows = s.withUnrecorded(ctx, rows, q, in.RoomName)
+	rows = h.active.withUnrecorded(ctx, rows, q, in.RoomName)
 	return pageOf(page, rows, func(c store.Conference) string { return string(c.ID) }, conferenceView), nil
 }
 
-func (s *server) getConference(ctx context.Context, in *struct {
+func (h conferenceResource) getConference(ctx context.Context, in *struct {
 	InConference
 	At time.Time `query:"at" doc:"An instant. Default: now" example:"2026-03-01T10:15:00Z"`
 }) (*reply[v1.ConferenceState], error) {
-	state, err := ask(ctx, s.Database, func(ctx context.Context) (v1.ConferenceState, error) {
-		return s.recorded(ctx, in.id(), in.At.UTC())
+	state, err := ask(ctx, h.database, func(ctx context.Context) (v1.ConferenceState, error) {
+		return h.recorded(ctx, in.id(), in.At.UTC())
 	})
 	if errors.Is(err, errAway) && in.At.IsZero() {
-		state, err = s.runningState(ctx, in.id())
+		state, err = h.active.runningState(ctx, in.id())
 	} else if in.At.IsZero() && (errors.Is(err, store.ErrNotFound) || err == nil && state.EndedAt.IsZero() && len(state.Participants) == 0) {
-		if c, found := s.atNodes(ctx, conference.Question{Conference: in.id()}); found {
-			state, err = s.stateOf(c)
+		if c, found := h.active.atNodes(ctx, conference.Question{Conference: in.id()}); found {
+			state, err = h.active.stateOf(c)
 		}
 	}
 	if err != nil {
@@ -104,22 +120,22 @@ func (s *server) getConference(ctx context.Context, in *struct {
 }
 
 // recorded is a conference by its history, at an instant or, if that is zero, now.
-func (s *server) recorded(ctx context.Context, id store.ConferenceID, at time.Time) (state v1.ConferenceState, err error) {
+func (h conferenceResource) recorded(ctx context.Context, id store.ConferenceID, at time.Time) (state v1.ConferenceState, err error) {
 	scope := auth.CallerOf(ctx).Scope
-	c, err := s.Store.Conference(ctx, scope, id)
+	c, err := h.store.Conference(ctx, scope, id)
 	if err != nil {
 		return state, err
 	}
-	events, err := s.Store.ConferenceEvents(ctx, scope, c.ID, at)
+	events, err := h.store.ConferenceEvents(ctx, scope, c.ID, at)
 	if err != nil {
 		return state, err
 	}
 	if !at.IsZero() {
 		return stateAt(c, events, at)
 	}
-	state, err = stateAt(c, events, s.now())
+	state, err = stateAt(c, events, h.now())
 	if err == nil && c.EndedAt.IsZero() {
-		s.askSpeakers(ctx, c, &state)
+		h.askSpeakers(ctx, c, &state)
 	}
 	return state, err
 }
@@ -128,12 +144,12 @@ func (s *server) recorded(ctx context.Context, id store.ConferenceID, at time.Ti
 // to say who speaks; without that it is complete but for this.
 const speakersPatience = time.Second
 
-func (s *server) askSpeakers(ctx context.Context, c store.Conference, state *v1.ConferenceState) {
+func (h conferenceResource) askSpeakers(ctx context.Context, c store.Conference, state *v1.ConferenceState) {
 	ctx, cancel := context.WithTimeout(ctx, speakersPatience)
 	defer cancel()
-	speakers, err := s.Focus(c.Focus).Speakers(ctx, c.ID)
+	speakers, err := h.focus(c.Focus).Speakers(ctx, c.ID)
 	if err != nil {
-		s.Logger.Debug("active speaker query failed", "conference", c.ID, "error", err)
+		h.logger.Debug("active speaker query failed", "conference", c.ID, "error", err)
 	}
 	tellSpeakers(state, speakers)
 }
@@ -149,25 +165,25 @@ func tellSpeakers(state *v1.ConferenceState, speakers []conference.Speaker) {
 	}
 }
 
-func (s *server) listEvents(ctx context.Context, in *struct {
+func (h conferenceResource) listEvents(ctx context.Context, in *struct {
 	InConference
 	After int64 `query:"after" minimum:"0" doc:"Cursor: the next field of the previous page"`
 	Limit int   `query:"limit" minimum:"1" maximum:"1000" doc:"Maximum number of events. Default: all"`
 }) (*reply[v1.Page[v1.ConferenceEvent]], error) {
 	scope := auth.CallerOf(ctx).Scope
 	if in.After == 0 && in.Limit == 0 {
-		rows, err := s.Store.ConferenceEvents(ctx, scope, in.id(), time.Time{})
-		return whole(rows, eventView), s.historyError(ctx, in.id(), err)
+		rows, err := h.store.ConferenceEvents(ctx, scope, in.id(), time.Time{})
+		return whole(rows, eventView), h.historyError(ctx, in.id(), err)
 	}
 	p := store.Page{Limit: cmp.Or(in.Limit, maxPage)}
-	rows, err := s.Store.ConferenceEventsAfter(ctx, scope, in.id(), in.After, p.Limit)
-	return pageOf(p, rows, func(e store.ConferenceEvent) string { return strconv.FormatInt(e.Seq, 10) }, eventView), s.historyError(ctx,
+	rows, err := h.store.ConferenceEventsAfter(ctx, scope, in.id(), in.After, p.Limit)
+	return pageOf(p, rows, func(e store.ConferenceEvent) string { return strconv.FormatInt(e.Seq, 10) }, eventView), h.historyError(ctx,
 		in.id(), err)
 }
 
 // historyError is nil for a conference in progress whose history has not reached the database yet.
-func (s *server) historyError(ctx context.Context, id store.ConferenceID, err error) error {
-	if _, found := s.unrecorded(ctx, err, conference.Question{Conference: id}); found {
+func (h conferenceResource) historyError(ctx context.Context, id store.ConferenceID, err error) error {
+	if _, found := h.active.unrecorded(ctx, err, conference.Question{Conference: id}); found {
 		return nil
 	}
 	return err
@@ -177,41 +193,11 @@ func eventView(e store.ConferenceEvent) v1.ConferenceEvent {
 	return v1.ConferenceEvent{Seq: e.Seq, At: e.At, Kind: e.Kind, ParticipantID: string(e.ParticipantID), By: e.By, Detail: e.Detail}
 }
 
-// findConference asks this node, the database, and all nodes if that does not answer or has no row yet.
-func (s *server) findConference(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
-	if c, found := s.Hosted(auth.CallerOf(ctx).Scope, id); found {
-		return c, nil
-	}
-	c, err := ask(ctx, s.Database, func(ctx context.Context) (store.Conference, error) {
-		return s.Store.Conference(ctx, auth.CallerOf(ctx).Scope, id)
-	})
-	if errors.Is(err, errAway) {
-		found, err := s.findRunning(ctx, conference.Question{Conference: id})
-		return found.Row, err
-	}
-	if running, found := s.unrecorded(ctx, err, conference.Question{Conference: id}); found {
-		return running.Row, nil
-	}
-	return c, err
-}
-
-// running finds a conference that may be commanded.
-func (s *server) running(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
-	c, err := s.findConference(ctx, id)
-	if err == nil {
-		about(ctx, store.Object{Kind: "conference", ID: string(c.ID), Name: c.RoomName}, c.CustomerID)
-	}
-	if err == nil && !c.EndedAt.IsZero() {
-		return c, problem.New(http.StatusConflict, "the conference ended at %s; nothing was changed", c.EndedAt.Format(time.RFC3339))
-	}
-	return c, err
-}
-
-func (s *server) controlConference(ctx context.Context, in *struct {
+func (h conferenceResource) controlConference(ctx context.Context, in *struct {
 	InConference
 	Body v1.ConferenceEdit
 }) (*empty, error) {
-	c, err := s.running(ctx, in.id())
+	c, err := h.control.running(ctx, in.id())
 	if err != nil {
 		return nil, err
 	}
@@ -227,19 +213,13 @@ func (s *server) controlConference(ctx context.Context, in *struct {
 	if len(commands) == 0 {
 		return &empty{}, nil
 	}
-	return &empty{}, s.command(ctx, c.Focus, conference.AllOrNothing(c.ID, commands...))
+	return &empty{}, h.control.command(ctx, c.Focus, conference.AllOrNothing(c.ID, commands...))
 }
 
-func (s *server) endConference(ctx context.Context, in *InConference) (*empty, error) {
-	c, err := s.running(ctx, in.id())
+func (h conferenceResource) endConference(ctx context.Context, in *InConference) (*empty, error) {
+	c, err := h.control.running(ctx, in.id())
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.command(ctx, c.Focus, conference.Command{Verb: conference.End, Conference: c.ID})
-}
-
-// command gives a conference a command of the caller, by its node.
-func (s *server) command(ctx context.Context, at store.Place, k conference.Command) error {
-	k.By = authorOf(ctx)
-	return s.Focus(at).Do(ctx, k)
+	return &empty{}, h.control.command(ctx, c.Focus, conference.Command{Verb: conference.End, Conference: c.ID})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -11,24 +12,37 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) customers() {
+type customerResource struct {
+	store interface {
+		lookups
+		store.Customers
+	}
+	now func() time.Time
+}
+
+func newCustomerResource(s *server) customerResource {
+	return customerResource{store: s.Store, now: s.now}
+}
+
+func registerCustomers(s *server) {
+	h := newCustomerResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/customers", id: "list-customers", tag: "Customers",
-		summary: "List customers", access: auth.Reader}, s.listCustomers)
+		summary: "List customers", access: auth.Reader}, h.listCustomers)
 	register(s, endpoint{method: http.MethodPost, path: "/customers", id: "add-customer", tag: "Customers",
 		summary: "Add a customer", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
-		drafted(s, (*server).addCustomer))
+		drafted(s.drafts, addCustomer))
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}", id: "get-customer", tag: "Customers",
-		summary: "Show a customer", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getCustomer)
+		summary: "Show a customer", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getCustomer)
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}", id: "edit-customer", tag: "Customers",
 		summary: "Rename a customer", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s, (*server).editCustomer))
+		drafted(s.drafts, editCustomer))
 	register(s, endpoint{method: http.MethodDelete, path: "/customers/{customer}", id: "remove-customer", tag: "Customers",
 		summary: "Remove a customer",
 		doc:     "It must have no accounts, numbers, portal users, tokens or webhooks. Its history stays readable, and it can be restored.",
-		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeCustomer)
+		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeCustomer)
 	register(s, endpoint{method: http.MethodPost, path: "/customers/{customer}/restore", id: "restore-customer", tag: "Customers",
 		summary: "Restore a removed customer", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		s.restoreCustomer)
+		h.restoreCustomer)
 	registerBlocks(s)
 }
 
@@ -46,13 +60,13 @@ func customerView(c store.Customer) v1.Customer {
 	return v1.Customer{ID: string(c.ID), Name: c.Name, BlockedBy: string(c.BlockedBy), CreatedAt: c.CreatedAt, RemovedAt: c.RemovedAt}
 }
 
-func (s *server) listCustomers(ctx context.Context, in *struct {
+func (h customerResource) listCustomers(ctx context.Context, in *struct {
 	Called
 	Gone
 	SearchPaging
 }) (*reply[v1.Page[v1.Customer]], error) {
 	if in.Name != "" {
-		rows, err := s.Store.CustomersNamed(ctx, auth.CallerOf(ctx).Scope, in.Name)
+		rows, err := h.store.CustomersNamed(ctx, auth.CallerOf(ctx).Scope, in.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -61,38 +75,38 @@ func (s *server) listCustomers(ctx context.Context, in *struct {
 	}
 	page := in.page()
 	page.Removed = in.Removed
-	rows, err := s.Store.ListCustomers(ctx, auth.CallerOf(ctx).Scope, page)
+	rows, err := h.store.ListCustomers(ctx, auth.CallerOf(ctx).Scope, page)
 	if err != nil {
 		return nil, err
 	}
 	return pageOf(page, rows, func(c store.Customer) string { return string(c.ID) }, customerView), nil
 }
 
-func (s *server) addCustomer(ctx context.Context, in *struct{ Body v1.NewCustomer }) (*reply[v1.Customer], error) {
+func addCustomer(ctx context.Context, d *draft, in *struct{ Body v1.NewCustomer }) (*reply[v1.Customer], error) {
 	name, err := store.CleanName(in.Body.Name)
 	if err != nil {
 		return nil, err
 	}
-	c := store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: s.now()}
-	if err := s.Store.CreateCustomer(ctx, c); err != nil {
+	c := store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: d.now()}
+	if err := d.CreateCustomer(ctx, c); err != nil {
 		return nil, err
 	}
 	return &reply[v1.Customer]{customerView(c)}, nil
 }
 
-func (s *server) getCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
-	c, err := s.customer(ctx, in.Customer)
+func (h customerResource) getCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
+	c, err := lookUpCustomer(ctx, h.store, in.Customer)
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.Customer]{customerView(c)}, nil
 }
 
-func (s *server) editCustomer(ctx context.Context, in *struct {
+func editCustomer(ctx context.Context, d *draft, in *struct {
 	InCustomer
 	Body v1.Rename
 }) (*reply[v1.Customer], error) {
-	c, err := s.customer(ctx, in.Customer)
+	c, err := lookUpCustomer(ctx, d, in.Customer)
 	if err != nil {
 		return nil, err
 	}
@@ -100,30 +114,30 @@ func (s *server) editCustomer(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if c, err = s.Store.RenameCustomer(ctx, c.ID, name); err != nil {
+	if c, err = d.RenameCustomer(ctx, c.ID, name); err != nil {
 		return nil, err
 	}
 	return &reply[v1.Customer]{customerView(c)}, nil
 }
 
-func (s *server) removeCustomer(ctx context.Context, in *InCustomer) (*empty, error) {
-	c, err := s.customer(ctx, in.Customer)
+func (h customerResource) removeCustomer(ctx context.Context, in *InCustomer) (*empty, error) {
+	c, err := lookUpCustomer(ctx, h.store, in.Customer)
 	if err != nil {
 		return nil, err
 	}
 	if !c.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "customer %q is already removed", c.Name)
 	}
-	return &empty{}, s.Store.DeleteCustomer(ctx, c.ID, s.now())
+	return &empty{}, h.store.DeleteCustomer(ctx, c.ID, h.now())
 }
 
-func (s *server) restoreCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
-	c, err := s.customer(ctx, in.Customer)
+func (h customerResource) restoreCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
+	c, err := lookUpCustomer(ctx, h.store, in.Customer)
 	if err == nil {
 		err = restorable("customer", in.Customer, c.Name, c.RemovedAt)
 	}
 	if err == nil {
-		c, err = s.Store.RestoreCustomer(ctx, c.ID)
+		c, err = h.store.RestoreCustomer(ctx, c.ID)
 	}
 	if err != nil {
 		return nil, err

@@ -1,8 +1,8 @@
 // Package api is a node's REST API: customers, accounts, rooms, conferences, call control, xDRs and cluster administration.
 //
 // All paths are under /api/v1. The OpenAPI document, /api/v1/openapi.json, is generated from the Go types that requests are
-// validated against (package v1). Package client is the Go client. Each resource has one file here; authentication is in
-// package auth, and spreadsheet import and export are in package sheets.
+// validated against (package v1). Package client is the Go client. Each resource has a file here, and a type with its handlers and
+// their dependencies. Authentication is in package auth, and spreadsheet import and export are in package sheets.
 //
 // # Adding an operation
 //
@@ -14,8 +14,8 @@
 //  4. Set asks if the operation can do something without the database, and wrap its queries in ask (database.go).
 //     Any other operation fails at once while the database is unavailable.
 //  5. If the operation changes a new store type, add that to picture (differences.go) for the audit trail.
-//  6. If the handler uses only the methods of [store.Draft], wrap it in drafted (drafting.go), which saves round trips to the
-//     database. An import runs these handlers for all its rows on one draft.
+//  6. If the handler uses only the methods of [store.Draft], make it a function of a draft (drafting.go), which saves round
+//     trips to the database. An import runs these handlers for all its rows on one draft.
 //  7. A refused PATCH changes nothing. Check all fields, and then write once: to the store, by [conference.AllOrNothing], or by an
 //     officestate.Batch.
 //

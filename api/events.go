@@ -20,11 +20,19 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) events() {
+type eventResource struct {
+	store  store.Tokens
+	events *events.Hub
+	now    func() time.Time
+	live   *liveCalls
+}
+
+func registerEvents(s *server) {
+	h := eventResource{store: s.Store, events: s.Events, now: s.now, live: s.live}
 	register(s, endpoint{method: http.MethodGet, path: "/events", id: "read-events", tag: "Events", summary: "Stream events",
 		doc:    "This is a WebSocket. " + prefix + "/asyncapi.json describes its messages.",
 		access: auth.Reader, asks: true, streaming: true, status: http.StatusSwitchingProtocols,
-		errors: []int{http.StatusConflict, http.StatusUpgradeRequired, http.StatusTooManyRequests}}, s.readEvents)
+		errors: []int{http.StatusConflict, http.StatusUpgradeRequired, http.StatusTooManyRequests}}, h.readEvents)
 }
 
 // EventsQuery says which events a reader wants, and from where on.
@@ -36,7 +44,7 @@ type EventsQuery struct {
 	Cursor  string   `query:"cursor" maxLength:"4000" doc:"Cursor of the last message received, from any node. Default: start now"`
 }
 
-func (s *server) readEvents(ctx context.Context, in *struct {
+func (h eventResource) readEvents(ctx context.Context, in *struct {
 	EventsQuery
 	Upgrade string `header:"Upgrade"`
 	Origin  string `header:"Origin"`
@@ -46,8 +54,8 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	f := events.Filter{Customer: scope.CustomerID, Customers: scope.Customers, Numbers: s.live.numberForms(in.Line)}
-	if f.Account, err = s.live.accountFilter(ctx, in.Account); err != nil {
+	f := events.Filter{Customer: scope.CustomerID, Customers: scope.Customers, Numbers: h.live.numberForms(in.Line)}
+	if f.Account, err = h.live.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
 	if f.Types, err = events.Types(in.Types); err != nil {
@@ -56,25 +64,25 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 	if slices.Contains(f.Types, store.EventCaptionAdded) && !auth.Manager.Allows(who.Role) {
 		return nil, problem.New(http.StatusForbidden, "a read-only token may not read captions; leave the type caption out")
 	}
-	from, err := events.ParseCursor(in.Cursor, s.now())
+	from, err := events.ParseCursor(in.Cursor, h.now())
 	switch {
 	case err != nil:
 		return nil, err
-	case s.Events.Stats().Readers >= events.MaxReaders:
+	case h.events.Stats().Readers >= events.MaxReaders:
 		return nil, problem.New(http.StatusTooManyRequests, "%s", events.ErrTooMany)
 	}
-	if err := s.Events.Ready(); err != nil {
+	if err := h.events.Ready(); err != nil {
 		return nil, problem.New(http.StatusConflict, "the event stream is not available yet: %s", err)
 	}
-	release, err := s.Events.ReserveReader(who.Scope.CustomerID)
+	release, err := h.events.ReserveReader(who.Scope.CustomerID)
 	if err != nil {
 		return nil, problem.New(http.StatusTooManyRequests, "%s", err)
 	}
 	if sub := controlsocket.SubscriptionOf(ctx); sub != nil {
 		return &huma.StreamResponse{Body: func(huma.Context) {
 			defer release()
-			allowed := s.tokenCheck(who)
-			sub.Ended(s.Events.Read(ctx, f, from, sub, func() error { return allowed(ctx) }))
+			allowed := tokenCheck(h.store, h.now, who)
+			sub.Ended(h.events.Read(ctx, f, from, sub, func() error { return allowed(ctx) }))
 		}}, nil
 	}
 	if !strings.EqualFold(in.Upgrade, "websocket") {
@@ -89,7 +97,7 @@ func (s *server) readEvents(ctx context.Context, in *struct {
 			return
 		}
 		if conn, err := socket.Accept(w, r, maxSaid); err == nil {
-			s.stream(conn, who, f, from)
+			h.stream(conn, who, f, from)
 		}
 	}}, nil
 }
@@ -103,7 +111,7 @@ const checkEvery = 3 * time.Second
 var errTokenGone = errors.New("the token is no longer valid")
 
 // stream tells a reader its events. When it ends, the reader is told why.
-func (s *server) stream(conn *socket.Conn, who auth.Caller, f events.Filter, from events.Cursor) {
+func (h eventResource) stream(conn *socket.Conn, who auth.Caller, f events.Filter, from events.Cursor) {
 	ctx, gone := context.WithCancel(context.Background())
 	var reading sync.WaitGroup
 	defer reading.Wait()
@@ -112,22 +120,22 @@ func (s *server) stream(conn *socket.Conn, who auth.Caller, f events.Filter, fro
 		for _, _, err := conn.Read(); err == nil; _, _, err = conn.Read() {
 		}
 	})
-	allowed := s.tokenCheck(who)
-	err := s.Events.Read(ctx, f, from, conn, func() error { return allowed(ctx) })
+	allowed := tokenCheck(h.store, h.now, who)
+	err := h.events.Read(ctx, f, from, conn, func() error { return allowed(ctx) })
 	conn.Abandon(problem.Truncate(err.Error(), 100))
 }
 
 // tokenCheck returns a function for one goroutine, which fails once the caller's token or session has ended.
-func (s *server) tokenCheck(who auth.Caller) func(context.Context) error {
-	checked := s.now()
+func tokenCheck(db store.Tokens, now func() time.Time, who auth.Caller) func(context.Context) error {
+	checked := now()
 	return func(ctx context.Context) error {
-		if who.Secret == "" || s.now().Sub(checked) < checkEvery {
+		if who.Secret == "" || now().Sub(checked) < checkEvery {
 			return nil
 		}
-		checked = s.now()
+		checked = now()
 		within, cancel := context.WithTimeout(ctx, auth.Timeout)
 		defer cancel()
-		now, err := auth.VerifyToken(within, s.Store, checked, who.Secret)
+		now, err := auth.VerifyToken(within, db, checked, who.Secret)
 		if errors.As(err, new(huma.StatusError)) || err == nil && now.Scope != who.Scope {
 			return errTokenGone
 		}

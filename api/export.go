@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -33,28 +34,40 @@ type form struct {
 	object  func(v1.XDR) any
 }
 
-func (s *server) exportXDRs(ctx context.Context, in *struct {
+func (h xdrResource) exportXDRs(ctx context.Context, in *struct {
 	Ordered
 	Export
 }) (*huma.StreamResponse, error) {
-	return s.export(ctx, in.Usage, in.Export, s.list(in.Ordered), form{csvColumns(), csvRow, func(x v1.XDR) any { return x }})
+	return h.exporter.export(ctx, in.Usage, in.Export, h.list(in.Ordered), form{csvColumns(), csvRow, func(x v1.XDR) any { return x }})
 }
 
-func (s *server) exportCorrections(ctx context.Context, in *struct {
+func (h xdrResource) exportCorrections(ctx context.Context, in *struct {
 	Usage
 	Export
 }) (*huma.StreamResponse, error) {
-	return s.export(ctx, in.Usage, in.Export, s.Store.NewCorrections,
+	return h.exporter.export(ctx, in.Usage, in.Export, h.store.NewCorrections,
 		form{correctionColumns(), correctionRow, func(x v1.XDR) any { return corrected(x) }})
 }
 
-func (s *server) export(ctx context.Context, usage Usage, how Export, list listing, what form) (*huma.StreamResponse, error) {
+// exporter writes usage records as CSV or XLSX.
+type exporter struct {
+	store    lookups
+	database *Database
+	logger   hclog.Logger
+	turns    turns
+}
+
+func newExporter(s *server) exporter {
+	return exporter{store: s.Store, database: s.Database, logger: s.logger, turns: s.turns}
+}
+
+func (h exporter) export(ctx context.Context, usage Usage, how Export, list listing, what form) (*huma.StreamResponse, error) {
 	var scope store.Scope
 	var f store.XDRFilter
 	page := store.Page{After: how.After, Limit: maxPage}
 	// The first page is read before the answer begins, so that an error has a status.
-	rows, err := ask(ctx, s.Database, func(ctx context.Context) (rows []store.XDR, err error) {
-		if scope, f, err = s.filter(ctx, usage); err != nil {
+	rows, err := ask(ctx, h.database, func(ctx context.Context) (rows []store.XDR, err error) {
+		if scope, f, err = usageFilter(ctx, h.store, usage); err != nil {
 			return nil, err
 		}
 		return list(ctx, scope, f, page)
@@ -63,7 +76,7 @@ func (s *server) export(ctx context.Context, usage Usage, how Export, list listi
 		return nil, err
 	}
 	if how.Format == "xlsx" {
-		return s.workbook(ctx, what, rows, func() ([]store.XDR, error) {
+		return h.workbook(ctx, what, rows, func() ([]store.XDR, error) {
 			if len(rows) < page.Limit {
 				return nil, nil
 			}
@@ -83,7 +96,7 @@ func (s *server) export(ctx context.Context, usage Usage, how Export, list listi
 			}
 		}
 		if err != nil && ctx.Err() == nil {
-			s.logger.Error("export failed", "who", auth.CallerOf(ctx).Name, "after", page.After, "error", err)
+			h.logger.Error("export failed", "who", auth.CallerOf(ctx).Name, "after", page.After, "error", err)
 			panic(http.ErrAbortHandler) // the connection is cut, so that nobody takes the export for whole
 		}
 	}}, nil

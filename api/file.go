@@ -93,8 +93,8 @@ func fileTooLarge(most int) huma.StatusError {
 }
 
 // parse runs a parser in a child process, as the caller's customer.
-func parse[O, Result any](ctx context.Context, s *server, task isolate.Task[O, Result], options O, file []byte) (Result, error) {
-	result, err := task.Run(ctx, s.Workers, string(auth.CallerOf(ctx).Scope.CustomerID), options, file)
+func parse[O, Result any](ctx context.Context, workers *isolate.Workers, task isolate.Task[O, Result], options O, file []byte) (Result, error) {
+	result, err := task.Run(ctx, workers, string(auth.CallerOf(ctx).Scope.CustomerID), options, file)
 	return result, parserProblem(err)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/office/forwarding"
 	"github.com/conclave-voice/conclave/office/speeddial"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -25,7 +26,7 @@ type userSettings struct {
 	realm      string
 }
 
-func (s *server) userSettings() {
+func registerUserSettings(s *server) {
 	h := userSettings{
 		forwarding: forwarding.New(s.OfficeState), speedDials: speeddial.New(s.OfficeState), inviter: s.Inviter, replica: s.Copy, realm: s.Realm,
 	}
@@ -61,14 +62,14 @@ func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser)
 }
 
 // listedForwarding returns a function that gives a user's forwarding, or nil if it has none.
-func listedForwarding(ctx context.Context, c Config) func(store.SIPUser) *v1.CallForwarding {
-	h, customers := userSettings{forwarding: forwarding.New(c.OfficeState)}, map[store.AccountID]store.CustomerID{}
+func listedForwarding(ctx context.Context, state *officestate.State, replica Copy, realm string) func(store.SIPUser) *v1.CallForwarding {
+	h, customers := userSettings{forwarding: forwarding.New(state)}, map[store.AccountID]store.CustomerID{}
 	return func(u store.SIPUser) *v1.CallForwarding {
 		if _, known := customers[u.AccountID]; !known {
-			account, _ := c.Copy.Account(ctx, store.Scope{}, u.AccountID) // without its customer nothing is found
+			account, _ := replica.Account(ctx, store.Scope{}, u.AccountID) // without its customer nothing is found
 			customers[u.AccountID] = account.CustomerID
 		}
-		if v := h.forwardingView(customers[u.AccountID], u); v != (v1.CallForwarding{}) && u.Realm == c.Realm {
+		if v := h.forwardingView(customers[u.AccountID], u); v != (v1.CallForwarding{}) && u.Realm == realm {
 			return &v
 		}
 		return nil

@@ -13,14 +13,26 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // callGroups has the handlers that set ring groups and queues up. Those of their present state are in agents.go.
-type callGroups struct{ server *server }
+type callGroups struct {
+	store interface {
+		lookups
+		store.Offices
+	}
+	inviter Inviter
+	groups  *groups.State
+	realm   string
+	country telephone.Country
+	now     func() time.Time
+}
 
-func (s *server) callGroups() {
-	h := callGroups{s}
+func registerCallGroups(s *server) {
+	h := callGroups{store: s.Store, inviter: s.Inviter, groups: s.Groups, realm: s.Realm, country: s.Country, now: s.now}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups", id: "list-groups", tag: "Office",
 		summary: "List ring groups and queues", access: auth.Reader}, h.list)
@@ -88,36 +100,36 @@ func (h callGroups) list(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := h.server.Store.ListGroups(ctx, scope, in.page())
+	rows, err := h.store.ListGroups(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(g store.Group) string { return string(g.ID) }, groupView)
-	return out, named(ctx, h.server, out.Body.Items, groupLabels)
+	return out, named(ctx, h.store, out.Body.Items, groupLabels)
 }
 
 func (h callGroups) get(ctx context.Context, in *InGroup) (*reply[v1.Group], error) {
-	g, err := in.find(ctx, h.server.Store)
+	g, err := in.find(ctx, h.store)
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, h.server, groupView(g), groupLabels)
+	return answerNamed(ctx, h.store, groupView(g), groupLabels)
 }
 
 func (h callGroups) add(ctx context.Context, in *struct{ Body v1.NewGroup }) (*reply[v1.Group], error) {
-	s, b := h.server, in.Body
-	account, err := s.accountIn(ctx, b.Account)
+	b := in.Body
+	account, err := accountIn(ctx, h.store, b.Account)
 	if err != nil {
 		return nil, err
 	}
-	others, err := s.Store.ListGroups(ctx, store.Scope{CustomerID: account.CustomerID}, store.Page{Limit: store.MaxGroups})
+	others, err := h.store.ListGroups(ctx, store.Scope{CustomerID: account.CustomerID}, store.Page{Limit: store.MaxGroups})
 	if err != nil {
 		return nil, err
 	}
 	if len(others) >= store.MaxGroups {
 		return nil, problem.New(http.StatusConflict, "the customer has %d groups, which is the limit; remove one", store.MaxGroups)
 	}
-	g := store.Group{ID: store.NewGroupID(), CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: s.now()}
+	g := store.Group{ID: store.NewGroupID(), CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
 	if g.Kind, g.Strategy = store.GroupRing, store.RingAll; b.Kind != nil && store.GroupKind(*b.Kind) == store.GroupQueue {
 		g.Strategy = store.RingLongestIdle
 	}
@@ -128,12 +140,12 @@ func (h callGroups) edit(ctx context.Context, in *struct {
 	InGroup
 	Body v1.GroupEdit
 }) (*reply[v1.Group], error) {
-	g, err := in.find(ctx, h.server.Store)
+	g, err := in.find(ctx, h.store)
 	if err != nil {
 		return nil, err
 	}
 	if in.Body.Account != nil {
-		account, err := h.server.accountIn(ctx, *in.Body.Account)
+		account, err := accountIn(ctx, h.store, *in.Body.Account)
 		if err != nil {
 			return nil, err
 		}
@@ -146,7 +158,6 @@ func (h callGroups) edit(ctx context.Context, in *struct {
 
 // save applies and checks the given settings, and stores the group.
 func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.GroupSettings) (_ *reply[v1.Group], err error) {
-	s := h.server
 	if name != nil {
 		if g.Name, err = store.CleanName(*name); err != nil {
 			return nil, err
@@ -167,15 +178,15 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 			return nil, err
 		}
 	}
-	if err := s.Store.PutGroup(ctx, g); err != nil {
+	if err := h.store.PutGroup(ctx, g); err != nil {
 		return nil, err
 	}
 	if b.Members != nil {
-		if err := s.Groups.KeepLogins(g, members); err != nil {
+		if err := h.groups.KeepLogins(g, members); err != nil {
 			return nil, err
 		}
 	}
-	return answerNamed(ctx, s, groupView(g), groupLabels)
+	return answerNamed(ctx, h.store, groupView(g), groupLabels)
 }
 
 // setGroupSettings applies the settings that the store checks.
@@ -204,10 +215,10 @@ func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []stri
 		name = strings.TrimSpace(name)
 		u, err := h.colleague(ctx, g.CustomerID, name)
 		if errors.Is(err, store.ErrNotFound) {
-			u, err = h.server.Store.SIPUserByExtension(ctx, g.CustomerID, name)
+			u, err = h.store.SIPUserByExtension(ctx, g.CustomerID, name)
 		}
 		switch {
-		case errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.server.Realm:
+		case errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.realm:
 			return nil, problem.New(http.StatusUnprocessableEntity, "member %.64q: write the name or extension of a SIP user of the customer", name)
 		case err != nil:
 			return nil, err
@@ -221,9 +232,9 @@ func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []stri
 
 // colleague returns store.ErrNotFound for another customer's user too.
 func (h callGroups) colleague(ctx context.Context, customer store.CustomerID, name string) (store.SIPUser, error) {
-	u, err := h.server.Store.SIPUser(ctx, h.server.Realm, name)
+	u, err := h.store.SIPUser(ctx, h.realm, name)
 	if err == nil {
-		_, err = h.server.Store.Account(ctx, store.Scope{CustomerID: customer}, u.AccountID)
+		_, err = h.store.Account(ctx, store.Scope{CustomerID: customer}, u.AccountID)
 	}
 	return u, err
 }
@@ -237,7 +248,7 @@ func (h callGroups) checkDialledAs(ctx context.Context, g store.Group) error {
 			return fmt.Errorf("look for a SIP user %q: %w", dialled, err)
 		}
 	}
-	return checkNotEmergency(h.server.Country, g.Extension)
+	return checkNotEmergency(h.country, g.Extension)
 }
 
 // checkFallback returns a destination in its stored form, unless the group's account could not call it.
@@ -248,7 +259,7 @@ func (h callGroups) checkFallback(ctx context.Context, g store.Group, to string)
 	if strings.EqualFold(to, g.Name) || to == g.Extension || to == string(g.ID) {
 		return "", problem.New(http.StatusUnprocessableEntity, "fallback %q: it is the group itself; choose another destination", to)
 	}
-	target, err := h.server.Inviter.Explain(ctx, outbound.Question{Dialled: to, Account: g.AccountID, Forwarding: true})
+	target, err := h.inviter.Explain(ctx, outbound.Question{Dialled: to, Account: g.AccountID, Forwarding: true})
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
 		err = problem.New(http.StatusUnprocessableEntity, "fallback %q: %s", to, err)
 	}
@@ -256,12 +267,12 @@ func (h callGroups) checkFallback(ctx context.Context, g store.Group, to string)
 }
 
 func (h callGroups) remove(ctx context.Context, in *InGroup) (*empty, error) {
-	g, err := in.find(ctx, h.server.Store)
+	g, err := in.find(ctx, h.store)
 	if err == nil {
-		err = h.server.Store.DeleteGroup(ctx, store.Scope{CustomerID: g.CustomerID}, g.ID)
+		err = h.store.DeleteGroup(ctx, store.Scope{CustomerID: g.CustomerID}, g.ID)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, h.server.Groups.KeepLogins(g, nil)
+	return &empty{}, h.groups.KeepLogins(g, nil)
 }

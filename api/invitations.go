@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -14,15 +15,29 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) invitations() {
+type invitationResource struct {
+	store interface {
+		store.AccessNumbers
+		store.Rooms
+		Accounts
+	}
+	country   telephone.Country
+	mailer    *mail.Mailer
+	portalURL string
+	now       func() time.Time
+}
+
+func registerInvitations(s *server) {
+	h := invitationResource{store: s.Store, country: s.Country, mailer: s.Mail, portalURL: s.PortalURL, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/rooms/{room}/invitation", id: "get-invitation", tag: "Rooms",
 		summary: "Get an invitation to a room's conferences", doc: "Returns a text to send and a calendar event.",
-		access: auth.Manager, errors: []int{http.StatusNotFound}}, s.getInvitation)
+		access: auth.Manager, errors: []int{http.StatusNotFound}}, h.getInvitation)
 	register(s, endpoint{method: http.MethodPost, path: "/rooms/{room}/invitation", id: "send-invitation", tag: "Rooms",
 		summary: "E-mail an invitation to a room's conferences", doc: "Each recipient gets a separate e-mail.",
-		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, s.sendInvitation)
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, h.sendInvitation)
 }
 
 // InvitationFor says who is invited, and where to.
@@ -31,15 +46,15 @@ type InvitationFor struct {
 	Origin string `query:"origin" maxLength:"255" pattern:"^https?://[^\\s/?#@]+$" doc:"The link's origin if portal-url is not set"`
 }
 
-func (s *server) getInvitation(ctx context.Context, in *struct {
+func (h invitationResource) getInvitation(ctx context.Context, in *struct {
 	InRoom
 	InvitationFor
 }) (*reply[v1.Invitation], error) {
-	view, err := s.invitationTo(ctx, in.id(), in.InvitationFor)
+	view, err := h.invitationTo(ctx, in.id(), in.InvitationFor)
 	return &reply[v1.Invitation]{view}, err
 }
 
-func (s *server) sendInvitation(ctx context.Context, in *struct {
+func (h invitationResource) sendInvitation(ctx context.Context, in *struct {
 	InRoom
 	InvitationFor
 	Body v1.SendInvitation
@@ -54,14 +69,14 @@ func (s *server) sendInvitation(ctx context.Context, in *struct {
 			to = append(to, email)
 		}
 	}
-	view, err := s.invitationTo(ctx, in.id(), in.InvitationFor)
+	view, err := h.invitationTo(ctx, in.id(), in.InvitationFor)
 	if err != nil {
 		return nil, err
 	}
-	if !s.Mail.Sends() {
+	if !h.mailer.Sends() {
 		return nil, mail.ErrNoServer
 	}
-	if err := s.mayMailFor(ctx, in.id()); err != nil {
+	if err := h.mayMailFor(ctx, in.id()); err != nil {
 		return nil, err
 	}
 	text, files := view.Text, []mail.Attachment(nil)
@@ -72,20 +87,20 @@ func (s *server) sendInvitation(ctx context.Context, in *struct {
 		files = append(files, mail.Attachment{Name: "conference.ics", Type: "text/calendar; charset=utf-8", Content: []byte(view.Calendar)})
 	}
 	sender := mail.Sender{Customer: auth.CallerOf(ctx).Scope.CustomerID}
-	if err := s.Mail.SendAs(sender, mail.Message{Subject: view.Subject, Text: text, Attachments: files}, to...); err != nil {
+	if err := h.mailer.SendAs(sender, mail.Message{Subject: view.Subject, Text: text, Attachments: files}, to...); err != nil {
 		return nil, fmt.Errorf("no invitation was sent: %w", err)
 	}
 	return &reply[v1.SentInvitation]{v1.SentInvitation{To: to}}, nil
 }
 
 // mayMailFor refuses mail about a room whose account is blocked.
-func (s *server) mayMailFor(ctx context.Context, id store.RoomID) error {
+func (h invitationResource) mayMailFor(ctx context.Context, id store.RoomID) error {
 	scope := auth.CallerOf(ctx).Scope
-	room, err := s.Store.Room(ctx, scope, id)
+	room, err := h.store.Room(ctx, scope, id)
 	if err != nil {
 		return err
 	}
-	account, err := s.Store.Account(ctx, scope, room.AccountID)
+	account, err := h.store.Account(ctx, scope, room.AccountID)
 	if err == nil && account.Blocked {
 		return problem.New(http.StatusForbidden, "the account %s is blocked, so no e-mail is sent for its rooms", account.Name)
 	}
@@ -93,8 +108,8 @@ func (s *server) mayMailFor(ctx context.Context, id store.RoomID) error {
 }
 
 // invitationTo writes one.
-func (s *server) invitationTo(ctx context.Context, id store.RoomID, in InvitationFor) (view v1.Invitation, err error) {
-	room, err := s.Store.Room(ctx, auth.CallerOf(ctx).Scope, id)
+func (h invitationResource) invitationTo(ctx context.Context, id store.RoomID, in InvitationFor) (view v1.Invitation, err error) {
+	room, err := h.store.Room(ctx, auth.CallerOf(ctx).Scope, id)
 	if err != nil {
 		return view, err
 	}
@@ -103,16 +118,16 @@ func (s *server) invitationTo(ctx context.Context, id store.RoomID, in Invitatio
 	if i.Host {
 		i.Code = room.HostCode
 	}
-	if origin := cmp.Or(s.PortalURL, in.Origin); origin != "" {
+	if origin := cmp.Or(h.portalURL, in.Origin); origin != "" {
 		i.Link = origin + joinlink.PathWithCode(room.ID, i.Code)
 	}
-	if i.Numbers, err = invitation.NumbersOf(ctx, s.Store, s.Country, room, i.Host); err != nil {
+	if i.Numbers, err = invitation.NumbersOf(ctx, h.store, h.country, room, i.Host); err != nil {
 		return view, err
 	}
-	view = v1.Invitation{Subject: i.Room, Text: i.Text(s.now()), Link: i.Link, Numbers: []v1.InvitedNumber{}, Code: i.Code}
+	view = v1.Invitation{Subject: i.Room, Text: i.Text(h.now()), Link: i.Link, Numbers: []v1.InvitedNumber{}, Code: i.Code}
 	for _, n := range i.Numbers {
 		view.Numbers = append(view.Numbers, v1.InvitedNumber{Number: n.Written, Country: n.Country, NoCode: n.NoCode})
 	}
-	view.Calendar, err = i.Calendar(s.now())
+	view.Calendar, err = i.Calendar(h.now())
 	return view, err
 }

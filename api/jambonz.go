@@ -52,7 +52,7 @@ func (h *liveCalls) registerJambonz(s *server) {
 		return h.attendByName(ctx, *in, control.Command{Verb: control.Attend})
 	})
 	register(s, at(http.MethodGet, "/Queues", "list-queues", "List queues", auth.Reader), h.listJambonzQueues)
-	jambonzApplications{s}.register()
+	registerJambonzApplications(s)
 }
 
 // OfAccount names an account's live call in a path.

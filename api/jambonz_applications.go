@@ -15,22 +15,29 @@ import (
 )
 
 // jambonzApplications has the operations of applications.go under the paths and names that @jambonz/node-client uses.
-type jambonzApplications struct{ server *server }
+type jambonzApplications struct {
+	store interface {
+		lookups
+		store.Applications
+	}
+	applications applicationResource
+}
 
 // maxJambonzApplications bounds their list, which has no pages.
 const maxJambonzApplications = 1000
 
-func (h jambonzApplications) register() {
+func registerJambonzApplications(s *server) {
+	h := jambonzApplications{store: s.Store, applications: newApplicationResource(s)}
 	at := func(method, path, id, summary string, needs auth.Access) endpoint {
 		return endpoint{method: method, path: "/Accounts/{account}/Applications" + path, id: "jambonz-" + id, tag: "jambonz",
 			summary: summary, access: needs, errors: []int{http.StatusNotFound, http.StatusConflict}}
 	}
 	adding := at(http.MethodPost, "", "add-application", "Add an application in the jambonz dialect", auth.Manager)
 	adding.status = http.StatusCreated
-	register(h.server, adding, h.add)
-	register(h.server, at(http.MethodGet, "", "list-applications", "List an account's applications", auth.Reader), h.list)
-	register(h.server, at(http.MethodGet, "/{application}", "get-application", "Show an application", auth.Reader), h.get)
-	register(h.server, at(http.MethodDelete, "/{application}", "remove-application", "Remove an application", auth.Manager), h.remove)
+	register(s, adding, h.add)
+	register(s, at(http.MethodGet, "", "list-applications", "List an account's applications", auth.Reader), h.list)
+	register(s, at(http.MethodGet, "/{application}", "get-application", "Show an application", auth.Reader), h.get)
+	register(s, at(http.MethodDelete, "/{application}", "remove-application", "Remove an application", auth.Manager), h.remove)
 }
 
 // ApplicationOfAccount names an account's application in a path.
@@ -40,7 +47,7 @@ type ApplicationOfAccount struct {
 }
 
 func (h jambonzApplications) scopeOf(ctx context.Context, account string) (store.Scope, error) {
-	a, err := h.server.account(ctx, account)
+	a, err := lookUpAccount(ctx, h.store, account)
 	return store.Scope{CustomerID: a.CustomerID, AccountID: a.ID}, err
 }
 
@@ -49,7 +56,7 @@ func (h jambonzApplications) find(ctx context.Context, in *ApplicationOfAccount)
 	if err != nil {
 		return store.Program{}, err
 	}
-	return h.server.Store.Application(ctx, scope, in.Application)
+	return h.store.Application(ctx, scope, in.Application)
 }
 
 func jambonzApplicationView(ctx context.Context, p store.Program) map[string]any {
@@ -71,7 +78,7 @@ func (h jambonzApplications) list(ctx context.Context, in *Named) (*reply[[]map[
 	if err != nil {
 		return nil, err
 	}
-	rows, err := h.server.Store.ListApplications(ctx, scope, store.Page{Limit: maxJambonzApplications})
+	rows, err := h.store.ListApplications(ctx, scope, store.Page{Limit: maxJambonzApplications})
 	list := []map[string]any{}
 	for _, p := range rows {
 		list = append(list, jambonzApplicationView(ctx, p))
@@ -89,7 +96,7 @@ func (h jambonzApplications) remove(ctx context.Context, in *ApplicationOfAccoun
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, h.server.Store.DeleteApplication(ctx, auth.CallerOf(ctx).Scope, p.ID)
+	return &empty{}, h.store.DeleteApplication(ctx, auth.CallerOf(ctx).Scope, p.ID)
 }
 
 // jambonzApplication is the request for an application.
@@ -130,7 +137,7 @@ func (h jambonzApplications) add(ctx context.Context, in *struct {
 	if strings.HasPrefix(b.Hook.URL, "ws") && b.StatusHook.URL == b.Hook.URL { // the call's socket gets its status anyway
 		b.StatusHook = verb.Hook{}
 	}
-	added, err := h.server.addApplication(ctx, &struct{ Body v1.NewApplication }{v1.NewApplication{
+	added, err := h.applications.addApplication(ctx, &struct{ Body v1.NewApplication }{v1.NewApplication{
 		Name: b.Name, Account: string(scope.AccountID), ApplicationEdit: v1.ApplicationEdit{
 			URL: new(withCredentials(b.Hook)), StatusURL: new(withCredentials(b.StatusHook)), Variables: b.Variables,
 			Dialect: new(string(store.DialectJambonz)),

@@ -11,39 +11,48 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // For how long a link holds if nothing is said, and at most.
 const usualLinkTime, longestLinkTime = 24 * time.Hour, 366 * 24 * time.Hour
 
-func (s *server) joinLinks() {
+type joinLinkResource struct {
+	store     store.Rooms
+	linkKeys  joinlink.Keys
+	portalURL string
+	now       func() time.Time
+}
+
+func registerJoinLinks(s *server) {
+	h := joinLinkResource{store: s.Store, linkKeys: s.LinkKeys, portalURL: s.PortalURL, now: s.now}
 	register(s, endpoint{method: http.MethodPost, path: "/rooms/{room}/links", id: "make-join-link", tag: "Rooms",
 		summary: "Create a link for joining from a browser without an access code",
 		doc:     "Anyone who has the link can use it until it expires. Changing the room's access code for the link's role revokes it.",
-		access:  auth.Manager, errors: []int{http.StatusNotFound}}, s.makeJoinLink)
+		access:  auth.Manager, errors: []int{http.StatusNotFound}}, h.makeJoinLink)
 }
 
-func (s *server) makeJoinLink(ctx context.Context, in *struct {
+func (h joinLinkResource) makeJoinLink(ctx context.Context, in *struct {
 	InRoom
 	Body *v1.MakeJoinLink
 }) (*reply[v1.JoinLink], error) {
-	room, err := s.Store.Room(ctx, auth.CallerOf(ctx).Scope, in.id())
+	room, err := h.store.Room(ctx, auth.CallerOf(ctx).Scope, in.id())
 	if err != nil {
 		return nil, err
 	}
 	want := cmp.Or(in.Body, &v1.MakeJoinLink{})
 	link := joinlink.Link{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
-	if link.Until, err = linkExpiry(want.Until, s.now(), linkTime(room.Schedule, s.now())); err != nil {
+	if link.Until, err = linkExpiry(want.Until, h.now(), linkTime(room.Schedule, h.now())); err != nil {
 		return nil, err
 	}
-	path, err := s.LinkKeys.Sign(room, link)
+	path, err := h.linkKeys.Sign(room, link)
 	if err != nil {
 		return nil, err
 	}
 	view := v1.JoinLink{Path: path, Until: link.Until}
-	if s.PortalURL != "" {
-		view.URL = s.PortalURL + path
+	if h.portalURL != "" {
+		view.URL = h.portalURL + path
 	}
 	return &reply[v1.JoinLink]{view}, nil
 }

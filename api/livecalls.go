@@ -61,7 +61,7 @@ func newLiveCalls(c Config) *liveCalls {
 		recognition: c.checkRecognition}
 }
 
-func (s *server) liveCalls() {
+func registerLiveCalls(s *server) {
 	s.live.registerDialOut(s)
 	s.live.registerCommands(s)
 	s.live.registerLines(s)

@@ -7,8 +7,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -16,26 +14,42 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) numbers() {
+type numberResource struct {
+	store interface {
+		lookups
+		store.AccessNumbers
+	}
+	replica Copy
+	realm   string
+	country telephone.Country
+}
+
+func newNumberResource(s *server) numberResource {
+	return numberResource{store: s.Store, replica: s.Copy, realm: s.Realm, country: s.Country}
+}
+
+func registerNumbers(s *server) {
+	h := newNumberResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/numbers", id: "list-numbers", tag: "Access numbers",
 		summary: "List access numbers", doc: "The list of one customer has its own numbers and the shared ones.",
-		access: auth.Reader}, s.listNumbers)
+		access: auth.Reader}, h.listNumbers)
 	register(s, endpoint{method: http.MethodPost, path: "/numbers", id: "add-number", tag: "Access numbers",
 		summary: "Add an access number", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
-		drafted(s, (*server).addNumber))
+		drafted(s.drafts, addNumber))
 	register(s, endpoint{method: http.MethodGet, path: "/numbers/{number}", id: "get-number", tag: "Access numbers",
-		summary: "Show an access number", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getNumber)
+		summary: "Show an access number", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getNumber)
 	register(s, endpoint{method: http.MethodPatch, path: "/numbers/{number}", id: "edit-number", tag: "Access numbers",
 		summary: "Change an access number", doc: "Active calls are not affected.", access: auth.Operator,
 		errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s, (*server).editNumber))
+		drafted(s.drafts, editNumber))
 	register(s, endpoint{method: http.MethodDelete, path: "/numbers/{number}", id: "remove-number", tag: "Access numbers",
 		summary: "Remove an access number",
 		doc: "The last number of a code space cannot be removed while it has rooms. " +
 			"Accounts no longer show it as their caller ID. Active calls are not affected.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeNumber)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeNumber)
 }
 
 func numberView(n store.AccessNumber) v1.AccessNumber {
@@ -79,33 +93,6 @@ type InNumber struct {
 	Number string `path:"number" minLength:"1" maxLength:"64" doc:"Id, or the number in any common notation" example:"+1 866 555 2637"`
 }
 
-// number finds one by its id, or by any form of the number, within what the caller may see.
-func (s *server) number(ctx context.Context, idOrNumber string) (store.AccessNumber, error) {
-	id := store.AccessNumberID(idOrNumber)
-	if uuid.Validate(idOrNumber) != nil {
-		text := idOrNumber
-		if typed, err := s.Country.Typed(text); err == nil {
-			text = typed
-		}
-		for form := range s.Country.Read(text).Forms() {
-			n, err := s.Store.AccessNumberByNumber(ctx, form)
-			if errors.Is(err, store.ErrNotFound) {
-				continue
-			}
-			if err != nil {
-				return n, err
-			}
-			id = n.ID
-			break
-		}
-	}
-	n, err := s.Store.AccessNumber(ctx, auth.CallerOf(ctx).Scope, id)
-	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusNotFound, "access number %q not found; list the numbers to check it", idOrNumber)
-	}
-	return n, err
-}
-
 func forwardingView(f store.Forwarding) *v1.Forwarding {
 	if f.AccountID == "" {
 		return nil
@@ -113,9 +100,9 @@ func forwardingView(f store.Forwarding) *v1.Forwarding {
 	return &v1.Forwarding{Account: string(f.AccountID), Contact: f.Contact, Trusted: f.Trusted, Elsewhere: f.Elsewhere}
 }
 
-// forward has calls to a number go to a telephone of an account.
-func (s *server) forward(ctx context.Context, n *store.AccessNumber, f v1.Forwarding) error {
-	account, err := s.accountIn(ctx, f.Account)
+// setForwarding has calls to a number go to a telephone of an account.
+func setForwarding(ctx context.Context, d *draft, n *store.AccessNumber, f v1.Forwarding) error {
+	account, err := accountIn(ctx, d, f.Account)
 	if err != nil {
 		return err
 	}
@@ -123,7 +110,7 @@ func (s *server) forward(ctx context.Context, n *store.AccessNumber, f v1.Forwar
 		return problem.New(http.StatusUnprocessableEntity,
 			"forwarding: a forwarded number has no room or early media, and belongs to its account's customer")
 	}
-	if f.Contact, err = s.forwardingContact(f.Contact); err != nil {
+	if f.Contact, err = forwardingContact(d.country, f.Contact); err != nil {
 		return err
 	}
 	for i, trusted := range f.Trusted {
@@ -138,25 +125,25 @@ func (s *server) forward(ctx context.Context, n *store.AccessNumber, f v1.Forwar
 }
 
 // forwardingContact checks a SIP URI, or makes a tel URI of a telephone number.
-func (s *server) forwardingContact(contact string) (string, error) {
-	if !s.Country.Read(contact).Known() {
+func forwardingContact(country telephone.Country, contact string) (string, error) {
+	if !country.Read(contact).Known() {
 		if _, err := signaling.ReadContact(contact); err != nil {
 			return "", problem.New(http.StatusUnprocessableEntity,
 				"forwarding: contact %q: %s; write it like sip:100@pbx.example.com, or a telephone number", contact, err)
 		}
 		return contact, nil
 	}
-	number, err := s.Country.Typed(contact)
+	number, err := country.Typed(contact)
 	switch {
 	case err != nil:
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", err)
-	case s.Country.Emergency(contact):
+	case country.Emergency(contact):
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", dialplan.ErrEmergency)
 	}
 	return store.ForwardingTo("", number).Contact, nil
 }
 
-func (s *server) listNumbers(ctx context.Context, in *struct {
+func (h numberResource) listNumbers(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.AccessNumber]], error) {
@@ -165,52 +152,52 @@ func (s *server) listNumbers(ctx context.Context, in *struct {
 		return nil, err
 	}
 	page := in.page()
-	page.Search = in.searchNumbers(s.Country)
-	rows, err := s.Store.ListAccessNumbers(ctx, scope, page)
+	page.Search = in.searchNumbers(h.country)
+	rows, err := h.store.ListAccessNumbers(ctx, scope, page)
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(page, rows, func(n store.AccessNumber) string { return string(n.ID) }, numberView)
 	for i := range out.Body.Items {
-		if err := labelGroup(ctx, s.Copy, s.Realm, &out.Body.Items[i]); err != nil {
+		if err := labelGroup(ctx, h.replica, h.realm, &out.Body.Items[i]); err != nil {
 			return nil, err
 		}
 	}
-	return out, named(ctx, s, out.Body.Items, numberLabels)
+	return out, named(ctx, h.store, out.Body.Items, numberLabels)
 }
 
-func (s *server) getNumber(ctx context.Context, in *InNumber) (*reply[v1.AccessNumber], error) {
-	n, err := s.number(ctx, in.Number)
+func (h numberResource) getNumber(ctx context.Context, in *InNumber) (*reply[v1.AccessNumber], error) {
+	n, err := lookUpNumber(ctx, h.store, h.country, in.Number)
 	if err != nil {
 		return nil, err
 	}
 	view := numberView(n)
-	if err := labelGroup(ctx, s.Copy, s.Realm, &view); err != nil {
+	if err := labelGroup(ctx, h.replica, h.realm, &view); err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, view, numberLabels)
+	return answerNamed(ctx, h.store, view, numberLabels)
 }
 
-func (s *server) editNumber(ctx context.Context, in *struct {
+func editNumber(ctx context.Context, d *draft, in *struct {
 	InNumber
 	Body v1.AccessNumberEdit
 }) (*reply[v1.AccessNumber], error) {
-	n, err := s.number(ctx, in.Number)
+	n, err := lookUpNumber(ctx, d, d.country, in.Number)
 	if err != nil {
 		return nil, err
 	}
 	b := in.Body
 	if b.Number != nil {
-		number, err := s.Country.Typed(*b.Number)
+		number, err := d.country.Typed(*b.Number)
 		if err != nil {
 			return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 		}
-		if err := s.unlisted(ctx, number, n.ID); err != nil {
+		if err := checkNumberIsFree(ctx, d, d.country, number, n.ID); err != nil {
 			return nil, err
 		}
 		n.Number = number
 	}
-	if err := changeApplication(s, &n, b); err != nil {
+	if err := changeApplication(&n, b); err != nil {
 		return nil, err
 	}
 	set(&n.CodeSpace, b.CodeSpace)
@@ -220,12 +207,12 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 	set(&n.EarlyMedia, b.EarlyMedia)
 	set(&n.ShowsWithheld, b.ShowsWithheld)
 	if b.RoomID != nil {
-		if n.RoomID, err = s.roomIn(ctx, *b.RoomID); err != nil {
+		if n.RoomID, err = roomIn(ctx, d, *b.RoomID); err != nil {
 			return nil, err
 		}
 	}
 	if b.CustomerID != nil {
-		if n.CustomerID, err = s.customerIn(ctx, *b.CustomerID); err != nil {
+		if n.CustomerID, err = customerIn(ctx, d, *b.CustomerID); err != nil {
 			return nil, err
 		}
 	}
@@ -238,23 +225,23 @@ func (s *server) editNumber(ctx context.Context, in *struct {
 			return nil, problem.New(http.StatusUnprocessableEntity,
 				"forwarding: %s is not a forwarded number; also set application to forward", n.Number)
 		}
-		if err := s.forward(ctx, &n, *b.Forwarding); err != nil {
+		if err := setForwarding(ctx, d, &n, *b.Forwarding); err != nil {
 			return nil, err
 		}
 	}
 	if b.ApplicationID != nil || n.Application == store.ApplicationProgram {
-		if err := s.steer(ctx, &n, *cmp.Or(b.ApplicationID, new(string(n.ApplicationID)))); err != nil {
+		if err := setApplication(ctx, d, &n, *cmp.Or(b.ApplicationID, new(string(n.ApplicationID)))); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.Store.UpdateAccessNumber(ctx, n); err != nil {
+	if err := d.UpdateAccessNumber(ctx, n); err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, numberView(n), numberLabels)
+	return answerNamed(ctx, d, numberView(n), numberLabels)
 }
 
 // changeApplication gives a number the kind of destination that an edit asks for, and clears the old destination.
-func changeApplication(s *server, n *store.AccessNumber, b v1.AccessNumberEdit) error {
+func changeApplication(n *store.AccessNumber, b v1.AccessNumberEdit) error {
 	if b.Application == nil {
 		return nil
 	}
@@ -273,29 +260,29 @@ func changeApplication(s *server, n *store.AccessNumber, b v1.AccessNumberEdit) 
 	return nil
 }
 
-func (s *server) removeNumber(ctx context.Context, in *InNumber) (*empty, error) {
-	n, err := s.number(ctx, in.Number)
+func (h numberResource) removeNumber(ctx context.Context, in *InNumber) (*empty, error) {
+	n, err := lookUpNumber(ctx, h.store, h.country, in.Number)
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.Store.DeleteAccessNumber(ctx, n.ID)
+	return &empty{}, h.store.DeleteAccessNumber(ctx, n.ID)
 }
 
-func (s *server) addNumber(ctx context.Context, in *struct{ Body v1.NewAccessNumber }) (*reply[v1.AccessNumber], error) {
+func addNumber(ctx context.Context, d *draft, in *struct{ Body v1.NewAccessNumber }) (*reply[v1.AccessNumber], error) {
 	b := in.Body
-	number, err := s.Country.Typed(b.Number)
+	number, err := d.country.Typed(b.Number)
 	if err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}
-	if err := s.unlisted(ctx, number, ""); err != nil {
+	if err := checkNumberIsFree(ctx, d, d.country, number, ""); err != nil {
 		return nil, err
 	}
 	n := store.AccessNumber{ID: store.NewAccessNumberID(), Number: number, Application: store.ApplicationConference, CodeSpace: b.CodeSpace,
 		Language: store.Language(b.Language), Languages: tidyLanguages(b.Languages), EarlyMedia: b.EarlyMedia, ShowsWithheld: b.ShowsWithheld}
-	if n.RoomID, err = s.roomIn(ctx, b.RoomID); err != nil {
+	if n.RoomID, err = roomIn(ctx, d, b.RoomID); err != nil {
 		return nil, err
 	}
-	if n.CustomerID, err = s.customerIn(ctx, b.CustomerID); err != nil {
+	if n.CustomerID, err = customerIn(ctx, d, b.CustomerID); err != nil {
 		return nil, err
 	}
 	if n.CodeSpace == "" {
@@ -308,26 +295,26 @@ func (s *server) addNumber(ctx context.Context, in *struct{ Body v1.NewAccessNum
 		n.Application = store.ApplicationCallback
 	}
 	if b.Forwarding != nil {
-		if err := s.forward(ctx, &n, *b.Forwarding); err != nil {
+		if err := setForwarding(ctx, d, &n, *b.Forwarding); err != nil {
 			return nil, err
 		}
 	}
 	if b.ApplicationID != "" {
-		if err := s.steer(ctx, &n, b.ApplicationID); err != nil {
+		if err := setApplication(ctx, d, &n, b.ApplicationID); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.Store.CreateAccessNumber(ctx, n); err != nil {
+	if err := d.CreateAccessNumber(ctx, n); err != nil {
 		return nil, problem.Reference(err, "room or customer of the number")
 	}
-	return answerNamed(ctx, s, numberView(n), numberLabels)
+	return answerNamed(ctx, d, numberView(n), numberLabels)
 }
 
-// unlisted refuses a number that is listed already, in whatever form: calls go to one of them. but is the one
+// checkNumberIsFree refuses a number that is listed already, in whatever form: calls go to one of them. but is the one
 // that may have it.
-func (s *server) unlisted(ctx context.Context, number string, but store.AccessNumberID) error {
-	for form := range s.Country.Read(number).Forms() {
-		n, err := s.Store.AccessNumberByNumber(ctx, form)
+func checkNumberIsFree(ctx context.Context, db lookups, country telephone.Country, number string, but store.AccessNumberID) error {
+	for form := range country.Read(number).Forms() {
+		n, err := db.AccessNumberByNumber(ctx, form)
 		if err == nil && n.ID != but {
 			return problem.New(http.StatusConflict, "number %s already exists as the access number %s", number, n.Number)
 		}

@@ -53,8 +53,7 @@ func TestOneNumberIsListedOnce(t *testing.T) {
 	germany, err := telephone.In("DE")
 	f.must(err)
 	for country, taken := range map[telephone.Country]bool{germany: true, {}: false} {
-		s := &server{Config: Config{Store: f.store, Country: country}}
-		if err := s.unlisted(t.Context(), "4989123456", ""); (err != nil) != taken {
+		if err := checkNumberIsFree(t.Context(), f.store, country, "4989123456", ""); (err != nil) != taken {
 			t.Errorf("%+v: %v", country, err)
 		}
 	}

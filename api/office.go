@@ -25,8 +25,8 @@ type offices struct {
 	country      telephone.Country
 }
 
-func (s *server) offices() {
-	h := offices{store: s.Store, findCustomer: s.customer, country: s.Country}
+func registerOffices(s *server) {
+	h := offices{store: s.Store, findCustomer: customerFinder(s.Store), country: s.Country}
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.get)
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}/office", id: "edit-office", tag: "Office",

@@ -16,35 +16,44 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) overviews() {
+type overviewResource struct {
+	nodes   Nodes
+	cluster Cluster
+	rewinds Rewinds
+	replay  Replay
+	now     func() time.Time
+}
+
+func registerOverviews(s *server) {
+	h := overviewResource{nodes: s.Nodes, cluster: s.Cluster, rewinds: s.Rewinds, replay: s.Replay, now: s.now}
 	rewindAlarms{s.Rewinds, s.now}.register(s)
 	register(s, endpoint{method: http.MethodGet, path: "/cluster", id: "get-cluster", tag: "Cluster",
 		summary: "Show the cluster's status and alarms", access: auth.Operator,
-		doc: "All nodes are queried; for one that times out after two seconds, only gossip data is shown."}, s.getOverview)
+		doc: "All nodes are queried; for one that times out after two seconds, only gossip data is shown."}, h.getOverview)
 	register(s, endpoint{method: http.MethodGet, path: "/cluster/load", id: "get-load", tag: "Cluster",
 		summary: "Show the load history", access: auth.Operator,
-		doc: "Each node keeps its own history since startup, up to 8 hours."}, s.getLoad)
+		doc: "Each node keeps its own history since startup, up to 8 hours."}, h.getLoad)
 	register(s, endpoint{method: http.MethodGet, path: "/nodes/{node}/draining", id: "preview-drain-node", tag: "Cluster",
 		summary: "Preview the drain of a node", access: auth.Operator,
-		doc: "Based on the current calls; new ones can change the result.", errors: []int{http.StatusNotFound}}, s.previewNode)
+		doc: "Based on the current calls; new ones can change the result.", errors: []int{http.StatusNotFound}}, h.previewNode)
 	register(s, endpoint{method: http.MethodGet, path: "/sites/{site}/draining", id: "preview-drain-site", tag: "Cluster",
 		summary: "Preview the drain of a site", access: auth.Operator,
-		doc: "Based on the current calls; new ones can change the result.", errors: []int{http.StatusNotFound}}, s.previewSite)
+		doc: "Based on the current calls; new ones can change the result.", errors: []int{http.StatusNotFound}}, h.previewSite)
 }
 
-func (s *server) getOverview(ctx context.Context, _ *empty) (*reply[v1.Overview], error) {
-	list := s.Cluster.Overview(ctx)
-	lost := rewindAlarms{s.Rewinds, s.now}.read(ctx, list)
-	lost = append(lost, replayResource{s.Replay, s.Cluster}.alarms()...)
+func (h overviewResource) getOverview(ctx context.Context, _ *empty) (*reply[v1.Overview], error) {
+	list := h.cluster.Overview(ctx)
+	lost := rewindAlarms{h.rewinds, h.now}.read(ctx, list)
+	lost = append(lost, replayResource{h.replay, h.cluster}.alarms()...)
 	return &reply[v1.Overview]{v1.Overview{Sites: list, Alarms: alarmsOf(list, lost...)}}, nil
 }
 
-func (s *server) getLoad(ctx context.Context, in *struct {
+func (h overviewResource) getLoad(ctx context.Context, in *struct {
 	Hours int `query:"hours" minimum:"1" maximum:"8" default:"8" doc:"Length of the history in hours"`
 }) (*reply[v1.LoadHistory], error) {
-	last := s.now().Unix() / 60
+	last := h.now().Unix() / 60
 	first := last - int64(in.Hours)*60 + 1
-	points, silent := s.Cluster.History(ctx, first)
+	points, silent := h.cluster.History(ctx, first)
 	return &reply[v1.LoadHistory]{historyOf(points, silent, first, last)}, nil
 }
 
@@ -77,14 +86,14 @@ func historyOf(points map[v1.Place][]v1.LoadPoint, silent []v1.SilentNode, first
 	return h
 }
 
-func (s *server) previewNode(ctx context.Context, in *struct {
+func (h overviewResource) previewNode(ctx context.Context, in *struct {
 	Node string `path:"node" maxLength:"63" doc:"Name"`
 }) (*reply[v1.DrainPreview], error) {
-	list := s.Cluster.Overview(ctx)
+	list := h.cluster.Overview(ctx)
 	for _, d := range list {
 		for _, n := range d.Members {
 			if n.Node.Node == in.Node {
-				return &reply[v1.DrainPreview]{s.preview(ctx, list, func(p store.Place) bool { return p.Node == in.Node && p.Site == d.Site.Site },
+				return &reply[v1.DrainPreview]{h.preview(ctx, list, func(p store.Place) bool { return p.Node == in.Node && p.Site == d.Site.Site },
 					d.Site.Site)}, nil
 			}
 		}
@@ -92,15 +101,15 @@ func (s *server) previewNode(ctx context.Context, in *struct {
 	return nil, fmt.Errorf("node %q: %w", in.Node, store.ErrNotFound)
 }
 
-func (s *server) previewSite(ctx context.Context, in *struct {
+func (h overviewResource) previewSite(ctx context.Context, in *struct {
 	Site string `path:"site" maxLength:"63" doc:"Name"`
 	To   string `query:"to" maxLength:"63" doc:"Site that takes over its rooms. Default: its standby site, or the largest"`
 }) (*reply[v1.DrainPreview], error) {
-	list := s.Cluster.Overview(ctx)
+	list := h.cluster.Overview(ctx)
 	if !slices.ContainsFunc(list, func(d v1.SiteDetail) bool { return d.Site.Site == in.Site }) {
 		return nil, fmt.Errorf("site %q: %w", in.Site, store.ErrNotFound)
 	}
-	return &reply[v1.DrainPreview]{s.preview(ctx, list, func(p store.Place) bool { return p.Site == in.Site },
+	return &reply[v1.DrainPreview]{h.preview(ctx, list, func(p store.Place) bool { return p.Site == in.Site },
 		cmp.Or(in.To, deputyOf(list, in.Site)))}, nil
 }
 
@@ -133,7 +142,7 @@ func deputyOf(list []v1.SiteDetail, site string) (deputy string) {
 const mostStays = 100
 
 // preview says where the conferences of some nodes would go on, in a site.
-func (s *server) preview(ctx context.Context, list []v1.SiteDetail, leaves func(store.Place) bool, to string) v1.DrainPreview {
+func (h overviewResource) preview(ctx context.Context, list []v1.SiteDetail, leaves func(store.Place) bool, to string) v1.DrainPreview {
 	v := v1.DrainPreview{Moves: []v1.DrainMove{}, Stays: []v1.DrainStay{}}
 	var others []sites.Node
 	for _, d := range list {
@@ -147,7 +156,7 @@ func (s *server) preview(ctx context.Context, list []v1.SiteDetail, leaves func(
 				sites.Node{Place: at, Alive: n.Alive, Draining: n.Draining, Hosts: n.Role != "edge", Seats: n.Participants, Capacity: n.Capacity})
 		}
 	}
-	running, silent := s.Nodes.Running(ctx, conference.Question{})
+	running, silent := h.nodes.Running(ctx, conference.Question{})
 	for _, n := range silent {
 		if leaves(n.Node) {
 			v.Silent = append(v.Silent, v1.SilentNode{Place: placeView(n.Node), Problem: n.Why})

@@ -36,8 +36,8 @@ func TestPreviewOfADrain(t *testing.T) {
 	conf := func(room, site, node string, seats int, kind store.ConferenceKind) conference.Running {
 		return conference.Running{Row: store.Conference{RoomID: store.RoomID(room), RoomName: room, Kind: kind, Focus: store.Place{Site: site, Node: node}}, Seats: seats}
 	}
-	s := &server{Config: Config{Nodes: running{conf("small", "munich", "m1", 10, store.KindMain), conf("large", "munich", "m1", 70, store.KindMain),
-		conf("other", "munich", "m2", 60, store.KindMain), conf("apart", "munich", "m2", 5, store.KindLocal)}}}
+	s := overviewResource{nodes: running{conf("small", "munich", "m1", 10, store.KindMain), conf("large", "munich", "m1", 70, store.KindMain),
+		conf("other", "munich", "m2", 60, store.KindMain), conf("apart", "munich", "m2", 5, store.KindLocal)}}
 	of := func(names ...string) func(store.Place) bool {
 		return func(p store.Place) bool { return slices.Contains(names, p.Node) }
 	}

@@ -16,20 +16,34 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) participants() {
+type participantResource struct {
+	store interface {
+		Conferences
+		store.Rooms
+	}
+	database *Database
+	media    Media
+	active   activeConferences
+	control  conferenceControl
+}
+
+func registerParticipants(s *server) {
+	h := participantResource{
+		store: s.Store, database: s.Database, media: s.Media, active: newActiveConferences(s), control: newConferenceControl(s),
+	}
 	register(s, endpoint{method: http.MethodGet, path: "/conferences/{conference}/participants", id: "list-participants",
 		tag:     "Participants",
-		summary: "List participants", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, s.listParticipants)
+		summary: "List participants", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, h.listParticipants)
 	register(s, endpoint{method: http.MethodGet, path: "/participants/{participant}", id: "get-participant", tag: "Participants",
-		summary: "Show a participant", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, s.getParticipant)
+		summary: "Show a participant", access: auth.Reader, errors: []int{http.StatusNotFound}, asks: true}, h.getParticipant)
 	register(s, endpoint{method: http.MethodPatch, path: "/participants/{participant}", id: "control-participant", tag: "Participants",
 		summary: "Admit, mute or move a participant, or change its role or language", access: auth.Manager,
 		doc: "The changes are made in this order: role, muted, admit, breakoutRoom, broadcasting, language, talksTo. If one is refused, " +
 			"none is made.",
-		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, s.controlParticipant)
+		errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true}, h.controlParticipant)
 	register(s, endpoint{method: http.MethodDelete, path: "/participants/{participant}", id: "eject-participant", tag: "Participants",
 		summary: "Eject a participant", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
-		s.ejectParticipant)
+		h.ejectParticipant)
 }
 
 // InParticipant is a participant in a path.
@@ -47,12 +61,12 @@ func participantView(p store.Participant) v1.Participant {
 
 // nameAsKnown has customers see callers by the names that the conference's history gives them: who
 // withholds a number is anonymous there. Operators see who it is.
-func (s *server) nameAsKnown(ctx context.Context, list []store.Participant, in store.ConferenceID) error {
+func (h participantResource) nameAsKnown(ctx context.Context, list []store.Participant, in store.ConferenceID) error {
 	scope := auth.CallerOf(ctx).Scope
 	if scope.CustomerID == "" || len(list) == 0 {
 		return nil
 	}
-	rows, err := s.Store.ConferenceEvents(ctx, scope, in, time.Time{})
+	rows, err := h.store.ConferenceEvents(ctx, scope, in, time.Time{})
 	if err != nil {
 		return err
 	}
@@ -75,84 +89,84 @@ func (s *server) nameAsKnown(ctx context.Context, list []store.Participant, in s
 	return nil
 }
 
-func (s *server) listParticipants(ctx context.Context, in *struct {
+func (h participantResource) listParticipants(ctx context.Context, in *struct {
 	InConference
 	Paging
 	Left bool `query:"left" doc:"Include participants who have left"`
 }) (*reply[v1.Page[v1.Participant]], error) {
 	var roomless atomic.Bool // then the store has the calls, and only the nodes know that they are in this conference
 	var ended atomic.Bool
-	rows, err := ask(ctx, s.Database, func(ctx context.Context) ([]store.Participant, error) {
+	rows, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Participant, error) {
 		scope := auth.CallerOf(ctx).Scope
-		c, err := s.Store.Conference(ctx, scope, in.id())
+		c, err := h.store.Conference(ctx, scope, in.id())
 		if err != nil {
 			return nil, err
 		}
 		if ended.Store(!c.EndedAt.IsZero()); c.EndedAt.IsZero() && !in.Left {
-			_, err := s.Store.Room(ctx, scope, c.RoomID)
+			_, err := h.store.Room(ctx, scope, c.RoomID)
 			roomless.Store(errors.Is(err, store.ErrNotFound))
 		}
-		rows, err := s.Store.ListParticipants(ctx, scope, c.ID, in.Left, in.page())
+		rows, err := h.store.ListParticipants(ctx, scope, c.ID, in.Left, in.page())
 		if err != nil {
 			return nil, err
 		}
-		return rows, s.nameAsKnown(ctx, rows, c.ID)
+		return rows, h.nameAsKnown(ctx, rows, c.ID)
 	})
 	var source v1.Source
 	if errors.Is(err, errAway) && !in.Left {
-		source = s.fromNodes(nil)
-		rows, err = s.runningParticipants(ctx, conference.Question{Conference: in.id()})
+		source = h.active.fromNodes(nil)
+		rows, err = h.active.runningParticipants(ctx, conference.Question{Conference: in.id()})
 		rows = in.cut(rows)
 	} else if err == nil && roomless.Load() {
-		if present, unknown := s.runningParticipants(ctx, conference.Question{Conference: in.id()}); unknown == nil {
+		if present, unknown := h.active.runningParticipants(ctx, conference.Question{Conference: in.id()}); unknown == nil {
 			rows = in.cut(present)
 		}
 	} else if err == nil && !ended.Load() || errors.Is(err, store.ErrNotFound) {
-		if c, found := s.atNodes(ctx, conference.Question{Conference: in.id()}); found {
-			rows, err = s.withUnrecordedCallers(ctx, rows, c, in.page())
+		if c, found := h.active.atNodes(ctx, conference.Question{Conference: in.id()}); found {
+			rows, err = h.active.withUnrecordedCallers(ctx, rows, c, in.page())
 		}
 	}
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(in.page(), rows, func(p store.Participant) string { return string(p.ID) }, s.viewWithMedia(ctx, rows))
+	out := pageOf(in.page(), rows, func(p store.Participant) string { return string(p.ID) }, h.viewWithMedia(ctx, rows))
 	out.Body.Source = source
 	return out, nil
 }
 
-func (s *server) getParticipant(ctx context.Context, in *InParticipant) (*reply[v1.Participant], error) {
-	list, err := ask(ctx, s.Database, func(ctx context.Context) ([]store.Participant, error) {
-		p, err := s.Store.Participant(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h participantResource) getParticipant(ctx context.Context, in *InParticipant) (*reply[v1.Participant], error) {
+	list, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Participant, error) {
+		p, err := h.store.Participant(ctx, auth.CallerOf(ctx).Scope, in.id())
 		list := []store.Participant{p}
 		if err != nil {
 			return nil, err
 		}
-		return list, s.nameAsKnown(ctx, list, p.ConferenceID)
+		return list, h.nameAsKnown(ctx, list, p.ConferenceID)
 	})
 	var source v1.Source
 	if errors.Is(err, errAway) {
-		source = s.fromNodes(nil)
-		list, err = s.runningParticipants(ctx, conference.Question{Participant: in.id()})
-	} else if c, found := s.unrecorded(ctx, err, conference.Question{Participant: in.id()}); found {
-		list, err = s.membersOf(ctx, c, func(id store.ParticipantID) bool { return id == in.id() })
+		source = h.active.fromNodes(nil)
+		list, err = h.active.runningParticipants(ctx, conference.Question{Participant: in.id()})
+	} else if c, found := h.active.unrecorded(ctx, err, conference.Question{Participant: in.id()}); found {
+		list, err = h.active.membersOf(ctx, c, func(id store.ParticipantID) bool { return id == in.id() })
 	}
 	if err != nil {
 		return nil, err
 	}
-	view := s.viewWithMedia(ctx, list)(list[0])
+	view := h.viewWithMedia(ctx, list)(list[0])
 	view.Source = source
 	return &reply[v1.Participant]{view}, nil
 }
 
 // present finds a participant that may be commanded.
-func (s *server) present(ctx context.Context, id store.ParticipantID) (store.Participant, error) {
-	p, err := ask(ctx, s.Database, func(ctx context.Context) (store.Participant, error) {
-		return s.Store.Participant(ctx, auth.CallerOf(ctx).Scope, id)
+func (h participantResource) present(ctx context.Context, id store.ParticipantID) (store.Participant, error) {
+	p, err := ask(ctx, h.database, func(ctx context.Context) (store.Participant, error) {
+		return h.store.Participant(ctx, auth.CallerOf(ctx).Scope, id)
 	})
 	// The store does not know where those are who pay for their call alone, or for nothing.
 	if away := errors.Is(err, errAway); away || errors.Is(err, store.ErrNotFound) || err == nil && p.LeftAt.IsZero() &&
 		p.Rate.Service != store.ServiceConferencing {
-		if found, missing := s.findRunning(ctx, conference.Question{Participant: id}); missing == nil || away {
+		if found, missing := h.active.findRunning(ctx, conference.Question{Participant: id}); missing == nil || away {
 			p, err = store.Participant{ID: id, ConferenceID: found.Row.ID, CustomerID: found.Row.CustomerID, Focus: found.Row.Focus}, missing
 		}
 	}
@@ -165,11 +179,11 @@ func (s *server) present(ctx context.Context, id store.ParticipantID) (store.Par
 	return p, err
 }
 
-func (s *server) controlParticipant(ctx context.Context, in *struct {
+func (h participantResource) controlParticipant(ctx context.Context, in *struct {
 	InParticipant
 	Body v1.ParticipantEdit
 }) (*empty, error) {
-	p, err := s.present(ctx, in.id())
+	p, err := h.present(ctx, in.id())
 	if err != nil {
 		return nil, err
 	}
@@ -177,7 +191,7 @@ func (s *server) controlParticipant(ctx context.Context, in *struct {
 	if err != nil || len(commands) == 0 {
 		return &empty{}, err
 	}
-	return &empty{}, s.command(ctx, p.Focus, conference.AllOrNothing(p.ConferenceID, commands...))
+	return &empty{}, h.control.command(ctx, p.Focus, conference.AllOrNothing(p.ConferenceID, commands...))
 }
 
 // participantCommands returns the commands for a participant's edit, in the documented order.
@@ -214,10 +228,10 @@ func participantCommands(id store.ParticipantID, edit v1.ParticipantEdit) (list 
 	return list, nil
 }
 
-func (s *server) ejectParticipant(ctx context.Context, in *InParticipant) (*empty, error) {
-	p, err := s.present(ctx, in.id())
+func (h participantResource) ejectParticipant(ctx context.Context, in *InParticipant) (*empty, error) {
+	p, err := h.present(ctx, in.id())
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.command(ctx, p.Focus, conference.Command{Verb: conference.Eject, Conference: p.ConferenceID, Participant: p.ID})
+	return &empty{}, h.control.command(ctx, p.Focus, conference.Command{Verb: conference.Eject, Conference: p.ConferenceID, Participant: p.ID})
 }

@@ -9,23 +9,32 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) people() {
+type peopleResource struct {
+	store interface {
+		lookups
+		store.People
+	}
+	auth *auth.Service
+}
+
+func registerPeople(s *server) {
+	h := peopleResource{store: s.Store, auth: s.auth}
 	register(s, endpoint{method: http.MethodGet, path: "/people", id: "list-people", tag: "People",
-		summary: "List portal users", access: auth.Manager}, s.listPeople)
+		summary: "List portal users", access: auth.Manager}, h.listPeople)
 	register(s, endpoint{method: http.MethodPost, path: "/people", id: "add-person", tag: "People",
-		summary: "Add a portal user", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addPerson)
+		summary: "Add a portal user", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addPerson)
 	register(s, endpoint{method: http.MethodGet, path: "/people/{person}", id: "get-person", tag: "People",
-		summary: "Show a portal user", access: auth.Manager, errors: []int{http.StatusNotFound}}, s.getPerson)
+		summary: "Show a portal user", access: auth.Manager, errors: []int{http.StatusNotFound}}, h.getPerson)
 	register(s, endpoint{method: http.MethodPatch, path: "/people/{person}", id: "edit-person", tag: "People",
 		summary: "Change a portal user's name, e-mail address, role or credentials", access: auth.Manager,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editPerson)
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editPerson)
 	register(s, endpoint{method: http.MethodPost, path: "/people/{person}/invitation", id: "invite-person", tag: "People",
 		summary: "Create a link for choosing a password, and optionally e-mail it",
 		doc:     "The link replaces any earlier one, and can be used once.",
-		access:  auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, s.invitePerson)
+		access:  auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, h.invitePerson)
 	register(s, endpoint{method: http.MethodDelete, path: "/people/{person}", id: "remove-person", tag: "People",
 		summary: "Remove a portal user", doc: "The user's sessions end at once.", access: auth.Manager, errors: []int{http.StatusNotFound}},
-		s.removePerson)
+		h.removePerson)
 }
 
 func personView(p store.Person) v1.Person {
@@ -42,7 +51,7 @@ type OnePerson struct {
 	Person string `path:"person" maxLength:"255" doc:"Id or e-mail address" example:"ann@example.com"`
 }
 
-func (s *server) listPeople(ctx context.Context, in *struct {
+func (h peopleResource) listPeople(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Person]], error) {
@@ -50,47 +59,47 @@ func (s *server) listPeople(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.Store.ListPeople(ctx, scope, in.page())
+	rows, err := h.store.ListPeople(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(p store.Person) string { return string(p.ID) }, personView)
 	if scope.Customer() == "" {
-		err = named(ctx, s, out.Body.Items, func(p *v1.Person) []label { return []label{{p.CustomerID, &p.CustomerName}} })
+		err = named(ctx, h.store, out.Body.Items, func(p *v1.Person) []label { return []label{{p.CustomerID, &p.CustomerName}} })
 	}
 	return out, err
 }
 
-func (s *server) getPerson(ctx context.Context, in *OnePerson) (*reply[v1.Person], error) {
-	p, err := s.auth.Person(ctx, in.Person)
+func (h peopleResource) getPerson(ctx context.Context, in *OnePerson) (*reply[v1.Person], error) {
+	p, err := h.auth.Person(ctx, in.Person)
 	return &reply[v1.Person]{personView(p)}, err
 }
 
-func (s *server) addPerson(ctx context.Context, in *struct{ Body v1.NewPerson }) (*reply[v1.Person], error) {
-	p, err := s.auth.AddPerson(ctx, in.Body)
+func (h peopleResource) addPerson(ctx context.Context, in *struct{ Body v1.NewPerson }) (*reply[v1.Person], error) {
+	p, err := h.auth.AddPerson(ctx, in.Body)
 	return &reply[v1.Person]{personView(p)}, err
 }
 
-func (s *server) editPerson(ctx context.Context, in *struct {
+func (h peopleResource) editPerson(ctx context.Context, in *struct {
 	OnePerson
 	Body v1.EditPerson
 }) (*reply[v1.Person], error) {
-	p, err := s.auth.EditPerson(ctx, in.Person, in.Body)
+	p, err := h.auth.EditPerson(ctx, in.Person, in.Body)
 	return &reply[v1.Person]{personView(p)}, err
 }
 
-func (s *server) invitePerson(ctx context.Context, in *struct {
+func (h peopleResource) invitePerson(ctx context.Context, in *struct {
 	OnePerson
 	Body v1.InvitePerson
 }) (*reply[v1.PersonLink], error) {
-	link, err := s.auth.Invite(ctx, in.Person, in.Body.Mail)
+	link, err := h.auth.Invite(ctx, in.Person, in.Body.Mail)
 	return &reply[v1.PersonLink]{link}, err
 }
 
-func (s *server) removePerson(ctx context.Context, in *OnePerson) (*empty, error) {
-	p, err := s.auth.Person(ctx, in.Person)
+func (h peopleResource) removePerson(ctx context.Context, in *OnePerson) (*empty, error) {
+	p, err := h.auth.Person(ctx, in.Person)
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.Store.DeletePerson(ctx, auth.CallerOf(ctx).Scope, p.ID)
+	return &empty{}, h.store.DeletePerson(ctx, auth.CallerOf(ctx).Scope, p.ID)
 }

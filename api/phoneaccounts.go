@@ -19,22 +19,31 @@ import (
 
 // phoneAccounts has the handlers by which customers too can add SIP users. The node generates the passwords, because a guessed one
 // lets a stranger make calls that the operator's carriers charge for.
-type phoneAccounts struct{ server *server }
+type phoneAccounts struct {
+	store            store.SIPUsers
+	phoneServer      string
+	customerSIPUsers int
+	realm            string
+	drafts           drafter
+}
 
-func (h phoneAccounts) register() {
-	register(h.server, endpoint{method: http.MethodPost, path: "/sip-users", id: "add-sip-user", tag: "Callers",
+func registerPhoneAccounts(s *server) {
+	h := phoneAccounts{
+		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, realm: s.Realm, drafts: s.drafts,
+	}
+	register(s, endpoint{method: http.MethodPost, path: "/sip-users", id: "add-sip-user", tag: "Callers",
 		summary: "Add a SIP user with a generated password",
 		doc: "Only this response contains the password. A username that a customer chooses gets the customer's suffix. " +
 			"The setting customer-sip-users limits how many users a customer can add.",
 		access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
-	register(h.server, endpoint{method: http.MethodPost, path: "/sip-users/{username}/password", id: "reset-sip-password", tag: "Callers",
+	register(s, endpoint{method: http.MethodPost, path: "/sip-users/{username}/password", id: "reset-sip-password", tag: "Callers",
 		summary: "Generate a new password for a SIP user", doc: "Only this response contains it. The old one stops working.",
-		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, drafted(h.server, resetSIPPassword))
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, drafted(s.drafts, resetSIPPassword))
 }
 
 // checkSelfService returns an error for a customer if the operator has reserved the management of SIP users.
-func checkSelfService(ctx context.Context, c Config) error {
-	if c.CustomerSIPUsers == 0 && !auth.CallerOf(ctx).Administers() {
+func checkSelfService(ctx context.Context, limit int) error {
+	if limit == 0 && !auth.CallerOf(ctx).Administers() {
 		return problem.New(http.StatusForbidden, "customers cannot add or remove SIP users, or reset passwords; ask the operator")
 	}
 	return nil
@@ -42,7 +51,7 @@ func checkSelfService(ctx context.Context, c Config) error {
 
 func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }) (*reply[v1.PhoneSettings], error) {
 	b, caller := in.Body, auth.CallerOf(ctx)
-	err := checkSelfService(ctx, h.server.Config)
+	err := checkSelfService(ctx, h.customerSIPUsers)
 	if err == nil && !caller.Administers() {
 		if b.Username, err = customerUsername(caller.Scope.CustomerID, b.Username); err == nil {
 			err = h.checkLimit(ctx, caller.Scope)
@@ -58,27 +67,27 @@ func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }
 		Account: b.Account, Password: generatePhonePassword(),
 		CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
 	}}
-	err = h.server.draft(ctx, func(ctx context.Context, s *server) error {
-		switch _, err := s.Store.SIPUser(ctx, s.Realm, b.Username); {
+	err = h.drafts.run(ctx, func(ctx context.Context, d *draft) error {
+		switch _, err := d.SIPUser(ctx, d.realm, b.Username); {
 		case err == nil:
 			return problem.New(http.StatusConflict, "the username %q is taken; choose another", b.Username)
 		case !errors.Is(err, store.ErrNotFound):
 			return err
 		}
-		_, err := s.putUser(ctx, put)
+		_, err := putUser(ctx, d, put)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.PhoneSettings]{
-		v1.PhoneSettings{Server: h.server.PhoneServer, Username: b.Username, Realm: h.server.Realm, Password: put.Body.Password},
+		v1.PhoneSettings{Server: h.phoneServer, Username: b.Username, Realm: h.realm, Password: put.Body.Password},
 	}, nil
 }
 
 func (h phoneAccounts) checkLimit(ctx context.Context, customer store.Scope) error {
-	limit := h.server.CustomerSIPUsers
-	users, err := h.server.Store.SIPUsersOf(ctx, customer, store.Page{Limit: limit})
+	limit := h.customerSIPUsers
+	users, err := h.store.SIPUsersOf(ctx, customer, store.Page{Limit: limit})
 	if err == nil && len(users) >= limit {
 		err = problem.New(http.StatusConflict, "the limit of %d SIP users is reached; remove one, or ask the operator", limit)
 	}
@@ -102,21 +111,21 @@ func customerUsername(customer store.CustomerID, name string) (string, error) {
 // generatePhonePassword returns 100 random bits in lower-case letters and digits, which can be typed on a phone.
 func generatePhonePassword() string { return strings.ToLower(rand.Text()[:20]) }
 
-func resetSIPPassword(s *server, ctx context.Context, in *struct {
+func resetSIPPassword(ctx context.Context, d *draft, in *struct {
 	InUser
 	InRealm
 }) (*reply[v1.PhoneSettings], error) {
-	if err := checkSelfService(ctx, s.Config); err != nil {
+	if err := checkSelfService(ctx, d.customerSIPUsers); err != nil {
 		return nil, err
 	}
-	u, err := visibleUser(ctx, s, in.Realm, in.Username)
+	u, err := visibleUser(ctx, d, d.realm, in.Realm, in.Username)
 	if err != nil {
 		return nil, err
 	}
 	password := generatePhonePassword()
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, password)
-	if err := s.Store.PutSIPUser(ctx, u); err != nil {
+	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
-	return &reply[v1.PhoneSettings]{v1.PhoneSettings{Server: s.PhoneServer, Username: u.Username, Realm: u.Realm, Password: password}}, nil
+	return &reply[v1.PhoneSettings]{v1.PhoneSettings{Server: d.phoneServer, Username: u.Username, Realm: u.Realm, Password: password}}, nil
 }

@@ -31,13 +31,23 @@ type Store interface {
 	store.Setup
 	store.Rooms
 	store.Transcripts
-	Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error
+	Drafts
 	Conferences
 	Accounts
 	Calls
 	Records
 	Recordings
 	Webhooks
+	Trail
+}
+
+// Drafts is [store.Store.Draft].
+type Drafts interface {
+	Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error
+}
+
+// Trail is the audit trail.
+type Trail interface {
 	ListTrail(ctx context.Context, s store.Scope, f store.TrailFilter, p store.Page) ([]store.TrailEntry, error)
 }
 

@@ -25,7 +25,7 @@ type presences struct {
 	realm   string
 }
 
-func (s *server) presence() {
+func registerPresence(s *server) {
 	h := presences{source: s.Presence, replica: s.Copy, realm: s.Realm}
 	const doc = "It is composed from registrations, calls, do not disturb, and the state that phones publish. " +
 		"The event presence.changed reports changes."

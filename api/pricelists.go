@@ -9,11 +9,22 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // priceLists imports uploaded price lists into tariffs.
-type priceLists struct{ s *server }
+type priceLists struct {
+	store interface {
+		lookups
+		store.Tariffs
+	}
+	database *Database
+	workers  *isolate.Workers
+	country  telephone.Country
+	now      func() time.Time
+}
 
 type priceListRequest struct {
 	InTariff
@@ -48,7 +59,7 @@ func (in *priceListRequest) options() (rateimport.Options, error) {
 }
 
 func (h priceLists) importRates(ctx context.Context, in *priceListRequest) (*reply[v1.RateImport], error) {
-	t, err := ask(ctx, h.s.Database, func(ctx context.Context) (store.Tariff, error) { return h.s.tariff(ctx, in.Tariff) })
+	t, err := ask(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookUpTariff(ctx, h.store, in.Tariff) })
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +83,7 @@ func (h priceLists) importRates(ctx context.Context, in *priceListRequest) (*rep
 	case in.Expect != "" && in.Expect != report.Digest:
 		return nil, problem.New(http.StatusConflict, "the tariff or the file has changed since the preview; preview the import again")
 	default:
-		err = h.s.Database.query(ctx, func(ctx context.Context) error { return h.s.Store.PutRates(ctx, rates) })
+		err = h.database.query(ctx, func(ctx context.Context) error { return h.store.PutRates(ctx, rates) })
 	}
 	return &reply[v1.RateImport]{report}, err
 }
@@ -83,7 +94,7 @@ func (h priceLists) plan(ctx context.Context, t store.Tariff, in *priceListReque
 	if err != nil {
 		return nil, err
 	}
-	list, err := parse(ctx, h.s, rateimport.Parser, rateimport.Upload{Options: options, Currency: t.Currency}, uploaded(ctx))
+	list, err := parse(ctx, h.workers, rateimport.Parser, rateimport.Upload{Options: options, Currency: t.Currency}, uploaded(ctx))
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +102,7 @@ func (h priceLists) plan(ctx context.Context, t store.Tariff, in *priceListReque
 	if err != nil {
 		return nil, err
 	}
-	plan, err := options.Compare(list, had, h.s.now())
+	plan, err := options.Compare(list, had, h.now())
 	if err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "%s", err)
 	}
@@ -106,10 +117,10 @@ func (h priceLists) plan(ctx context.Context, t store.Tariff, in *priceListReque
 func (h priceLists) currentRates(ctx context.Context, t store.Tariff) ([]v1.Rate, error) {
 	const pageSize = 10_000
 	var rates []v1.Rate
-	filter, view := store.RateFilter{CurrentAt: h.s.now()}, rateView(t.Currency)
+	filter, view := store.RateFilter{CurrentAt: h.now()}, rateView(t.Currency)
 	for last := (store.Rate{TariffID: t.ID}); ; {
-		page, err := ask(ctx, h.s.Database, func(ctx context.Context) ([]store.Rate, error) {
-			return h.s.Store.FindRates(ctx, filter, last, pageSize)
+		page, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Rate, error) {
+			return h.store.FindRates(ctx, filter, last, pageSize)
 		})
 		for _, last = range page {
 			rates = append(rates, view(last))
@@ -122,9 +133,9 @@ func (h priceLists) currentRates(ctx context.Context, t store.Tariff) ([]v1.Rate
 
 // rates validates the changes of a plan, and converts them for the store.
 func (h priceLists) rates(t store.Tariff, plan *rateimport.Plan) ([]store.Rate, error) {
-	rates, now := make([]store.Rate, len(plan.Changes)), h.s.now()
+	rates, now := make([]store.Rate, len(plan.Changes)), h.now()
 	for i, c := range plan.Changes {
-		r, err := h.s.wholeRate(t, plan.Rate(c))
+		r, err := wholeRate(h.country, h.now(), t, plan.Rate(c))
 		if err != nil {
 			p, _ := asProblem(err)
 			return nil, problem.New(p.GetStatus(), "prefix %s: %s", c.Prefix, p)

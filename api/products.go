@@ -11,23 +11,33 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) products() {
+type productResource struct {
+	store interface {
+		lookups
+		store.Products
+	}
+	country telephone.Country
+}
+
+func registerProducts(s *server) {
+	h := productResource{store: s.Store, country: s.Country}
 	register(s, endpoint{method: http.MethodGet, path: "/products", id: "list-products", tag: "Tariffs",
-		summary: "List products", access: auth.Operator}, s.listProducts)
+		summary: "List products", access: auth.Operator}, h.listProducts)
 	register(s, endpoint{method: http.MethodPut, path: "/products/{product}", id: "put-product", tag: "Tariffs",
 		summary: "Create or replace a product, which maps services to tariffs",
 		doc: "The product is created if it does not exist. Its accounts are rated by these tariffs, and by their own for other services. " +
 			"Active stays keep their prices.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putProduct)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putProduct)
 	register(s, endpoint{method: http.MethodGet, path: "/products/{product}", id: "get-product", tag: "Tariffs",
-		summary: "Show a product", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.getProduct)
+		summary: "Show a product", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.getProduct)
 	register(s, endpoint{method: http.MethodPatch, path: "/products/{product}", id: "edit-product", tag: "Tariffs",
-		summary: "Rename a product", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editProduct)
+		summary: "Rename a product", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editProduct)
 	register(s, endpoint{method: http.MethodDelete, path: "/products/{product}", id: "remove-product", tag: "Tariffs",
 		summary: "Remove a product", doc: "This fails while an account uses it.", access: auth.Operator,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeProduct)
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeProduct)
 }
 
 func productView(p store.Product) v1.Product {
@@ -46,25 +56,13 @@ func productLabels(p *v1.Product) (labels []label) {
 	return labels
 }
 
-// productID is the id of a product that a body names; empty: none.
-func (s *server) productID(ctx context.Context, idOrName string) (store.ProductID, error) {
-	if idOrName == "" {
-		return "", nil
-	}
-	p, err := s.Store.ProductNamed(ctx, idOrName)
-	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusUnprocessableEntity, "product %q not found; list the products to check its id or name", idOrName)
-	}
-	return p.ID, err
-}
-
-func (s *server) listProducts(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Product]], error) {
-	rows, err := s.Store.ListProducts(ctx, in.page())
+func (h productResource) listProducts(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Product]], error) {
+	rows, err := h.store.ListProducts(ctx, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(p store.Product) string { return string(p.ID) }, productView)
-	return out, named(ctx, s, out.Body.Items, productLabels)
+	return out, named(ctx, h.store, out.Body.Items, productLabels)
 }
 
 // InProduct is a product in a path.
@@ -73,52 +71,52 @@ type InProduct struct {
 }
 
 // product finds one by id or name.
-func (s *server) product(ctx context.Context, idOrName string) (store.Product, error) {
-	p, err := s.Store.ProductNamed(ctx, idOrName)
+func (h productResource) product(ctx context.Context, idOrName string) (store.Product, error) {
+	p, err := h.store.ProductNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {
 		err = problem.New(http.StatusNotFound, "product %q not found; list the products to check its id or name", idOrName)
 	}
 	return p, err
 }
 
-func (s *server) getProduct(ctx context.Context, in *InProduct) (*reply[v1.Product], error) {
-	p, err := s.product(ctx, in.Product)
+func (h productResource) getProduct(ctx context.Context, in *InProduct) (*reply[v1.Product], error) {
+	p, err := h.product(ctx, in.Product)
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, productView(p), productLabels)
+	return answerNamed(ctx, h.store, productView(p), productLabels)
 }
 
-func (s *server) editProduct(ctx context.Context, in *struct {
+func (h productResource) editProduct(ctx context.Context, in *struct {
 	InProduct
 	Body v1.Rename
 }) (*reply[v1.Product], error) {
-	p, err := s.product(ctx, in.Product)
+	p, err := h.product(ctx, in.Product)
 	if err == nil {
 		p.Name, err = store.CleanName(in.Body.Name)
 	}
 	if err == nil {
-		err = s.Store.PutProduct(ctx, p)
+		err = h.store.PutProduct(ctx, p)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, productView(p), productLabels)
+	return answerNamed(ctx, h.store, productView(p), productLabels)
 }
 
-func (s *server) removeProduct(ctx context.Context, in *InProduct) (*empty, error) {
-	p, err := s.product(ctx, in.Product)
+func (h productResource) removeProduct(ctx context.Context, in *InProduct) (*empty, error) {
+	p, err := h.product(ctx, in.Product)
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.Store.DeleteProduct(ctx, p.ID)
+	return &empty{}, h.store.DeleteProduct(ctx, p.ID)
 }
 
-func (s *server) putProduct(ctx context.Context, in *struct {
+func (h productResource) putProduct(ctx context.Context, in *struct {
 	InProduct
 	Body v1.PutProduct
 }) (*reply[v1.Product], error) {
-	p, err := s.Store.ProductNamed(ctx, in.Product)
+	p, err := h.store.ProductNamed(ctx, in.Product)
 	found := !errors.Is(err, store.ErrNotFound)
 	switch {
 	case found && err != nil:
@@ -137,18 +135,18 @@ func (s *server) putProduct(ctx context.Context, in *struct {
 	}
 	p.Services = nil
 	for _, v := range in.Body.Services {
-		t, err := s.tariff(ctx, v.Tariff)
+		t, err := lookUpTariff(ctx, h.store, v.Tariff)
 		if err != nil {
 			return nil, err
 		}
-		prefix, err := s.Country.Prefix(v.Prefix)
+		prefix, err := h.country.Prefix(v.Prefix)
 		if err != nil {
 			return nil, problem.New(http.StatusUnprocessableEntity, "prefix: %s", err)
 		}
 		p.Services = append(p.Services, store.ProductService{Service: store.Service(v.Service), Prefix: prefix, TariffID: t.ID})
 	}
-	if err := s.Store.PutProduct(ctx, p); err != nil {
+	if err := h.store.PutProduct(ctx, p); err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, productView(p), productLabels)
+	return answerNamed(ctx, h.store, productView(p), productLabels)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/media/codec/g711"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/soundfile"
@@ -28,29 +29,40 @@ const (
 	longestMusic = 10 * time.Minute
 )
 
-func (s *server) prompts() {
+type promptResource struct {
+	store interface {
+		lookups
+		store.Prompts
+		store.Rooms
+	}
+	workers *isolate.Workers
+	now     func() time.Time
+}
+
+func registerPrompts(s *server) {
+	h := promptResource{store: s.Store, workers: s.Workers, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/prompts", id: "list-prompts", tag: "Prompts",
-		summary: "List custom prompts", access: auth.Reader}, s.listPrompts)
+		summary: "List custom prompts", access: auth.Reader}, h.listPrompts)
 	register(s, endpoint{method: http.MethodPost, path: "/prompts", id: "add-prompt", tag: "Prompts",
 		summary: "Upload a prompt",
 		doc: fmt.Sprintf("The body is the file: WAV, .au, MP3, G.711 or G.729 of at most %d MiB, and %v of speech or %v of music. "+
 			"It replaces the customer's prompt with the same name, language and room. Callers hear it within seconds.", maxSound>>20,
 			longestWords, longestMusic),
 		access: auth.Manager, status: http.StatusCreated, file: maxSound, streaming: true, errors: []int{http.StatusRequestTimeout}},
-		s.addPrompt)
+		h.addPrompt)
 	register(s, endpoint{method: http.MethodPost, path: "/prompts/trials", id: "try-prompt", tag: "Prompts",
 		summary: "Preview a file as callers would hear it", doc: "The body is the file, and the response is a WAV file. Nothing is stored.",
-		access: auth.Manager, file: maxSound, streaming: true, errors: []int{http.StatusRequestTimeout}}, s.tryPrompt)
+		access: auth.Manager, file: maxSound, streaming: true, errors: []int{http.StatusRequestTimeout}}, h.tryPrompt)
 	register(s, endpoint{method: http.MethodGet, path: "/sentences", id: "list-sentences", tag: "Prompts",
-		summary: "List the built-in prompts that customers can replace", access: auth.Reader}, s.listSentences)
+		summary: "List the built-in prompts that customers can replace", access: auth.Reader}, h.listSentences)
 	register(s, endpoint{method: http.MethodGet, path: "/prompts/{prompt}", id: "get-prompt", tag: "Prompts",
-		summary: "Show a prompt", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getPrompt)
+		summary: "Show a prompt", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getPrompt)
 	register(s, endpoint{method: http.MethodGet, path: "/prompts/{prompt}/sound", id: "hear-prompt", tag: "Prompts",
 		summary: "Download a prompt as callers hear it", doc: "The response is a WAV file.", access: auth.Reader,
-		errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, s.hearPrompt)
+		errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, h.hearPrompt)
 	register(s, endpoint{method: http.MethodDelete, path: "/prompts/{prompt}", id: "remove-prompt", tag: "Prompts",
 		summary: "Remove a prompt", doc: "Callers hear the built-in prompt again.", access: auth.Manager, errors: []int{http.StatusNotFound}},
-		s.removePrompt)
+		h.removePrompt)
 }
 
 // InPrompt is a prompt in a path.
@@ -69,7 +81,7 @@ func promptLabels(p *v1.Prompt) []label {
 	return []label{{p.CustomerID, &p.CustomerName}, {p.RoomID, &p.RoomName}}
 }
 
-func (s *server) listPrompts(ctx context.Context, in *struct {
+func (h promptResource) listPrompts(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Prompt]], error) {
@@ -77,32 +89,32 @@ func (s *server) listPrompts(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.Store.ListPrompts(ctx, scope, in.page())
+	rows, err := h.store.ListPrompts(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(p store.Prompt) string { return string(p.ID) }, promptView)
-	return out, named(ctx, s, out.Body.Items, promptLabels)
+	return out, named(ctx, h.store, out.Body.Items, promptLabels)
 }
 
-func (s *server) getPrompt(ctx context.Context, in *InPrompt) (*reply[v1.Prompt], error) {
-	p, err := s.Store.Prompt(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h promptResource) getPrompt(ctx context.Context, in *InPrompt) (*reply[v1.Prompt], error) {
+	p, err := h.store.Prompt(ctx, auth.CallerOf(ctx).Scope, in.id())
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, promptView(p), promptLabels)
+	return answerNamed(ctx, h.store, promptView(p), promptLabels)
 }
 
-func (s *server) removePrompt(ctx context.Context, in *InPrompt) (*empty, error) {
-	return &empty{}, s.Store.DeletePrompt(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h promptResource) removePrompt(ctx context.Context, in *InPrompt) (*empty, error) {
+	return &empty{}, h.store.DeletePrompt(ctx, auth.CallerOf(ctx).Scope, in.id())
 }
 
-func (s *server) hearPrompt(ctx context.Context, in *InPrompt) (*huma.StreamResponse, error) {
-	p, err := s.Store.Prompt(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h promptResource) hearPrompt(ctx context.Context, in *InPrompt) (*huma.StreamResponse, error) {
+	p, err := h.store.Prompt(ctx, auth.CallerOf(ctx).Scope, in.id())
 	if err != nil {
 		return nil, err
 	}
-	law, err := s.Store.PromptSound(ctx, p.ID)
+	law, err := h.store.PromptSound(ctx, p.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -122,53 +134,54 @@ func playable(law []byte, version string) *huma.StreamResponse {
 	}}
 }
 
-func (s *server) tryPrompt(ctx context.Context, in *struct {
+func (h promptResource) tryPrompt(ctx context.Context, in *struct {
 	Name string `query:"name" maxLength:"64" doc:"The prompt that it would replace; music may be longer than speech"`
 	File string `query:"file" maxLength:"255" doc:"The file name; raw G.711 and G.729 are recognized by their extensions"`
 }) (*huma.StreamResponse, error) {
 	unentered(ctx)
-	law, _, err := s.convertUpload(ctx, store.Prompt{Name: in.Name, File: in.File})
+	law, _, err := h.convertUpload(ctx, store.Prompt{Name: in.Name, File: in.File})
 	if err != nil {
 		return nil, err
 	}
 	return playable(law, "trial"), nil
 }
 
-func (s *server) listSentences(_ context.Context, in *struct {
+func (h promptResource) listSentences(_ context.Context, in *struct {
 	Language string `query:"language" maxLength:"35" default:"en"`
 }) (*reply[v1.Page[v1.Sentence]], error) {
 	return whole(prompt.Texts(in.Language), func(t prompt.Text) v1.Sentence { return v1.Sentence{Name: string(t.ID), Text: t.Text} }), nil
 }
 
-func (s *server) addPrompt(ctx context.Context, in *struct {
+func (h promptResource) addPrompt(ctx context.Context, in *struct {
 	Name     string `query:"name" required:"true" maxLength:"64" doc:"The prompt to replace: a built-in name (conclave prompts texts), music, or room-name. For ad-hoc conferences: custom-NAME or music-NAME" example:"welcome"`
 	Language string `query:"language" maxLength:"35" doc:"Default: all languages"`
 	Room     string `query:"room" maxLength:"255" doc:"With room-name: the room, by id or name"`
 	Customer string `query:"customer" maxLength:"255" doc:"The customer, by id or name. Default: that of the token or of the room"`
 	File     string `query:"file" maxLength:"255" doc:"The file name; raw G.711 and G.729 are recognized by their extensions"`
 }) (*reply[v1.Prompt], error) {
-	p := store.Prompt{ID: store.NewPromptID(), Name: strings.TrimSpace(in.Name), Language: store.Language(in.Language), File: path.Base(strings.ReplaceAll(in.File, `\`, "/")), CreatedAt: s.now()}
+	p := store.Prompt{ID: store.NewPromptID(), Name: strings.TrimSpace(in.Name), Language: store.Language(in.Language),
+		File: path.Base(strings.ReplaceAll(in.File, `\`, "/")), CreatedAt: h.now()}
 	if in.File == "" {
 		p.File = ""
 	}
-	if err := s.ownerOfPrompt(ctx, &p, in.Customer, in.Room); err != nil {
+	if err := h.ownerOfPrompt(ctx, &p, in.Customer, in.Room); err != nil {
 		return nil, err
 	}
-	law, note, err := s.convertUpload(ctx, p)
+	law, note, err := h.convertUpload(ctx, p)
 	if err != nil {
 		return nil, err
 	}
 	p.Length = time.Duration(len(law)) * time.Second / prompt.Wideband
-	if err := s.Store.PutPrompt(ctx, p, law); err != nil {
+	if err := h.store.PutPrompt(ctx, p, law); err != nil {
 		return nil, problem.Reference(err, "customer or room of the prompt")
 	}
 	view := promptView(p)
 	view.Note = note
-	return answerNamed(ctx, s, view, promptLabels)
+	return answerNamed(ctx, h.store, view, promptLabels)
 }
 
 // ownerOfPrompt finds out whose callers hear it, and checks for what.
-func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, room string) (err error) {
+func (h promptResource) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, room string) (err error) {
 	scope := auth.CallerOf(ctx).Scope
 	switch {
 	case p.Name == store.PromptRoomName && room == "":
@@ -184,14 +197,14 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 			"unknown prompt %q; use music, room-name, custom-NAME, music-NAME, or a name from conclave prompts texts",
 			problem.Excerpt(p.Name))
 	}
-	if p.RoomID, err = s.roomIn(ctx, room); err != nil {
+	if p.RoomID, err = roomIn(ctx, h.store, room); err != nil {
 		return err
 	}
-	if p.CustomerID, err = s.customerIn(ctx, customer); err != nil {
+	if p.CustomerID, err = customerIn(ctx, h.store, customer); err != nil {
 		return err
 	}
 	if p.RoomID != "" {
-		r, err := s.Store.Room(ctx, scope, p.RoomID)
+		r, err := h.store.Room(ctx, scope, p.RoomID)
 		if err != nil {
 			return problem.Reference(err, "room")
 		}
@@ -210,12 +223,12 @@ func (s *server) ownerOfPrompt(ctx context.Context, p *store.Prompt, customer, r
 }
 
 // convertUpload returns the request's file as callers are to hear it, in mu-law at 16 kHz.
-func (s *server) convertUpload(ctx context.Context, p store.Prompt) (law []byte, note string, err error) {
+func (h promptResource) convertUpload(ctx context.Context, p store.Prompt) (law []byte, note string, err error) {
 	c := soundfile.Conversion{Name: p.File, Longest: longestWords, Rate: prompt.Wideband, Trim: true, Level: soundfile.Speech}
 	if prompt.IsMusic(prompt.ID(p.Name)) {
 		c.Longest, c.Loop, c.Trim, c.Level = longestMusic, true, false, soundfile.Music
 	}
-	sound, err := soundfile.Convert(ctx, s.Workers, string(auth.CallerOf(ctx).Scope.CustomerID), c, uploaded(ctx))
+	sound, err := soundfile.Convert(ctx, h.workers, string(auth.CallerOf(ctx).Scope.CustomerID), c, uploaded(ctx))
 	if err != nil {
 		return nil, "", parserProblem(err)
 	}

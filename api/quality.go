@@ -17,10 +17,10 @@ type Media interface {
 
 // viewWithMedia asks how the media of participants is, once for all, and gives what shows
 // one of them.
-func (s *server) viewWithMedia(ctx context.Context, list []store.Participant) func(store.Participant) v1.Participant {
+func (h participantResource) viewWithMedia(ctx context.Context, list []store.Participant) func(store.Participant) v1.Participant {
 	var media map[store.ParticipantID]mediastats.Quality
-	if s.Media != nil {
-		media = s.Media.Qualities(ctx, list)
+	if h.media != nil {
+		media = h.media.Qualities(ctx, list)
 	}
 	return func(p store.Participant) v1.Participant {
 		p.Caller = auth.CallerOf(ctx).Scope.ShownNumber(p.Caller, p.Concealed)

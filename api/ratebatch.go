@@ -17,8 +17,8 @@ import (
 const maxRateBatch = 48 << 20
 
 // putRateBatch sets more rates in one transaction than a JSON body can have.
-func (s *server) putRateBatch(ctx context.Context, in *InTariff) (*reply[v1.RatesSet], error) {
-	t, err := ask(ctx, s.Database, func(ctx context.Context) (store.Tariff, error) { return s.tariff(ctx, in.Tariff) })
+func (h tariffResource) putRateBatch(ctx context.Context, in *InTariff) (*reply[v1.RatesSet], error) {
+	t, err := ask(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookUpTariff(ctx, h.store, in.Tariff) })
 	if err != nil {
 		return nil, err
 	}
@@ -28,12 +28,12 @@ func (s *server) putRateBatch(ctx context.Context, in *InTariff) (*reply[v1.Rate
 	if n > v1.MaxBatchRates {
 		return nil, problem.New(http.StatusUnprocessableEntity, "the batch has %d lines; the limit is %d", n, v1.MaxBatchRates)
 	}
-	rates, now := make([]store.Rate, 0, n), s.now()
+	rates, now := make([]store.Rate, 0, n), h.now()
 	for line := range bytes.Lines(body) {
 		var r store.Rate
 		v, err := decodeRate(line)
 		if err == nil {
-			r, err = s.wholeRate(t, v)
+			r, err = wholeRate(h.country, h.now(), t, v)
 		}
 		if err != nil {
 			p, _ := asProblem(err)
@@ -44,8 +44,8 @@ func (s *server) putRateBatch(ctx context.Context, in *InTariff) (*reply[v1.Rate
 		}
 		rates = append(rates, r)
 	}
-	return ask(ctx, s.Database, func(ctx context.Context) (*reply[v1.RatesSet], error) {
-		return &reply[v1.RatesSet]{v1.RatesSet{Rates: len(rates)}}, s.Store.PutRates(ctx, rates)
+	return ask(ctx, h.database, func(ctx context.Context) (*reply[v1.RatesSet], error) {
+		return &reply[v1.RatesSet]{v1.RatesSet{Rates: len(rates)}}, h.store.PutRates(ctx, rates)
 	})
 }
 

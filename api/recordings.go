@@ -17,29 +17,45 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) recordings() {
+type recordingResource struct {
+	store    Recordings
+	database *Database
+	files    Files
+	copies   Copies
+	now      func() time.Time
+	control  conferenceControl
+}
+
+func newRecordingResource(s *server) recordingResource {
+	return recordingResource{
+		store: s.Store, database: s.Database, files: s.Files, copies: s.Copies, now: s.now, control: newConferenceControl(s),
+	}
+}
+
+func registerRecordings(s *server) {
+	h := newRecordingResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/recordings", id: "list-recordings", tag: "Recordings",
-		summary: "List recordings", access: auth.Reader}, s.listRecordings)
+		summary: "List recordings", access: auth.Reader}, h.listRecordings)
 	register(s, endpoint{method: http.MethodGet, path: "/recordings/{recording}", id: "get-recording", tag: "Recordings",
-		summary: "Show a recording and its segments", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getRecording)
+		summary: "Show a recording and its segments", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getRecording)
 	register(s, endpoint{method: http.MethodGet, path: "/recordings/{recording}/segments/{segment}/audio", id: "download-recording",
 		tag: "Recordings", streaming: true, asks: true, entered: true,
 		summary: "Download the audio of a segment",
 		doc: "The mix, or one participant's track with participant=. Range requests (RFC 9110) are supported. " +
 			"A segment that is still being written returns its audio so far.",
-		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, s.downloadRecording)
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, h.downloadRecording)
 	register(s, endpoint{method: http.MethodDelete, path: "/recordings/{recording}", id: "remove-recording", tag: "Recordings",
 		summary: "Remove a recording", doc: "It disappears at once. Each node deletes its files within a minute, or when it restarts.",
-		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeRecording)
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeRecording)
 	register(s, endpoint{method: http.MethodPost, path: "/conferences/{conference}/recording", id: "start-recording", tag: "Recordings",
 		summary: "Start recording a conference",
 		doc:     "Participants hear an announcement unless the room disables it. Nothing changes if a recording is already running.",
 		access:  auth.Manager, status: http.StatusNoContent, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
-		s.startRecording)
+		h.startRecording)
 	register(s, endpoint{method: http.MethodDelete, path: "/conferences/{conference}/recording", id: "stop-recording", tag: "Recordings",
 		summary: "Stop recording a conference", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
-		s.stopRecording)
-	recordedVideos{s}.register()
+		h.stopRecording)
+	registerRecordedVideos(s)
 }
 
 // InRecording is a recording in a path.
@@ -65,7 +81,7 @@ func segmentView(s store.RecordingSegment) v1.RecordingSegment {
 	return view
 }
 
-func (s *server) listRecordings(ctx context.Context, in *struct {
+func (h recordingResource) listRecordings(ctx context.Context, in *struct {
 	Tenant
 	Recent
 	SearchPaging
@@ -79,15 +95,15 @@ func (s *server) listRecordings(ctx context.Context, in *struct {
 	f := store.RecordingFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference)}
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := s.Store.ListRecordings(ctx, scope, f, page)
+	rows, err := h.store.ListRecordings(ctx, scope, f, page)
 	if err != nil {
 		return nil, err
 	}
 	return pageOf(page, rows, func(r store.Recording) string { return string(r.ID) }, recordingView), nil
 }
 
-func (s *server) getRecording(ctx context.Context, in *InRecording) (*reply[v1.RecordingDetail], error) {
-	r, segments, err := s.Store.Recording(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h recordingResource) getRecording(ctx context.Context, in *InRecording) (*reply[v1.RecordingDetail], error) {
+	r, segments, err := h.store.Recording(ctx, auth.CallerOf(ctx).Scope, in.id())
 	if err != nil {
 		return nil, err
 	}
@@ -95,22 +111,22 @@ func (s *server) getRecording(ctx context.Context, in *InRecording) (*reply[v1.R
 	for i, g := range segments {
 		view.Segments[i] = segmentView(g)
 	}
-	s.locateCopies(ctx, r.ID, view.Segments)
+	h.locateCopies(ctx, r.ID, view.Segments)
 	return &reply[v1.RecordingDetail]{view}, nil
 }
 
 // locateCopies fills in where the finished segments are.
-func (s *server) locateCopies(ctx context.Context, id store.RecordingID, segments []v1.RecordingSegment) {
+func (h recordingResource) locateCopies(ctx context.Context, id store.RecordingID, segments []v1.RecordingSegment) {
 	var finished []store.SegmentID
 	for _, g := range segments {
 		if !g.EndedAt.IsZero() {
 			finished = append(finished, store.SegmentID(g.ID))
 		}
 	}
-	if s.Copies == nil || len(finished) == 0 {
+	if h.copies == nil || len(finished) == 0 {
 		return
 	}
-	found := s.Copies.Locate(ctx, id, finished)
+	found := h.copies.Locate(ctx, id, finished)
 	for i, g := range segments {
 		at := found[store.SegmentID(g.ID)]
 		segments[i].InBucket = at.Bucket
@@ -130,10 +146,10 @@ type InSegment struct {
 }
 
 // findSegment returns a segment in the caller's scope, with its recording.
-func (s *server) findSegment(ctx context.Context, in InSegment) (store.Recording, store.RecordingSegment, error) {
+func (h recordingResource) findSegment(ctx context.Context, in InSegment) (store.Recording, store.RecordingSegment, error) {
 	var segments []store.RecordingSegment
-	r, err := ask(ctx, s.Database, func(ctx context.Context) (r store.Recording, err error) {
-		r, segments, err = s.Store.Recording(ctx, auth.CallerOf(ctx).Scope, in.id())
+	r, err := ask(ctx, h.database, func(ctx context.Context) (r store.Recording, err error) {
+		r, segments, err = h.store.Recording(ctx, auth.CallerOf(ctx).Scope, in.id())
 		return r, err
 	})
 	if err != nil {
@@ -148,15 +164,15 @@ func (s *server) findSegment(ctx context.Context, in InSegment) (store.Recording
 	return r, store.RecordingSegment{}, fmt.Errorf("segment %s of the recording: %w", in.Segment, store.ErrNotFound)
 }
 
-func (s *server) downloadRecording(ctx context.Context, in *struct {
+func (h recordingResource) downloadRecording(ctx context.Context, in *struct {
 	InSegment
 	Participant string `query:"participant" maxLength:"64" doc:"The participant whose track to download. Default: the mix"`
 }) (*huma.StreamResponse, error) {
-	r, g, err := s.findSegment(ctx, in.InSegment)
+	r, g, err := h.findSegment(ctx, in.InSegment)
 	if err != nil {
 		return nil, err
 	}
-	file, err := s.Files.Open(ctx, g, r.Format, store.ParticipantID(in.Participant))
+	file, err := h.files.Open(ctx, g, r.Format, store.ParticipantID(in.Participant))
 	if err != nil {
 		return nil, err
 	}
@@ -183,27 +199,27 @@ func serveSegmentFile(r store.Recording, g store.RecordingSegment, file io.ReadS
 	}}
 }
 
-func (s *server) removeRecording(ctx context.Context, in *InRecording) (*empty, error) {
+func (h recordingResource) removeRecording(ctx context.Context, in *InRecording) (*empty, error) {
 	who := auth.CallerOf(ctx)
-	return &empty{}, s.Store.RemoveRecording(ctx, who.Scope, in.id(), s.now(), authorOf(ctx).String())
+	return &empty{}, h.store.RemoveRecording(ctx, who.Scope, in.id(), h.now(), authorOf(ctx).String())
 }
 
-func (s *server) startRecording(ctx context.Context, in *struct {
+func (h recordingResource) startRecording(ctx context.Context, in *struct {
 	InConference
 	Body v1.NewRecording
 }) (*empty, error) {
-	c, err := s.running(ctx, in.id())
+	c, err := h.control.running(ctx, in.id())
 	if err != nil {
 		return nil, err
 	}
 	o := conference.RecordingOptions{Format: store.RecordingFormat(in.Body.Format), Tracks: in.Body.Tracks}
-	return &empty{}, s.command(ctx, c.Focus, conference.Command{Verb: conference.Record, Conference: c.ID, Recording: o})
+	return &empty{}, h.control.command(ctx, c.Focus, conference.Command{Verb: conference.Record, Conference: c.ID, Recording: o})
 }
 
-func (s *server) stopRecording(ctx context.Context, in *InConference) (*empty, error) {
-	c, err := s.running(ctx, in.id())
+func (h recordingResource) stopRecording(ctx context.Context, in *InConference) (*empty, error) {
+	c, err := h.control.running(ctx, in.id())
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, s.command(ctx, c.Focus, conference.Command{Verb: conference.StopRecording, Conference: c.ID})
+	return &empty{}, h.control.command(ctx, c.Focus, conference.Command{Verb: conference.StopRecording, Conference: c.ID})
 }

@@ -17,16 +17,20 @@ import (
 )
 
 // recordedVideos serves the video files of recordings.
-type recordedVideos struct{ s *server }
+type recordedVideos struct {
+	files      Files
+	recordings recordingResource
+}
 
 var videoMediaTypes = map[video.Codec]string{video.VP8: "video/webm", video.H264: "video/x-matroska"}
 
-func (h recordedVideos) register() {
+func registerRecordedVideos(s *server) {
+	h := recordedVideos{files: s.Files, recordings: newRecordingResource(s)}
 	const path = "/recordings/{recording}/segments/{segment}/videos"
-	register(h.s, endpoint{method: http.MethodGet, path: path, id: "list-recorded-videos", tag: "Recordings", asks: true,
+	register(s, endpoint{method: http.MethodGet, path: path, id: "list-recorded-videos", tag: "Recordings", asks: true,
 		summary: "List the video files of a segment", doc: "One for each camera and each shared screen. They have no sound.",
 		access: auth.Manager, errors: []int{http.StatusNotFound}}, h.list)
-	register(h.s, endpoint{method: http.MethodGet, path: path + "/{video}", id: "download-recorded-video", tag: "Recordings",
+	register(s, endpoint{method: http.MethodGet, path: path + "/{video}", id: "download-recorded-video", tag: "Recordings",
 		streaming: true, asks: true, entered: true, summary: "Download a video file of a segment",
 		doc:    "Range requests (RFC 9110) are supported. A segment that is still being written returns its video so far.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, h.download)
@@ -34,11 +38,11 @@ func (h recordedVideos) register() {
 
 func (h recordedVideos) open(ctx context.Context, g store.RecordingSegment, name string) (io.ReadSeekCloser, error) {
 	format, track := recording.SplitFileName(name)
-	return h.s.Files.Open(ctx, g, format, track)
+	return h.files.Open(ctx, g, format, track)
 }
 
 func (h recordedVideos) list(ctx context.Context, in *InSegment) (*reply[v1.RecordedVideos], error) {
-	_, g, err := h.s.findSegment(ctx, *in)
+	_, g, err := h.recordings.findSegment(ctx, *in)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +74,7 @@ func (h recordedVideos) download(ctx context.Context, in *struct {
 	InSegment
 	Video string `path:"video" maxLength:"128" doc:"The file's name, as listed"`
 }) (*huma.StreamResponse, error) {
-	r, g, err := h.s.findSegment(ctx, in.InSegment)
+	r, g, err := h.recordings.findSegment(ctx, in.InSegment)
 	if err != nil {
 		return nil, err
 	}

@@ -17,16 +17,16 @@ type renaming struct {
 }
 
 // noteRenamed has the office state follow a user once the draft is saved. The store sees to its own references.
-func noteRenamed(ctx context.Context, s *server, before, after store.SIPUser) {
-	if before.AccountID == "" || before.Realm != s.Realm || before.Username == after.Username && before.AccountID == after.AccountID {
+func noteRenamed(ctx context.Context, d *draft, before, after store.SIPUser) {
+	if before.AccountID == "" || before.Realm != d.realm || before.Username == after.Username && before.AccountID == after.AccountID {
 		return
 	}
-	was, _ := s.Store.Account(ctx, store.Scope{}, before.AccountID) // the draft has read both
-	is, _ := s.Store.Account(ctx, store.Scope{}, after.AccountID)
+	was, _ := d.Account(ctx, store.Scope{}, before.AccountID) // the draft has read both
+	is, _ := d.Account(ctx, store.Scope{}, after.AccountID)
 	if was.CustomerID != is.CustomerID {
-		s.renamed = append(s.renamed, renaming{was.CustomerID, before.Username, ""})
+		d.renamed = append(d.renamed, renaming{was.CustomerID, before.Username, ""})
 	} else if before.Username != after.Username {
-		s.renamed = append(s.renamed, renaming{was.CustomerID, before.Username, after.Username})
+		d.renamed = append(d.renamed, renaming{was.CustomerID, before.Username, after.Username})
 	}
 }
 

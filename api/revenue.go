@@ -17,10 +17,14 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing/report"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // revenue serves the operator's revenue, carrier cost and margin.
-type revenue struct{ s *server }
+type revenue struct {
+	store store.Reports
+	now   func() time.Time
+}
 
 // RevenueQuery selects rows of revenue.
 type RevenueQuery struct {
@@ -31,17 +35,18 @@ type RevenueQuery struct {
 	Search string `query:"search" maxLength:"100" doc:"Only customers whose name contains this text. Not with by=month"`
 }
 
-func (h revenue) register() {
+func registerRevenue(s *server) {
+	h := revenue{store: s.Store, now: s.now}
 	const doc = "One row for each month, customer and currency with usage: the latest month first, then by currency and descending " +
 		"revenue. Usage records count at their end time, with corrections applied."
-	register(h.s, endpoint{method: http.MethodGet, path: "/revenue", id: "list-revenue", tag: reportsTag,
+	register(s, endpoint{method: http.MethodGet, path: "/revenue", id: "list-revenue", tag: reportsTag,
 		summary: "List revenue, carrier cost and margin", doc: doc, access: auth.Operator}, h.list)
-	register(h.s, endpoint{method: http.MethodGet, path: "/revenue/export", id: "export-revenue", tag: reportsTag,
+	register(s, endpoint{method: http.MethodGet, path: "/revenue/export", id: "export-revenue", tag: reportsTag,
 		summary: "Export revenue as CSV or XLSX", doc: doc, access: auth.Operator, export: true, entered: true}, h.export)
 }
 
 func (h revenue) read(ctx context.Context, in RevenueQuery) (rows []v1.Revenue, err error) {
-	last, err := in.month(h.s.now())
+	last, err := in.month(h.now())
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +59,7 @@ func (h revenue) read(ctx context.Context, in RevenueQuery) (rows []v1.Revenue, 
 		return nil, problem.New(http.StatusUnprocessableEntity, "search needs by=customer; to sum one customer's months, give customer")
 	}
 	for i := range in.Months {
-		month, err := report.MonthlyRevenue(ctx, h.s.Store, scope, last.Add(-i), in.By == "customer")
+		month, err := report.MonthlyRevenue(ctx, h.store, scope, last.Add(-i), in.By == "customer")
 		if err != nil {
 			return nil, err
 		}

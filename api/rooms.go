@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/danielgtaylor/huma/v2"
+
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/roomfield"
@@ -20,34 +22,47 @@ import (
 const guessing = "A customer who hits five codes of other customers within a day is limited to random codes, " +
 	"until the time given in the 429 response."
 
-func (s *server) rooms() {
+type roomResource struct {
+	store interface {
+		lookups
+		store.Rooms
+	}
+	now func() time.Time
+}
+
+func newRoomResource(s *server) roomResource {
+	return roomResource{store: s.Store, now: s.now}
+}
+
+func registerRooms(s *server) {
+	h := newRoomResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/rooms", id: "list-rooms", tag: "Rooms",
-		summary: "List rooms", access: auth.Reader}, s.listRooms)
+		summary: "List rooms", access: auth.Reader}, h.listRooms)
 	register(s, endpoint{method: http.MethodPost, path: "/rooms", id: "add-room", tag: "Rooms",
 		summary: "Add a room", doc: "Omitted access codes are generated at random. " + guessing,
 		access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict, http.StatusTooManyRequests}},
-		drafted(s, (*server).addRoom))
+		drafted(s.drafts, addRoom))
 	register(s, endpoint{method: http.MethodGet, path: "/rooms/{room}", id: "get-room", tag: "Rooms",
-		summary: "Show a room", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getRoom)
+		summary: "Show a room", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getRoom)
 	register(s, endpoint{method: http.MethodPatch, path: "/rooms/{room}", id: "edit-room", tag: "Rooms",
 		summary: "Change a room",
 		doc:     "An active conference keeps its settings; only access codes and the end time apply at once. " + guessing,
 		access:  auth.Manager,
 		errors:  []int{http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusTooManyRequests}},
-		drafted(s, (*server).editRoom))
+		drafted(s.drafts, editRoom))
 	register(s, endpoint{method: http.MethodDelete, path: "/rooms/{room}", id: "remove-room", tag: "Rooms",
 		summary: "Remove a room", doc: "Its access codes are released at once; past conferences and xDRs are kept. End its conference first.",
-		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeRoom)
-	s.documentKeyActions()
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeRoom)
+	documentKeyActions(s.huma)
 }
 
 // documentKeyActions lists the actions of in-call keys in the OpenAPI document.
-func (s *server) documentKeyActions() {
+func documentKeyActions(api huma.API) {
 	var names []string
 	for _, a := range store.KeyActions() {
 		names = append(names, string(a.Action))
 	}
-	schemas := s.huma.OpenAPI().Components.Schemas
+	schemas := api.OpenAPI().Components.Schemas
 	for _, body := range []reflect.Type{reflect.TypeFor[v1.NewRoom](), reflect.TypeFor[v1.RoomEdit]()} {
 		schemas.Schema(body, false, "").Properties["keys"].Description += ". Actions: " + strings.Join(names, ", ")
 	}
@@ -61,8 +76,7 @@ type InRoom struct {
 func (in InRoom) id() store.RoomID { return store.RoomID(in.Room) }
 
 // roomView shows a room without the codes that make their callers moderators to who may not change it.
-func (s *server) roomView(c auth.Caller) func(store.Room) v1.Room {
-	now := s.now()
+func roomView(now time.Time, c auth.Caller) func(store.Room) v1.Room {
 	return func(r store.Room) v1.Room {
 		view := wholeRoom(r)
 		tellNext(view.Schedule, r.Schedule, now)
@@ -82,18 +96,18 @@ func wholeRoom(r store.Room) v1.Room {
 	return view
 }
 
-// change sets what is given.
-func (s *server) change(r *store.Room, settings v1.RoomSettings) error {
-	if err := changeSchedule(&r.Schedule, settings.Schedule, s.now()); err != nil {
+// changeRoom sets what is given.
+func changeRoom(d *draft, r *store.Room, settings v1.RoomSettings) error {
+	if err := changeSchedule(&r.Schedule, settings.Schedule, d.now()); err != nil {
 		return err
 	}
 	if settings.Calls != nil {
 		r.Calls = nil
 		for _, text := range *settings.Calls {
-			if s.Country.Emergency(text) {
+			if d.country.Emergency(text) {
 				return problem.New(http.StatusUnprocessableEntity, "calls: %s is an emergency number; a room cannot call it", text)
 			}
-			number, err := s.Country.Typed(text)
+			number, err := d.country.Typed(text)
 			if err != nil {
 				return problem.New(http.StatusUnprocessableEntity, "calls: %s", err)
 			}
@@ -101,7 +115,7 @@ func (s *server) change(r *store.Room, settings v1.RoomSettings) error {
 		}
 	}
 	if mode := settings.Captions; mode != nil && *mode == string(store.CaptionsAlways) && r.Captions != store.CaptionsAlways {
-		if err := s.checkRecognition(); err != nil {
+		if err := d.checkRecognition(); err != nil {
 			return err
 		}
 	}
@@ -122,7 +136,7 @@ func setSeconds(value *time.Duration, given *int) {
 	}
 }
 
-func (s *server) listRooms(ctx context.Context, in *struct {
+func (h roomResource) listRooms(ctx context.Context, in *struct {
 	Tenant
 	Called
 	SearchPaging
@@ -133,58 +147,58 @@ func (s *server) listRooms(ctx context.Context, in *struct {
 	}
 	var rows []store.Room
 	if in.Name == "" {
-		rows, err = s.Store.ListRooms(ctx, scope, in.page())
+		rows, err = h.store.ListRooms(ctx, scope, in.page())
 	} else {
-		rows, err = s.Store.RoomsNamed(ctx, scope, in.Name, in.page())
+		rows, err = h.store.RoomsNamed(ctx, scope, in.Name, in.page())
 	}
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(in.page(), rows, func(r store.Room) string { return string(r.ID) }, s.roomView(auth.CallerOf(ctx)))
+	out := pageOf(in.page(), rows, func(r store.Room) string { return string(r.ID) }, roomView(h.now(), auth.CallerOf(ctx)))
 	if scope.Customer() == "" {
-		err = named(ctx, s, out.Body.Items, func(r *v1.Room) []label { return []label{{r.CustomerID, &r.CustomerName}} })
+		err = named(ctx, h.store, out.Body.Items, func(r *v1.Room) []label { return []label{{r.CustomerID, &r.CustomerName}} })
 	}
 	return out, err
 }
 
-func (s *server) addRoom(ctx context.Context, in *struct{ Body v1.NewRoom }) (*reply[v1.Room], error) {
-	a, err := s.accountIn(ctx, in.Body.Account)
+func addRoom(ctx context.Context, d *draft, in *struct{ Body v1.NewRoom }) (*reply[v1.Room], error) {
+	a, err := accountIn(ctx, d, in.Body.Account)
 	if err != nil {
 		return nil, err
 	}
 	space := in.Body.CodeSpace
-	if err := s.mayLeadTo(ctx, &space, a.CustomerID); err != nil {
+	if err := mayLeadTo(ctx, d, &space, a.CustomerID); err != nil {
 		return nil, err
 	}
 	name, err := store.CleanName(in.Body.Name)
 	if err != nil {
 		return nil, err
 	}
-	now := s.now()
+	now := d.now()
 	r := roomfield.Defaults()
 	r.ID, r.CustomerID, r.AccountID, r.Name, r.CodeSpace = store.NewRoomID(), a.CustomerID, a.ID, name, space
-	r.HomeSite, r.CreatedAt, r.UpdatedAt = s.Place.Site, now, now
-	if err := s.change(&r, in.Body.RoomSettings); err != nil {
+	r.HomeSite, r.CreatedAt, r.UpdatedAt = d.place.Site, now, now
+	if err := changeRoom(d, &r, in.Body.RoomSettings); err != nil {
 		return nil, err
 	}
-	if err := s.Store.ChooseCodes(ctx, auth.CallerOf(ctx).Scope, r, now); err != nil {
+	if err := d.ChooseCodes(ctx, auth.CallerOf(ctx).Scope, r, now); err != nil {
 		return nil, err
 	}
-	if r, err = s.Store.CreateRoom(ctx, r, in.Body.CodeDigits); err != nil {
+	if r, err = d.CreateRoom(ctx, r, in.Body.CodeDigits); err != nil {
 		return nil, err
 	}
-	return &reply[v1.Room]{s.roomView(auth.CallerOf(ctx))(r)}, nil
+	return &reply[v1.Room]{roomView(d.now(), auth.CallerOf(ctx))(r)}, nil
 }
 
-func (s *server) getRoom(ctx context.Context, in *InRoom) (*reply[v1.Room], error) {
-	r, err := s.Store.Room(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h roomResource) getRoom(ctx context.Context, in *InRoom) (*reply[v1.Room], error) {
+	r, err := h.store.Room(ctx, auth.CallerOf(ctx).Scope, in.id())
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Room]{s.roomView(auth.CallerOf(ctx))(r)}, nil
+	return &reply[v1.Room]{roomView(h.now(), auth.CallerOf(ctx))(r)}, nil
 }
 
-func (s *server) editRoom(ctx context.Context, in *struct {
+func editRoom(ctx context.Context, d *draft, in *struct {
 	InRoom
 	IfMatch string `header:"If-Match" doc:"The version last read, in quotes"`
 	Body    v1.RoomEdit
@@ -199,29 +213,29 @@ func (s *server) editRoom(ctx context.Context, in *struct {
 		}
 	}
 	scope := auth.CallerOf(ctx).Scope
-	r, err := s.Store.Room(ctx, scope, in.id())
+	r, err := d.Room(ctx, scope, in.id())
 	if err != nil {
 		return nil, err
 	}
 	before := r.Schedule
 	r.Version = cmp.Or(expected, r.Version)
 	set(&r.Name, in.Body.Name)
-	if err := s.change(&r, in.Body.RoomSettings); err != nil {
+	if err := changeRoom(d, &r, in.Body.RoomSettings); err != nil {
 		return nil, err
 	}
-	r.UpdatedAt = s.now()
+	r.UpdatedAt = d.now()
 	if in.Body.HostCode != nil || in.Body.GuestCode != nil {
-		if err := s.Store.ChooseCodes(ctx, scope, r, r.UpdatedAt); err != nil {
+		if err := d.ChooseCodes(ctx, scope, r, r.UpdatedAt); err != nil {
 			return nil, err
 		}
 	}
-	if r, err = s.Store.UpdateRoom(ctx, scope, r); err != nil {
+	if r, err = d.UpdateRoom(ctx, scope, r); err != nil {
 		return nil, err
 	}
 	if !reflect.DeepEqual(before, r.Schedule) {
-		s.rescheduled = append(s.rescheduled, r)
+		d.rescheduled = append(d.rescheduled, r)
 	}
-	return &reply[v1.Room]{s.roomView(auth.CallerOf(ctx))(r)}, nil
+	return &reply[v1.Room]{roomView(d.now(), auth.CallerOf(ctx))(r)}, nil
 }
 
 // expectedVersion is the version that an edit is made on; 0: whatever there is.
@@ -239,15 +253,15 @@ func expectedVersion(ifMatch string, version *int64) (int64, error) {
 	return n, nil
 }
 
-func (s *server) removeRoom(ctx context.Context, in *InRoom) (*empty, error) {
-	return &empty{}, s.Store.DeleteRoom(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h roomResource) removeRoom(ctx context.Context, in *InRoom) (*empty, error) {
+	return &empty{}, h.store.DeleteRoom(ctx, auth.CallerOf(ctx).Scope, in.id())
 }
 
 // mayLeadTo checks that a code space is one whose numbers lead to rooms of a customer,
 // or finds the only one there is. Else a customer could take codes of numbers that are
 // another's, and learn by trying which are taken.
-func (s *server) mayLeadTo(ctx context.Context, space *string, customer store.CustomerID) error {
-	known, err := s.Store.CodeSpaces(ctx, customer, *space)
+func mayLeadTo(ctx context.Context, d *draft, space *string, customer store.CustomerID) error {
+	known, err := d.CodeSpaces(ctx, customer, *space)
 	if err != nil {
 		return err
 	}

@@ -13,17 +13,22 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) rules() {
+type ruleResource struct {
+	store store.CallRules
+}
+
+func registerRules(s *server) {
+	h := ruleResource{store: s.Store}
 	register(s, endpoint{method: http.MethodGet, path: "/call-rules", id: "list-call-rules", tag: "Callers",
 		summary: "List call-handling rules",
 		doc:     "The first rule whose fields all match decides how a call is authorized. A call that matches none is rejected.",
-		access:  auth.Operator}, s.listRules)
+		access:  auth.Operator}, h.listRules)
 	register(s, endpoint{method: http.MethodPost, path: "/call-rules", id: "add-call-rule", tag: "Callers",
-		summary: "Add a call-handling rule", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addRule)
+		summary: "Add a call-handling rule", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addRule)
 	register(s, endpoint{method: http.MethodPatch, path: "/call-rules/{rule}", id: "edit-call-rule", tag: "Callers",
-		summary: "Change a call-handling rule", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editRule)
+		summary: "Change a call-handling rule", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editRule)
 	register(s, endpoint{method: http.MethodDelete, path: "/call-rules/{rule}", id: "remove-call-rule", tag: "Callers",
-		summary: "Remove a call-handling rule", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.removeRule)
+		summary: "Remove a call-handling rule", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.removeRule)
 }
 
 func ruleView(r store.CallRule) v1.CallRule {
@@ -34,22 +39,22 @@ func ruleView(r store.CallRule) v1.CallRule {
 	return view
 }
 
-func (s *server) listRules(ctx context.Context, _ *none) (*reply[v1.Page[v1.CallRule]], error) {
-	rows, err := s.Store.ListCallRules(ctx)
+func (h ruleResource) listRules(ctx context.Context, _ *none) (*reply[v1.Page[v1.CallRule]], error) {
+	rows, err := h.store.ListCallRules(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return whole(rows, ruleView), nil
 }
 
-func (s *server) addRule(ctx context.Context, in *struct{ Body v1.NewCallRule }) (*reply[v1.CallRule], error) {
+func (h ruleResource) addRule(ctx context.Context, in *struct{ Body v1.NewCallRule }) (*reply[v1.CallRule], error) {
 	b := in.Body
 	r := store.CallRule{ID: store.NewRuleID(), Position: b.Position, Transport: b.Transport, Called: telephone.Pattern(b.Called),
 		Action: store.RuleAction(b.Action)}
 	if err := setSource(&r, b.Source); err != nil {
 		return nil, err
 	}
-	if err := s.Store.CreateCallRule(ctx, r); err != nil {
+	if err := h.store.CreateCallRule(ctx, r); err != nil {
 		return nil, err
 	}
 	return &reply[v1.CallRule]{ruleView(r)}, nil
@@ -67,11 +72,11 @@ func setSource(r *store.CallRule, text string) (err error) {
 	return nil
 }
 
-func (s *server) editRule(ctx context.Context, in *struct {
+func (h ruleResource) editRule(ctx context.Context, in *struct {
 	Rule string `path:"rule" maxLength:"64"`
 	Body v1.CallRuleEdit
 }) (*reply[v1.CallRule], error) {
-	rules, err := s.Store.ListCallRules(ctx)
+	rules, err := h.store.ListCallRules(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -91,14 +96,14 @@ func (s *server) editRule(ctx context.Context, in *struct {
 			return nil, err
 		}
 	}
-	if err := s.Store.UpdateCallRule(ctx, r); err != nil {
+	if err := h.store.UpdateCallRule(ctx, r); err != nil {
 		return nil, err
 	}
 	return &reply[v1.CallRule]{ruleView(r)}, nil
 }
 
-func (s *server) removeRule(ctx context.Context, in *struct {
+func (h ruleResource) removeRule(ctx context.Context, in *struct {
 	Rule string `path:"rule" maxLength:"64"`
 }) (*empty, error) {
-	return &empty{}, s.Store.DeleteCallRule(ctx, store.RuleID(in.Rule))
+	return &empty{}, h.store.DeleteCallRule(ctx, store.RuleID(in.Rule))
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -19,8 +20,18 @@ import (
 
 // While the database does not answer, the nodes tell of the conferences in progress.
 
-func (s *server) fromNodes(silent []peers.Silence) v1.Source {
-	told := &v1.FromNodes{AsOf: s.now()}
+// activeConferences queries the nodes for the conferences that they host.
+type activeConferences struct {
+	nodes Nodes
+	now   func() time.Time
+}
+
+func newActiveConferences(s *server) activeConferences {
+	return activeConferences{nodes: s.Nodes, now: s.now}
+}
+
+func (h activeConferences) fromNodes(silent []peers.Silence) v1.Source {
+	told := &v1.FromNodes{AsOf: h.now()}
 	for _, n := range silent {
 		told.Silent = append(told.Silent, v1.SilentNode{Place: placeView(n.Node), Problem: n.Why})
 	}
@@ -29,20 +40,20 @@ func (s *server) fromNodes(silent []peers.Silence) v1.Source {
 }
 
 // listRunning lists conferences in progress, those of rooms with a name if it is not empty.
-func (s *server) listRunning(ctx context.Context, q conference.Question, room string) *reply[v1.Page[v1.Conference]] {
-	list, silent := s.runningPage(ctx, q, room)
+func (h activeConferences) listRunning(ctx context.Context, q conference.Question, room string) *reply[v1.Page[v1.Conference]] {
+	list, silent := h.runningPage(ctx, q, room)
 	out := pageOf(q.Page, list, func(c conference.Running) string { return string(c.Row.ID) },
 		func(c conference.Running) v1.Conference { return conferenceView(c.Row) })
-	out.Body.Source = s.fromNodes(silent)
+	out.Body.Source = h.fromNodes(silent)
 	return out
 }
 
-func (s *server) runningPage(ctx context.Context, q conference.Question, room string) ([]conference.Running, []peers.Silence) {
+func (h activeConferences) runningPage(ctx context.Context, q conference.Question, room string) ([]conference.Running, []peers.Silence) {
 	page := q.Page
 	if room != "" || page.Newest || page.Search.Text != "" {
 		q.Page = store.Page{} // nodes know none of these
 	}
-	list, silent := s.Nodes.Running(ctx, q)
+	list, silent := h.nodes.Running(ctx, q)
 	if q.Page != page {
 		if page.Newest {
 			slices.Reverse(list)
@@ -59,9 +70,9 @@ func (s *server) runningPage(ctx context.Context, q conference.Question, room st
 
 // findRunning finds the one conference that is asked about. That there is none cannot be said without the database:
 // it may have ended.
-func (s *server) findRunning(ctx context.Context, q conference.Question) (conference.Running, error) {
+func (h activeConferences) findRunning(ctx context.Context, q conference.Question) (conference.Running, error) {
 	q.Scope = auth.CallerOf(ctx).Scope
-	list, silent := s.Nodes.Running(ctx, q)
+	list, silent := h.nodes.Running(ctx, q)
 	if len(list) > 0 {
 		return list[0], nil
 	}
@@ -71,7 +82,7 @@ func (s *server) findRunning(ctx context.Context, q conference.Question) (confer
 	}
 	if len(silent) > 0 {
 		var nodes []string
-		for _, n := range s.fromNodes(silent).FromNodes.Silent {
+		for _, n := range h.fromNodes(silent).FromNodes.Silent {
 			nodes = append(nodes, fmt.Sprintf("%s of site %s (%s)", n.Node, n.Site, n.Problem))
 		}
 		which += ", or is on a node that is unreachable too: " + strings.Join(nodes, ", ")
@@ -79,33 +90,33 @@ func (s *server) findRunning(ctx context.Context, q conference.Question) (confer
 	return conference.Running{}, problem.New(http.StatusServiceUnavailable, "%s, and %s", errAway, which)
 }
 
-func (s *server) runningState(ctx context.Context, id store.ConferenceID) (v1.ConferenceState, error) {
-	c, err := s.findRunning(ctx, conference.Question{Conference: id})
+func (h activeConferences) runningState(ctx context.Context, id store.ConferenceID) (v1.ConferenceState, error) {
+	c, err := h.findRunning(ctx, conference.Question{Conference: id})
 	if err != nil {
 		return v1.ConferenceState{}, err
 	}
-	state, err := s.stateOf(c)
-	state.Source = s.fromNodes(nil)
+	state, err := h.stateOf(c)
+	state.Source = h.fromNodes(nil)
 	return state, err
 }
 
-func (s *server) stateOf(c conference.Running) (v1.ConferenceState, error) {
-	state, err := stateAt(c.Row, c.Events, s.now())
+func (h activeConferences) stateOf(c conference.Running) (v1.ConferenceState, error) {
+	state, err := stateAt(c.Row, c.Events, h.now())
 	tellSpeakers(&state, c.Speakers)
 	return state, err
 }
 
 // runningParticipants are those of the one conference that is asked about, by id.
-func (s *server) runningParticipants(ctx context.Context, q conference.Question) ([]store.Participant, error) {
-	c, err := s.findRunning(ctx, q)
+func (h activeConferences) runningParticipants(ctx context.Context, q conference.Question) ([]store.Participant, error) {
+	c, err := h.findRunning(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	return s.membersOf(ctx, c, func(id store.ParticipantID) bool { return q.Participant == "" || q.Participant == id })
+	return h.membersOf(ctx, c, func(id store.ParticipantID) bool { return q.Participant == "" || q.Participant == id })
 }
 
 // membersOf returns the wanted participants of a conference in progress, by id.
-func (s *server) membersOf(ctx context.Context, c conference.Running, wanted func(store.ParticipantID) bool) ([]store.Participant, error) {
+func (h activeConferences) membersOf(ctx context.Context, c conference.Running, wanted func(store.ParticipantID) bool) ([]store.Participant, error) {
 	events, err := conference.History(c.Events)
 	if err != nil {
 		return nil, fmt.Errorf("decode the node's state of conference %s: %w", c.Row.ID, err)
@@ -122,7 +133,7 @@ func (s *server) membersOf(ctx context.Context, c conference.Running, wanted fun
 	if len(list) == 0 {
 		return nil, nil
 	}
-	known := s.Nodes.Origins(ctx, ids)
+	known := h.nodes.Origins(ctx, ids)
 	for i := range list {
 		p := &list[i]
 		o, told := known[p.ID]

@@ -84,7 +84,7 @@ const rescheduleTime = 2 * time.Second
 
 // reschedule has the conferences of rooms end as their new schedules say. One whose node cannot be told ends as the
 // old schedule did.
-func (s *server) reschedule(ctx context.Context, rooms []store.Room) {
+func (h conferenceControl) reschedule(ctx context.Context, rooms []store.Room) {
 	schedules := map[store.RoomID]schedule.Schedule{}
 	for _, r := range rooms {
 		schedules[r.ID] = r.Schedule
@@ -94,7 +94,7 @@ func (s *server) reschedule(ctx context.Context, rooms []store.Room) {
 		q.Room = rooms[0].ID
 	}
 	var open []store.Conference
-	err := s.Store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
+	err := h.store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
 		open = nil
 		for id := range schedules {
 			list, err := d.ListConferences(ctx, store.Scope{}, id, false, store.Page{})
@@ -105,14 +105,14 @@ func (s *server) reschedule(ctx context.Context, rooms []store.Room) {
 		}
 		return nil
 	})
-	for _, c := range s.withUnrecorded(ctx, open, q, "") {
+	for _, c := range h.active.withUnrecorded(ctx, open, q, "") {
 		if changed, found := schedules[c.RoomID]; found {
 			ctx, cancel := context.WithTimeout(ctx, rescheduleTime)
-			err = errors.Join(err, s.command(ctx, c.Focus, conference.Command{Verb: conference.Reschedule, Conference: c.ID, Schedule: changed}))
+			err = errors.Join(err, h.command(ctx, c.Focus, conference.Command{Verb: conference.Reschedule, Conference: c.ID, Schedule: changed}))
 			cancel()
 		}
 	}
 	if err != nil {
-		s.logger.Warn("rescheduling an active conference failed; it keeps its old end time", "room", q.Room, "error", err)
+		h.logger.Warn("rescheduling an active conference failed; it keeps its old end time", "room", q.Room, "error", err)
 	}
 }

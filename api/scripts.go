@@ -10,17 +10,22 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/jambonz/script"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // scripts has the handlers that help to write an application's script. They store nothing.
-type scripts struct{ server *server }
+type scripts struct {
+	workers *isolate.Workers
+	speech  bool
+}
 
-func (h scripts) register() {
-	register(h.server, endpoint{method: http.MethodGet, path: "/scripts/examples", id: "list-example-scripts", tag: "Applications",
+func registerScripts(s *server) {
+	h := scripts{workers: s.Workers, speech: s.Speech}
+	register(s, endpoint{method: http.MethodGet, path: "/scripts/examples", id: "list-example-scripts", tag: "Applications",
 		summary: "List the ready-made scripts", access: auth.Reader, asks: true}, h.listExamples)
-	register(h.server, endpoint{method: http.MethodPost, path: "/scripts/check", id: "check-script", tag: "Applications",
+	register(s, endpoint{method: http.MethodPost, path: "/scripts/check", id: "check-script", tag: "Applications",
 		summary: "Check a script without saving it", access: auth.Manager, asks: true}, h.check)
 }
 
@@ -54,12 +59,12 @@ func (h scripts) check(ctx context.Context, in *struct{ Body v1.CheckScript }) (
 	} else {
 		var err error
 		trial := scriptTrial{Variables: b.Variables, Given: b.Variables, Alone: !b.HasURL}
-		if result, err = parse(ctx, h.server, tryScript, trial, []byte(b.Script)); err != nil {
+		if result, err = parse(ctx, h.workers, tryScript, trial, []byte(b.Script)); err != nil {
 			return nil, err
 		}
 	}
 	view := func(p script.Problem) v1.ScriptProblem { return v1.ScriptProblem(p) }
 	return &reply[v1.ScriptReport]{v1.ScriptReport{
-		Errors: whole(result.Problems, view).Body.Items, Warnings: whole(result.warnings(h.server.Speech), view).Body.Items,
+		Errors: whole(result.Problems, view).Body.Items, Warnings: whole(result.warnings(h.speech), view).Body.Items,
 	}}, nil
 }

@@ -23,7 +23,7 @@ type sessionHandlers struct {
 	clock    clockwork.Clock
 }
 
-func (s *server) sessions() {
+func registerSessions(s *server) {
 	h := sessionHandlers{auth: s.auth, store: s.Store, database: s.Database, provider: s.Provider, clock: s.Clock}
 	h.registerSessions(s)
 	h.registerLinks(s)

@@ -17,7 +17,7 @@ import (
 
 const socketPath = "/socket"
 
-func (s *server) controlSocket() {
+func registerControlSocket(s *server) {
 	operations := sync.OnceValue(func() controlsocket.Operations { return controlsocket.OperationsOf(s.huma.OpenAPI()) })
 	register(s, endpoint{method: http.MethodGet, path: socketPath, id: "open-socket", tag: "Events",
 		summary: "Send commands and read events on one WebSocket",
@@ -38,7 +38,7 @@ func (s *server) controlSocket() {
 						problem.Excerpt(r.Header.Get("Origin"))))
 					return
 				}
-				s.Sockets.Serve(w, r, controlsocket.Client{Customer: who.Scope.CustomerID, Allowed: s.tokenCheck(who),
+				s.Sockets.Serve(w, r, controlsocket.Client{Customer: who.Scope.CustomerID, Allowed: tokenCheck(s.Store, s.now, who),
 					API: s.huma.Adapter(), Operations: operations()})
 			}}, nil
 		})

@@ -7,31 +7,40 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/sheets"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// spreadsheets registers an export and an import for each kind of spreadsheet.
-func (s *server) spreadsheets() {
+type sheetResource struct {
+	database *Database
+	workers  *isolate.Workers
+	logger   hclog.Logger
+}
+
+// registerSpreadsheets registers an export and an import for each kind of spreadsheet.
+func registerSpreadsheets(s *server) {
+	h := sheetResource{database: s.Database, workers: s.Workers, logger: s.logger}
 	schemas := s.huma.OpenAPI().Components.Schemas
-	for _, r := range spreadsheetResources() {
+	for _, r := range spreadsheetKinds(s) {
 		name, plural := r.kind.Name, strings.ReplaceAll(r.kind.Name, "-", " ")
-		backend := spreadsheetBackend{s, r}
+		backend := spreadsheetBackend{s.Store, s.drafts, r}
 		importer := sheets.Importer{Kind: r.kind, Target: backend, Country: s.Country, Problem: asProblem,
 			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body)}
 		register(s, endpoint{method: http.MethodGet, path: "/spreadsheets/" + name, id: "export-" + name, tag: "Spreadsheets",
 			summary: "Export " + plural + " to a spreadsheet", doc: "The file can be edited and imported again.",
-			access: r.exportAccess, streaming: true, export: true, asks: true}, s.exportSheet(r.kind, backend))
+			access: r.exportAccess, streaming: true, export: true, asks: true}, h.exportSheet(r.kind, backend))
 		register(s, endpoint{method: http.MethodPost, path: "/spreadsheets/" + name, id: "import-" + name, tag: "Spreadsheets",
 			summary: "Import " + plural + " from a spreadsheet",
 			doc: "Takes XLSX or CSV with a heading row. " +
 				"A line updates the matching object with the columns that the file has, or creates a new one. " +
 				"An empty cell changes nothing, and - clears a value. All lines are applied, or none.",
 			access: r.importAccess, file: sheets.MaxFileSize, streaming: true, asks: true,
-			errors: []int{http.StatusConflict, http.StatusTooManyRequests}}, s.importSheet(importer))
+			errors: []int{http.StatusConflict, http.StatusTooManyRequests}}, h.importSheet(importer))
 	}
 }
 
@@ -40,9 +49,9 @@ type exportRequest struct {
 	Raw    bool   `query:"raw" doc:"CSV: do not escape text that looks like a formula, a number or a date with an apostrophe"`
 }
 
-func (s *server) exportSheet(kind sheets.Kind, source sheets.Source) func(context.Context, *exportRequest) (*huma.StreamResponse, error) {
+func (h sheetResource) exportSheet(kind sheets.Kind, source sheets.Source) func(context.Context, *exportRequest) (*huma.StreamResponse, error) {
 	return func(ctx context.Context, in *exportRequest) (*huma.StreamResponse, error) {
-		export, err := ask(ctx, s.Database, func(ctx context.Context) (*sheets.Export, error) { return sheets.NewExport(ctx, kind, source) })
+		export, err := ask(ctx, h.database, func(ctx context.Context) (*sheets.Export, error) { return sheets.NewExport(ctx, kind, source) })
 		if err != nil {
 			return nil, err
 		}
@@ -58,7 +67,7 @@ func (s *server) exportSheet(kind sheets.Kind, source sheets.Source) func(contex
 				err = export.WriteCSV(ctx, hc.BodyWriter(), in.Raw)
 			}
 			if err != nil && ctx.Err() == nil {
-				s.logger.Error("export failed", "kind", kind.Name, "who", auth.CallerOf(ctx).Name, "error", err)
+				h.logger.Error("export failed", "kind", kind.Name, "who", auth.CallerOf(ctx).Name, "error", err)
 				panic(http.ErrAbortHandler) // breaks the connection, so that the client does not take the file for complete
 			}
 		}}, nil
@@ -72,9 +81,9 @@ type importRequest struct {
 	Days     string `query:"days" enum:"day-first,month-first" doc:"Order in dates such as 03/04/2027. Default: inferred"`
 }
 
-func (s *server) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*reply[v1.Import], error) {
+func (h sheetResource) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*reply[v1.Import], error) {
 	return func(ctx context.Context, in *importRequest) (*reply[v1.Import], error) {
-		tables, err := parse(ctx, s, sheets.Parser, sheets.ParserOptions(in.Sheet, in.Encoding), uploaded(ctx))
+		tables, err := parse(ctx, h.workers, sheets.Parser, sheets.ParserOptions(in.Sheet, in.Encoding), uploaded(ctx))
 		if err != nil {
 			return nil, err
 		}

@@ -16,75 +16,82 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// spreadsheetResource connects a kind of spreadsheet to the handlers of its resource.
-type spreadsheetResource struct {
+// spreadsheetKind connects a kind of spreadsheet to the handlers of its resource.
+type spreadsheetKind struct {
 	kind                       sheets.Kind
 	exportAccess, importAccess auth.Access
 	list                       listHandler
-	find                       func(context.Context, *server, sheets.Row) (view any, err error)
+	find                       func(context.Context, *draft, sheets.Row) (view any, err error)
 	create, update             writeHandler
 }
 
-func spreadsheetResources() []spreadsheetResource {
-	return []spreadsheetResource{
-		{kind: sheets.Customers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister((*server).listCustomers),
-			find: findCustomer, create: writer((*server).addCustomer, ""), update: writer((*server).editCustomer, "Customer")},
-		{kind: sheets.Accounts, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister((*server).listAccounts),
-			find: findAccount, create: writer((*server).addAccount, ""), update: writer((*server).limitAccount, "Account")},
-		{kind: sheets.Rooms, exportAccess: auth.Reader, importAccess: auth.Manager, list: lister((*server).listRooms),
-			find: findRoom, create: writer((*server).addRoom, ""), update: writer((*server).editRoom, "Room")},
-		{kind: sheets.Numbers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister((*server).listNumbers),
-			find: findNumber, create: writer((*server).addNumber, ""), update: writer((*server).editNumber, "Number")},
-		{kind: sheets.SIPUsers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister((*server).listUsers),
-			find: findSIPUser, create: writer((*server).putUser, "Username"), update: writer((*server).editUser, "Username")},
+func spreadsheetKinds(s *server) []spreadsheetKind {
+	return []spreadsheetKind{
+		{kind: sheets.Customers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newCustomerResource(s).listCustomers),
+			find: findCustomer, create: writer(addCustomer, ""), update: writer(editCustomer, "Customer")},
+		{kind: sheets.Accounts, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newAccountResource(s).listAccounts),
+			find: findAccount, create: writer(addAccount, ""), update: writer(limitAccount, "Account")},
+		{kind: sheets.Rooms, exportAccess: auth.Reader, importAccess: auth.Manager, list: lister(newRoomResource(s).listRooms),
+			find: findRoom, create: writer(addRoom, ""), update: writer(editRoom, "Room")},
+		{kind: sheets.Numbers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newNumberResource(s).listNumbers),
+			find: findNumber, create: writer(addNumber, ""), update: writer(editNumber, "Number")},
+		{kind: sheets.SIPUsers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newUserResource(s).listUsers),
+			find: findSIPUser, create: writer(putUser, "Username"), update: writer(editUser, "Username")},
 	}
 }
 
-// spreadsheetBackend is the sheets.Source and the sheets.Target of a resource. With the server of a draft it is a sheets.Draft.
+// spreadsheetBackend is the sheets.Source and the sheets.Target of a resource.
 type spreadsheetBackend struct {
-	server   *server
-	resource spreadsheetResource
+	db       lookups
+	drafts   drafter
+	resource spreadsheetKind
 }
 
 func (b spreadsheetBackend) Names(ctx context.Context, ids []string) (map[string]string, error) {
-	return b.server.Store.Names(ctx, ids)
+	return b.db.Names(ctx, ids)
 }
 
 func (b spreadsheetBackend) List(ctx context.Context, after string) ([]any, string, error) {
-	return b.resource.list(ctx, b.server, after)
+	return b.resource.list(ctx, after)
 }
 
 func (b spreadsheetBackend) Draft(ctx context.Context, do func(context.Context, sheets.Draft) error) error {
-	return b.server.draft(ctx, func(ctx context.Context, draft *server) error { return do(ctx, spreadsheetBackend{draft, b.resource}) })
+	return b.drafts.run(ctx, func(ctx context.Context, d *draft) error { return do(ctx, spreadsheetDraft{d, b.resource}) })
 }
 
-func (b spreadsheetBackend) Find(ctx context.Context, row sheets.Row) (any, error) {
-	return b.resource.find(ctx, b.server, row)
+// spreadsheetDraft is the sheets.Draft of a resource.
+type spreadsheetDraft struct {
+	*draft
+	resource spreadsheetKind
 }
 
-func (b spreadsheetBackend) Create(ctx context.Context, key sheets.Key, body []byte) error {
-	return b.resource.create.run(ctx, b.server, key, body)
+func (b spreadsheetDraft) Find(ctx context.Context, row sheets.Row) (any, error) {
+	return b.resource.find(ctx, b.draft, row)
 }
 
-func (b spreadsheetBackend) Update(ctx context.Context, key sheets.Key, body []byte) error {
-	return b.resource.update.run(ctx, b.server, key, body)
+func (b spreadsheetDraft) Create(ctx context.Context, key sheets.Key, body []byte) error {
+	return b.resource.create.run(ctx, b.draft, key, body)
 }
 
-func (b spreadsheetBackend) TariffCurrency(ctx context.Context, idOrName string) (string, error) {
-	t, err := b.server.tariff(ctx, idOrName)
+func (b spreadsheetDraft) Update(ctx context.Context, key sheets.Key, body []byte) error {
+	return b.resource.update.run(ctx, b.draft, key, body)
+}
+
+func (b spreadsheetDraft) TariffCurrency(ctx context.Context, idOrName string) (string, error) {
+	t, err := lookUpTariff(ctx, b.draft, idOrName)
 	return t.Currency, err
 }
 
 // writeHandler calls the handler of an operation that has a body, without an HTTP request.
 type writeHandler struct {
 	body reflect.Type
-	run  func(ctx context.Context, s *server, key sheets.Key, body []byte) error
+	run  func(ctx context.Context, d *draft, key sheets.Key, body []byte) error
 }
 
 // writer adapts a handler. idField is the field of its input that takes the object's id from the path; empty if there is none.
-func writer[I, O any](handle func(*server, context.Context, *I) (*O, error), idField string) writeHandler {
+func writer[I, O any](handle func(context.Context, *draft, *I) (*O, error), idField string) writeHandler {
 	body, _ := reflect.TypeFor[I]().FieldByName("Body")
-	return writeHandler{body: body.Type, run: func(ctx context.Context, s *server, key sheets.Key, text []byte) error {
+	return writeHandler{body: body.Type, run: func(ctx context.Context, d *draft, key sheets.Key, text []byte) error {
 		in := new(I)
 		v := reflect.ValueOf(in).Elem()
 		if idField != "" {
@@ -96,22 +103,22 @@ func writer[I, O any](handle func(*server, context.Context, *I) (*O, error), idF
 		if err := json.Unmarshal(text, v.FieldByName("Body").Addr().Interface()); err != nil {
 			return problem.New(http.StatusUnprocessableEntity, "%s", err)
 		}
-		_, err := handle(s, ctx, in)
+		_, err := handle(ctx, d, in)
 		return err
 	}}
 }
 
 // listHandler returns the page of a list that follows a cursor.
-type listHandler func(ctx context.Context, s *server, after string) (views []any, next string, err error)
+type listHandler func(ctx context.Context, after string) (views []any, next string, err error)
 
 // lister adapts the handler of a list.
-func lister[I, V any](handle func(*server, context.Context, *I) (*reply[v1.Page[V]], error)) listHandler {
-	return func(ctx context.Context, s *server, after string) ([]any, string, error) {
+func lister[I, V any](handle func(context.Context, *I) (*reply[v1.Page[V]], error)) listHandler {
+	return func(ctx context.Context, after string) ([]any, string, error) {
 		in := new(I)
 		v := reflect.ValueOf(in).Elem()
 		v.FieldByName("After").SetString(after)
 		v.FieldByName("Limit").SetInt(maxPage)
-		out, err := handle(s, ctx, in)
+		out, err := handle(ctx, in)
 		if err != nil {
 			return nil, "", err
 		}
@@ -131,39 +138,39 @@ func found(view any, exists bool, err error) (any, error) {
 	return view, err
 }
 
-func findCustomer(ctx context.Context, s *server, row sheets.Row) (any, error) {
-	c, err := s.customer(ctx, row.IDOrName())
+func findCustomer(ctx context.Context, d *draft, row sheets.Row) (any, error) {
+	c, err := lookUpCustomer(ctx, d, row.IDOrName())
 	return found(customerView(c), c.RemovedAt.IsZero(), err)
 }
 
-func findAccount(ctx context.Context, s *server, row sheets.Row) (any, error) {
-	a, err := s.account(ctx, row.IDOrName())
+func findAccount(ctx context.Context, d *draft, row sheets.Row) (any, error) {
+	a, err := lookUpAccount(ctx, d, row.IDOrName())
 	return found(accountView(a), a.RemovedAt.IsZero(), err)
 }
 
-func findNumber(ctx context.Context, s *server, row sheets.Row) (any, error) {
-	n, err := s.number(ctx, row.IDOrName())
+func findNumber(ctx context.Context, d *draft, row sheets.Row) (any, error) {
+	n, err := lookUpNumber(ctx, d, d.country, row.IDOrName())
 	return found(numberView(n), true, err)
 }
 
-func findSIPUser(ctx context.Context, s *server, row sheets.Row) (any, error) {
-	u, err := s.Store.SIPUser(ctx, cmp.Or(row.Cell("realm"), s.Realm), row.Name())
+func findSIPUser(ctx context.Context, d *draft, row sheets.Row) (any, error) {
+	u, err := d.SIPUser(ctx, cmp.Or(row.Cell("realm"), d.realm), row.Name())
 	return found(userView(u), true, err)
 }
 
 // findRoom narrows the search to the row's account, because rooms of different accounts may share a name.
-func findRoom(ctx context.Context, s *server, row sheets.Row) (any, error) {
+func findRoom(ctx context.Context, d *draft, row sheets.Row) (any, error) {
 	who := auth.CallerOf(ctx)
 	if id := row.Cell("id"); id != "" {
-		r, err := s.Store.Room(ctx, who.Scope, store.RoomID(id))
-		return found(s.roomView(who)(r), true, err)
+		r, err := d.Room(ctx, who.Scope, store.RoomID(id))
+		return found(roomView(d.now(), who)(r), true, err)
 	}
-	rooms, err := s.Store.RoomsNamed(ctx, who.Scope, row.Name(), store.Page{Limit: maxPage})
+	rooms, err := d.RoomsNamed(ctx, who.Scope, row.Name(), store.Page{Limit: maxPage})
 	if err != nil {
 		return nil, err
 	}
 	if account := row.Cell("account"); account != "" && len(rooms) > 0 {
-		a, err := s.accountIn(ctx, account)
+		a, err := accountIn(ctx, d, account)
 		if err != nil {
 			return nil, err
 		}
@@ -173,7 +180,7 @@ func findRoom(ctx context.Context, s *server, row sheets.Row) (any, error) {
 	case 0:
 		return nil, nil
 	case 1:
-		return s.roomView(who)(rooms[0]), nil
+		return roomView(d.now(), who)(rooms[0]), nil
 	}
 	return nil, problem.New(http.StatusUnprocessableEntity,
 		"%d rooms are named %q; add a column id, with a value such as %s", len(rooms), row.Name(), rooms[0].ID)

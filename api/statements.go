@@ -15,7 +15,13 @@ import (
 )
 
 // statements serves the monthly statements of customers and of single accounts.
-type statements struct{ s *server }
+type statements struct {
+	store interface {
+		lookups
+		store.Reports
+	}
+	now func() time.Time
+}
 
 // CustomerMonth selects a customer's statement.
 type CustomerMonth struct {
@@ -29,7 +35,8 @@ type AccountMonth struct {
 	Monthly
 }
 
-func (h statements) register() {
+func registerStatements(s *server) {
+	h := statements{store: s.Store, now: s.now}
 	show := func(path, id, summary string) endpoint {
 		return endpoint{method: http.MethodGet, path: path, id: id, tag: reportsTag, summary: summary,
 			doc:    "Sums the ledger entries whose time is in the month. Removed customers and accounts keep their statements.",
@@ -40,9 +47,9 @@ func (h statements) register() {
 		e.doc, e.export, e.entered = "One row for each line of each account, without totals.", true, true
 		return e
 	}
-	register(h.s, show("/customers/{customer}/statement", "get-statement", "Show a customer's monthly statement"), h.ofCustomer)
-	register(h.s, show("/accounts/{account}/statement", "get-account-statement", "Show an account's monthly statement"), h.ofAccount)
-	register(h.s, export("/customers/{customer}/statement/export", "export-statement", "Export a customer's statement as CSV or XLSX"),
+	register(s, show("/customers/{customer}/statement", "get-statement", "Show a customer's monthly statement"), h.ofCustomer)
+	register(s, show("/accounts/{account}/statement", "get-account-statement", "Show an account's monthly statement"), h.ofAccount)
+	register(s, export("/customers/{customer}/statement/export", "export-statement", "Export a customer's statement as CSV or XLSX"),
 		func(ctx context.Context, in *struct {
 			CustomerMonth
 			ReportFile
@@ -53,7 +60,7 @@ func (h statements) register() {
 			}
 			return in.send(statementRows(v.Body))
 		})
-	register(h.s, export("/accounts/{account}/statement/export", "export-account-statement", "Export an account's statement as CSV or XLSX"),
+	register(s, export("/accounts/{account}/statement/export", "export-account-statement", "Export an account's statement as CSV or XLSX"),
 		func(ctx context.Context, in *struct {
 			AccountMonth
 			ReportFile
@@ -67,7 +74,7 @@ func (h statements) register() {
 }
 
 func (h statements) ofCustomer(ctx context.Context, in *CustomerMonth) (*reply[v1.Statement], error) {
-	c, err := h.s.customer(ctx, in.Customer)
+	c, err := lookUpCustomer(ctx, h.store, in.Customer)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +82,7 @@ func (h statements) ofCustomer(ctx context.Context, in *CustomerMonth) (*reply[v
 }
 
 func (h statements) ofAccount(ctx context.Context, in *AccountMonth) (*reply[v1.Statement], error) {
-	a, err := h.s.account(ctx, in.Account)
+	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err != nil {
 		return nil, err
 	}
@@ -83,12 +90,12 @@ func (h statements) ofAccount(ctx context.Context, in *AccountMonth) (*reply[v1.
 }
 
 func (h statements) read(ctx context.Context, scope store.Scope, in Monthly) (*reply[v1.Statement], error) {
-	now := h.s.now()
+	now := h.now()
 	m, err := in.month(now)
 	if err != nil {
 		return nil, err
 	}
-	s, err := report.NewStatement(ctx, h.s.Store, scope, m)
+	s, err := report.NewStatement(ctx, h.store, scope, m)
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +114,7 @@ func (h statements) read(ctx context.Context, scope store.Scope, in Monthly) (*r
 	for _, total := range s.Totals {
 		v.Totals = append(v.Totals, summaryView(total))
 	}
-	return answerNamed(ctx, h.s, v, func(v *v1.Statement) []label { return []label{{v.CustomerID, &v.CustomerName}} })
+	return answerNamed(ctx, h.store, v, func(v *v1.Statement) []label { return []label{{v.CustomerID, &v.CustomerName}} })
 }
 
 func summaryView(s report.Summary) v1.StatementSummary {

@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -15,50 +14,63 @@ import (
 	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-func (s *server) tariffs() {
+type tariffResource struct {
+	store interface {
+		lookups
+		store.Tariffs
+	}
+	database *Database
+	country  telephone.Country
+	now      func() time.Time
+}
+
+func registerTariffs(s *server) {
+	lists := priceLists{store: s.Store, database: s.Database, workers: s.Workers, country: s.Country, now: s.now}
+	h := tariffResource{store: s.Store, database: s.Database, country: s.Country, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/tariffs", id: "list-tariffs", tag: "Tariffs",
-		summary: "List tariffs", access: auth.Operator}, s.listTariffs)
+		summary: "List tariffs", access: auth.Operator}, h.listTariffs)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs", id: "add-tariff", tag: "Tariffs",
-		summary: "Add a tariff", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addTariff)
+		summary: "Add a tariff", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addTariff)
 	register(s, endpoint{method: http.MethodPut, path: "/tariffs/{tariff}/waiting", id: "set-tariff-waiting", tag: "Tariffs",
 		summary: "Set whether guests pay while they wait for the moderator", doc: "Active stays keep the old setting.",
-		access: auth.Operator, errors: []int{http.StatusNotFound}}, s.setTariffWaiting)
+		access: auth.Operator, errors: []int{http.StatusNotFound}}, h.setTariffWaiting)
 	register(s, endpoint{method: http.MethodGet, path: "/tariffs/{tariff}", id: "get-tariff", tag: "Tariffs",
-		summary: "Show a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.getTariff)
+		summary: "Show a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.getTariff)
 	register(s, endpoint{method: http.MethodPatch, path: "/tariffs/{tariff}", id: "edit-tariff", tag: "Tariffs",
-		summary: "Rename a tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.editTariff)
+		summary: "Rename a tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editTariff)
 	register(s, endpoint{method: http.MethodDelete, path: "/tariffs/{tariff}", id: "remove-tariff", tag: "Tariffs",
 		summary: "Remove a tariff",
 		doc:     "This fails while an account, product or carrier uses it. Past charges are kept, and it can be restored with its rates.",
-		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.removeTariff)
+		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeTariff)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/restore", id: "restore-tariff", tag: "Tariffs",
-		summary: "Restore a removed tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.restoreTariff)
+		summary: "Restore a removed tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.restoreTariff)
 	register(s, endpoint{method: http.MethodGet, path: "/tariffs/{tariff}/rates", id: "list-rates", tag: "Tariffs",
-		summary: "List the rates of a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.listRates)
+		summary: "List the rates of a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.listRates)
 	register(s, endpoint{method: http.MethodPut, path: "/tariffs/{tariff}/rates", id: "put-rate", tag: "Tariffs",
 		summary: "Set a rate",
 		doc: "A rate supersedes the previous one of the same service and prefix from its start time; earlier stays keep their price. " +
 			"To replace a future rate, give the same start time again.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putRate)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putRate)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates", id: "put-rates", tag: "Tariffs",
 		summary: "Set many rates at once", doc: "All are set, or none. A rate without a start time begins now.",
-		access: auth.Operator, status: http.StatusNoContent, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.putRates)
+		access: auth.Operator, status: http.StatusNoContent, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putRates)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates/batch", id: "put-rate-batch", tag: "Tariffs",
 		summary: "Upload a rate deck",
 		doc:     "The body has one rate in JSON per line, up to 250,000. All are set, or none. A rate without a start time begins now.",
 		access:  auth.Operator, file: maxRateBatch, streaming: true, asks: true, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		s.putRateBatch)
+		h.putRateBatch)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates/import", id: "import-rates", tag: "Tariffs",
 		summary: "Import a carrier's price list, or preview the import",
 		doc: "Takes XLSX or CSV with up to 250,000 prefixes. All changes are applied, or none. " +
 			"Messages name the parameters as the flags of conclave tariffs import, such as --ignore-column for ignoreColumn.",
 		access: auth.Operator, file: rateimport.MaxFileSize, streaming: true, asks: true,
-		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, priceLists{s}.importRates)
+		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, lists.importRates)
 	register(s, endpoint{method: http.MethodDelete, path: "/tariffs/{tariff}/rates", id: "delete-rate", tag: "Tariffs",
-		summary: "Withdraw a future rate", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, s.deleteRate)
+		summary: "Withdraw a future rate", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.deleteRate)
 }
 
 // InTariff is a tariff in a path.
@@ -106,67 +118,58 @@ func priceOf(v v1.Rate) (store.Price, error) {
 	return p, nil
 }
 
-// tariff finds one by id or name.
-func (s *server) tariff(ctx context.Context, idOrName string) (store.Tariff, error) {
-	t, err := s.Store.TariffNamed(ctx, idOrName)
-	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusNotFound, "tariff %q not found; list the tariffs to check its id or name", idOrName)
-	}
-	return t, err
-}
-
-func (s *server) listTariffs(ctx context.Context, in *struct {
+func (h tariffResource) listTariffs(ctx context.Context, in *struct {
 	Gone
 	SearchPaging
 }) (*reply[v1.Page[v1.Tariff]], error) {
 	page := in.page()
 	page.Removed = in.Removed
-	rows, err := s.Store.ListTariffs(ctx, page)
+	rows, err := h.store.ListTariffs(ctx, page)
 	if err != nil {
 		return nil, err
 	}
 	return pageOf(page, rows, func(t store.Tariff) string { return string(t.ID) }, tariffView), nil
 }
 
-func (s *server) addTariff(ctx context.Context, in *struct{ Body v1.NewTariff }) (*reply[v1.Tariff], error) {
+func (h tariffResource) addTariff(ctx context.Context, in *struct{ Body v1.NewTariff }) (*reply[v1.Tariff], error) {
 	name, err := store.CleanName(in.Body.Name)
 	if err != nil {
 		return nil, err
 	}
 	t := store.Tariff{ID: store.NewTariffID(), Name: name, Currency: in.Body.Currency, FreeWaiting: in.Body.Waiting != charged}
-	if err := s.Store.CreateTariff(ctx, t); err != nil {
+	if err := h.store.CreateTariff(ctx, t); err != nil {
 		return nil, err
 	}
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (s *server) setTariffWaiting(ctx context.Context, in *struct {
+func (h tariffResource) setTariffWaiting(ctx context.Context, in *struct {
 	InTariff
 	Body v1.TariffWaiting
 }) (*reply[v1.Tariff], error) {
-	t, err := s.tariff(ctx, in.Tariff)
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
-	if t, err = s.Store.SetFreeWaiting(ctx, t.ID, in.Body.Waiting == free); err != nil {
+	if t, err = h.store.SetFreeWaiting(ctx, t.ID, in.Body.Waiting == free); err != nil {
 		return nil, err
 	}
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (s *server) getTariff(ctx context.Context, in *InTariff) (*reply[v1.Tariff], error) {
-	t, err := s.tariff(ctx, in.Tariff)
+func (h tariffResource) getTariff(ctx context.Context, in *InTariff) (*reply[v1.Tariff], error) {
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (s *server) editTariff(ctx context.Context, in *struct {
+func (h tariffResource) editTariff(ctx context.Context, in *struct {
 	InTariff
 	Body v1.Rename
 }) (*reply[v1.Tariff], error) {
-	t, err := s.tariff(ctx, in.Tariff)
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
@@ -174,30 +177,30 @@ func (s *server) editTariff(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if t, err = s.Store.RenameTariff(ctx, t.ID, name); err != nil {
+	if t, err = h.store.RenameTariff(ctx, t.ID, name); err != nil {
 		return nil, err
 	}
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (s *server) removeTariff(ctx context.Context, in *InTariff) (*empty, error) {
-	t, err := s.tariff(ctx, in.Tariff)
+func (h tariffResource) removeTariff(ctx context.Context, in *InTariff) (*empty, error) {
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
 	if !t.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "tariff %q is already removed", t.Name)
 	}
-	return &empty{}, s.Store.DeleteTariff(ctx, t.ID, s.now())
+	return &empty{}, h.store.DeleteTariff(ctx, t.ID, h.now())
 }
 
-func (s *server) restoreTariff(ctx context.Context, in *InTariff) (*reply[v1.Tariff], error) {
-	t, err := s.tariff(ctx, in.Tariff)
+func (h tariffResource) restoreTariff(ctx context.Context, in *InTariff) (*reply[v1.Tariff], error) {
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err == nil {
 		err = restorable("tariff", in.Tariff, t.Name, t.RemovedAt)
 	}
 	if err == nil {
-		t, err = s.Store.RestoreTariff(ctx, t.ID)
+		t, err = h.store.RestoreTariff(ctx, t.ID)
 	}
 	if err != nil {
 		return nil, err
@@ -205,19 +208,19 @@ func (s *server) restoreTariff(ctx context.Context, in *InTariff) (*reply[v1.Tar
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (s *server) listRates(ctx context.Context, in *struct {
+func (h tariffResource) listRates(ctx context.Context, in *struct {
 	InTariff
 	Search  string `query:"search" maxLength:"100" doc:"Part of a name, or digits: the prefixes that begin with them or apply to them"`
 	Current bool   `query:"current" doc:"Only the rates that are in effect or scheduled"`
 	After   string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
 	Limit   int    `query:"limit" minimum:"1" maximum:"1000" doc:"Maximum number of rates. Default: all, or 1000 with another parameter"`
 }) (*reply[v1.Page[v1.Rate]], error) {
-	t, err := s.tariff(ctx, in.Tariff)
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
-	now, filter := s.now(), store.RateFilter{Name: strings.TrimSpace(in.Search)}
-	if digits, err := s.Country.Prefix(filter.Name); err == nil {
+	now, filter := h.now(), store.RateFilter{Name: strings.TrimSpace(in.Search)}
+	if digits, err := h.country.Prefix(filter.Name); err == nil {
 		filter = store.RateFilter{Digits: digits}
 	}
 	if in.Current {
@@ -229,7 +232,7 @@ func (s *server) listRates(ctx context.Context, in *struct {
 		return v
 	}
 	if in.After == "" && in.Limit == 0 && filter == (store.RateFilter{}) {
-		rows, err := s.Store.ListRates(ctx, t.ID)
+		rows, err := h.store.ListRates(ctx, t.ID)
 		return whole(rows, view), err
 	}
 	last, err := rateAt(t.ID, in.After)
@@ -237,7 +240,7 @@ func (s *server) listRates(ctx context.Context, in *struct {
 		return nil, err
 	}
 	p := store.Page{Limit: cmp.Or(in.Limit, maxPage)}
-	rows, err := s.Store.FindRates(ctx, filter, last, p.Limit)
+	rows, err := h.store.FindRates(ctx, filter, last, p.Limit)
 	return pageOf(p, rows, cursorOf, view), err
 }
 
@@ -270,42 +273,42 @@ func rateAt(t store.TariffID, cursor string) (store.Rate, error) {
 	return r, problem.New(http.StatusUnprocessableEntity, "after %q: pass the next field of the previous page unchanged", cursor)
 }
 
-func (s *server) putRate(ctx context.Context, in *struct {
+func (h tariffResource) putRate(ctx context.Context, in *struct {
 	InTariff
 	Body v1.Rate
 }) (*reply[v1.Rate], error) {
-	t, err := s.tariff(ctx, in.Tariff)
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
 	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
-	r, err := s.wholeRate(t, in.Body)
+	r, err := wholeRate(h.country, h.now(), t, in.Body)
 	if err != nil {
 		return nil, err
 	}
 	if r.From.IsZero() {
-		if r.From, err = s.next(ctx, r); err != nil {
+		if r.From, err = h.next(ctx, r); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.Store.PutRate(ctx, r); err != nil {
+	if err := h.store.PutRate(ctx, r); err != nil {
 		return nil, err
 	}
 	return &reply[v1.Rate]{rateView(t.Currency)(r)}, nil
 }
 
-func (s *server) putRates(ctx context.Context, in *struct {
+func (h tariffResource) putRates(ctx context.Context, in *struct {
 	InTariff
 	Body v1.NewRates
 }) (*empty, error) {
-	t, err := s.tariff(ctx, in.Tariff)
+	t, err := lookUpTariff(ctx, h.store, in.Tariff)
 	if err != nil {
 		return nil, err
 	}
 	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
-	rates, now := make([]store.Rate, len(in.Body.Rates)), s.now()
+	rates, now := make([]store.Rate, len(in.Body.Rates)), h.now()
 	for i, v := range in.Body.Rates {
-		r, err := s.wholeRate(t, v)
+		r, err := wholeRate(h.country, h.now(), t, v)
 		if err != nil {
 			return nil, fmt.Errorf("rates[%d]: %w", i, err)
 		}
@@ -314,39 +317,39 @@ func (s *server) putRates(ctx context.Context, in *struct {
 		}
 		rates[i] = r
 	}
-	return &empty{}, s.Store.PutRates(ctx, rates)
+	return &empty{}, h.store.PutRates(ctx, rates)
 }
 
-func (s *server) deleteRate(ctx context.Context, in *struct {
+func (h tariffResource) deleteRate(ctx context.Context, in *struct {
 	InTariff
 	Service string    `query:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"conferencing"`
 	Prefix  string    `query:"prefix" maxLength:"64"`
 	From    time.Time `query:"from" doc:"Its start time, as the list of rates shows it"`
 }) (*struct{}, error) {
-	_, r, err := s.rateOf(ctx, in.Tariff, v1.RateKey{Service: in.Service, Prefix: in.Prefix, From: in.From})
+	_, r, err := h.rateOf(ctx, in.Tariff, v1.RateKey{Service: in.Service, Prefix: in.Prefix, From: in.From})
 	if err == nil && r.From.IsZero() {
 		err = problem.New(http.StatusConflict, "from: the initial rate cannot be withdrawn; give the start time of a future rate")
 	}
 	if err != nil {
 		return nil, err
 	}
-	return nil, s.Store.DeleteRate(ctx, r)
+	return nil, h.store.DeleteRate(ctx, r)
 }
 
 // rateOf finds which rate is meant. One that has begun cannot be: it was charged by.
-func (s *server) rateOf(ctx context.Context, tariff string, key v1.RateKey) (store.Tariff, store.Rate, error) {
-	t, err := s.tariff(ctx, tariff)
+func (h tariffResource) rateOf(ctx context.Context, tariff string, key v1.RateKey) (store.Tariff, store.Rate, error) {
+	t, err := lookUpTariff(ctx, h.store, tariff)
 	if err != nil {
 		return t, store.Rate{}, err
 	}
 	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
-	r, err := s.rate(t, key)
+	r, err := rateOf(h.country, h.now(), t, key)
 	return t, r, err
 }
 
 // wholeRate reads a rate with its price or state.
-func (s *server) wholeRate(t store.Tariff, v v1.Rate) (store.Rate, error) {
-	r, err := s.rate(t, v.RateKey)
+func wholeRate(country telephone.Country, now time.Time, t store.Tariff, v v1.Rate) (store.Rate, error) {
+	r, err := rateOf(country, now, t, v.RateKey)
 	if err != nil {
 		return r, err
 	}
@@ -358,12 +361,12 @@ func (s *server) wholeRate(t store.Tariff, v v1.Rate) (store.Rate, error) {
 	return r, r.Validate()
 }
 
-func (s *server) rate(t store.Tariff, key v1.RateKey) (r store.Rate, err error) {
-	prefix, err := s.Country.Prefix(key.Prefix)
+func rateOf(country telephone.Country, now time.Time, t store.Tariff, key v1.RateKey) (r store.Rate, err error) {
+	prefix, err := country.Prefix(key.Prefix)
 	if err != nil {
 		return r, problem.New(http.StatusUnprocessableEntity, "prefix: %s", err)
 	}
-	if !key.From.IsZero() && !key.From.After(s.now()) {
+	if !key.From.IsZero() && !key.From.After(now) {
 		return r, problem.New(http.StatusUnprocessableEntity,
 			"from %s: a rate that has started cannot be changed; omit from to start a new one now", key.From.Format(time.RFC3339))
 	}
@@ -373,11 +376,11 @@ func (s *server) rate(t store.Tariff, key v1.RateKey) (r store.Rate, err error) 
 
 // next is when a rate begins that is to begin at once: now, or always if it is the first of its
 // service and prefix.
-func (s *server) next(ctx context.Context, r store.Rate) (from time.Time, err error) {
+func (h tariffResource) next(ctx context.Context, r store.Rate) (from time.Time, err error) {
 	r.From = time.UnixMicro(-1) // before those that have always been
-	later, err := s.Store.RatesAfter(ctx, r, 1)
+	later, err := h.store.RatesAfter(ctx, r, 1)
 	if len(later) > 0 && later[0].Service == r.Service && later[0].Prefix == r.Prefix {
-		from = s.now()
+		from = h.now()
 	}
 	return from, err
 }

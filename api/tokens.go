@@ -12,19 +12,32 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) tokens() {
+type tokenResource struct {
+	store interface {
+		lookups
+		store.Tokens
+	}
+	cluster Cluster
+	country telephone.Country
+	now     func() time.Time
+	drafts  drafter
+}
+
+func registerTokens(s *server) {
+	h := tokenResource{store: s.Store, cluster: s.Cluster, country: s.Country, now: s.now, drafts: s.drafts}
 	register(s, endpoint{method: http.MethodGet, path: "/tokens", id: "list-tokens", tag: "Tokens",
-		summary: "List API tokens", access: auth.Operator}, s.listTokens)
+		summary: "List API tokens", access: auth.Operator}, h.listTokens)
 	register(s, endpoint{method: http.MethodPost, path: "/tokens", id: "add-token", tag: "Tokens",
 		summary: "Add an API token", doc: "Only this response contains its secret.",
-		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, s.addToken)
+		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addToken)
 	register(s, endpoint{method: http.MethodPatch, path: "/tokens/{token}", id: "edit-token", tag: "Tokens",
-		summary: "Change an API token's name, expiry, customers or ceiling", access: auth.Operator, errors: []int{http.StatusNotFound}}, s.editToken)
+		summary: "Change an API token's name, expiry, customers or ceiling", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.editToken)
 	register(s, endpoint{method: http.MethodDelete, path: "/tokens/{token}", id: "remove-token", tag: "Tokens",
 		summary: "Remove an API token", doc: "The audio streams that it has started end.", access: auth.Operator,
-		errors: []int{http.StatusNotFound}}, s.removeToken)
+		errors: []int{http.StatusNotFound}}, h.removeToken)
 }
 
 func tokenView(t store.APIToken) v1.Token {
@@ -45,7 +58,7 @@ func customerIDs(set store.CustomerSet) *[]string {
 	return &ids
 }
 
-func (s *server) listTokens(ctx context.Context, in *struct {
+func (h tokenResource) listTokens(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Token]], error) {
@@ -53,33 +66,33 @@ func (s *server) listTokens(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.Store.TokensOf(ctx, scope, in.page())
+	rows, err := h.store.TokensOf(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(t store.APIToken) string { return string(t.ID) }, tokenView)
-	return out, named(ctx, s, out.Body.Items, tokenLabels)
+	return out, named(ctx, h.store, out.Body.Items, tokenLabels)
 }
 
-func (s *server) addToken(ctx context.Context, in *struct{ Body v1.NewToken }) (*reply[v1.TokenSecret], error) {
+func (h tokenResource) addToken(ctx context.Context, in *struct{ Body v1.NewToken }) (*reply[v1.TokenSecret], error) {
 	b := in.Body
-	if !b.ExpiresAt.IsZero() && !b.ExpiresAt.After(s.now()) {
+	if !b.ExpiresAt.IsZero() && !b.ExpiresAt.After(h.now()) {
 		return nil, problem.New(http.StatusUnprocessableEntity, "expiresAt %s must be in the future", b.ExpiresAt)
 	}
 	secret := auth.NewTokenSecret(store.TokenRole(b.Role))
 	t := store.APIToken{ID: store.NewTokenID(), Name: b.Name, Hash: auth.HashToken(secret), Role: store.TokenRole(b.Role),
-		CustomerID: store.CustomerID(b.CustomerID), CreatedAt: s.now(), ExpiresAt: b.ExpiresAt}
-	if err := cmp.Or(limitToken(ctx, s, &t, b), setCeiling(s.Config, &t, b.Ceiling)); err != nil {
+		CustomerID: store.CustomerID(b.CustomerID), CreatedAt: h.now(), ExpiresAt: b.ExpiresAt}
+	if err := cmp.Or(h.limitToken(ctx, &t, b), setCeiling(h.cluster, h.country, &t, b.Ceiling)); err != nil {
 		return nil, err
 	}
-	if err := s.Store.CreateToken(ctx, t); err != nil {
+	if err := h.store.CreateToken(ctx, t); err != nil {
 		return nil, problem.Reference(err, "customer "+b.CustomerID)
 	}
 	return &reply[v1.TokenSecret]{v1.TokenSecret{Token: tokenView(t), Secret: secret}}, nil
 }
 
 // limitToken gives a new token the account or the customers of a request, and checks that the caller may grant them.
-func limitToken(ctx context.Context, s *server, t *store.APIToken, b v1.NewToken) (err error) {
+func (h tokenResource) limitToken(ctx context.Context, t *store.APIToken, b v1.NewToken) (err error) {
 	scope := auth.CallerOf(ctx).Scope
 	if scope.CustomerID != "" && (t.Role == store.TokenOperator || t.Role == store.TokenReseller) {
 		return problem.New(http.StatusForbidden, "only an operator can grant the role %s; choose customer, readonly or account", t.Role)
@@ -88,7 +101,7 @@ func limitToken(ctx context.Context, s *server, t *store.APIToken, b v1.NewToken
 		return problem.Reference(store.ErrNotFound, "customer "+b.CustomerID)
 	}
 	if b.Account != "" {
-		a, err := s.accountIn(ctx, b.Account)
+		a, err := accountIn(ctx, h.store, b.Account)
 		if err != nil {
 			return err
 		}
@@ -98,18 +111,18 @@ func limitToken(ctx context.Context, s *server, t *store.APIToken, b v1.NewToken
 		t.CustomerID, t.AccountID = a.CustomerID, a.ID
 	}
 	if b.Customers != nil && len(*b.Customers) > 0 {
-		t.Customers, err = customerSet(ctx, s, *b.Customers)
+		t.Customers, err = customerSet(ctx, h.drafts, *b.Customers)
 	}
 	return err
 }
 
 // customerSet finds the customers that a body lists by id or name.
-func customerSet(ctx context.Context, s *server, names []string) (set store.CustomerSet, err error) {
+func customerSet(ctx context.Context, drafts drafter, names []string) (set store.CustomerSet, err error) {
 	ids := make([]store.CustomerID, len(names))
-	err = s.draft(ctx, func(ctx context.Context, s *server) (failed error) {
+	err = drafts.run(ctx, func(ctx context.Context, d *draft) (failed error) {
 		for i, name := range names { // to the end, so that the draft reads all in one round trip
 			var err error
-			ids[i], err = s.customerIn(ctx, name)
+			ids[i], err = customerIn(ctx, d, name)
 			failed = cmp.Or(failed, err)
 		}
 		return failed
@@ -118,8 +131,8 @@ func customerSet(ctx context.Context, s *server, names []string) (set store.Cust
 }
 
 // visibleToken finds a token that the caller may change. A reseller finds neither sessions nor the tokens of resellers.
-func visibleToken(ctx context.Context, s *server, id string) (store.APIToken, error) {
-	t, err := s.Store.Token(ctx, store.TokenID(id))
+func (h tokenResource) visibleToken(ctx context.Context, id string) (store.APIToken, error) {
+	t, err := h.store.Token(ctx, store.TokenID(id))
 	scope := auth.CallerOf(ctx).Scope
 	if errors.Is(err, store.ErrNotFound) || err == nil && scope.CustomerID != "" && (t.PersonID != "" || !scope.Covers(t.CustomerID, "")) {
 		return store.APIToken{}, fmt.Errorf("API token %s: %w", id, store.ErrNotFound)
@@ -140,44 +153,44 @@ func tokenLabels(t *v1.Token) []label {
 	return labels
 }
 
-func (s *server) editToken(ctx context.Context, in *struct {
+func (h tokenResource) editToken(ctx context.Context, in *struct {
 	Token string `path:"token" maxLength:"64"`
 	Body  v1.TokenEdit
 }) (*reply[v1.Token], error) {
-	t, err := visibleToken(ctx, s, in.Token)
+	t, err := h.visibleToken(ctx, in.Token)
 	if err != nil {
 		return nil, err
 	}
 	set(&t.Name, in.Body.Name)
-	if err := setCeiling(s.Config, &t, in.Body.Ceiling); err != nil {
+	if err := setCeiling(h.cluster, h.country, &t, in.Body.Ceiling); err != nil {
 		return nil, err
 	}
 	if in.Body.Customers != nil {
-		if t.Customers, err = customerSet(ctx, s, *in.Body.Customers); err != nil {
+		if t.Customers, err = customerSet(ctx, h.drafts, *in.Body.Customers); err != nil {
 			return nil, err
 		}
 	}
 	if at := in.Body.ExpiresAt; at != nil {
-		if !at.After(s.now()) {
+		if !at.After(h.now()) {
 			return nil, problem.New(http.StatusUnprocessableEntity, "expiresAt %s must be in the future; to revoke the token now, remove it", at)
 		}
 		t.ExpiresAt = at.UTC()
 	}
-	if err := s.Store.UpdateToken(ctx, t); err != nil {
+	if err := h.store.UpdateToken(ctx, t); err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, tokenView(t), tokenLabels)
+	return answerNamed(ctx, h.store, tokenView(t), tokenLabels)
 }
 
-func (s *server) removeToken(ctx context.Context, in *struct {
+func (h tokenResource) removeToken(ctx context.Context, in *struct {
 	Token string `path:"token" maxLength:"64"`
 }) (*empty, error) {
 	if auth.CallerOf(ctx).Scope.CustomerID != "" {
-		if _, err := visibleToken(ctx, s, in.Token); err != nil {
+		if _, err := h.visibleToken(ctx, in.Token); err != nil {
 			return nil, err
 		}
 	}
-	return &empty{}, s.Store.DeleteToken(ctx, store.TokenID(in.Token))
+	return &empty{}, h.store.DeleteToken(ctx, store.TokenID(in.Token))
 }
 
 // HashToken is [auth.HashToken].

@@ -9,15 +9,20 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) trail() {
+type trailResource struct {
+	store Trail
+}
+
+func registerTrail(s *server) {
+	h := trailResource{store: s.Store}
 	register(s, endpoint{method: http.MethodGet, path: "/audit", id: "list-audit", tag: "Audit trail",
 		summary: "List changes and rejected requests",
 		doc: "A customer sees the entries about its own objects. " +
 			"For access codes, passwords and other secrets, an entry says only that they changed.",
-		access: auth.Manager}, s.listTrail)
+		access: auth.Manager}, h.listTrail)
 }
 
-func (s *server) listTrail(ctx context.Context, in *struct {
+func (h trailResource) listTrail(ctx context.Context, in *struct {
 	Window
 	Tenant
 	Recent
@@ -36,7 +41,7 @@ func (s *server) listTrail(ctx context.Context, in *struct {
 	}
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := s.Store.ListTrail(ctx, scope,
+	rows, err := h.store.ListTrail(ctx, scope,
 		store.TrailFilter{Who: in.Who, Object: in.Object, Operation: in.Operation, From: in.From, To: in.To}, page)
 	if err != nil {
 		return nil, err

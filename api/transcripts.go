@@ -5,8 +5,10 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/subtitles"
@@ -16,28 +18,39 @@ import (
 )
 
 // transcripts has the operations on captions and their transcripts. The text needs the same access as the audio of a recording.
-type transcripts struct{ s *server }
+type transcripts struct {
+	store            store.Transcripts
+	database         *Database
+	now              func() time.Time
+	logger           hclog.Logger
+	checkRecognition func() error
+	control          conferenceControl
+}
 
-func (h transcripts) register() {
+func registerTranscripts(s *server) {
+	h := transcripts{
+		store: s.Store, database: s.Database, now: s.now, logger: s.logger, checkRecognition: s.checkRecognition,
+		control: newConferenceControl(s),
+	}
 	const tag, one = "Transcripts", "/transcripts/{transcript}"
 	notFound, refused := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
-	register(h.s, endpoint{method: http.MethodPost, path: "/conferences/{conference}/captions", id: "start-captions", tag: tag,
+	register(s, endpoint{method: http.MethodPost, path: "/conferences/{conference}/captions", id: "start-captions", tag: tag,
 		summary: "Start the captions of a conference",
 		doc:     "They are announced like a recording. If they are already running, only another language starts them anew.",
 		access:  auth.Manager, status: http.StatusNoContent, errors: refused, asks: true}, h.start)
-	register(h.s, endpoint{method: http.MethodDelete, path: "/conferences/{conference}/captions", id: "stop-captions", tag: tag,
+	register(s, endpoint{method: http.MethodDelete, path: "/conferences/{conference}/captions", id: "stop-captions", tag: tag,
 		summary: "Stop the captions of a conference", access: auth.Manager, errors: refused, asks: true}, h.stop)
-	register(h.s, endpoint{method: http.MethodGet, path: "/transcripts", id: "list-transcripts", tag: tag, summary: "List transcripts",
+	register(s, endpoint{method: http.MethodGet, path: "/transcripts", id: "list-transcripts", tag: tag, summary: "List transcripts",
 		doc: "search covers the room's name and, unless the token is read-only, the text and its speakers.", access: auth.Reader}, h.list)
-	register(h.s, endpoint{method: http.MethodGet, path: one, id: "get-transcript", tag: tag, summary: "Show a transcript without its text",
+	register(s, endpoint{method: http.MethodGet, path: one, id: "get-transcript", tag: tag, summary: "Show a transcript without its text",
 		access: auth.Reader, errors: notFound}, h.get)
-	register(h.s, endpoint{method: http.MethodGet, path: one + "/lines", id: "list-transcript-lines", tag: tag,
+	register(s, endpoint{method: http.MethodGet, path: one + "/lines", id: "list-transcript-lines", tag: tag,
 		summary: "List the lines of a transcript", doc: "The earliest is first. search covers their text and speaker.",
 		access: auth.Manager, entered: true, errors: notFound}, h.lines)
-	register(h.s, endpoint{method: http.MethodGet, path: one + "/file", id: "download-transcript", tag: tag,
+	register(s, endpoint{method: http.MethodGet, path: one + "/file", id: "download-transcript", tag: tag,
 		summary: "Download a transcript as WebVTT or text", doc: "Times count from its start.",
 		access: auth.Manager, streaming: true, asks: true, entered: true, errors: notFound}, h.download)
-	register(h.s, endpoint{method: http.MethodDelete, path: one, id: "remove-transcript", tag: tag, summary: "Remove a transcript",
+	register(s, endpoint{method: http.MethodDelete, path: one, id: "remove-transcript", tag: tag, summary: "Remove a transcript",
 		doc: "If its captions are still running, their further lines are not stored.", access: auth.Manager, errors: notFound}, h.remove)
 }
 
@@ -80,17 +93,17 @@ func (h transcripts) stop(ctx context.Context, in *InConference) (*empty, error)
 }
 
 func (h transcripts) command(ctx context.Context, id store.ConferenceID, k conference.Command) (*empty, error) {
-	c, err := h.s.running(ctx, id)
+	c, err := h.control.running(ctx, id)
 	if err != nil {
 		return nil, err
 	}
 	if k.On {
-		if err := h.s.checkRecognition(); err != nil {
+		if err := h.checkRecognition(); err != nil {
 			return nil, err
 		}
 	}
 	k.Verb, k.Conference = conference.SetCaptions, c.ID
-	return &empty{}, h.s.command(ctx, c.Focus, k)
+	return &empty{}, h.control.command(ctx, c.Focus, k)
 }
 
 func (h transcripts) list(ctx context.Context, in *struct {
@@ -110,7 +123,7 @@ func (h transcripts) list(ctx context.Context, in *struct {
 	}
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := h.s.Store.ListTranscripts(ctx, scope, f, page)
+	rows, err := h.store.ListTranscripts(ctx, scope, f, page)
 	if err != nil {
 		return nil, err
 	}
@@ -118,19 +131,19 @@ func (h transcripts) list(ctx context.Context, in *struct {
 }
 
 func (h transcripts) get(ctx context.Context, in *InTranscript) (*reply[v1.Transcript], error) {
-	t, err := h.s.Store.Transcript(ctx, auth.CallerOf(ctx).Scope, in.id())
+	t, err := h.store.Transcript(ctx, auth.CallerOf(ctx).Scope, in.id())
 	return &reply[v1.Transcript]{transcriptView(t)}, err
 }
 
 // read returns a transcript with a page of its lines, and names it for the audit trail.
 func (h transcripts) read(ctx context.Context, id store.TranscriptID, p store.Page) (store.Transcript, []store.TranscriptLine, error) {
 	scope := auth.CallerOf(ctx).Scope
-	t, err := h.s.Store.Transcript(ctx, scope, id)
+	t, err := h.store.Transcript(ctx, scope, id)
 	if err != nil {
 		return t, nil, err
 	}
 	about(ctx, store.Object{Kind: "transcript", ID: string(t.ID), Name: t.RoomName}, t.CustomerID)
-	lines, err := h.s.Store.TranscriptLines(ctx, scope, id, p)
+	lines, err := h.store.TranscriptLines(ctx, scope, id, p)
 	return t, lines, err
 }
 
@@ -152,7 +165,7 @@ func (h transcripts) download(ctx context.Context, in *struct {
 	var lines []store.TranscriptLine
 	page, format := store.Page{Limit: maxPage}, subtitles.Formats[in.Format]
 	// The first page is read before the response begins, so that an error has a status.
-	t, err := ask(ctx, h.s.Database, func(ctx context.Context) (t store.Transcript, err error) {
+	t, err := ask(ctx, h.database, func(ctx context.Context) (t store.Transcript, err error) {
 		t, lines, err = h.read(ctx, in.id(), page)
 		return t, err
 	})
@@ -164,7 +177,7 @@ func (h transcripts) download(ctx context.Context, in *struct {
 		hc.SetHeader("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": string(t.ID) + "." + in.Format}))
 		hc.SetHeader("Cache-Control", "no-store")
 		_, err := io.WriteString(hc.BodyWriter(), format.Header(t))
-		for ; err == nil; lines, err = h.s.Store.TranscriptLines(ctx, auth.CallerOf(ctx).Scope, t.ID, page) {
+		for ; err == nil; lines, err = h.store.TranscriptLines(ctx, auth.CallerOf(ctx).Scope, t.ID, page) {
 			for _, l := range lines {
 				_, _ = io.WriteString(hc.BodyWriter(), format.Line(t, l)) // a client that has left ends ctx
 			}
@@ -174,12 +187,12 @@ func (h transcripts) download(ctx context.Context, in *struct {
 			page.After = lines[len(lines)-1].ID
 		}
 		if ctx.Err() == nil {
-			h.s.logger.Error("download of a transcript failed", "transcript", t.ID, "error", err)
+			h.logger.Error("download of a transcript failed", "transcript", t.ID, "error", err)
 		}
 		panic(http.ErrAbortHandler) // cuts the connection, so that nobody takes the file for whole
 	}}, nil
 }
 
 func (h transcripts) remove(ctx context.Context, in *InTranscript) (*empty, error) {
-	return &empty{}, h.s.Store.RemoveTranscript(ctx, auth.CallerOf(ctx).Scope, in.id(), h.s.now())
+	return &empty{}, h.store.RemoveTranscript(ctx, auth.CallerOf(ctx).Scope, in.id(), h.now())
 }

@@ -21,25 +21,25 @@ import (
 const unrecordedTimeout = time.Second
 
 // unrecorded finds the conference that the nodes are asked about, if the database has answered with ErrNotFound.
-func (s *server) unrecorded(ctx context.Context, answer error, q conference.Question) (conference.Running, bool) {
+func (h activeConferences) unrecorded(ctx context.Context, answer error, q conference.Question) (conference.Running, bool) {
 	if !errors.Is(answer, store.ErrNotFound) {
 		return conference.Running{}, false
 	}
-	return s.atNodes(ctx, q)
+	return h.atNodes(ctx, q)
 }
 
-func (s *server) atNodes(ctx context.Context, q conference.Question) (conference.Running, bool) {
+func (h activeConferences) atNodes(ctx context.Context, q conference.Question) (conference.Running, bool) {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
-	c, err := s.findRunning(ctx, q)
+	c, err := h.findRunning(ctx, q)
 	return c, err == nil
 }
 
 // withUnrecorded adds the conferences that only nodes know to a page of the database's.
-func (s *server) withUnrecorded(ctx context.Context, rows []store.Conference, q conference.Question, room string) []store.Conference {
+func (h activeConferences) withUnrecorded(ctx context.Context, rows []store.Conference, q conference.Question, room string) []store.Conference {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
-	running, _ := s.runningPage(ctx, q, room)
+	running, _ := h.runningPage(ctx, q, room)
 	exact := slices.ContainsFunc(rows, func(c store.Conference) bool { return c.RoomName == room })
 	for _, c := range running {
 		if room == "" || !exact || c.Row.RoomName == room {
@@ -50,7 +50,7 @@ func (s *server) withUnrecorded(ctx context.Context, rows []store.Conference, q 
 }
 
 // withUnrecordedCallers adds the callers that only nodes know to a page of a conference's participants.
-func (s *server) withUnrecordedCallers(ctx context.Context, rows []store.Participant, c conference.Running,
+func (h activeConferences) withUnrecordedCallers(ctx context.Context, rows []store.Participant, c conference.Running,
 	page store.Page) ([]store.Participant, error) {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
@@ -59,7 +59,7 @@ func (s *server) withUnrecordedCallers(ctx context.Context, rows []store.Partici
 		listed[p.ID] = true
 	}
 	full := len(rows) == page.Limit
-	more, err := s.membersOf(ctx, c, func(id store.ParticipantID) bool {
+	more, err := h.membersOf(ctx, c, func(id store.ParticipantID) bool {
 		return !listed[id] && string(id) > page.After && (!full || id < rows[len(rows)-1].ID)
 	})
 	more = slices.DeleteFunc(more, func(p store.Participant) bool { return p.CallID == "" }) // a program, which never has a row
@@ -79,10 +79,10 @@ func merged[T any, ID ~string](rows []T, page store.Page, id func(T) ID) []T {
 }
 
 // unrecordedCall is the trace, without steps, of a call that only its node knows.
-func (s *server) unrecordedCall(ctx context.Context, id store.CallID) (v1.CallTrace, bool) {
+func (h callResource) unrecordedCall(ctx context.Context, id store.CallID) (v1.CallTrace, bool) {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
-	c, err := s.Switchboard.Board().Find(ctx, callinfo.Filter{Scope: auth.CallerOf(ctx).Scope, Call: id})
+	c, err := h.switchboard.Board().Find(ctx, callinfo.Filter{Scope: auth.CallerOf(ctx).Scope, Call: id})
 	call := store.Call{ID: c.ID, SIPCallID: c.SIPCallID, CustomerID: c.Customer, Direction: c.Direction, From: c.From, To: c.To,
 		Node: c.Node, StartedAt: c.StartedAt, AnsweredAt: c.AnsweredAt}
 	return v1.CallTrace{Call: callView(call), Steps: []v1.CallStep{}}, err == nil

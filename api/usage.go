@@ -13,11 +13,20 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) usage() {
+type usageResource struct {
+	store interface {
+		lookups
+		Records
+	}
+	now func() time.Time
+}
+
+func registerUsage(s *server) {
+	h := usageResource{store: s.Store, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/usage", id: "get-usage", tag: "Usage records",
 		summary: "Sum usage by day or by room",
 		doc:     "Stays count at their end time, with corrections applied. Days and rooms without usage are omitted.",
-		access:  auth.Reader}, s.getUsage)
+		access:  auth.Reader}, h.getUsage)
 }
 
 const (
@@ -27,7 +36,7 @@ const (
 	mostUsage = 367 * 24 * time.Hour
 )
 
-func (s *server) getUsage(ctx context.Context, in *struct {
+func (h usageResource) getUsage(ctx context.Context, in *struct {
 	Usage
 	By   string `query:"by" enum:"day,room" default:"day"`
 	Zone string `query:"zone" maxLength:"64" default:"UTC" doc:"Time zone of the days" example:"Europe/Berlin"`
@@ -38,7 +47,7 @@ func (s *server) getUsage(ctx context.Context, in *struct {
 		return nil, err
 	}
 	if in.To.IsZero() {
-		in.To = s.now()
+		in.To = h.now()
 	}
 	if in.From.IsZero() {
 		in.From = in.To.Add(-usualUsage)
@@ -47,15 +56,15 @@ func (s *server) getUsage(ctx context.Context, in *struct {
 		return nil, problem.New(http.StatusUnprocessableEntity, "from %s to %s is more than a year; request each year separately",
 			in.From.Format(time.DateOnly), in.To.Format(time.DateOnly))
 	}
-	scope, f, err := s.filter(ctx, in.Usage)
+	scope, f, err := usageFilter(ctx, h.store, in.Usage)
 	if err != nil {
 		return nil, err
 	}
 	if in.By == "room" {
-		rows, err := s.Store.UsageByRoom(ctx, scope, f)
+		rows, err := h.store.UsageByRoom(ctx, scope, f)
 		return usageSums(whole(rows, usageView).Body.Items, in.Top), err
 	}
-	rows, err := s.Store.UsageByTime(ctx, scope, f)
+	rows, err := h.store.UsageByTime(ctx, scope, f)
 	return usageSums(byDay(rows, zone), in.Top), err
 }
 

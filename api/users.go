@@ -13,26 +13,49 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-func (s *server) users() {
+type userResource struct {
+	store interface {
+		lookups
+		store.SIPUsers
+	}
+	replica          Copy
+	phones           Phones
+	customerSIPUsers int
+	officeState      *officestate.State
+	realm            string
+	country          telephone.Country
+}
+
+func newUserResource(s *server) userResource {
+	return userResource{
+		store: s.Store, replica: s.Copy, phones: s.Phones, customerSIPUsers: s.CustomerSIPUsers, officeState: s.OfficeState,
+		realm: s.Realm, country: s.Country,
+	}
+}
+
+func registerUsers(s *server) {
+	h := newUserResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users", id: "list-sip-users", tag: "Callers",
-		summary: "List SIP users", access: auth.Reader}, s.listUsers)
+		summary: "List SIP users", access: auth.Reader}, h.listUsers)
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}", id: "get-sip-user", tag: "Callers",
-		summary: "Show a SIP user", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getUser)
+		summary: "Show a SIP user", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getUser)
 	register(s, endpoint{method: http.MethodPut, path: "/sip-users/{username}", id: "put-sip-user", tag: "Callers",
 		summary: "Add a SIP user, or change its password or account", access: auth.Operator, errors: []int{http.StatusConflict}},
-		drafted(s, (*server).putUser))
+		drafted(s.drafts, putUser))
 	register(s, endpoint{method: http.MethodPatch, path: "/sip-users/{username}", id: "edit-sip-user", tag: "Callers",
 		summary: "Change a SIP user", doc: "A customer may change all but username, account and password. Active calls are not affected.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s, (*server).editUser))
+		drafted(s.drafts, editUser))
 	register(s, endpoint{method: http.MethodDelete, path: "/sip-users/{username}", id: "remove-sip-user", tag: "Callers",
 		summary: "Remove a SIP user", doc: "Its phones no longer ring, and its settings and messages are deleted. " +
 			"Its numbers, groups and forwardings do not pass to a later user of that name. Active calls are not affected.",
-		access: auth.Manager, errors: []int{http.StatusNotFound}}, s.removeUser)
+		access: auth.Manager, errors: []int{http.StatusNotFound}}, h.removeUser)
 }
 
 // InUser is a SIP user in a path.
@@ -57,17 +80,17 @@ type Phones interface {
 }
 
 // withPhones is userView for some users, with their telephones and their forwarding.
-func (s *server) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
+func (h userResource) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
 	var phones map[string][]registrar.Binding
-	if s.Phones != nil {
-		phones = s.Phones.Phones(ctx, users)
+	if h.phones != nil {
+		phones = h.phones.Phones(ctx, users)
 	}
-	forwardingOf := listedForwarding(ctx, s.Config)
+	forwardingOf := listedForwarding(ctx, h.officeState, h.replica, h.realm)
 	return func(u store.SIPUser) v1.SIPUser {
 		v := userView(u)
 		v.Forwarding = forwardingOf(u)
 		for _, b := range phones[u.Username] {
-			if u.Realm == s.Realm {
+			if u.Realm == h.realm {
 				v.Phones = append(v.Phones, v1.Phone{Contact: b.URI, Agent: b.Agent, Source: b.Flow.Remote.String(),
 					Transport: strings.ToLower(b.Flow.Network), Node: placeView(b.Node), Until: b.Until.Truncate(time.Second)})
 			}
@@ -78,7 +101,7 @@ func (s *server) withPhones(ctx context.Context, users ...store.SIPUser) func(st
 
 func userLabels(u *v1.SIPUser) []label { return []label{{u.AccountID, &u.AccountName}} }
 
-func (s *server) listUsers(ctx context.Context, in *struct {
+func (h userResource) listUsers(ctx context.Context, in *struct {
 	Tenant
 	Searchable
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
@@ -88,20 +111,20 @@ func (s *server) listUsers(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	page := store.Page{After: in.After, Limit: in.Limit, Search: in.searchNumbers(s.Country)}
-	rows, err := s.Store.SIPUsersOf(ctx, scope, page)
+	page := store.Page{After: in.After, Limit: in.Limit, Search: in.searchNumbers(h.country)}
+	rows, err := h.store.SIPUsersOf(ctx, scope, page)
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(page, rows, store.SIPUser.Address, s.withPhones(ctx, rows...))
-	return out, named(ctx, s, out.Body.Items, userLabels)
+	out := pageOf(page, rows, store.SIPUser.Address, h.withPhones(ctx, rows...))
+	return out, named(ctx, h.store, out.Body.Items, userLabels)
 }
 
 // visibleUser finds a user within the caller's scope. Another customer's user gives the same error as a missing one.
-func visibleUser(ctx context.Context, s *server, realm, username string) (store.SIPUser, error) {
-	u, err := s.Store.SIPUser(ctx, cmp.Or(realm, s.Realm), username)
+func visibleUser(ctx context.Context, db lookups, defaultRealm string, realm, username string) (store.SIPUser, error) {
+	u, err := db.SIPUser(ctx, cmp.Or(realm, defaultRealm), username)
 	if scope := auth.CallerOf(ctx).Scope; err == nil && scope.CustomerID != "" {
-		_, err = s.Store.Account(ctx, scope, u.AccountID)
+		_, err = db.Account(ctx, scope, u.AccountID)
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		return store.SIPUser{}, fmt.Errorf("SIP user %q: %w", username, store.ErrNotFound)
@@ -110,7 +133,7 @@ func visibleUser(ctx context.Context, s *server, realm, username string) (store.
 }
 
 // setCalling applies the settings that a customer may change too. The store checks who owns the number.
-func setCalling(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserEdit) (err error) {
+func setCalling(ctx context.Context, d *draft, u *store.SIPUser, b v1.SIPUserEdit) (err error) {
 	set(&u.CallsOut, b.CallsOut)
 	if b.Name != nil {
 		if u.Name = strings.TrimSpace(*b.Name); u.Name != "" {
@@ -125,7 +148,7 @@ func setCalling(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserEd
 	if u.Number = ""; *b.Number == "" {
 		return nil
 	}
-	n, err := s.number(ctx, *b.Number)
+	n, err := lookUpNumber(ctx, d, d.country, *b.Number)
 	if problem.Status(err) == http.StatusNotFound {
 		return problem.New(http.StatusUnprocessableEntity, "number %q: write one of the customer's own access numbers", *b.Number)
 	}
@@ -133,27 +156,27 @@ func setCalling(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserEd
 	return err
 }
 
-func (s *server) getUser(ctx context.Context, in *struct {
+func (h userResource) getUser(ctx context.Context, in *struct {
 	InUser
 	InRealm
 }) (*reply[v1.SIPUser], error) {
-	u, err := visibleUser(ctx, s, in.Realm, in.Username)
+	u, err := visibleUser(ctx, h.store, h.realm, in.Realm, in.Username)
 	if err != nil {
 		return nil, err
 	}
-	return answerNamed(ctx, s, s.withPhones(ctx, u)(u), userLabels)
+	return answerNamed(ctx, h.store, h.withPhones(ctx, u)(u), userLabels)
 }
 
-func (s *server) putUser(ctx context.Context, in *struct {
+func putUser(ctx context.Context, d *draft, in *struct {
 	InUser
 	Body v1.PutSIPUser
 }) (*reply[v1.SIPUser], error) {
-	b, realm := in.Body, cmp.Or(in.Body.Realm, s.Realm)
-	u, err := s.Store.SIPUser(ctx, realm, in.Username)
+	b, realm := in.Body, cmp.Or(in.Body.Realm, d.realm)
+	u, err := d.SIPUser(ctx, realm, in.Username)
 	if errors.Is(err, store.ErrNotFound) {
 		u, err = store.SIPUser{ID: store.NewUserID(), Username: in.Username, Realm: realm, CallsOut: true}, nil
 	} else if scope := auth.CallerOf(ctx).Scope; err == nil && scope.CustomerID != "" {
-		if _, err = s.Store.Account(ctx, scope, u.AccountID); errors.Is(err, store.ErrNotFound) {
+		if _, err = d.Account(ctx, scope, u.AccountID); errors.Is(err, store.ErrNotFound) {
 			err = problem.New(http.StatusConflict, "the username %q is taken; choose another", in.Username)
 		}
 	}
@@ -161,26 +184,26 @@ func (s *server) putUser(ctx context.Context, in *struct {
 		return nil, err
 	}
 	old := u
-	a, err := s.accountIn(ctx, b.Account)
+	a, err := accountIn(ctx, d, b.Account)
 	if err != nil {
 		return nil, err
 	}
-	if err := setCalling(ctx, s, &u, v1.SIPUserEdit{CallsOut: b.CallsOut, Name: b.Name, Number: b.Number}); err != nil {
+	if err := setCalling(ctx, d, &u, v1.SIPUserEdit{CallsOut: b.CallsOut, Name: b.Name, Number: b.Number}); err != nil {
 		return nil, err
 	}
 	u.AccountID = a.ID
-	if err := setOffice(ctx, s, &u, b.SIPUserOffice); err != nil {
+	if err := setOffice(ctx, d, &u, b.SIPUserOffice); err != nil {
 		return nil, err
 	}
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, b.Password)
-	if err := s.Store.PutSIPUser(ctx, u); err != nil {
+	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
-	noteRenamed(ctx, s, old, u)
-	return answerNamed(ctx, s, userView(u), userLabels)
+	noteRenamed(ctx, d, old, u)
+	return answerNamed(ctx, d, userView(u), userLabels)
 }
 
-func (s *server) editUser(ctx context.Context, in *struct {
+func editUser(ctx context.Context, d *draft, in *struct {
 	InUser
 	InRealm
 	Body v1.SIPUserEdit
@@ -189,23 +212,23 @@ func (s *server) editUser(ctx context.Context, in *struct {
 	if !auth.CallerOf(ctx).Administers() && (b.Username != nil || b.Account != nil || b.Password != nil) {
 		return nil, problem.New(http.StatusForbidden, "only an operator or a reseller may change the username, account or password of a SIP user")
 	}
-	old, err := visibleUser(ctx, s, in.Realm, in.Username)
+	old, err := visibleUser(ctx, d, d.realm, in.Realm, in.Username)
 	if err != nil {
 		return nil, err
 	}
 	u := old
-	if err := setCalling(ctx, s, &u, b); err != nil {
+	if err := setCalling(ctx, d, &u, b); err != nil {
 		return nil, err
 	}
 	set(&u.Username, b.Username)
 	if b.Account != nil {
-		a, err := s.accountIn(ctx, *b.Account)
+		a, err := accountIn(ctx, d, *b.Account)
 		if err != nil {
 			return nil, err
 		}
 		u.AccountID = a.ID
 	}
-	if err := setOffice(ctx, s, &u, b.SIPUserOffice); err != nil {
+	if err := setOffice(ctx, d, &u, b.SIPUserOffice); err != nil {
 		return nil, err
 	}
 	switch {
@@ -216,38 +239,38 @@ func (s *server) editUser(ctx context.Context, in *struct {
 			"password: required with a new username, because both are stored in one digest hash")
 	}
 	if u.Username == old.Username {
-		err = s.Store.PutSIPUser(ctx, u)
+		err = d.PutSIPUser(ctx, u)
 	} else {
 		u.ID = store.UserID(old.Key()) // the state of a user without an id is stored under its first name
-		err = s.Store.RenameSIPUser(ctx, old.Username, u)
+		err = d.RenameSIPUser(ctx, old.Username, u)
 	}
 	if err != nil {
 		return nil, err
 	}
-	noteRenamed(ctx, s, old, u)
-	return answerNamed(ctx, s, userView(u), userLabels)
+	noteRenamed(ctx, d, old, u)
+	return answerNamed(ctx, d, userView(u), userLabels)
 }
 
-func (s *server) removeUser(ctx context.Context, in *struct {
+func (h userResource) removeUser(ctx context.Context, in *struct {
 	InUser
 	InRealm
 }) (*empty, error) {
-	if err := checkSelfService(ctx, s.Config); err != nil {
+	if err := checkSelfService(ctx, h.customerSIPUsers); err != nil {
 		return nil, err
 	}
-	realm := cmp.Or(in.Realm, s.Realm)
+	realm := cmp.Or(in.Realm, h.realm)
 	if auth.CallerOf(ctx).Scope.CustomerID != "" {
-		if _, err := visibleUser(ctx, s, realm, in.Username); err != nil {
+		if _, err := visibleUser(ctx, h.store, h.realm, realm, in.Username); err != nil {
 			return nil, err
 		}
 	}
-	u, customer, lookup := replicatedUser(ctx, s.Copy, realm, in.Username)
+	u, customer, lookup := replicatedUser(ctx, h.replica, realm, in.Username)
 	if lookup != nil && !errors.Is(lookup, store.ErrNotFound) {
 		return nil, lookup
 	}
 	// A user that the replica lacks is too new to have any state. Users of other realms have none, but may have the same key.
-	if err := s.Store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookup != nil || realm != s.Realm {
+	if err := h.store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookup != nil || realm != h.realm {
 		return &empty{}, err
 	}
-	return &empty{}, errors.Join(s.OfficeState.DeleteOwner(customer, u.Key()), renaming{customer, u.Username, ""}.follow(s.OfficeState))
+	return &empty{}, errors.Join(h.officeState.DeleteOwner(customer, u.Key()), renaming{customer, u.Username, ""}.follow(h.officeState))
 }

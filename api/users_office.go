@@ -15,7 +15,7 @@ import (
 
 // setOffice applies a user's settings of the phone system. The user has its final name and account. The store checks that the
 // extension is free.
-func setOffice(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserOffice) (err error) {
+func setOffice(ctx context.Context, d *draft, u *store.SIPUser, b v1.SIPUserOffice) (err error) {
 	old := *u
 	if b.Extension != nil {
 		u.Extension = strings.TrimSpace(*b.Extension)
@@ -45,25 +45,25 @@ func setOffice(ctx context.Context, s *server, u *store.SIPUser, b v1.SIPUserOff
 	if u.Extension == old.Extension || u.Extension == "" {
 		return nil
 	}
-	return checkExtension(ctx, s, *u)
+	return checkExtension(ctx, d, *u)
 }
 
 // checkExtension refuses an extension that would hide an emergency number, or that a colleague's user name would hide.
-func checkExtension(ctx context.Context, s *server, u store.SIPUser) error {
-	if err := checkNotEmergency(s.Country, u.Extension); err != nil || u.Extension == u.Username {
+func checkExtension(ctx context.Context, d *draft, u store.SIPUser) error {
+	if err := checkNotEmergency(d.country, u.Extension); err != nil || u.Extension == u.Username {
 		return err
 	}
-	namesake, err := s.Store.SIPUser(ctx, u.Realm, u.Extension)
+	namesake, err := d.SIPUser(ctx, u.Realm, u.Extension)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	own, err := s.Store.Account(ctx, store.Scope{}, u.AccountID)
+	own, err := d.Account(ctx, store.Scope{}, u.AccountID)
 	if err != nil {
 		return err
 	}
-	other, err := s.Store.Account(ctx, store.Scope{}, namesake.AccountID)
+	other, err := d.Account(ctx, store.Scope{}, namesake.AccountID)
 	if err == nil && other.CustomerID == own.CustomerID {
 		return problem.New(http.StatusConflict, "extension %q: it is the name of another SIP user; choose another", u.Extension)
 	}

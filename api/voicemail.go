@@ -31,7 +31,7 @@ type mailboxes struct {
 	workers *isolate.Workers
 }
 
-func (s *server) mailboxes() {
+func registerMailboxes(s *server) {
 	h := mailboxes{boxes: s.Mailboxes, store: s.Store, replica: s.Copy, realm: s.Realm, workers: s.Workers}
 	const tag, box = "Voice mail", "/sip-users/{username}/mailbox"
 	const message = box + "/messages/{message}"

@@ -12,24 +12,34 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) webhooks() {
+type webhookResource struct {
+	store interface {
+		lookups
+		Webhooks
+	}
+	reach webhook.Reach
+	now   func() time.Time
+}
+
+func registerWebhooks(s *server) {
+	h := webhookResource{store: s.Store, reach: s.Webhooks, now: s.now}
 	missing := []int{http.StatusNotFound}
 	register(s, endpoint{method: http.MethodGet, path: "/webhooks", id: "list-webhooks", tag: "Webhooks",
-		summary: "List webhooks", access: auth.Reader}, s.listWebhooks)
+		summary: "List webhooks", access: auth.Reader}, h.listWebhooks)
 	register(s, endpoint{method: http.MethodPost, path: "/webhooks", id: "add-webhook", tag: "Webhooks",
 		summary: "Add a webhook", doc: "Only this response contains its secret. Requests are signed according to Standard Webhooks.",
-		access: auth.Manager, status: http.StatusCreated}, s.addWebhook)
+		access: auth.Manager, status: http.StatusCreated}, h.addWebhook)
 	register(s, endpoint{method: http.MethodDelete, path: "/webhooks/{webhook}", id: "remove-webhook", tag: "Webhooks",
-		summary: "Remove a webhook and its pending events", access: auth.Manager, errors: missing}, s.removeWebhook)
+		summary: "Remove a webhook and its pending events", access: auth.Manager, errors: missing}, h.removeWebhook)
 	register(s, endpoint{method: http.MethodPost, path: "/webhooks/{webhook}/secrets", id: "rotate-webhook-secret", tag: "Webhooks",
 		summary: "Rotate a webhook's secret",
 		doc:     "Only this response contains the new secret. During the overlap, requests are signed with both secrets.",
-		access:  auth.Manager, status: http.StatusCreated, errors: append(missing, http.StatusConflict)}, s.rotateSecret)
+		access:  auth.Manager, status: http.StatusCreated, errors: append(missing, http.StatusConflict)}, h.rotateSecret)
 	register(s, endpoint{method: http.MethodPost, path: "/webhooks/{webhook}/tests", id: "test-webhook", tag: "Webhooks",
 		summary: "Send a test event", doc: "It is sent within seconds; the deliveries show the result.",
-		access: auth.Manager, status: http.StatusAccepted, errors: append(missing, http.StatusConflict)}, s.testWebhook)
+		access: auth.Manager, status: http.StatusAccepted, errors: append(missing, http.StatusConflict)}, h.testWebhook)
 	register(s, endpoint{method: http.MethodGet, path: "/webhooks/{webhook}/deliveries", id: "list-deliveries", tag: "Webhooks",
-		summary: "List a webhook's pending deliveries and those of the last 30 days", access: auth.Reader, errors: missing}, s.listDeliveries)
+		summary: "List a webhook's pending deliveries and those of the last 30 days", access: auth.Reader, errors: missing}, h.listDeliveries)
 }
 
 // OfWebhook is a webhook in a path.
@@ -76,7 +86,7 @@ func deliveryView(e store.Event) v1.Delivery {
 	return v
 }
 
-func (s *server) listWebhooks(ctx context.Context, in *struct {
+func (h webhookResource) listWebhooks(ctx context.Context, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Webhook]], error) {
@@ -87,15 +97,15 @@ func (s *server) listWebhooks(ctx context.Context, in *struct {
 	if in.Search != "" && !auth.Manager.Allows(auth.CallerOf(ctx).Role) {
 		return nil, problem.New(http.StatusForbidden, "search: read-only users cannot see the addresses of webhooks, or search them")
 	}
-	rows, err := s.Store.ListWebhooks(ctx, scope, in.page())
+	rows, err := h.store.ListWebhooks(ctx, scope, in.page())
 	if err != nil {
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(w store.Webhook) string { return string(w.ID) }, webhookView(auth.CallerOf(ctx)))
-	return out, named(ctx, s, out.Body.Items, func(w *v1.Webhook) []label { return []label{{w.CustomerID, &w.CustomerName}} })
+	return out, named(ctx, h.store, out.Body.Items, func(w *v1.Webhook) []label { return []label{{w.CustomerID, &w.CustomerName}} })
 }
 
-func (s *server) addWebhook(ctx context.Context, in *struct{ Body v1.NewWebhook }) (*reply[v1.WebhookSecret], error) {
+func (h webhookResource) addWebhook(ctx context.Context, in *struct{ Body v1.NewWebhook }) (*reply[v1.WebhookSecret], error) {
 	b, scope := in.Body, auth.CallerOf(ctx).Scope
 	switch own := scope.Customer(); {
 	case b.CustomerID == "" && own == "":
@@ -105,15 +115,15 @@ func (s *server) addWebhook(ctx context.Context, in *struct{ Body v1.NewWebhook 
 	case !scope.Covers(store.CustomerID(b.CustomerID), ""):
 		return nil, problem.Reference(store.ErrNotFound, "customer "+b.CustomerID)
 	}
-	if err := s.Webhooks.CheckURL(b.URL); err != nil {
+	if err := h.reach.CheckURL(b.URL); err != nil {
 		return nil, err
 	}
 	w := store.Webhook{ID: store.NewWebhookID(), CustomerID: store.CustomerID(b.CustomerID), URL: b.URL, Secret: webhook.NewSecret(),
-		CreatedAt: s.now()}
+		CreatedAt: h.now()}
 	for _, t := range b.Events {
 		w.Events = append(w.Events, store.EventType(t))
 	}
-	if err := s.Store.CreateWebhook(ctx, w); err != nil {
+	if err := h.store.CreateWebhook(ctx, w); err != nil {
 		return nil, problem.Reference(err, "customer "+b.CustomerID)
 	}
 	return &reply[v1.WebhookSecret]{v1.WebhookSecret{Webhook: wholeWebhook(w), Secret: w.Secret}}, nil
@@ -122,42 +132,42 @@ func (s *server) addWebhook(ctx context.Context, in *struct{ Body v1.NewWebhook 
 // overlap is how long an old secret is valid, if nothing is said.
 const overlap = 24 * time.Hour
 
-func (s *server) rotateSecret(ctx context.Context, in *struct {
+func (h webhookResource) rotateSecret(ctx context.Context, in *struct {
 	OfWebhook
 	Body v1.NewSecret
 }) (*reply[v1.WebhookSecret], error) {
-	now := s.now()
+	now := h.now()
 	until := now.Add(overlap)
 	if in.Body.Overlap != nil {
 		until = now.Add(time.Duration(*in.Body.Overlap) * time.Second)
 	}
-	w, err := s.Store.RotateSecret(ctx, auth.CallerOf(ctx).Scope, in.id(), webhook.NewSecret(), now, until)
+	w, err := h.store.RotateSecret(ctx, auth.CallerOf(ctx).Scope, in.id(), webhook.NewSecret(), now, until)
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.WebhookSecret]{v1.WebhookSecret{Webhook: wholeWebhook(w), Secret: w.Secret}}, nil
 }
 
-func (s *server) removeWebhook(ctx context.Context, in *OfWebhook) (*empty, error) {
-	return &empty{}, s.Store.DeleteWebhook(ctx, auth.CallerOf(ctx).Scope, in.id())
+func (h webhookResource) removeWebhook(ctx context.Context, in *OfWebhook) (*empty, error) {
+	return &empty{}, h.store.DeleteWebhook(ctx, auth.CallerOf(ctx).Scope, in.id())
 }
 
-func (s *server) testWebhook(ctx context.Context, in *OfWebhook) (*reply[v1.Delivery], error) {
-	e, err := s.Store.TestWebhook(ctx, auth.CallerOf(ctx).Scope, in.id(), s.now())
+func (h webhookResource) testWebhook(ctx context.Context, in *OfWebhook) (*reply[v1.Delivery], error) {
+	e, err := h.store.TestWebhook(ctx, auth.CallerOf(ctx).Scope, in.id(), h.now())
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.Delivery]{deliveryView(e)}, nil
 }
 
-func (s *server) listDeliveries(ctx context.Context, in *struct {
+func (h webhookResource) listDeliveries(ctx context.Context, in *struct {
 	OfWebhook
 	Recent
 	Paging
 }) (*reply[v1.Page[v1.Delivery]], error) {
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := s.Store.ListEvents(ctx, auth.CallerOf(ctx).Scope, in.id(), page)
+	rows, err := h.store.ListEvents(ctx, auth.CallerOf(ctx).Scope, in.id(), page)
 	if err != nil {
 		return nil, err
 	}

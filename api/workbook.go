@@ -19,8 +19,8 @@ const mostRows = 100_000
 const workbookType = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 // workbook is an export for spreadsheets. It begins with the rows, and next reads those that follow, until there are none.
-func (s *server) workbook(ctx context.Context, what form, rows []store.XDR, next func() ([]store.XDR, error)) (*huma.StreamResponse, error) {
-	done, busy := s.turns.workbooks.wait(ctx)
+func (h exporter) workbook(ctx context.Context, what form, rows []store.XDR, next func() ([]store.XDR, error)) (*huma.StreamResponse, error) {
+	done, busy := h.turns.workbooks.wait(ctx)
 	if busy != nil {
 		return nil, busy
 	}
@@ -52,7 +52,7 @@ func (s *server) workbook(ctx context.Context, what form, rows []store.XDR, next
 		hc.SetHeader("Cache-Control", "no-store")
 		hc.SetHeader("Content-Type", workbookType)
 		if _, err := book.WriteTo(hc.BodyWriter()); err != nil && ctx.Err() == nil {
-			s.logger.Error("export failed", "who", auth.CallerOf(ctx).Name, "error", err)
+			h.logger.Error("export failed", "who", auth.CallerOf(ctx).Name, "error", err)
 			panic(http.ErrAbortHandler) // as in export
 		}
 	}}, nil

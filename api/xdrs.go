@@ -11,24 +11,33 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (s *server) xdrs() {
+type xdrResource struct {
+	store interface {
+		lookups
+		Records
+	}
+	exporter exporter
+}
+
+func registerXDRs(s *server) {
+	h := xdrResource{store: s.Store, exporter: newExporter(s)}
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs", id: "list-xdrs", tag: "Usage records",
-		summary: "List usage records (xDRs)", access: auth.Reader}, s.listXDRs)
+		summary: "List usage records (xDRs)", access: auth.Reader}, h.listXDRs)
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs/export", id: "export-xdrs", tag: "Usage records",
 		streaming: true, export: true, asks: true, entered: true,
 		summary: "Export xDRs as CSV, JSON lines or XLSX",
 		doc: "One xDR per line. To resume an interrupted export, pass the id of the last complete line as after. " +
 			"With order=arrived, the same request fetches the xDRs that are new since then.",
-		access: auth.Reader}, s.exportXDRs)
+		access: auth.Reader}, h.exportXDRs)
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs/corrections", id: "export-corrections", tag: "Usage records",
 		streaming: true, export: true, asks: true, entered: true,
 		summary: "Export xDR corrections as CSV, JSON lines or XLSX",
 		doc: "One correction per line, with the id of its xDR, in order of arrival. " +
 			"To fetch new ones, pass the id of the last complete line " +
 			"as after. The total charged is the sum of the xDRs' amount and the corrections' difference.",
-		access: auth.Reader}, s.exportCorrections)
+		access: auth.Reader}, h.exportCorrections)
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs/{xdr}", id: "get-xdr", tag: "Usage records",
-		summary: "Show a usage record (xDR)", access: auth.Reader, errors: []int{http.StatusNotFound}}, s.getXDR)
+		summary: "Show a usage record (xDR)", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getXDR)
 }
 
 // Usage selects usage records.
@@ -48,18 +57,18 @@ type Ordered struct {
 }
 
 // list is the list of records that is asked for.
-func (s *server) list(in Ordered) listing {
+func (h xdrResource) list(in Ordered) listing {
 	if in.Order == "arrived" {
-		return s.Store.NewXDRs
+		return h.store.NewXDRs
 	}
-	return s.Store.ListXDRs
+	return h.store.ListXDRs
 }
 
 // listing is a list of usage records in the store.
 type listing func(context.Context, store.Scope, store.XDRFilter, store.Page) ([]store.XDR, error)
 
-// filter is what the query asks for, within what the caller may see.
-func (s *server) filter(ctx context.Context, in Usage) (store.Scope, store.XDRFilter, error) {
+// usageFilter is what the query asks for, within what the caller may see.
+func usageFilter(ctx context.Context, db lookups, in Usage) (store.Scope, store.XDRFilter, error) {
 	f := store.XDRFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference), From: in.From, To: in.To}
 	if in.Conference != "" && (in.From.IsZero() || in.To.IsZero()) {
 		return store.Scope{}, f, problem.New(http.StatusUnprocessableEntity, "conference needs from and to: give the times of its start and end")
@@ -71,7 +80,7 @@ func (s *server) filter(ctx context.Context, in Usage) (store.Scope, store.XDRFi
 	if err != nil || in.Account == "" {
 		return scope, f, err
 	}
-	a, err := s.accountIn(ctx, in.Account)
+	a, err := accountIn(ctx, db, in.Account)
 	f.AccountID = a.ID
 	return scope, f, err
 }
@@ -111,25 +120,25 @@ func scoreView(s store.Score) v1.Score {
 	return v1.Score{MOS: float64(s.MOS) / 100, WorstMOS: float64(s.WorstMOS) / 100, Loss: float64(s.Loss) / 10_000}
 }
 
-func (s *server) listXDRs(ctx context.Context, in *struct {
+func (h xdrResource) listXDRs(ctx context.Context, in *struct {
 	Ordered
 	Paging
 }) (*reply[v1.Page[v1.XDR]], error) {
-	scope, f, err := s.filter(ctx, in.Usage)
+	scope, f, err := usageFilter(ctx, h.store, in.Usage)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.list(in.Ordered)(ctx, scope, f, in.page())
+	rows, err := h.list(in.Ordered)(ctx, scope, f, in.page())
 	if err != nil {
 		return nil, err
 	}
 	return pageOf(in.page(), rows, func(x store.XDR) string { return string(x.ID) }, xdrFor(auth.CallerOf(ctx))), nil
 }
 
-func (s *server) getXDR(ctx context.Context, in *struct {
+func (h xdrResource) getXDR(ctx context.Context, in *struct {
 	XDR string `path:"xdr" maxLength:"64" doc:"The participant's id, or that of its voice call"`
 }) (*reply[v1.XDR], error) {
-	x, err := s.Store.XDR(ctx, auth.CallerOf(ctx).Scope, store.ParticipantID(in.XDR))
+	x, err := h.store.XDR(ctx, auth.CallerOf(ctx).Scope, store.ParticipantID(in.XDR))
 	if err != nil {
 		return nil, err
 	}
