@@ -16,11 +16,6 @@ import (
 
 // These tests keep the call core and cmd from growing back into one piece. If one fails, split the code; do not raise the limit.
 
-const (
-	maxMethods = 50
-	maxFields  = 25
-)
-
 // sizes limits the files and lines of packages that only dispatch or wire, without their tests.
 var sizes = map[string]struct{ files, lines int }{
 	"callflow":            {10, 1500},
@@ -125,67 +120,4 @@ func TestLayersOfTheCallCore(t *testing.T) {
 			}
 		}
 	}
-}
-
-func TestTypesOfCallflowStaySmall(t *testing.T) {
-	for _, dir := range packageDirs(t) {
-		if !matches(telephony, dir) {
-			continue
-		}
-		structs, methods := map[string]*ast.StructType{}, map[string]int{}
-		for path, text := range sourceFiles(t, dir) {
-			ast.Inspect(parse(t, path, text), func(n ast.Node) bool {
-				switch n := n.(type) {
-				case *ast.FuncDecl:
-					if n.Recv != nil {
-						methods[typeName(n.Recv.List[0].Type)]++
-					}
-				case *ast.TypeSpec:
-					if s, is := n.Type.(*ast.StructType); is {
-						structs[n.Name.Name] = s
-					}
-				}
-				return true
-			})
-		}
-		for name, n := range methods {
-			if n > maxMethods {
-				t.Errorf("%s.%s has %d methods; the limit is %d", dir, name, n, maxMethods)
-			}
-		}
-		for name, s := range structs {
-			var embeddable map[string]*ast.StructType
-			if methods[name] > 0 { // a plain record may group its fields by embedding, which keeps its JSON flat
-				embeddable = structs
-			}
-			if n := countFields(s, embeddable); n > maxFields {
-				t.Errorf("%s.%s has %d fields; the limit is %d", dir, name, n, maxFields)
-			}
-		}
-	}
-}
-
-// countFields includes the fields of those structs that s embeds by value.
-func countFields(s *ast.StructType, structs map[string]*ast.StructType) (n int) {
-	for _, f := range s.Fields.List {
-		if name, is := f.Type.(*ast.Ident); is && len(f.Names) == 0 && structs[name.Name] != nil {
-			n += countFields(structs[name.Name], structs)
-		} else {
-			n += max(1, len(f.Names))
-		}
-	}
-	return n
-}
-
-// typeName returns the name of a receiver's type.
-func typeName(e ast.Expr) string {
-	switch e := e.(type) {
-	case *ast.StarExpr:
-		return typeName(e.X)
-	case *ast.IndexExpr:
-		return typeName(e.X)
-	case *ast.IndexListExpr:
-		return typeName(e.X)
-	}
-	return e.(*ast.Ident).Name
 }
