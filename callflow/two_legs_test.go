@@ -204,6 +204,24 @@ func TestAnswerOutlivesTheFocus(t *testing.T) {
 	p.nothingLeft()
 }
 
+// The focus has not been able to move the bridge.
+func TestBridgeOutlivesTheStopOfItsFocus(t *testing.T) {
+	t.Parallel()
+	p, caller, callee := forwarding(t, nil, false)
+	answered := caller.earlyCall(t.Context(), accountNumber)
+	<-callee.rang
+	callee.lift()
+	p.must(<-answered)
+	caller.hears(tone.Caller(1), true)
+	p.focus.Store(&store.Place{Site: "here", Node: "c"})
+	p.nodes["b"].engine.Focus.Shutdown()
+	p.eventually("both parties are at the next focus", func() bool { return p.in("c") == 2 })
+	caller.hears(tone.Caller(1), true)
+	callee.hears(tone.Caller(0), true)
+	caller.hangUp(t.Context())
+	p.nothingLeft()
+}
+
 // The next focus calls the target again, whether or not the transferor has waited for the outcome.
 func TestTransferOutlivesTheFocus(t *testing.T) {
 	t.Parallel()

@@ -3,6 +3,7 @@ package conference
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -83,13 +84,19 @@ func (s *Seat) Untold() time.Duration {
 }
 
 // LeaveAtShutdown ends the seat of another node's caller, because this node stops. The nodes of a room are told nothing more. As after
-// a crash, their callers then hear one another until they have a new focus.
+// a crash, their callers then hear one another until they have a new focus. So do the parties of a bridge, unless one ends with this node.
 func (s *Seat) LeaveAtShutdown() {
 	c := s.conference
 	c.mu.Lock()
-	c.abandoned = !c.policy.TwoParty
+	cause, isLocal := store.CauseShutdown, func(s *Seat) bool { return s.ingress == c.host.config.Place }
+	switch {
+	case !c.policy.TwoParty:
+		c.abandoned = true
+	case !slices.ContainsFunc(slices.Collect(maps.Values(c.seats)), isLocal):
+		c.abandoned, cause = true, store.CauseNodeFailure // the other cause would end the bridge
+	}
 	c.mu.Unlock()
-	s.Leave(store.CauseShutdown)
+	s.Leave(cause)
 }
 
 // unfollowed is when a caller of a node has gone. The lock is held.
