@@ -78,8 +78,12 @@ func failoverAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 			down := slices.ContainsFunc(s.Members, func(o v1.NodeDetail) bool { return o.Node.Node == f.Node && !o.Alive })
 			if sum := failoverOf(s, f.Node, recent); sum.Lost > 0 && !down && !slices.Contains(reported, f.Node) {
 				reported = append(reported, f.Node)
+				event := fmt.Sprintf("Node %s failed or stopped recently.", f.Node)
+				if !slices.ContainsFunc(s.Members, func(o v1.NodeDetail) bool { return o.Node.Node == f.Node }) {
+					event = fmt.Sprintf("Site %s has taken over from node %s.", site, f.Node)
+				}
 				list = append(list, v1.Alarm{Site: site, Node: f.Node, Since: sum.Since, Do: advice,
-					What: fmt.Sprintf("Node %s failed or stopped recently. Its call legs %s.", f.Node, outcomesOf(sum))})
+					What: event + " Its call legs " + outcomesOf(sum) + "."})
 			}
 		}
 		if m.StuckCalls > 0 {

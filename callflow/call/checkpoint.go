@@ -211,7 +211,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}
-	c.Failover.site.migration = Migration{From: cp.Migration.From, Term: cp.Migration.Term}
+	c.Failover.site.migration = Migration{From: cp.Migration.From, Term: cp.Migration.Term, Earlier: cp.Migration.Earlier}
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,6 +19,8 @@ import (
 type Migration struct {
 	From string `json:"From"` // a site
 	Term uint64 `json:"Term"` // counts the moves
+	// Earlier are the sites that it has left before. One of them may return while the next is down.
+	Earlier []string `json:"Earlier,omitempty"`
 	// Standby is the site that may have a copy. There is none while the call is fenced, because that site must not learn the new CSeq.
 	Standby string `json:"Standby,omitempty"`
 
@@ -35,14 +38,18 @@ type Migration struct {
 
 func (m Migration) pending() bool { return !m.LastAlive.IsZero() }
 
-// Migrated returns the checkpoint from which another site takes the call over. It sets m.Term.
+// Migrated returns the checkpoint from which another site takes the call over. It sets m.Term and m.Earlier.
 func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 	var fields map[string]json.RawMessage
 	err := cp.Decode(&fields)
 	if err != nil {
 		return nil, err
 	}
-	m.Term = cp.Migration.Term + 1
+	last := cp.Migration
+	m.Term, m.Earlier = last.Term+1, slices.Clone(last.Earlier)
+	if last.From != "" && !slices.Contains(m.Earlier, last.From) {
+		m.Earlier = append(m.Earlier, last.From)
+	}
 	if fields["Migration"], err = json.Marshal(m); err != nil {
 		return nil, err
 	}

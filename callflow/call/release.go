@@ -71,7 +71,7 @@ func (c *Call) complete() {
 		c.Failover.discard()
 	}
 	if c.Failover.Gone() { // the other node continues the trace
-		c.Log().Info("call continues at another node")
+		c.Log().Info("call is left to another node")
 		c.trace.span.Leave(c.Now())
 		c.trace.messages.Close()
 		return

@@ -40,7 +40,7 @@ func (a *Adopter) Expects() bool {
 	return a.anySilent(suspicionTime, timing(a.config.SiteTimeout).takeover()+aliveTime)
 }
 
-// Attempt records the result of a takeover for the call's old site.
+// Attempt records the result of a takeover for the call's old site, and the move before it for the earlier ones.
 func (a *Adopter) Attempt(id store.CallID, m call.Migration) (done func(moved bool)) {
 	release := func() {}
 	if m.Offered == 0 {
@@ -48,6 +48,9 @@ func (a *Adopter) Attempt(id store.CallID, m call.Migration) (done func(moved bo
 	}
 	return func(moved bool) {
 		a.results.add(m.From, result{id, m.Term, moved})
+		for _, site := range m.Earlier {
+			a.results.add(site, result{id, m.Term - 1, true})
+		}
 		release()
 	}
 }

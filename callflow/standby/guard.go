@@ -25,13 +25,15 @@ type Guard struct {
 	mu          sync.Mutex
 	contact     contact
 	index       resultIndex
-	polling     map[string]bool // by gossip.Member.ID
-	addresses   []netip.Addr    // as in the last pollAnswer
+	polling     map[string]bool   // by gossip.Member.ID
+	cursors     map[string]cursor // likewise
+	addresses   []netip.Addr      // as in the last pollAnswer
 	addressesAt time.Time
 }
 
 func newGuard(c *Config) *Guard {
-	return &Guard{config: c, polling: map[string]bool{}, contact: contact{timing: timing(c.SiteTimeout), answers: map[string]sentAnswer{}}}
+	return &Guard{config: c, polling: map[string]bool{}, cursors: map[string]cursor{},
+		contact: contact{timing: timing(c.SiteTimeout), answers: map[string]sentAnswer{}}}
 }
 
 func (g *Guard) run(ctx context.Context) {
@@ -39,20 +41,17 @@ func (g *Guard) run(ctx context.Context) {
 	defer polls.Wait()
 	for running := true; running; running = g.config.pause(ctx, pollInterval) {
 		for _, site := range g.sitesToPoll() {
-			nodes := g.config.witnessesAt(site)
-			if site == g.config.Site {
-				nodes = g.config.nodesAt(site)
-			}
-			for _, m := range nodes {
+			for _, m := range g.config.nodesAt(site) {
 				polls.Go(func() { g.poll(ctx, m) })
 			}
 		}
 	}
 }
 
-// sitesToPoll includes the witnesses while the standby site is silent.
+// sitesToPoll includes the third sites while the standby site is silent, and after a start or a stall. They are witnesses, and may have
+// got calls from the standby site.
 func (g *Guard) sitesToPoll() []string {
-	supported, now := g.config.supported(), g.config.Clock.Now()
+	supported, thirdSites, now := g.config.supported(), g.config.thirdSites(), g.config.Clock.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.contact.tick(now)
@@ -62,17 +61,19 @@ func (g *Guard) sitesToPoll() []string {
 	}
 	list := []string{g.config.Site}
 	for _, a := range g.contact.answers {
-		if len(a.Nodes) > 0 && now.Sub(a.sent) < suspicionTime {
+		if len(a.Nodes) > 0 && now.Sub(a.sent) < suspicionTime && now.Sub(g.contact.resumed) > 2*pendingTime {
 			return list
 		}
 	}
-	return slices.AppendSeq(list, maps.Keys(g.contact.witnesses))
+	list = slices.AppendSeq(append(list, thirdSites...), maps.Keys(g.contact.witnesses))
+	slices.Sort(list)
+	return slices.Compact(list)
 }
 
 func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 	c := g.config
 	g.mu.Lock()
-	busy, after := g.polling[m.ID()], g.contact.answers[m.Node].Cursor
+	busy, after := g.polling[m.ID()], g.cursors[m.ID()]
 	g.polling[m.ID()] = true
 	g.mu.Unlock()
 	if busy {
@@ -83,22 +84,27 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 	sent := c.Clock.Now()
 	a, err := rpc.Ask[cursor, pollAnswer](ctx, c.Client, c.View.Identity(m.Site, m.Node), methodPoll, after)
 	thirdSites := c.thirdSites()
+	isWitness := slices.ContainsFunc(c.witnessesAt(m.Site), func(w gossip.Member) bool { return w.Node == m.Node })
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	delete(g.polling, m.ID())
-	switch {
-	case err != nil:
-	case m.Site != c.Site:
-		g.contact.witnessed(m.Site, sent, c.Clock.Now())
-	default:
-		for _, r := range a.Results {
-			g.index.add(r)
-		}
-		if len(a.Nodes) > 0 {
-			g.addresses, g.addressesAt = a.Addresses, sent
-		}
-		g.contact.answered(m.Node, sentAnswer{a, sent}, thirdSites, c.Clock.Now())
+	if err != nil {
+		return
 	}
+	g.cursors[m.ID()] = a.Cursor
+	for _, r := range a.Results {
+		g.index.add(r)
+	}
+	if m.Site != c.Site {
+		if isWitness {
+			g.contact.witnessed(m.Site, sent, c.Clock.Now())
+		}
+		return
+	}
+	if len(a.Nodes) > 0 {
+		g.addresses, g.addressesAt = a.Addresses, sent
+	}
+	g.contact.answered(m.Node, sentAnswer{a, sent}, thirdSites, c.Clock.Now())
 }
 
 // Site returns the standby site.

@@ -79,7 +79,7 @@ func (r *receiver) run(ctx context.Context) {
 		for _, held := range r.fresh {
 			ctx, cancel := context.WithCancel(ctx)
 			watchers.Go(func() { defer cancel(); r.watch(ctx, held) })
-			watchers.Go(func() { held.trunks.run(ctx, r.Config) })
+			watchers.Go(func() { held.trunks.run(ctx, r.Config, held.has) })
 		}
 		r.fresh = nil
 		r.mu.Unlock()

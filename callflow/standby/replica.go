@@ -51,7 +51,7 @@ func (r *replica) apply(request copyRequest, now time.Time) ([]registrar.Binding
 	}
 	for id, checkpoint := range b.Calls {
 		if r.calls[id] == nil {
-			r.trunks.note(checkpoint, now)
+			r.trunks.note(id, checkpoint, now)
 		}
 		if r.calls[id] != nil || len(r.calls) < registry.MaxDialogs {
 			r.calls[id] = checkpoint
@@ -63,6 +63,12 @@ func (r *replica) apply(request copyRequest, now time.Time) ([]registrar.Binding
 	}
 	r.bindings.Learn(b.Bindings, now)
 	return b.Bindings, nil
+}
+
+func (r *replica) has(id store.CallID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.calls[id] != nil
 }
 
 // merged needs the lock.

@@ -109,7 +109,7 @@ func TestCallsThatBelongTogetherGoToOneNode(t *testing.T) {
 			got = append(got, fmt.Sprint(node, " ", len(g.Endpoints), "+", len(g.Hairpins)))
 			for _, e := range g.Endpoints {
 				want := call.Migration{From: "a", Term: 1, LastAlive: t0, WithAddress: e.Call == "callee"}
-				if cp, err := call.ReadCheckpoint(e.State); err != nil || cp.Migration != want {
+				if cp, err := call.ReadCheckpoint(e.State); err != nil || !reflect.DeepEqual(cp.Migration, want) {
 					t.Errorf("%s: %+v, %v", e.Call, cp.Migration, err)
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
 )
 
 const (
@@ -29,11 +30,12 @@ type trunks struct {
 
 type trunk struct {
 	used, probed time.Time
+	lastCall     store.CallID
 	refuses      bool
 }
 
 // note takes the first checkpoint of a call.
-func (t *trunks) note(checkpoint []byte, now time.Time) {
+func (t *trunks) note(id store.CallID, checkpoint []byte, now time.Time) {
 	var saved struct { // as in call.Snapshot
 		Dialog signaling.DialogState
 		User   string
@@ -51,48 +53,58 @@ func (t *trunks) note(checkpoint []byte, now time.Time) {
 		t.known = map[signaling.NextHop]*trunk{}
 	}
 	t.known[hop] = cmp.Or(t.known[hop], &trunk{})
-	t.known[hop].used = now
+	t.known[hop].used, t.known[hop].lastCall = now, id
 	if len(t.known) > maxTrunks {
 		byUse := func(a, b signaling.NextHop) int { return t.known[a].used.Compare(t.known[b].used) }
 		delete(t.known, slices.MinFunc(slices.Collect(maps.Keys(t.known)), byUse))
 	}
 }
 
-func (t *trunks) run(ctx context.Context, c *Config) {
+// run takes silence for a refusal only while the peer has a call. Otherwise it may be a phone that has been switched off.
+func (t *trunks) run(ctx context.Context, c *Config, isActive func(store.CallID) bool) {
 	for c.pause(ctx, time.Second) {
 		var probes sync.WaitGroup
-		for hop, state := range t.due(c.Clock.Now()) {
+		for hop, lastCall := range t.due(c.Clock.Now()) {
 			probes.Go(func() {
-				refuses := !accepts(ctx, c, hop)
-				t.mu.Lock()
-				defer t.mu.Unlock()
-				state.refuses = refuses
+				if accepts, answers := probe(ctx, c, hop); answers || isActive(lastCall) {
+					t.judge(hop, accepts)
+				}
 			})
 		}
 		probes.Wait()
 	}
 }
 
-// accepts asks the other nodes too, because a takeover goes to one that the trunk's firewall allows.
-func accepts(ctx context.Context, c *Config, hop signaling.NextHop) bool {
+func (t *trunks) judge(hop signaling.NextHop, accepts bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if state := t.known[hop]; state != nil {
+		state.refuses = !accepts
+	}
+}
+
+// probe asks the other nodes too, because a takeover goes to one that the trunk's firewall allows.
+func probe(ctx context.Context, c *Config, hop signaling.NextHop) (accepts, answers bool) {
 	within, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
 	err := c.Probe(within, hop)
 	if refused, is := errors.AsType[*signaling.StatusError](err); is {
-		return refused.Status != 403
+		return refused.Status != 403, true
 	}
-	return err == nil || c.Node.Replication.Scout(ctx, hop) != ""
+	accepts = err == nil || c.Node.Replication.Scout(ctx, hop) != ""
+	return accepts, accepts
 }
 
-func (t *trunks) due(now time.Time) map[signaling.NextHop]*trunk {
+// due returns the trunks to probe, each with its last call.
+func (t *trunks) due(now time.Time) map[signaling.NextHop]store.CallID {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	due := map[signaling.NextHop]*trunk{}
+	due := map[signaling.NextHop]store.CallID{}
 	for hop, state := range t.known {
 		if now.Sub(state.used) > trunkLifetime {
 			delete(t.known, hop)
 		} else if now.Sub(state.probed) >= trunkInterval {
-			state.probed, due[hop] = now, state
+			state.probed, due[hop] = now, state.lastCall
 		}
 	}
 	return due

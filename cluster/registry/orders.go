@@ -14,7 +14,7 @@ type Order struct {
 	Name string    `json:"Name"` // of a node of this site for DrainNode, else of a site
 	// On begins a drain if true, and ends it if false.
 	On   bool `json:"On"`
-	Mode Mode `json:"Mode"` // of a Verdict; see also RemoveNode
+	Mode Mode `json:"Mode"` // of a Verdict; see also RemoveNode and ForStop
 	// The rest is of DrainSite.
 
 	// Own marks the site of this registry.
@@ -57,6 +57,9 @@ func RemoveNode(node string) Order {
 	return Order{Kind: DrainNode, Name: node, On: true, Mode: ModeDown}
 }
 
+// ForStop reports whether a site drains only because its last node has stopped. Such a drain has ModeDown.
+func (o Order) ForStop() bool { return o.Kind == DrainSite && o.On && o.Mode == ModeDown }
+
 type orderKey struct {
 	kind OrderKind
 	name string
@@ -88,7 +91,7 @@ func (o Order) apply(s *State) Result {
 	case o.Kind != DrainSite:
 		return s.keep(o, known && current == o)
 	case o.Serial == 0:
-		if known && o.On == current.On && o.Deputy == current.Deputy && o.Until == current.Until {
+		if known && o.On == current.On && o.Deputy == current.Deputy && o.Until == current.Until && o.Mode == current.Mode {
 			return Result{}
 		}
 		o.Serial = current.Serial + 1

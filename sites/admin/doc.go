@@ -10,6 +10,8 @@
 // joins. Sites relay what they have learned, because the drained site may be down or may have lost its Raft log. A relayed
 // command counts only if a node of the drained site has signed it (relay.go).
 //
+// The stop of a site's last node drains the site until a node returns, if it has a standby site (stopdrain.go).
+//
 // A removed node loses its Raft vote, and stays drained if it comes back (removal.go).
 //
 // Without a quorum, an override still reaches the live nodes, but does not survive their restart, and the error says so

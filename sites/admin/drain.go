@@ -117,10 +117,15 @@ func (d *Drainer) DrainSite(ctx context.Context, site string, want SiteDrain) (e
 	if err != nil {
 		return err
 	}
+	return d.order(ctx, o)
+}
+
+// order commits a change of this site's drain, and tells the other sites.
+func (d *Drainer) order(ctx context.Context, o registry.Order) error {
 	if err := d.executor.submit(ctx, o); err != nil {
 		return err
 	}
-	d.logger.Info("site drain changed", "on", o.On, "standby", o.Deputy, "until", want.Within)
+	d.logger.Info("site drain changed", "on", o.On, "standby", o.Deputy, "for_stop", o.ForStop())
 	d.relay.push(ctx)
 	return nil
 }

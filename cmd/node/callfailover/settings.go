@@ -55,6 +55,8 @@ func (s Settings) checkStandby(inCluster bool) error {
 	switch {
 	case s.Standby != "" && !inCluster:
 		return errors.New("--standby-site is for a node of a cluster: leave it out")
+	case strings.ContainsAny(s.Standby, ", "):
+		return fmt.Errorf("--standby-site %q: name one site", s.Standby)
 	case s.Standby == "" && (s.StandbyURLs != "" || s.StandbyAddresses):
 		return errors.New("--standby-url and --standby-addresses are for a node with --standby-site: add that, or leave them out")
 	case slices.Contains(s.StandbySockets(), ""):

@@ -39,6 +39,32 @@ func (s *System) RunStandby(ctx context.Context) error { return s.standby.Run(ct
 // Evacuates reports whether the standby site is the only place that takes this node's calls.
 func (s *System) Evacuates() bool { return s.standby.Guard != nil && s.standby.Guard.Evacuates() }
 
+// giveRoomsTimeout is short, because the last node of a site may have no quorum. takeRoomsTimeout covers a silent standby site.
+const giveRoomsTimeout, takeRoomsTimeout = 2 * time.Second, 15 * time.Second
+
+// giveRoomsAway is for a stopping node. If it fails, the rooms go on as after the loss of the site.
+func (s *System) giveRoomsAway() {
+	if !s.Evacuates() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), giveRoomsTimeout)
+	defer cancel()
+	if err := s.config.Cluster.Admin.DrainForStop(ctx); err != nil {
+		s.config.Logger.Warn("cannot move this site's rooms to its standby site; drain a site before its nodes stop", "error", err)
+	}
+}
+
+func (s *System) takeRoomsBack(ctx context.Context) {
+	if s.stopping.Load() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, takeRoomsTimeout)
+	defer cancel()
+	if err := s.config.Cluster.Admin.EndDrainForStop(ctx); err != nil {
+		s.config.Logger.Debug("cannot end the drain of this site yet", "error", err)
+	}
+}
+
 func (s *System) storedHeartbeat(ctx context.Context, node string) (time.Time, error) {
 	if s.config.Breaker.Open() {
 		return time.Time{}, store.ErrUnreached

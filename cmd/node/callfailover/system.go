@@ -145,6 +145,7 @@ func (s *System) RunAddresses(ctx context.Context) error {
 func (s *System) Evacuate(ctx context.Context, each func()) error {
 	evacuator, serving := s.newEvacuator(), s.config.Clock.Now()
 	for s.pause(ctx, sweepInterval) {
+		s.takeRoomsBack(ctx)
 		evacuator.Sweep(ctx)
 		if !s.config.Draining() || s.stopping.Load() || !s.config.Cluster.HasActiveTarget() && !s.Evacuates() {
 			serving = s.config.Clock.Now()
@@ -165,6 +166,7 @@ func (s *System) newEvacuator() *evacuation.Evacuator {
 func (s *System) StepAside() {
 	c, began := &s.config, s.config.Clock.Now()
 	s.stopping.Store(true)
+	s.giveRoomsAway()
 	ctx, cancel := context.WithTimeout(context.Background(), conferencesTimeout)
 	defer cancel()
 	evacuator := s.newEvacuator()

@@ -81,8 +81,33 @@ func (t task) conference(name string) (string, error) {
 	if isID(name) {
 		return name, nil
 	}
-	return ask(t, "/conferences", "roomName", "active conference", name,
-		func(c v1.Conference) string { return c.ID }, func(c v1.Conference) string { return c.RoomName })
+	find := func(down map[string]bool) (string, error) {
+		return ask(t, "/conferences", "roomName", "active conference", name, func(c v1.Conference) string { return c.ID },
+			func(c v1.Conference) string {
+				if down[c.Focus.Node] {
+					return ""
+				}
+				return c.RoomName
+			})
+	}
+	id, err := find(nil)
+	if err != nil { // a lost site's conference stays listed beside the one that continues it
+		if id, err := find(t.nodesDown()); err == nil {
+			return id, nil
+		}
+	}
+	return id, err
+}
+
+// nodesDown is empty for a user who may not list nodes.
+func (t task) nodesDown() map[string]bool {
+	down := map[string]bool{}
+	for n, err := range client.List[v1.Node](t, t.node, "/nodes", nil) {
+		if err == nil && !n.Alive {
+			down[n.Node] = true
+		}
+	}
+	return down
 }
 
 // participant is the id of one who is in a conference, given by id or caller.

@@ -52,7 +52,8 @@ func previewDrain(t task, path string, q url.Values) error {
 	for _, s := range v.Stays {
 		fmt.Fprintf(t.w, "%s, with %d participants, stays until it ends: %s.\n", plain(s.Room), s.Participants, s.Why)
 	}
-	fmt.Fprintf(t.w, "%d calls that came in there continue: at another node of the site if one reaches them, or else where they are.\n", v.Calls)
+	fmt.Fprintf(t.w, "%d calls that came in there continue: at a node of the site or its standby site that reaches them, or else where they are.\n",
+		v.Calls)
 	for _, n := range v.Silent {
 		fmt.Fprintf(t.w, "Node %s failed to report its conferences: %s\n", n.Node, plain(n.Problem))
 	}

@@ -21,6 +21,10 @@ func standbySite(ctx context.Context, p *patient) {
 		p.add("standby site", Warning, "restart it", "the running node has no standby site")
 		return
 	}
+	if want := p.config.Failover.Standby; s.Site != want {
+		p.add("standby site", Warning, "correct standby-site, or restart the node", "the running node has %s, not %s", s.Site, want)
+		return
+	}
 	if s.Problem == "" {
 		p.add("standby site", OK, "", "%s", s)
 	}

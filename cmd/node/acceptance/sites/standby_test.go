@@ -196,6 +196,51 @@ func TestStandbyMutesCallersOfAStaleCopy(t *testing.T) {
 	w.over()
 }
 
+func TestStandbyHostsTheRoomsOfAStoppedSite(t *testing.T) {
+	testenv.Long(t)
+	w := newWorldOf(t, node.Several(t), lab.Spec{StandbySites: true}, 1, 1, 1)
+	ann, ben := w.call("alpha-1"), w.call("gamma-1")
+	w.hear(ann, ben)
+	w.awaitCopy(1)
+	w.must(w.process("alpha-1").Stop(w.ctx))
+	w.hear(ann, ben)
+	w.restartSite("alpha")
+	cleo := w.call("alpha-1")
+	w.hear(ann, ben, cleo)
+	w.hangUp(ann, ben, cleo)
+	w.over()
+	if n := w.count("SELECT count(*) FROM conference WHERE kind = 'local'"); n > 0 {
+		t.Errorf("the meeting was split into %d local conferences", n)
+	}
+}
+
+// Only gamma can tell alpha that its call has moved.
+func TestStandbyIsLostInTurn(t *testing.T) {
+	testenv.Long(t)
+	w := newWorldOf(t, node.Several(t), lab.Spec{StandbySites: true}, 1, 1, 1)
+	ann, ben := w.call("alpha-1"), w.call("gamma-1")
+	w.hear(ann, ben)
+	w.awaitCopy(1)
+	w.killSite("alpha")
+	w.until("the call is at beta, and copied", func() bool {
+		return strings.Contains(w.do("beta-1", "sites", "show", "beta"), "its copy has 1 call legs")
+	})
+	w.hear(ann, ben)
+	w.pass(5 * time.Second) // its fence
+	w.killSite("beta")
+	w.until("the call is at gamma", func() bool { return w.sumAt("gamma", "failover_calls_moved_total") == 1 })
+	w.hear(ann, ben)
+	w.must(w.process("alpha-1").Start())
+	w.pass(10 * time.Second) // longer than its wait for beta, and shorter than a takeover's attempts
+	if n := w.sumAt("alpha", "calls"); n > 0 {
+		t.Errorf("alpha has %d calls", n)
+	}
+	w.hear(ann, ben)
+	w.hangUp(ann, ben)
+	w.restartSite("beta")
+	w.over()
+}
+
 func TestStandbyTakesBrowsersAndRegistrations(t *testing.T) {
 	testenv.Long(t)
 	b := newStandbyBench(t, nil, lab.Spec{}, nil, 2, 1)
