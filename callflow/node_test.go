@@ -188,6 +188,7 @@ type focusLeg struct {
 	participant store.ParticipantID
 	handler     signaling.DialogHandler
 	answer      atomic.Pointer[[]byte] // of the focus
+	dialog      atomic.Pointer[signaling.Dialog]
 }
 
 // lose makes the node give the leg up, while the focus keeps the seat.
@@ -210,6 +211,7 @@ func (p *pair) dialFrom(
 		p.held()
 	}
 	dialog, answer, err := n.sip.Dial(ctx, r, h)
+	l.dialog.Store(dialog)
 	if p.joined != nil && l.participant != "" {
 		p.joined()
 	}

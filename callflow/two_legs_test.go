@@ -222,6 +222,27 @@ func TestBridgeOutlivesTheStopOfItsFocus(t *testing.T) {
 	p.nothingLeft()
 }
 
+// The SIP stack sends such a BYE when the focus answers an INVITE that has timed out, as after a partition.
+func TestBridgeOutlivesAnInternalByeWithoutACause(t *testing.T) {
+	t.Parallel()
+	p, caller, callee := forwarding(t, nil, false)
+	answered := caller.earlyCall(t.Context(), accountNumber)
+	<-callee.rang
+	callee.lift()
+	p.must(<-answered)
+	caller.hears(tone.Caller(1), true)
+	old := p.leg("a")
+	p.homeless.Store(true) // so that it rejoins after the BYE
+	p.must(old.dialog.Load().Hangup(t.Context(), signaling.Reason{}))
+	p.eventually("the seat has ended", func() bool { return p.in("b") < 2 })
+	p.homeless.Store(false)
+	p.eventually("the party has rejoined", func() bool { return p.in("b") == 2 })
+	caller.hears(tone.Caller(1), true)
+	callee.hears(tone.Caller(0), true)
+	caller.hangUp(t.Context())
+	p.nothingLeft()
+}
+
 // The next focus calls the target again, whether or not the transferor has waited for the outcome.
 func TestTransferOutlivesTheFocus(t *testing.T) {
 	t.Parallel()

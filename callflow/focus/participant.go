@@ -228,12 +228,12 @@ func (p *participant) Ended(end signaling.End, _ time.Time) {
 	if p.over {
 		return // our own BYE
 	}
-	cause := store.CauseLost
-	if end.By == signaling.ByPeer {
-		cause = cmp.Or(CauseOf(end), store.CauseHangup)
-	} else if p.seat.Conference().Policy().TwoParty { // the caller's own call may go on
-		cause = store.CauseNodeFailure
+	lost := store.CauseLost
+	if p.seat.Conference().Policy().TwoParty { // the caller's own call may go on
+		lost = store.CauseNodeFailure
 	}
+	// A BYE without a cause is no hang-up: the ingress's SIP stack sends one if our answer comes after its timeout.
+	cause := cmp.Or(CauseOf(end), lost)
 	p.Step("bye", end.By.String(), strings.TrimSpace(string(end.Cause)+" "+end.Reason))
 	p.Row.Cause, p.over = cause, true
 	p.seat.PassOn(PartingOf(end))

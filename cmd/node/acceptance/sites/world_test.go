@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
@@ -144,6 +145,9 @@ func judge(t *testing.T, l *lab.Lab) {
 		}
 		if !t.Failed() {
 			continue
+		}
+		if err := os.WriteFile(filepath.Join(t.ArtifactDir(), n.Name+".log"), text, 0o644); err != nil { // kept with -artifacts
+			t.Error(err)
 		}
 		var wrong []string
 		for line := range strings.Lines(string(text)) {
