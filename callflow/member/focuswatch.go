@@ -56,6 +56,7 @@ func (l *focusLeg) watchFocus(silence, unheard time.Duration) {
 		c.Log().Warn("the conference's node is lost",
 			"node", l.node.Node, "at", l.node.Site, "silence", silence, "deaf", oneWay, "behind", lagging)
 		l.member.route.journey.Lost(l.node, c.Now())
+		l.member.route.journey.Heard(c.Now().Add(-max(silence, unheard)))
 	}
 }
 

@@ -135,7 +135,7 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 	case err == nil:
 		j.where = around
 		return Step{Kind: Enter, Where: around}
-	case unheard && now.Sub(j.setback.first) > returnTime:
+	case unheard && min(now.Sub(j.setback.first), now.Sub(j.setback.heard)) > returnTime:
 		return j.Failed(now, Final, fmt.Errorf("%w: %w", errNoAudio, err))
 	case unheard:
 		j.around = true

@@ -178,3 +178,19 @@ func TestReturnsInARow(t *testing.T) {
 	j.setback.doubt(near, now)
 	lost(near, time.Second, maxReturns+2)
 }
+
+func TestInterruptionsAddUpOnlyWithoutAudio(t *testing.T) {
+	for audio, want := range map[time.Duration]Kind{0: Refuse, 2 * time.Second: Ask} {
+		j := begin(t, true)
+		for range 10 {
+			j.journey.Returned(far, j.now)
+			j.journey.Lost(far, j.now.Add(4*time.Second))
+			j.journey.Heard(j.now.Add(audio))
+			j.now = j.now.Add(12 * time.Second)
+		}
+		j.journey.Begin(j.now, true)
+		j.located(far).want(Around, far)
+		j.step = j.journey.Found(j.now, sites.Assignment{}, errProblem)
+		j.want(want, far)
+	}
+}

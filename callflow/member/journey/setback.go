@@ -13,6 +13,8 @@ const (
 	maxReturns = 2
 	// steadyTime is how long the node's RTP must arrive to be trusted as before.
 	steadyTime = 10 * time.Second
+	// provenTime is how long audio must pass after a return to count, because a new link looks good at first.
+	provenTime = time.Second
 )
 
 // setback is from which node a caller was moved last, and how often in a row.
@@ -20,6 +22,7 @@ type setback struct {
 	from  store.Place // zero: none
 	times int
 	first time.Time
+	heard time.Time // when audio last passed after a return, or zero
 	back  time.Time // when the caller went back to it; zero: not yet
 }
 
@@ -30,6 +33,13 @@ func (j *Journey) Lost(node store.Place, now time.Time) {
 		*s = setback{from: node, first: now}
 	}
 	s.times++
+}
+
+// Heard notes until when audio passed before a loss. So the interruptions of a link that flaps do not add up to returnTime.
+func (j *Journey) Heard(until time.Time) {
+	if back := j.setback.back; !back.IsZero() && until.Sub(back) >= provenTime {
+		j.setback.heard = until
+	}
 }
 
 // Returned notes where the caller goes on.
