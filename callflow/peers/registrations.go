@@ -139,9 +139,9 @@ func (r Registrars) Elsewhere(ctx context.Context, users []string) (all []regist
 	return all
 }
 
-// lookUp tries up to two nodes of a site, because the first may have just died.
+// lookUp tries twice, because the first node may have just died, or a firewall have forgotten the connection to the only one.
 func (r Registrars) lookUp(ctx context.Context, nodes []certs.Identity, users []string) (_ []registrar.Binding, ok bool) {
-	for _, node := range nodes[:min(len(nodes), 2)] {
+	for _, node := range []certs.Identity{nodes[0], nodes[len(nodes)-1]} {
 		attempt, cancel := context.WithTimeout(ctx, lookupTimeout)
 		bindings, err := rpc.Call[[]string, []registrar.Binding](attempt, r.Client, node, methodBindings, users)
 		cancel()
