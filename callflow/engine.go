@@ -46,6 +46,7 @@ type Engine struct {
 	Transfers *transfer.Service
 	Registrar *registrar.Service
 	Limits    *concurrency.Counter
+	Sockets   browser.Sockets
 	// TURN is as in Config.
 	TURN *turn.Servers
 
@@ -118,7 +119,7 @@ func New(c Config) *Engine {
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 	})
-	e.restorers = []restorer{e.Members, e.Registrar, e.browsers, e.hairpins, e.Transfers, e.Limits, e.video}
+	e.restorers = []restorer{e.Members, e.Registrar, e.browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video}
 	return e
 }
 

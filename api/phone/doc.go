@@ -10,7 +10,7 @@
 //	web/phone.js                registration, and one call at a time
 //	web/call.js                 a call, by JsSIP
 //	web/client.js               SIP requests outside calls, and subscriptions, which this bundle of JsSIP lacks
-//	web/connection.js           the WebSocket that they share, and reconnecting
+//	web/connection.js           the WebSocket that they share, and reconnecting, also to a standby site
 //
 // Names and notes of other users are only ever inserted as text, never as markup.
 package phone

@@ -49,6 +49,7 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 	if err := s.config.Limits.Admit(ctx, c, limitsOf(record, in.Source().Addr())...); err != nil {
 		return refusedUnavailable.addTo(&call.Rejection{Status: 486, Cause: store.CauseLimit, Step: "link", Detail: err.Error()})
 	}
+	attachVisitor(c)
 	c.Step("link", call.OK, "to "+link.To)
 	return nil
 }

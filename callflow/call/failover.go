@@ -67,7 +67,7 @@ type NodeRun struct {
 type Failover struct {
 	// Recovery replaces the re-INVITE if it is set.
 	Recovery Recovery
-	// Phone is set if the endpoint is a registered phone.
+	// Phone is set if the endpoint is a registered phone, or the page of a call link.
 	Phone Phone
 	// Superseded is set as soon as another node is known to own the call.
 	Superseded Latch

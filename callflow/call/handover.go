@@ -244,7 +244,10 @@ func (h *handover) leavesSite() bool {
 func (h *handover) evacuate() bool {
 	c, f := h.call, &h.call.Failover
 	within, err := offerTimeout, custody.ErrNotReached
-	if f.Recovery != nil {
+	if h.reconnects() || h.unreached {
+		h.disconnect()
+	}
+	if f.Recovery != nil || !h.closed.IsZero() {
 		within = reconnectTime
 	}
 	if f.Recovery == nil || !h.unreached && c.Emit(Migrating{}) {

@@ -25,6 +25,9 @@ type StrayRequest struct {
 	RemoteTag string `json:"RemoteTag"`
 	Reason    string `json:"Reason,omitempty"`
 	Encrypted bool   `json:"Encrypted,omitempty"`
+	// Socket is set if it has come by a WebSocket. Config.Elsewhere adds the Node that has that.
+	Socket Flow   `json:"Socket,omitzero"`
+	Node   string `json:"Node,omitempty"`
 }
 
 // Strays handles requests for dialogs that are not here. A proxy may send them to any node of the site, and a service address moves
@@ -73,6 +76,9 @@ func (s *Strays) isElsewhere(ctx context.Context, t *serverTx) bool {
 	r := StrayRequest{
 		Method: t.method, CallID: t.callID, LocalTag: t.to.param("tag"), RemoteTag: t.from.param("tag"),
 		Reason: reasonOf(t.message), Encrypted: nameOf(t.flow).Encrypted(),
+	}
+	if flow := nameOf(t.flow); flow.WebSocket() {
+		r.Socket = flow
 	}
 	for !e.config.Elsewhere(ctx, r) {
 		if t.method != "INVITE" && t.method != "UPDATE" || e.dialogs.find(r.CallID, r.LocalTag) != nil {

@@ -58,7 +58,11 @@ func (o *Operator) arguments(p Plan, n Node) []string {
 		args = append(args, "--service-address", n.ServiceAddress.String())
 	}
 	if next := p.after(n.Site); o.standby && next.Name != n.Site {
-		args = append(args, "--standby-site", next.Name, "--standby-url", "http://"+next.Nodes[0].At(HTTPPort).String())
+		var urls []string
+		for other := next; other.Name != n.Site; other = p.after(other.Name) {
+			urls = append(urls, "http://"+other.Nodes[0].At(HTTPPort).String())
+		}
+		args = append(args, "--standby-site", next.Name, "--standby-url", strings.Join(urls, ","))
 	}
 	return args
 }

@@ -3,7 +3,8 @@ import { JsSIP, domain, uriOf } from './jssip.js';
 /** @import { Connection } from './connection.js' */
 
 const audioTimeout = 15000; // ms from the answer to a media path
-const recoveryTimeout = 40000; // a site holds a call for 30 s after it has lost the node
+const recoveryTimeout = 45000; // a takeover tries for 40 s
+const searchInterval = 500;
 
 /** @type {Record<number, string>} */
 const refusals = {
@@ -94,6 +95,7 @@ export class Call extends EventTarget {
   #connection;
   #iceServers;
   #timer = 0;
+  #searchTimer = 0;
 
   /**
    * @param {Connection} connection
@@ -194,6 +196,8 @@ export class Call extends EventTarget {
   /** @param {any} session */
   #follow(session) {
     this.#session = session;
+    this.#connection.settle();
+    session.on('reinvite', () => this.#found());
     // The node learns our address from the connectivity checks, so no candidate is worth waiting for.
     session.on('icecandidate', (/** @type {any} */ e) => e.ready());
     session.on('progress', (/** @type {any} */ e) => e.originator === 'remote' && this.#update({ state: 'alerting' }));
@@ -250,12 +254,29 @@ export class Call extends EventTarget {
     this.#timer = setTimeout(() => this.#end({ problem }), timeout);
   }
 
-  /** Any request moves the dialog to the new WebSocket. A node that does not have the call yet refuses it, which does no harm. */
-  #reconnected = () => {
-    if (this.state !== 'active') return;
-    const onSuccessResponse = () => this.interrupted && this.#session.renegotiate({ rtcOfferConstraints: { iceRestart: true } });
+  #reconnected = () => this.#search(performance.now() + recoveryTimeout);
+
+  /**
+   * #search moves the dialog to the new WebSocket, as any request does. A node without the call refuses it, and tells the node that
+   * takes the call over where we are.
+   * @param {number} deadline
+   */
+  #search(deadline) {
+    clearTimeout(this.#searchTimer);
+    if (this.state !== 'active' || !this.#connection.isOpen || performance.now() > deadline) return;
+    const onSuccessResponse = () => {
+      if (this.interrupted && this.#searchTimer) this.#session.renegotiate({ rtcOfferConstraints: { iceRestart: true } });
+      this.#found();
+    };
     this.#session.sendRequest('OPTIONS', { eventHandlers: { onSuccessResponse } });
-  };
+    this.#searchTimer = setTimeout(() => this.#search(deadline), searchInterval);
+  }
+
+  #found() {
+    clearTimeout(this.#searchTimer);
+    this.#searchTimer = 0;
+    this.#connection.settle();
+  }
 
   /** The transaction of an unanswered call is lost with its WebSocket. */
   #disconnected = () => {

@@ -107,6 +107,7 @@ export class Phone extends EventTarget {
     if (response.status === 401 || response.status === 403) return this.close(explain(response));
     if (response.status >= 300) return this.#connection.reconnect();
     this.#connection.confirm();
+    if (!this.inCall) this.#connection.settle();
     this.#agent ??= this.#createAgent();
     this.#timer = setTimeout(() => this.#register(), refreshInterval);
     this.#enter('online');

@@ -95,13 +95,26 @@ func New(c Config) (*System, error) {
 	}
 	keeping.Hook = s.hook
 	s.keeper = c.Cluster.KeepAddresses(keeping)
-	s.Elsewhere = c.Cluster.ShareDialogs(func(r signaling.StrayRequest) bool { return c.Endpoint().Strays.Serve(r) })
+	s.shareDialogs()
 	c.Calls.Replication.Scout = c.Cluster.Scout(func(ctx context.Context, hop signaling.NextHop) error {
 		return c.Endpoint().ProbeVia(ctx, signaling.DialRequest{Target: hop.Target, TLSName: hop.TLSName})
 	}).Find
 	s.witnesses, c.Calls.Replication.Heartbeat = c.Cluster.Witnesses(), s.lastHeartbeat
 	s.reportLosses = c.Cluster.ShareLosses(c.Calls.Outcomes.LostInStop)
 	return s, s.openStandby()
+}
+
+func (s *System) shareDialogs() {
+	c := &s.config
+	passOn := c.Cluster.ShareDialogs(func(r signaling.StrayRequest) bool {
+		c.Engine.Sockets.Note(r)
+		return c.Endpoint().Strays.Serve(r)
+	})
+	s.Elsewhere = func(ctx context.Context, r signaling.StrayRequest) bool {
+		r.Node = c.Calls.Place.Node
+		c.Engine.Sockets.Note(r)
+		return passOn(ctx, r)
+	}
 }
 
 // lastHeartbeat asks the other nodes, then this node's disk, and then the database. It returns the zero time if none knows.

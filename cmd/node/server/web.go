@@ -51,7 +51,7 @@ func (n *Node) routes(connections *httpserver.Connections, relays *localrelay.Se
 	local := replica.NewReader(n.store, n.replica, n.breaker).Preferring(func() bool { return true })
 	mux.Handle(prejoin.Pattern, prejoin.Handler{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.country, Clock: n.clock,
 		Logger: n.logger.Named("prejoin")})
-	mux.Handle("GET "+phone.Prefix, phone.Handler())
+	mux.Handle("GET "+phone.Prefix, phone.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.monitoring == nil {
 		n.monitor(mux)

@@ -204,7 +204,7 @@ func keys() []key {
 			"this site is lost or drains; the same at all nodes of a site. Empty: none",
 			func(c *server.Config) *string { return &c.Failover.Standby }),
 		text(sectionCluster, "standby-url", "`URL` at which browsers reach the standby site, such as https://b.meet.example.com; several are "+
-			"separated by commas. Empty: meeting pages reconnect only to their own address",
+			"separated by commas. Empty: pages reconnect only to their own address",
 			func(c *server.Config) *string { return &c.Failover.StandbyURLs }),
 		{section: sectionCluster, name: "standby-addresses", add: func(f *pflag.FlagSet, c *server.Config, _ *Log) {
 			f.BoolVar(&c.Failover.StandbyAddresses, "standby-addresses", c.Failover.StandbyAddresses, "the standby site also takes over "+
