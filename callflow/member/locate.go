@@ -2,8 +2,11 @@ package member
 
 import (
 	"context"
+	"slices"
+	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -14,6 +17,10 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
 	locator := m.service.config.Locator
+	if where := r.quorumless; where.Alone {
+		r.quorumless = sites.Assignment{}
+		return where, nil
+	}
 	// The local focus has seen the repair, and this node may be a moment behind. Or the call has come from a site in its hold-down.
 	if m.call.Now().Sub(r.mergeBegan) < mergeTime || r.seeksMain && !m.HasJoined() {
 		if where, err := locator.Main(ctx, *m.room, over); err == nil {
@@ -32,7 +39,10 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	default:
 		where, err = locator.Follow(ctx, *m.room, r.where, over)
 	}
-	if r.where.Kind == store.KindMain && where.Kind == store.KindLocal && r.displaced.IsZero() {
+	leavesMain := r.where.Kind == store.KindMain && r.displaced.IsZero()
+	// The callers of a standby site's local conference scatter when that site is lost too. Only a merge brings them together again.
+	scatters := r.where.Kind == store.KindLocal && !r.displaced.IsZero() && where.Focus.Site != r.where.Focus.Site
+	if where.Kind == store.KindLocal && (leavesMain || scatters) {
 		r.displaced = m.call.Now().Add(-r.journey.Took(m.call.Now()))
 	}
 	return where, err
@@ -42,6 +52,27 @@ func (r *router) locateMain(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
 	return r.member.service.config.Locator.Main(ctx, *r.member.room, over)
+}
+
+// findQuorumless returns the bridge that a node of a site has opened while that had no quorum, or the zero value. The Raft group does
+// not know of it.
+func (s *Service) findQuorumless(room store.RoomID, site string) (where sites.Assignment) {
+	ctx, cancel := context.WithTimeout(context.Background(), searchInterval)
+	defer cancel()
+	var asking sync.WaitGroup
+	var first sync.Once
+	for _, node := range slices.DeleteFunc(s.config.Focus.Nodes(), func(node store.Place) bool { return node.Site != site }) {
+		asking.Go(func() {
+			for _, c := range s.config.Focus.Running(ctx, node, conference.Question{Room: room}) {
+				if c.Row.Kind == store.KindLocal {
+					first.Do(func() { where = sites.Assignment{Focus: node, Kind: store.KindLocal, Epoch: c.Row.Epoch, Alone: true} })
+					cancel()
+				}
+			}
+		})
+	}
+	asking.Wait()
+	return where
 }
 
 // lingerTime bounds how long a caller waits for the main conference while the probes still reach its site.

@@ -48,6 +48,8 @@ type router struct {
 	localOnly bool
 	// seeksMain is set for a callee who has not found its caller in a local conference.
 	seeksMain bool
+	// quorumless is the next place to try for one who has not found it in the main conference, or zero.
+	quorumless sites.Assignment
 	// focusStopped is set if the last focus has shut down, so no link that comes back would bring the conference back.
 	focusStopped bool
 	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
@@ -102,6 +104,9 @@ func (r *router) attempt() {
 			failure := failureOf(reached, err)
 			if errors.Is(err, conference.ErrGone) && m.peer.awaitsCaller(m) {
 				failure, r.seeksMain = journey.Passing, step.Where.Kind == store.KindLocal
+				if !r.seeksMain {
+					r.quorumless = m.service.findQuorumless(m.room.ID, step.Where.Focus.Site)
+				}
 			}
 			step = r.journey.Failed(c.Now(), failure, err)
 			r.endVoided(step.Kind == journey.Wait && !c.Leg.HungUp())
