@@ -136,6 +136,8 @@ func (a *Application) Adopt(cp *call.Checkpoint) bool {
 		a.keepAbsentee(saved.Absentee)
 	case saved.Stream == nil:
 		return false
+	case cp.Migration.Stale: // a moderator may have removed the stream since
+		a.node.Replication.Custody.Release(cp.Call.ID)
 	case a.node.Tasks.TryAdd(): // otherwise the next node takes it
 		defer a.node.Tasks.Done()
 		a.node.Tasks.Go("audio stream", a.newFollower(cp.Call.ID, *saved.Stream).adopt)

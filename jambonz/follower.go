@@ -139,7 +139,11 @@ func (f *follower) keep(st roster.Standing) {
 		Role: st.Role, Muted: st.Muted, MutedByModerator: st.MutedByModerator, AllMuted: st.AllMuted, Traits: st.Traits, Consent: st.Consent,
 	}
 	if f.saved.Standing = &own; f.clustered() && f.ctx.Err() == nil {
-		state, _ := call.EncodeCheckpoint(call.Snapshot{Call: store.Call{ID: f.id}}, Saved{Stream: &f.saved}) // it was JSON before
+		s := call.Snapshot{Call: store.Call{ID: f.id}}
+		if standby := f.app.node.Replication.Standby; standby != nil {
+			s.Migration.Standby = standby.Site()
+		}
+		state, _ := call.EncodeCheckpoint(s, Saved{Stream: &f.saved}) // it was JSON before
 		f.app.node.Replication.Custody.Keep(f.id, state)
 	}
 }

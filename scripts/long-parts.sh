@@ -18,7 +18,8 @@ calls-2     ^cmd/node/acceptance$           ^Test[E-O]
 calls-3     ^cmd/node/acceptance$           .
 survival-1  ^cmd/node/acceptance/sites$     ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
 survival-2  ^cmd/node/acceptance/sites$     ^TestSurvival
-standby     ^cmd/node/acceptance/sites$     ^TestStandby
+standby-1   ^cmd/node/acceptance/sites$     ^TestStandbyOf(Two|Three)Sites
+standby-2   ^cmd/node/acceptance/sites$     ^TestStandby
 database    ^cmd/node/acceptance/sites$     Database|TimeToTheRoom
 partitions  ^cmd/node/acceptance/sites$     Cut|Bridged
 sites       ^cmd/node/acceptance/sites$     .

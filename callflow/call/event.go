@@ -74,6 +74,8 @@ type (
 	Resumed struct{}
 	// Interrupted reports that the call was ringing at a lost node. It cannot continue, and ends here.
 	Interrupted struct{}
+	// EndedAtLostSite reports that the endpoint has hung up before a standby site's takeover. Its own site settles the call.
+	EndedAtLostSite struct{}
 	// CanMove is consumed by a part if the caller would lose nothing by a handover, as in a conference.
 	CanMove struct{}
 	// Migrating is consumed by a Recovery that has told its endpoint to reconnect at the standby site.

@@ -30,6 +30,8 @@ type Migration struct {
 	LastAlive time.Time `json:"LastAlive,omitzero"`
 	// Stale is set if the old site was alive after the checkpoint had been copied.
 	Stale bool `json:"Stale,omitempty"`
+	// PassesFence is set if the old site may have fenced the call, and has then been seen to stop serving SIP.
+	PassesFence bool `json:"PassesFence,omitempty"`
 	// WithAddress is set if the call's service address has followed it.
 	WithAddress bool `json:"WithAddress,omitempty"`
 	// Offered is how long the old site waits for the result. It is 0 unless that site has asked for the move.
@@ -68,6 +70,8 @@ type Adopter interface {
 	Alive(site string) bool
 	// Expects reports whether a site has just fallen silent, so that its calls may be about to come.
 	Expects() bool
+	// AcceptedBy probes a peer, and reports whether it serves this node.
+	AcceptedBy(signaling.NextHop) bool
 	// StandIn returns the site that has taken a site over, or "" if that has been heard since.
 	StandIn(site string) string
 	// FindRoom returns a reachable site that has a conference of the room, or "".
@@ -94,6 +98,9 @@ func outranked(err error) bool {
 func (t *takeover) migrate() (result outcome) {
 	c, f, m := t.call, &t.call.Failover, t.saved.Migration
 	done := c.Node.Replication.Adopter.Attempt(c.Row.ID, m)
+	if m.PassesFence {
+		t.saved.Dialog.LocalCSeq += 2 * signaling.FenceLeap
+	}
 	withdrew, err := t.reachUnless(t.mustWithdraw)
 	// An endpoint that has accepted just as its old site returned is this site's.
 	if err == nil && !f.Superseded.IsSet() && f.custody().Confirm(c.Row.ID) {
@@ -108,11 +115,25 @@ func (t *takeover) migrate() (result outcome) {
 		if !withdrew && !outranked(err) {
 			result = lost
 		}
+		if !withdrew && m.Offered == 0 && hungUp(err) && t.acceptsThisSite() {
+			c.Emit(EndedAtLostSite{})
+		}
 		c.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", err)
 	}
 	f.vanish("its takeover has been left to another node")
 	done(false)
 	return result
+}
+
+// acceptsThisSite tells an endpoint that has hung up from one that answers 481 to any server but its own.
+func (t *takeover) acceptsThisSite() bool {
+	if t.isOwnFlow(t.route()) || t.saved.Migration.WithAddress {
+		return true
+	}
+	d := t.saved.Dialog
+	d.BehindNAT, d.Registered = false, false // it has just answered
+	hop, found := d.NextHop()
+	return found && t.call.Node.Replication.Adopter.AcceptedBy(hop)
 }
 
 func (t *takeover) mustWithdraw() bool {

@@ -37,7 +37,7 @@ type SiteOutcome struct {
 	Pending bool
 }
 
-// siteGuard keeps a call from having an owner at each of two sites. Except for fenced, the call's turn owns it.
+// siteGuard keeps a call from having an owner at each of two sites. Except for the atomic fields, the call's turn owns it.
 type siteGuard struct {
 	call      *Call
 	migration Migration // constant, and without the fields of a takeover
@@ -48,7 +48,8 @@ type siteGuard struct {
 	defended  uint64    // the last SiteOutcome.Lapse in which a fence was sent
 	arrivedAt time.Time // when the call came from another site; zero once it is fenced against that
 
-	fenced atomic.Uint64 // the last SiteOutcome.Lapse in which the standby site cannot take the call
+	// These are the last SiteOutcome.Lapse in which the endpoint has accepted a fence, and in which the call began without a copy.
+	fenced, uncopied atomic.Uint64
 }
 
 // MigratedFrom returns the site from which the call has come, or "".
@@ -73,7 +74,7 @@ func (g *siteGuard) arrived(s *Snapshot) {
 	for i := range s.Extras {
 		s.Extras[i].Participant.IngressTerm += termLeap
 	}
-	g.fenced.Store(g.outcome().Lapse)
+	g.uncopied.Store(g.outcome().Lapse)
 	if s.Migration.Offered == 0 {
 		g.arrivedAt = g.call.Now()
 	}
@@ -87,9 +88,9 @@ func (g *siteGuard) saving(s *Snapshot, isNew bool) {
 	}
 	lapse := g.outcome().Lapse
 	if isNew {
-		g.fenced.Store(lapse)
+		g.uncopied.Store(lapse)
 	}
-	g.withheld = lapse != 0 && (lapse == g.defended || lapse == g.fenced.Load())
+	g.withheld = lapse != 0 && (lapse == g.defended || lapse == g.uncopied.Load())
 	if !g.withheld {
 		s.Migration.Standby = g.standby().Site()
 	}
@@ -101,8 +102,11 @@ func (g *siteGuard) saving(s *Snapshot, isNew bool) {
 // doubtful reports whether the call may be the standby site's. Any goroutine may call it.
 func (g *siteGuard) doubtful() bool {
 	f, there := &g.call.Failover, g.outcome()
-	if there.Moved || there.Lapse == 0 || there.Early || there.Lapse == g.fenced.Load() || !f.answered.Load() {
+	if there.Moved || there.Lapse == 0 || there.Early || there.Lapse == g.uncopied.Load() || !f.answered.Load() {
 		return there.Moved
+	}
+	if there.Lapse == g.fenced.Load() { // the endpoint may ignore the CSeq, or the standby site have passed it
+		return g.call.Leg.HasStopped()
 	}
 	quiet, _ := g.call.Leg.Quiet()
 	return quiet > freshTime || !f.reclaimable.Load()
@@ -128,7 +132,8 @@ func (g *siteGuard) tick(now time.Time) {
 	case there.Lapse == 0 && there.Attempt > g.attempt:
 		g.attempt = there.Attempt
 		f.reclaimed()
-	case there.Lapse != 0 && there.Lapse != g.fenced.Load():
+	case there.Lapse == 0 || there.Lapse == g.uncopied.Load():
+	case there.Lapse != g.fenced.Load() || c.Leg.HasStopped():
 		g.defend(there)
 	}
 }

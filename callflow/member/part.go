@@ -27,6 +27,8 @@ type Saved struct {
 	OutageAfter time.Duration `json:"OutageAfter,omitempty"`
 	// PeerSilentAfter is the same for a silence of the other party's endpoint.
 	PeerSilentAfter time.Duration `json:"PeerSilentAfter,omitempty"`
+	// DisplacedAfter is how long after the answer a partition took the caller out of the main conference, or 0.
+	DisplacedAfter time.Duration `json:"DisplacedAfter,omitempty"`
 	// Shown is call.Party.Shown, and Redial the bridge's transfer while its target rings.
 	Shown  string              `json:"Shown,omitempty"`
 	Redial *conference.Attempt `json:"Redial,omitempty"`
@@ -57,17 +59,28 @@ func (m part) Save() any {
 	if payer := m.call.Payer.Account; m.Policy().SeparateStays && payer != m.room.AccountID {
 		s.CallAccount = payer
 	}
+	if !m.route.displaced.IsZero() {
+		s.DisplacedAfter = m.route.displaced.Sub(m.call.AnsweredAt())
+	}
 	m.savedMuted = s.Standing.Muted
 	return s
 }
 
-// BridgeOf returns the room of a checkpoint whose call is one of a bridge's two, or "". It does not read compressed checkpoints.
-func BridgeOf(checkpoint []byte) store.RoomID {
+// RoomOf returns the room of a checkpoint's call, or the zero value. It does not read compressed checkpoints.
+func RoomOf(checkpoint []byte) store.Room {
 	var saved struct{ Found store.CodeMatch } // as in Saved
-	if json.Unmarshal(checkpoint, &saved) != nil || !conference.PolicyOf(saved.Found.Room).TwoParty {
-		return ""
+	if json.Unmarshal(checkpoint, &saved) != nil {
+		return store.Room{}
 	}
-	return saved.Found.Room.ID
+	return saved.Found.Room
+}
+
+// BridgeOf is RoomOf for a call that is one of a bridge's two. For any other it returns "".
+func BridgeOf(checkpoint []byte) store.RoomID {
+	if room := RoomOf(checkpoint); conference.PolicyOf(room).TwoParty {
+		return room.ID
+	}
+	return ""
 }
 
 // Restore gives a call that fails over its member. A caller who was in a conference rejoins it as the same participant.
@@ -87,6 +100,9 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		m.route.participant = cp.Stay.Participant.ID
 		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {
 			m.outage.begin(c.AnsweredAt().Add(saved.OutageAfter))
+		}
+		if saved.DisplacedAfter > 0 {
+			m.route.displaced = c.AnsweredAt().Add(saved.DisplacedAfter)
 		}
 		if saved.PeerSilentAfter > 0 {
 			m.outage.peerSilent = c.AnsweredAt().Add(saved.PeerSilentAfter)
@@ -162,6 +178,11 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		return m.peer.ringing
 	case call.Completed:
 		m.outage.left(m.call.Row.Cause)
+	case call.EndedAtLostSite:
+		if m.route.hasPeer() && homeIsLost(m.Member) {
+			rehome(m.Member, m.call.Node.Place.Site)
+		}
+		m.outage.left(store.CauseHangup)
 	case call.Settling:
 		if m.service.removeStay(m.Member); e.Quality != nil {
 			*e.Quality = m.stats.addTo(*e.Quality)

@@ -2,6 +2,7 @@ package standby
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -38,6 +40,15 @@ func newAdopter(c *Config) *Adopter {
 // Expects reports whether a site has just stopped polling this node.
 func (a *Adopter) Expects() bool {
 	return a.anySilent(suspicionTime, timing(a.config.SiteTimeout).takeover()+aliveTime)
+}
+
+// AcceptedBy probes a peer. Some proxies answer all OPTIONS with 404 or 405.
+func (a *Adopter) AcceptedBy(hop signaling.NextHop) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), suspicionTime)
+	defer cancel()
+	err := a.config.Probe(ctx, hop)
+	refused, is := errors.AsType[*signaling.StatusError](err)
+	return err == nil || is && (refused.Status == 404 || refused.Status == 405)
 }
 
 // Attempt records the result of a takeover for the call's old site, and the move before it for the earlier ones.

@@ -64,3 +64,15 @@ func TestFencesComeBeforeATakeover(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyASiteThatStopsServingLosesItsFences(t *testing.T) {
+	for servesUntil, want := range map[float64]bool{0: false, 1.5: false, 4: true, 20: true} {
+		var d detector
+		for now := 1.0; now < 30; now += 0.5 {
+			d.lost(evidence{began: at(now), ended: at(now + 0.1), alive: at(min(now, 20)), serving: now < servesUntil}, usual)
+		}
+		if m := d.migration("a", t0, usual); m.PassesFence != want || !m.Stale {
+			t.Errorf("SIP answers until %v: %+v", servesUntil, m)
+		}
+	}
+}

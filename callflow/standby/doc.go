@@ -16,7 +16,8 @@
 //
 //  1. A node that has lost contact with the standby site fences its calls by a re-INVITE whose CSeq leaps ahead. That happens
 //     before the standby site may begin (see timing), so a site that still reaches its callers keeps them.
-//  2. The standby site's re-INVITE has a smaller leap. If it fails, that site does nothing more to the call.
+//  2. The standby site's re-INVITE has a smaller leap. If it fails, that site does nothing more to the call. But it passes the
+//     fence of a site whose SIP address has answered during the partition, and then no more.
 //  3. If it succeeds, a second one leaps past every CSeq that the old site may use.
 //
 // Until contact is back, the old site sends no BYE to an endpoint that may have moved, and its usage records for those are provisional.

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -39,18 +40,40 @@ type adoptee struct {
 	Address netip.Addr `json:"Address,omitzero"`
 }
 
-// connected partitions calls into those of each group. It leaves out hairpins that are no part of a two-party call: they connect
-// rooms, which go on at their own site if that lives.
-func connected(calls []*call.Checkpoint) (all [][]*call.Checkpoint) {
-	bridges, links, linked := map[*call.Checkpoint]bool{}, map[*call.Checkpoint][]string{}, map[string][]*call.Checkpoint{}
+// maxDeciders is how many of a room's callers are in the group of its hairpins. A group must fit into one request.
+const maxDeciders = 8
+
+// linksOf returns the hairpin and the room by which each call belongs to a group.
+func linksOf(calls []*call.Checkpoint) map[*call.Checkpoint][]string {
+	links, rooms, vacancies := map[*call.Checkpoint][]string{}, map[*call.Checkpoint]string{}, map[string]int{}
 	for _, cp := range calls {
 		var pin hairpin.Saved
 		if cp.Decode(&pin) == nil && pin.Hairpin != "" {
 			links[cp] = append(links[cp], string(min(pin.Hairpin, cp.Call.ID)))
 		}
-		if room := member.BridgeOf(cp.JSON()); room != "" {
-			bridges[cp], links[cp] = true, append(links[cp], string(room))
+		switch room := member.RoomOf(cp.JSON()); {
+		case room.ID == "":
+		case isHairpin(cp) || conference.PolicyOf(room).TwoParty:
+			links[cp], vacancies[string(room.ID)] = append(links[cp], string(room.ID)), maxDeciders
+		default:
+			rooms[cp] = string(room.ID)
 		}
+	}
+	for _, behindNAT := range []bool{false, true} { // the reachable ones first
+		for cp, room := range rooms {
+			if cp.Dialog.BehindNAT == behindNAT && vacancies[room] > 0 {
+				vacancies[room]--
+				links[cp] = append(links[cp], room)
+			}
+		}
+	}
+	return links
+}
+
+// connected partitions calls into those of each group.
+func connected(calls []*call.Checkpoint) (all [][]*call.Checkpoint) {
+	links, linked := linksOf(calls), map[string][]*call.Checkpoint{}
+	for _, cp := range calls {
 		for _, link := range links[cp] {
 			linked[link] = append(linked[link], cp)
 		}
@@ -63,10 +86,11 @@ func connected(calls []*call.Checkpoint) (all [][]*call.Checkpoint) {
 				seen[cp], members = true, append(members, cp)
 				for _, link := range links[cp] {
 					queue = append(queue, linked[link]...)
+					delete(linked, link)
 				}
 			}
 		}
-		if slices.ContainsFunc(members, func(cp *call.Checkpoint) bool { return bridges[cp] || !isHairpin(cp) }) {
+		if len(members) > 0 {
 			all = append(all, members)
 		}
 	}

@@ -106,7 +106,7 @@ func (r *receiver) watch(ctx context.Context, held *replica) {
 			return
 		}
 		if d.lost(e, t) && ctx.Err() == nil && r.supported() {
-			r.takeOver(ctx, held, d.alive)
+			r.takeOver(ctx, held, d.migration(held.site, state.complete, t))
 			return
 		}
 		wait = pollInterval - e.ended.Sub(e.began)
@@ -117,10 +117,9 @@ func (r *receiver) watch(ctx context.Context, held *replica) {
 }
 
 // takeOver divides a lost site's calls and addresses among the nodes of this one.
-func (r *receiver) takeOver(ctx context.Context, held *replica, alive time.Time) {
+func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration) {
 	state, calls := held.state(), held.checkpoints()
-	m := call.Migration{From: held.site, LastAlive: alive, Stale: alive.Sub(state.complete) > freshTime}
-	r.Logger.Warn("taking over a lost site", "lost", held.site, "calls", len(calls), "silence", r.Clock.Since(alive), "stale", m.Stale)
+	r.Logger.Warn("taking over a lost site", "lost", held.site, "calls", len(calls), "silence", r.Clock.Since(m.LastAlive), "stale", m.Stale)
 	takers := r.FailoverTargets()
 	if len(takers) == 0 {
 		r.Logger.Error("no node of this site takes calls: give one the role all or edge", "lost", held.site)

@@ -99,7 +99,9 @@ func TestCallsThatBelongTogetherGoToOneNode(t *testing.T) {
 		checkpointOf(t, "caller", "one", ""), checkpointOf(t, "out", "one", "in"),
 		checkpointOf(t, "in", "two", "out"), checkpointOf(t, "callee", "two", ""),
 		checkpointOf(t, "from a room", "", "to a room"), checkpointOf(t, "to a room", "", "from a room"),
-		checkpointOf(t, "guest", "", ""), checkpointOf(t, "other guest", "", ""),
+	}
+	for i := range maxDeciders + 1 {
+		calls = append(calls, checkpointOf(t, store.CallID(fmt.Sprint("guest ", i)), "", ""))
 	}
 	calls[3].ServiceAddress = address
 	addresses := map[string][]serviceaddress.Address{"a-1": {{Addr: address.Next()}}, "a-2": {{Addr: address}}}
@@ -116,7 +118,7 @@ func TestCallsThatBelongTogetherGoToOneNode(t *testing.T) {
 		}
 	}
 	slices.Sort(got)
-	if !slices.Equal(got, []string{"b-1 1+0", "b-2 1+0", "b-2 2+2"}) {
+	if !slices.Equal(got, []string{"b-1 1+0", "b-2 2+2", "b-2 8+2"}) {
 		t.Errorf("endpoints and hairpins of the groups: %q", got)
 	}
 }

@@ -94,6 +94,9 @@ func (q *inquiry) askNode(ctx context.Context, m gossip.Member) {
 func (q *inquiry) askSIP(ctx context.Context, address string) {
 	if responded(q.Probe(ctx, signaling.NextHop{Target: "sip:" + address + ";transport=udp"})) {
 		q.heard(q.Clock.Now())
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		q.serving = true
 	}
 }
 

@@ -66,10 +66,14 @@ func Random(seed uint64, size Size) scenario.Scenario {
 // addCluster gives half of the seeds service addresses.
 func (w *walker) addCluster(s *scenario.Scenario, size Size) {
 	var red, blue []scenario.Party
+	var from scenario.Access
+	if size.StandbySites { // a caller in one site's network would need the link to the site that has taken its call
+		from.From = scenario.Public
+	}
 	for i, n := range size.Nodes {
 		site := scenario.Site{Name: string(rune('a' + i)), Nodes: n}
-		s.Sites, blue = append(s.Sites, site), append(blue, scenario.Party{Count: 1, Role: history.Speaker, Site: site.Name})
-		red = append(red, scenario.Party{Count: max(1, 2-i/2), Role: history.Speaker, Site: site.Name})
+		s.Sites, blue = append(s.Sites, site), append(blue, scenario.Party{Count: 1, Role: history.Speaker, Site: site.Name, Access: from})
+		red = append(red, scenario.Party{Count: max(1, 2-i/2), Role: history.Speaker, Site: site.Name, Access: from})
 	}
 	if s.ServiceAddresses = w.random.IntN(2) == 0; size.ServiceAddresses != nil {
 		s.ServiceAddresses = *size.ServiceAddresses

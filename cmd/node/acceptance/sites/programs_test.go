@@ -3,17 +3,24 @@ package sites
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -43,6 +50,40 @@ func (w *world) events(at string) (next func() string) {
 	}
 	next() // it is ready
 	return next
+}
+
+// stream has a node send a conference's audio to a server at a site. It counts the connections that have brought some.
+func (w *world) stream(by, conference, to string) *atomic.Int32 {
+	w.Helper()
+	access, err := w.Access(w.ctx, to, endpoint.UDP)
+	w.must(err)
+	listener, err := access.Namespace.ListenTCP(netip.AddrPortFrom(access.Address, 0))
+	w.must(err)
+	var count atomic.Int32
+	server := httptest.Server{Listener: listener, Config: &http.Server{Handler: http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		conn, err := socket.Accept(rw, r, 1<<20)
+		if err != nil {
+			return
+		}
+		context.AfterFunc(w.ctx, conn.Close)
+		audio := sync.OnceFunc(func() { count.Add(1) })
+		for _, text, err := conn.Read(); err == nil; _, text, err = conn.Read() {
+			if !text {
+				audio()
+			}
+		}
+	})}}
+	server.Start()
+	w.Cleanup(server.Close)
+	body := strings.NewReader(fmt.Sprintf(`{"url": "ws://%s/"}`, listener.Addr()))
+	r, err := http.NewRequestWithContext(w.ctx, http.MethodPost, w.process(by).URL()+"/api/v1/conferences/"+conference+"/streams", body)
+	w.must(err)
+	r.Header = http.Header{"Authorization": {"Bearer " + w.operator.Token()}, "Content-Type": {"application/json"}}
+	res, err := w.process(by).Client().Do(r)
+	w.must(err)
+	w.must(res.Body.Close())
+	w.until("the stream has audio after the response "+res.Status, func() bool { return count.Load() == 1 })
+	return &count
 }
 
 // A site is cut off from the other one and from the database. A caller there waits in a queue, an agent takes it, a command mutes it,

@@ -2,16 +2,19 @@ package sites
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/caller"
@@ -55,6 +58,16 @@ func (w *world) killSite(site string) {
 	}
 }
 
+func (w *world) freezeSite(site string) {
+	for _, n := range w.nodesOf(site) {
+		w.must(w.process(n).Pause())
+	}
+	w.pass(20 * time.Second)
+	for _, n := range w.nodesOf(site) {
+		w.must(w.process(n).Resume())
+	}
+}
+
 func (w *world) restartSite(site string) {
 	w.Helper()
 	for _, n := range w.nodesOf(site) {
@@ -63,10 +76,12 @@ func (w *world) restartSite(site string) {
 	w.must(w.WaitReady(w.ctx))
 }
 
-// sumAt adds up a metric of a site's nodes.
+// sumAt adds up a metric of a site's running nodes.
 func (w *world) sumAt(site, metric string) (sum int) {
 	for _, n := range w.nodesOf(site) {
-		sum += int(w.metrics(n)["conclave_"+metric])
+		if w.process(n).Running() {
+			sum += int(w.metrics(n)["conclave_"+metric])
+		}
 	}
 	return sum
 }
@@ -95,7 +110,7 @@ func (w *world) cutOff(d time.Duration, bothWays bool, from ...string) {
 
 // keepsCalls is an outage after which no call must have moved.
 func keepsCalls(name string, cause func(*trial)) outage {
-	return outage{name: name, cause: func(t *trial) {
+	return outage{name: name, keepsCalls: true, cause: func(t *trial) {
 		const moved = "failover_calls_moved_total"
 		before := t.sumAt("alpha", moved) + t.sumAt("beta", moved)
 		cause(t)
@@ -123,15 +138,7 @@ func siteOutages(others ...string) []outage {
 	return []outage{
 		keepsCalls("cut-from-sites", func(t *trial) { t.cutOff(lasts, true, others...) }),
 		keepsCalls("cut-from-sites-and-database", func(t *trial) { t.cutOff(lasts, true, all...) }),
-		{name: "frozen", cause: func(t *trial) {
-			for _, n := range t.nodesOf("alpha") {
-				t.must(t.process(n).Pause())
-			}
-			t.pass(20 * time.Second)
-			for _, n := range t.nodesOf("alpha") {
-				t.must(t.process(n).Resume())
-			}
-		}},
+		{name: "frozen", cause: func(t *trial) { t.freezeSite("alpha") }},
 		keepsCalls("cut-one-way", func(t *trial) { t.cutOff(lasts, false, all...) }),
 		{name: "cut-from-callers-too", cause: func(t *trial) { t.cutOff(lasts, true, append(all, lab.Public)...) }},
 		keepsCalls("flapping", func(t *trial) {
@@ -193,6 +200,86 @@ func TestStandbyMutesCallersOfAStaleCopy(t *testing.T) {
 	w.heal("alpha", "beta")
 	w.hangUp(ann, ben)
 	w.restartSite("alpha")
+	w.over()
+}
+
+// Alpha fences its calls, because only SIP still passes between the sites. Then it dies.
+func TestStandbyTakesFencedCallsOfASiteThatDies(t *testing.T) {
+	testenv.Long(t)
+	w := newWorldOf(t, node.Several(t), lab.Spec{StandbySites: true}, 1, 1)
+	ann, ben := w.call("alpha-1"), w.call("beta-1")
+	w.hear(ann, ben)
+	w.awaitCopy(1)
+	for _, class := range []string{"rpc", "gossip"} {
+		w.cutOneWay("alpha", "beta", class)
+	}
+	w.until("the call is fenced", func() bool {
+		return slices.ContainsFunc(ann.Timeline().Events, func(e caller.Event) bool { return strings.HasPrefix(e.What, "INVITE from") })
+	})
+	w.pass(time.Second) // for an inquiry
+	w.killSite("alpha")
+	w.until("the call has moved", func() bool { return w.sumAt("beta", "failover_calls_moved_total") == 1 })
+	w.heard([]one{ann}, ben)
+	for _, class := range []string{"rpc", "gossip"} {
+		w.must(w.WAN().Heal(wan.Link{From: "alpha", To: "beta"}, class))
+	}
+	w.hangUp(ann, ben)
+	w.restartSite("alpha")
+	w.over()
+}
+
+func TestStandbyReleasesThePeerOfACallerWhoHasHungUp(t *testing.T) {
+	testenv.Long(t)
+	b := newStandbyBench(t, standbyKinds[:1], lab.Spec{}, nil, 2, 1, 1)
+	tr := &trial{bench: b, began: time.Now()}
+	tr.awaitRest()
+	tr.place(standbyKinds[0])
+	tr.awaitAudio(tr.calls)
+	tr.hangUpAll(tr.calls[:1])
+	tr.awaitCopy(1)
+	tr.killSite("alpha")
+	pair := tr.calls[1]
+	pair.ended = time.Now()
+	tr.abandon(one{Call: pair.near.(testPhone).Call})
+	tr.each(tr.calls[1:], 30*time.Second, func(ctx context.Context, s *subject) error { return s.endFar(ctx) }) // a bridge waits for 45 s
+	tr.took("its other party is released", time.Since(pair.ended))
+	tr.restartSite("alpha")
+	tr.checkBills()
+	b.finish()
+}
+
+// A call from one room to another has no endpoint, and neither has a room's audio stream.
+func TestStandbyTakesLinksBetweenRoomsAndStreams(t *testing.T) {
+	testenv.Long(t)
+	w := newWorldWith(t, node.Several(t), lab.Spec{StandbySites: true}, []string{"--webhook-private"}, 1, 1)
+	script := filepath.Join(t.TempDir(), "meet.yaml")
+	w.must(os.WriteFile(script, []byte("hooks: {/: [{verb: conference, name: meet}]}"), 0o600))
+	w.do("alpha-1", "applications", "add", "Meet", "--account", "lab", "--script", script)
+	w.do("alpha-1", "numbers", "add", "4930100", "--room", "Room "+code)
+	w.do("alpha-1", "numbers", "add", "4930200", "--application", "Meet")
+	phone, err := w.Phone("beta")
+	w.must(err)
+	ann, ben := w.call("alpha-1"), one{tone: int(tone.Caller(1))}
+	ben.Call, err = phone.Call(w.ctx, caller.Dial{To: w.process("alpha-1").At(lab.SIPPort), Number: "4930200", Tone: ben.tone})
+	w.must(err)
+	var calls []v1.LiveCall
+	w.until("the caller has joined", func() bool {
+		w.must(json.Unmarshal([]byte(w.do("alpha-1", "calls", "live", "--number", "alpha-1", "-o", "json")), &calls))
+		return len(calls) == 1 && calls[0].ConferenceID != ""
+	})
+	w.do("alpha-1", "calls", "make", "4930100", "--account", "lab", "--application", "Meet")
+	w.stays += 3
+	w.hear(ann, ben)
+	streams := w.stream("alpha-1", calls[0].ConferenceID, "beta")
+	w.awaitCopy(5)
+	w.killSite("alpha")
+	w.until("all have moved", func() bool { return w.sumAt("beta", "failover_calls_moved_total") == 4 && streams.Load() == 2 })
+	w.hear(ann, ben)
+	w.restartSite("alpha")
+	w.hear(ann, ben)
+	w.hangUp(ann, ben)
+	w.must(json.Unmarshal([]byte(w.do("beta-1", "calls", "live", "--number", "4930100", "-o", "json")), &calls))
+	w.do("beta-1", "calls", "end", calls[0].ID)
 	w.over()
 }
 

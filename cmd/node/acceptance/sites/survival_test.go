@@ -22,6 +22,8 @@ type outage struct {
 	// bye is whether an endpoint that loses its call must get a BYE.
 	bye   bool
 	cause func(*trial)
+	// keepsCalls is set if no call may move.
+	keepsCalls bool
 	// repair follows when the calls have ended.
 	repair func(*trial)
 }
