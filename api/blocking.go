@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -125,9 +126,6 @@ func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, spared 
 		if calls = slices.DeleteFunc(calls, spared); len(calls) == 0 || !clock.Now().Before(end) || ctx.Err() != nil {
 			return &reply[v1.Blocked]{v1.Blocked{LiveCalls: len(calls), Partial: !whole}}
 		}
-		select {
-		case <-clock.After(endingInterval):
-		case <-ctx.Done():
-		}
+		pacing.Sleep(ctx, clock, endingInterval)
 	}
 }

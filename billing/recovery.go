@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -90,7 +91,8 @@ func (r *Recovery) Run(ctx context.Context) error {
 // recoverAll tries until it has succeeded and no call of an earlier run goes on whose stay the
 // store does not know to be elsewhere.
 func (r *Recovery) recoverAll(ctx context.Context) {
-	for wait := recoverFirst; ; wait = min(2*wait, recoverMost) {
+	for n := 1; ; n++ {
+		wait := pacing.Backoff(recoverFirst, recoverMost, n)
 		left, err := Recover(ctx, r.store, r.run.Node, r.run.Incarnation, r.clock.Now().UTC(), r.calls, r.logger)
 		if err == nil {
 			r.finish()
@@ -99,11 +101,7 @@ func (r *Recovery) recoverAll(ctx context.Context) {
 			return
 		}
 		r.logger.Log(severity(err), "recovery of earlier runs is incomplete", "calls_that_go_on", left, "error", err, "again_in", wait)
-		timer := r.clock.NewTimer(wait)
-		select {
-		case <-timer.Chan():
-		case <-ctx.Done():
-			timer.Stop()
+		if !pacing.Sleep(ctx, r.clock, wait) {
 			return
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -297,11 +298,7 @@ func (r *settling) again(a result) {
 // pause is the time before the next attempt after n failures: doubling, and spread so
 // that nodes do not come back all at once.
 func pause(n int) time.Duration {
-	d := pauseFirst
-	for i := 1; i < n && d < pauseMost; i++ {
-		d *= 2
-	}
-	d = min(d, pauseMost)
+	d := pacing.Backoff(pauseFirst, pauseMost, n)
 	return d/2 + rand.N(d/2)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -79,6 +80,6 @@ func weight(b bool) int {
 	return 0
 }
 
-func score(n Node, room store.RoomID) uint64 { return Rendezvous(string(room), n.Node) }
+func score(n Node, room store.RoomID) uint64 { return rendezvous.Score(string(room), n.Node) }
 
 func first(list []Node, n int) []Node { return list[:min(n, len(list))] }

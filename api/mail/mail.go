@@ -18,6 +18,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 	smtp "github.com/wneessen/go-mail"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // ErrNoServer: the configuration names none.
@@ -97,7 +99,7 @@ type letter struct {
 	release    func() // its room in the queue
 	to         string
 	taken, due time.Time
-	pause      time.Duration
+	failures   int
 }
 
 // New makes one. The error says what is wrong with the configuration.
@@ -176,7 +178,7 @@ func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 		if err != nil {
 			return err
 		}
-		letters[i] = &letter{message: composed, sender: sender, to: address, taken: now, due: now, pause: firstPause}
+		letters[i] = &letter{message: composed, sender: sender, to: address, taken: now, due: now}
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -318,8 +320,10 @@ func (m *Mailer) settle(l *letter, err error) {
 		m.logger.Error("e-mail delivery failed permanently", "to", l.to, "customer", l.sender.Customer, "server", m.config.Server, "error",
 			err)
 	default:
-		m.logger.Warn("e-mail delivery failed, will retry", "to", l.to, "server", m.config.Server, "retry_in", l.pause, "error", err)
-		l.due, l.pause = now.Add(l.pause), min(2*l.pause, mostPause)
+		l.failures++
+		pause := pacing.Backoff(firstPause, mostPause, l.failures)
+		m.logger.Warn("e-mail delivery failed, will retry", "to", l.to, "server", m.config.Server, "retry_in", pause, "error", err)
+		l.due = now.Add(pause)
 		return
 	}
 	l.release()

@@ -6,6 +6,7 @@ import (
 
 	"layeh.com/radius/rfc2866"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -120,19 +121,14 @@ func (q *queue) failed(l *lane, now time.Time) (unwanted bool) {
 	if q.taken == l.seen { // nothing says that it is the record
 		if !now.Before(q.notUntil) { // those that were under way together fail together
 			q.failures++
-			q.notUntil = now.Add(doubled(q.failures, pauseMost))
+			q.notUntil = now.Add(pacing.Backoff(pauseFirst, pauseMost, q.failures))
 		}
 		return false
 	}
 	l.strikes++
-	l.notUntil = now.Add(doubled(l.strikes, laneMost))
+	l.notUntil = now.Add(pacing.Backoff(pauseFirst, laneMost, l.strikes))
 	return l.strikes >= mostStrikes && now.Sub(l.items[0].record.At) >= wantedFor
 }
 
 // hurry ends the pause of all: a server is back.
 func (q *queue) hurry() { q.notUntil = time.Time{} }
-
-// doubled is the pause after n failures.
-func doubled(n int, most time.Duration) time.Duration {
-	return min(pauseFirst<<min(n-1, 20), most)
-}

@@ -11,6 +11,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 	wire "layeh.com/radius"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // server is one that is asked.
@@ -164,9 +166,7 @@ func (s *server) silent(why error) error {
 func (s *server) watch(ctx context.Context, back func()) {
 	for {
 		pause := s.rest / 3
-		select {
-		case <-s.clock.After(pause - rand.N(pause/5+1)):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, s.clock, pause-rand.N(pause/5+1)) {
 			return
 		}
 		if !s.resting() {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -115,9 +116,7 @@ func (s *Service) claim(ctx context.Context, id store.CallID, hash string) (_ *p
 				continue
 			}
 		}
-		select {
-		case <-s.node.Clock.After(claimInterval):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, s.node.Clock, claimInterval) {
 			return nil, true
 		}
 	}

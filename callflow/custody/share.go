@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
-	"github.com/conclave-voice/conclave/sites"
+	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -84,7 +84,7 @@ func (c *Custody) placementOf(d registry.Dialog) (p Placement) {
 func Order(nodes []string, key string) []string {
 	sorted := slices.Clone(nodes)
 	slices.SortFunc(sorted, func(a, b string) int {
-		return cmp.Or(cmp.Compare(sites.Rendezvous(key, b), sites.Rendezvous(key, a)), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(rendezvous.Score(key, b), rendezvous.Score(key, a)), cmp.Compare(a, b))
 	})
 	return sorted
 }

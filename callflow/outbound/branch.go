@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -130,10 +131,8 @@ func sendReport(d *Dialer, to store.Place, r Ringing, report Rung) (wanted bool,
 		if r.Waiting != "" && claimElsewhere(d, to, r) {
 			return false, errOrphaned
 		}
-		select {
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, d.node.Clock, reportPause) {
 			return false, err
-		case <-d.node.Clock.After(reportPause):
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/screening"
 )
 
@@ -57,9 +58,7 @@ func (l Lockouts) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		}
-		select {
-		case <-l.Clock.After(pushInterval):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, l.Clock, pushInterval) {
 			return nil
 		}
 	}

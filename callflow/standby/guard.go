@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -39,7 +40,7 @@ func newGuard(c *Config) *Guard {
 func (g *Guard) run(ctx context.Context) {
 	var polls sync.WaitGroup
 	defer polls.Wait()
-	for running := true; running; running = g.config.pause(ctx, pollInterval) {
+	for running := true; running; running = pacing.Sleep(ctx, g.config.Clock, pollInterval) {
 		for _, site := range g.sitesToPoll() {
 			for _, m := range g.config.nodesAt(site) {
 				polls.Go(func() { g.poll(ctx, m) })

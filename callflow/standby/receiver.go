@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -74,7 +75,7 @@ func (r *receiver) report(site string) *Copy {
 func (r *receiver) run(ctx context.Context) {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
-	for r.pause(ctx, suspicionTime) {
+	for pacing.Sleep(ctx, r.Clock, suspicionTime) {
 		r.mu.Lock()
 		for _, held := range r.fresh {
 			ctx, cancel := context.WithCancel(ctx)
@@ -94,7 +95,7 @@ func (r *receiver) watch(ctx context.Context, held *replica) {
 		delete(r.replicas, held.site)
 	}()
 	var d detector
-	for wait := sendInterval; r.pause(ctx, wait); {
+	for wait := sendInterval; pacing.Sleep(ctx, r.Clock, wait); {
 		state := held.state()
 		silence, t := r.Clock.Since(state.received), timing(state.Timeout)
 		wait = suspicionTime - silence

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -38,7 +39,7 @@ type sentVersion struct {
 }
 
 func (s *sender) run(ctx context.Context) {
-	for wait := sendInterval; s.pause(ctx, wait); {
+	for wait := sendInterval; pacing.Sleep(ctx, s.Clock, wait); {
 		began := s.Clock.Now()
 		more, err := s.send(ctx)
 		if err != nil {

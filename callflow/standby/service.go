@@ -180,13 +180,3 @@ func (c *Config) thirdSites() (list []string) {
 	slices.Sort(list)
 	return list
 }
-
-// pause returns false if ctx ends first.
-func (c *Config) pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-c.Clock.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -62,7 +63,7 @@ func (t *trunks) note(id store.CallID, checkpoint []byte, now time.Time) {
 
 // run takes silence for a refusal only while the peer has a call. Otherwise it may be a phone that has been switched off.
 func (t *trunks) run(ctx context.Context, c *Config, isActive func(store.CallID) bool) {
-	for c.pause(ctx, time.Second) {
+	for pacing.Sleep(ctx, c.Clock, time.Second) {
 		var probes sync.WaitGroup
 		for hop, lastCall := range t.due(c.Clock.Now()) {
 			probes.Go(func() {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -37,7 +39,7 @@ func (g *Group) ask(patient context.Context, req request) ([]byte, error) {
 		return nil, giveUp(patient, nil)
 	}
 	var sent error // why the outcome of an earlier attempt is not known
-	for again := retryFirst; ; again = min(2*again, retryMost) {
+	for n := 1; ; n++ {
 		leader, tenure, lost := g.leadership.now()
 		if leader == "" {
 			if !g.awaitLeader(patient, tenure, lost) {
@@ -56,7 +58,7 @@ func (g *Group) ask(patient context.Context, req request) ([]byte, error) {
 				sent = errors.New(string(a.body))
 			}
 		}
-		if pause(patient, again); patient.Err() != nil {
+		if !pacing.SleepReal(patient, pacing.Backoff(retryFirst, retryMost, n)) {
 			return nil, giveUp(patient, sent)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // HandOver transfers leadership, if this node is the leader and another can take over. Call it before Close in a planned stop, so
@@ -55,7 +56,7 @@ func (g *Group) Leave(ctx context.Context) error {
 		return fmt.Errorf("leaving the site's Raft group: %w", err)
 	}
 	for !g.isAlone() && !g.isForgotten(ctx) {
-		if pause(ctx, lookEvery); ctx.Err() != nil {
+		if !pacing.SleepReal(ctx, lookEvery) {
 			return fmt.Errorf("waiting to be removed from the site's Raft group: %w", context.Cause(ctx))
 		}
 	}
@@ -108,7 +109,7 @@ func (g *Group) Remove(ctx context.Context, node string) error {
 		}
 	}
 	for slices.Contains(g.Status().Voters, node) {
-		if pause(ctx, lookEvery); ctx.Err() != nil {
+		if !pacing.SleepReal(ctx, lookEvery) {
 			return fmt.Errorf("waiting for node %s to lose its vote: %w", node, context.Cause(ctx))
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/conclave-voice/conclave/cluster/dial"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // protocol is the ALPN name of a connection to a Raft server, with its id behind it.
@@ -134,7 +135,7 @@ func (s *streams) listen() {
 		}
 		if err != nil {
 			s.logger.Warn("failed to accept a Raft connection", "error", err)
-			pause(s.ctx, retryMost)
+			pacing.SleepReal(s.ctx, retryMost)
 			continue
 		}
 		s.slots <- struct{}{}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // resendInterval is between two attempts to send log entries to a server that does not answer.
@@ -46,13 +48,8 @@ func (t *transport) replicatesTo(id raft.ServerID, at raft.ServerAddress, term u
 // resend repeats a request for as long as it fails and is wanted.
 func resend(ctx context.Context, send func() error, wanted func() bool) error {
 	err := send()
-	for pause := resendInterval / 50; err != nil && wanted(); pause = min(2*pause, resendInterval) {
-		select {
-		case <-time.After(pause):
-			err = send()
-		case <-ctx.Done():
-			return err
-		}
+	for n := 1; err != nil && wanted() && pacing.SleepReal(ctx, pacing.Backoff(resendInterval/50, resendInterval, n)); n++ {
+		err = send()
 	}
 	return err
 }

@@ -15,6 +15,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -138,9 +140,7 @@ func (h *Hook) add(ctx context.Context, a Address) {
 			return
 		}
 		h.setProblem(a, err)
-		select {
-		case <-h.clock.After(hookPause):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, h.clock, hookPause) {
 			return
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Group is the site's Raft group; a raftgroup.Group.
@@ -156,9 +157,7 @@ func (k *Keeper) awaitMove(ctx context.Context, home string) {
 		if holder := k.state(home).Holder; holder != "" && holder != k.config.Self.Node {
 			return
 		}
-		select {
-		case <-k.config.Clock.After(pollInterval):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, k.config.Clock, pollInterval) {
 			return
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -66,9 +67,7 @@ func (r *rotator) finish(ctx context.Context, nodes []certs.Identity, keys stepR
 	if _, err := r.stepAll(ctx, nodes, keys); err != nil {
 		return err
 	}
-	select {
-	case <-r.clock.After(dropDelay):
-	case <-ctx.Done():
+	if !pacing.Sleep(ctx, r.clock, dropDelay) {
 		return ctx.Err()
 	}
 	keys.Step = stepDrop

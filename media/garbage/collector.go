@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -50,7 +52,7 @@ func (c *Collector) Run(ctx context.Context, audio Audio) error {
 	defer runtime.KeepAlive(newBallast())
 	beat := newMetronome()
 	defer beat.close()
-	for pause(ctx, idleInterval) {
+	for pacing.SleepReal(ctx, idleInterval) {
 		if audio.Active() {
 			c.collectBesideAudio(ctx, audio, beat)
 		}
@@ -62,7 +64,7 @@ func (c *Collector) collectBesideAudio(ctx context.Context, audio Audio, beat *m
 	defer debug.SetGCPercent(debug.SetGCPercent(backstop))
 	defer beat.setPace(calm)
 	heap, load := newGauge(), congestion{delays: audio.Delayed()}
-	for audio.Active() && pause(ctx, checkInterval) {
+	for audio.Active() && pacing.SleepReal(ctx, checkInterval) {
 		if heap.due() {
 			c.crowded.Store(beat.pace == congested)
 			beat.setPace(collecting)
@@ -72,16 +74,6 @@ func (c *Collector) collectBesideAudio(ctx context.Context, audio Audio, beat *m
 			load.collectedAt = time.Now()
 		}
 		beat.setPace(load.pace(time.Now(), audio.Delayed()))
-	}
-}
-
-// pause returns false if ctx is done first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }
 

@@ -1,6 +1,10 @@
 package screening
 
-import "time"
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
+)
 
 // Kind is what a [Key] stands for. Nodes of different releases tell one another of keys: a
 // number keeps its meaning.
@@ -41,14 +45,7 @@ func (l Limit) lockout(count int) time.Duration {
 	if count <= l.Free {
 		return 0
 	}
-	lock := l.First
-	for range count - l.Free - 1 {
-		if lock >= l.Most {
-			break
-		}
-		lock *= 2
-	}
-	return min(lock, l.Most)
+	return pacing.Backoff(l.First, l.Most, count-l.Free)
 }
 
 // ceiling is the count from which on the lockout grows no more. More is not counted,

@@ -9,6 +9,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,9 +50,7 @@ func (p Publisher) Run(ctx context.Context) error {
 			p.Logger.Debug("cannot exchange node addresses through the database", "error", err)
 			pause = directoryRetry
 		}
-		select {
-		case <-p.Clock.After(pause):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, p.Clock, pause) {
 			return nil
 		}
 	}

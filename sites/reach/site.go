@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // site is what the machine knows of one other site.
@@ -158,19 +160,11 @@ func (s *site) fall(now time.Time, c Config) {
 }
 
 // hold is how long the site must answer to be trusted.
-func (s *site) hold(c Config) time.Duration { return doubled(c.Hold, s.falls, c.MaxHold) }
+func (s *site) hold(c Config) time.Duration { return pacing.Backoff(c.Hold, c.MaxHold, s.falls+1) }
 
 // calm is how long the site must answer before new callers go there. On a link that flaps they
 // would be moved away again at once.
-func (s *site) calm(c Config) time.Duration { return doubled(c.Calm, s.relapse, s.hold(c)) }
-
-// doubled is d, doubled so many times, and not more than most.
-func doubled(d time.Duration, times int, most time.Duration) time.Duration {
-	for ; times > 0 && d < most; times-- {
-		d *= 2
-	}
-	return min(d, most)
-}
+func (s *site) calm(c Config) time.Duration { return pacing.Backoff(c.Calm, s.hold(c), s.relapse+1) }
 
 // welcomes says whether new callers go there.
 func (s *site) welcomes(now time.Time, c Config) bool {

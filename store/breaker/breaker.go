@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -206,11 +207,7 @@ func (b *Breaker) awaitStore(ctx context.Context) {
 		if !open {
 			return
 		}
-		timer := b.clock.NewTimer(wait)
-		select {
-		case <-timer.Chan():
-		case <-ctx.Done():
-			timer.Stop()
+		if !pacing.Sleep(ctx, b.clock, wait) {
 			return
 		}
 		within, cancel := context.WithTimeout(ctx, b.state.config.Budget)

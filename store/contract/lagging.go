@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -14,10 +15,7 @@ type Lagging struct {
 }
 
 func (l Lagging) wait(ctx context.Context) {
-	select {
-	case <-time.After(l.Lag):
-	case <-ctx.Done():
-	}
+	pacing.SleepReal(ctx, l.Lag)
 }
 
 func (l Lagging) LedgerTotals(ctx context.Context, s store.Scope, from, to time.Time) ([]store.LedgerTotals, error) {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -56,11 +58,7 @@ func (g *Gauge) Calibrate(ctx context.Context) {
 // Run probes until ctx is done.
 func (g *Gauge) Run(ctx context.Context) error {
 	for {
-		timer := g.clock.NewTimer(g.measure(ctx))
-		select {
-		case <-timer.Chan():
-		case <-ctx.Done():
-			timer.Stop()
+		if !pacing.Sleep(ctx, g.clock, g.measure(ctx)) {
 			return nil
 		}
 	}

@@ -3,6 +3,8 @@ package journal
 import (
 	"slices"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -265,7 +267,7 @@ func (s *schedule) split(batch []record) {
 // fail leaves the store alone for a while.
 func (s *schedule) fail(now time.Time) {
 	s.failures++
-	s.notUntil = now.Add(doubled(pauseFirst, s.failures, pauseMost))
+	s.notUntil = now.Add(pacing.Backoff(pauseFirst, pauseMost, s.failures))
 }
 
 // stubborn counts a failure of the first record of a key against the record itself, if
@@ -293,7 +295,7 @@ func (s *schedule) failed(key string, now time.Time) {
 		s.ready = append(s.ready, l)
 		return
 	}
-	l.notUntil = now.Add(doubled(pauseFirst, l.strikes, laneMost))
+	l.notUntil = now.Add(pacing.Backoff(pauseFirst, laneMost, l.strikes))
 	s.paused = append(s.paused, l)
 }
 
@@ -319,7 +321,7 @@ func (s *schedule) pause(l *lane, attempts int, now time.Time) bool {
 	}
 	l.taken = 0
 	s.failures, s.notUntil = 0, time.Time{}
-	l.notUntil = now.Add(doubled(pauseFirst, attempts, earlyMost))
+	l.notUntil = now.Add(pacing.Backoff(pauseFirst, earlyMost, attempts))
 	s.paused = append(s.paused, l)
 	return true
 }
@@ -340,12 +342,4 @@ func (s *schedule) oldest() (at time.Time) {
 		}
 	}
 	return at
-}
-
-// doubled is first, doubled n-1 times, up to most.
-func doubled(first time.Duration, n int, most time.Duration) time.Duration {
-	for ; n > 1 && first < most; n-- {
-		first *= 2
-	}
-	return min(first, most)
 }

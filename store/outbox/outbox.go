@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -72,13 +73,10 @@ func (o *Outbox) Run(ctx context.Context) error {
 // tries a last time. The pauses are in real time, for it is a real store that
 // recovers in them.
 func (o *Outbox) retry(ctx context.Context, w Write, err error) {
-	for delay := retryFirst; err != nil; delay = min(2*delay, retryMost) {
+	for n := 1; err != nil; n++ {
+		delay := pacing.Backoff(retryFirst, retryMost, n)
 		o.logger.Warn("database write failed; retrying", "what", w.What, "error", err, "again_in", delay)
-		timer := time.NewTimer(delay)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if !pacing.SleepReal(ctx, delay) {
 			o.last(context.WithoutCancel(ctx), w)
 			return
 		}

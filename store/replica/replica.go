@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
@@ -212,11 +213,7 @@ func (r *Replica) Run(ctx context.Context) error {
 			}
 			r.count(err)
 		}
-		timer := r.clock.NewTimer(r.config.Changes)
-		select {
-		case <-timer.Chan():
-		case <-ctx.Done():
-			timer.Stop()
+		if !pacing.Sleep(ctx, r.clock, r.config.Changes) {
 			return nil
 		}
 	}

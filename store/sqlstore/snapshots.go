@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // On CockroachDB a current read waits for uncommitted writes, and pushes later ones. So long reads there see the database as it was
@@ -91,12 +93,6 @@ func (s *Store) awaitPast(ctx context.Context) error {
 	if err := s.answers(ctx); err != nil { // the first connection tells the kind of server
 		return err
 	}
-	timer := time.NewTimer(s.ReportLag())
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	pacing.SleepReal(ctx, s.ReportLag())
+	return ctx.Err()
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -149,7 +150,7 @@ func (s *Store) query(ctx context.Context, what string, do func(q querier) error
 // retry runs attempt until it succeeds, fails for good, or ctx is done. Pauses
 // double and are spread, so that those who met once do not meet again.
 func (s *Store) retry(ctx context.Context, what string, attempt func() (class, error)) error {
-	pause, lost := pauseFirst, 0
+	lost := 0
 	for try := 1; ; try++ {
 		c, err := attempt()
 		if c == connectionLost {
@@ -163,14 +164,9 @@ func (s *Store) retry(ctx context.Context, what string, attempt func() (class, e
 		} else {
 			s.logger.Debug("database transaction failed; retrying", "what", what, "attempt", try, "error", err)
 		}
-		timer := time.NewTimer(rand.N(2 * pause))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if !pacing.SleepReal(ctx, rand.N(2*pacing.Backoff(pauseFirst, pauseMost, try))) {
 			return s.wrap(what, errors.Join(ctx.Err(), err))
 		}
-		pause = min(2*pause, pauseMost)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -83,9 +84,7 @@ func (h Handler) authorize(r *http.Request, given credentials) (grant, error) {
 func (h Handler) checkCode(ctx context.Context, from netip.Addr, id string, room store.Room, code string, ifWrong refusal) (grant, error) {
 	guesser := screening.ByNetwork(h.Country.Read(pageUser), from).At(room.CodeSpace)
 	if h.Guard.Strained(guesser) {
-		select {
-		case <-h.Clock.After(accesscode.ThrottleDelay):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, h.Clock, accesscode.ThrottleDelay) {
 			return grant{}, ctx.Err()
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -76,10 +78,7 @@ func (s *Service) monitor(ctx context.Context, e *engine) {
 		if !s.probe(ctx, e) {
 			retry = s.config.Clock.After(retryInterval)
 		}
-		select {
-		case <-s.config.Clock.After(probePause):
-		case <-ctx.Done():
-		}
+		pacing.Sleep(ctx, s.config.Clock, probePause)
 		select {
 		case <-retry:
 		case <-e.suspect:

@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/soundfile"
 )
 
@@ -82,8 +83,8 @@ func (s *httpServer) recognize(ctx context.Context, audio *reader, r Request, re
 		case r.hasFallback || refused.code != http.StatusTooManyRequests && refused.code < 500:
 			return err
 		}
-		pause := cmp.Or(refused.retryAfter, firstPause<<(min(attempt, maxAttempts)-1))
-		if refused.retryAfter == 0 && attempt >= maxAttempts || pause >= time.Until(deadline) || !sleep(ctx, pause) {
+		pause := cmp.Or(refused.retryAfter, pacing.Backoff(firstPause, firstPause<<(maxAttempts-1), attempt))
+		if refused.retryAfter == 0 && attempt >= maxAttempts || pause >= time.Until(deadline) || !pacing.SleepReal(ctx, pause) {
 			return err
 		}
 	}

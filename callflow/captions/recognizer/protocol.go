@@ -88,13 +88,3 @@ func cleanText(text string) string {
 	line := []rune(strings.Join(words, " "))
 	return string(line[:min(len(line), maxText)])
 }
-
-// sleep waits in real time, as for a real server. It returns false if ctx is done first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}

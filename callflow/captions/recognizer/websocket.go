@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/socket"
 )
 
@@ -161,7 +162,7 @@ type exchange struct {
 func (x *exchange) run(ctx context.Context) error {
 	defer x.close()
 	defer context.AfterFunc(ctx, x.cancel)()
-	if !sleep(ctx, time.Until(x.warmAt)) {
+	if !pacing.SleepReal(ctx, time.Until(x.warmAt)) {
 		return context.Cause(ctx)
 	}
 	stream := x.stream

@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -157,7 +158,7 @@ func (s *System) RunAddresses(ctx context.Context) error {
 // Evacuate moves what should run elsewhere, until ctx is done. It calls each after every sweep.
 func (s *System) Evacuate(ctx context.Context, each func()) error {
 	evacuator, serving := s.newEvacuator(), s.config.Clock.Now()
-	for s.pause(ctx, sweepInterval) {
+	for pacing.Sleep(ctx, s.config.Clock, sweepInterval) {
 		s.takeRoomsBack(ctx)
 		evacuator.Sweep(ctx)
 		if !s.config.Draining() || s.stopping.Load() || !s.config.Cluster.HasActiveTarget() && !s.Evacuates() {
@@ -183,7 +184,7 @@ func (s *System) StepAside() {
 	ctx, cancel := context.WithTimeout(context.Background(), conferencesTimeout)
 	defer cancel()
 	evacuator := s.newEvacuator()
-	for evacuator.Sweep(ctx); evacuator.Moving() && s.pause(ctx, pollInterval); {
+	for evacuator.Sweep(ctx); evacuator.Moving() && pacing.Sleep(ctx, s.config.Clock, pollInterval); {
 	}
 	c.Cluster.HandOver(ctx)
 
@@ -203,17 +204,5 @@ func (s *System) StepAside() {
 func (s *System) awaitCalls(deadline time.Time, count func(call.Remaining) int) {
 	for count(s.config.Calls.Handovers.Remaining()) > 0 && s.config.Clock.Now().Before(deadline) {
 		s.config.Clock.Sleep(pollInterval)
-	}
-}
-
-// pause returns false if ctx is done first.
-func (s *System) pause(ctx context.Context, d time.Duration) bool {
-	timer := s.config.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.Chan():
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }

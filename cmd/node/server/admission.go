@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing/lease"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
@@ -77,7 +78,7 @@ func (n *Node) tendAdmission(ctx context.Context) error {
 				n.logger.Debug("no spare database connection", "error", err)
 			}
 		}
-		if n.sleep(ctx, watchEvery) != nil {
+		if !pacing.Sleep(ctx, n.clock, watchEvery) {
 			return nil
 		}
 	}

@@ -3,6 +3,8 @@ package server
 import (
 	"context"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -12,10 +14,7 @@ const (
 
 // forgetTrail deletes old entries of the audit trail, some at a time, until ctx is done.
 func (n *Node) forgetTrail(ctx context.Context) error {
-	for {
-		if err := n.sleep(ctx, forgetTrailEvery); err != nil {
-			return err
-		}
+	for pacing.Sleep(ctx, n.clock, forgetTrailEvery) {
 		if n.config.AuditRetention == 0 {
 			continue
 		}
@@ -29,4 +28,5 @@ func (n *Node) forgetTrail(ctx context.Context) error {
 			cancel()
 		}
 	}
+	return nil
 }

@@ -13,8 +13,11 @@ import (
 
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/overload"
+	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
 	"github.com/conclave-voice/conclave/store/distance"
@@ -23,9 +26,6 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
-
-	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
-	"github.com/conclave-voice/conclave/sites/coherence"
 )
 
 // Files and folders in the data directory. If the store is SQLite, it is there, too.
@@ -231,7 +231,7 @@ func (n *Node) migrate(ctx context.Context) error {
 			break
 		}
 		n.logger.Debug("schema check failed; retrying", "error", err)
-		if n.sleep(ctx, watchEvery) != nil {
+		if !pacing.Sleep(ctx, n.clock, watchEvery) {
 			break
 		}
 	}
@@ -253,18 +253,6 @@ func (n *Node) checkRegion(ctx context.Context) {
 	}
 }
 
-// sleep waits for d, or until ctx is done.
-func (n *Node) sleep(ctx context.Context, d time.Duration) error {
-	timer := n.clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.Chan():
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
 // watchEvery is how often the node looks at what its calls rely on.
 const watchEvery = time.Second
 
@@ -274,7 +262,7 @@ const watchEvery = time.Second
 func (n *Node) watch(ctx context.Context) error {
 	detector := overload.Detector{Limit: float64(n.config.MaxMediaLoad) / 100}
 	var complexity overload.Complexity
-	for n.sleep(ctx, watchEvery) == nil {
+	for pacing.Sleep(ctx, n.clock, watchEvery) {
 		n.applyOverload(&detector, &complexity)
 		n.breaker.Check(ctx)
 		full, refusing := n.journal.Accepts(), n.full.Load() != nil

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"strings"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Whether a part of the node stands still, so that only a new start helps. A check that ends a
@@ -77,7 +79,7 @@ func (n *Node) audioMoves() func() bool {
 // checkHealth asks the parts, for /healthz and for systemd's watchdog, until ctx is done.
 func (n *Node) checkHealth(ctx context.Context) error {
 	parts := n.vitals()
-	for n.sleep(ctx, reportEvery) == nil {
+	for pacing.Sleep(ctx, n.clock, reportEvery) {
 		var stuck []string
 		for _, p := range parts {
 			if p.look() {

@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // historyInterval is how often the load is sampled.
@@ -55,7 +56,7 @@ func (n *Node) storeSample() clusterstatus.StoreSample {
 
 // sampleSymptoms samples until ctx is done, so that events are dated when they happen and not when an operator asks.
 func (n *Node) sampleSymptoms(ctx context.Context) error {
-	for n.sleep(ctx, clusterstatus.SampleInterval) == nil {
+	for pacing.Sleep(ctx, n.clock, clusterstatus.SampleInterval) {
 		n.symptoms.Observe(n.storeSample)
 	}
 	return nil
@@ -64,7 +65,7 @@ func (n *Node) sampleSymptoms(ctx context.Context) error {
 // keepHistory samples the load until ctx is done.
 func (n *Node) keepHistory(ctx context.Context) error {
 	last, at := n.media.Load(), n.clock.Now()
-	for n.sleep(ctx, historyInterval) == nil {
+	for pacing.Sleep(ctx, n.clock, historyInterval) {
 		now, load := n.clock.Now(), n.media.Load()
 		host := n.host.Load()
 		n.history.Add(v1.LoadPoint{Minute: now.Unix() / 60, Calls: n.calls.Calls(), Participants: host.Seats,

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // reportEvery is how often the node reports to systemd. WatchdogSec in the unit should be many times
@@ -19,7 +21,7 @@ const reportEvery = time.Second
 // systemd restarts the node, and its calls go on.
 func (n *Node) report(ctx context.Context) error {
 	started := false
-	for n.sleep(ctx, reportEvery) == nil {
+	for pacing.Sleep(ctx, n.clock, reportEvery) {
 		now, _ := n.readiness()
 		state := "STATUS=" + now.Status
 		if !started && n.joined.Load() && n.recovered() {

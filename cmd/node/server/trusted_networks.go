@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -51,7 +52,7 @@ func (o *ownAddresses) has(a netip.Addr) bool { return (*o.known.Load())[a.Unmap
 func (n *Node) followTrust(ctx context.Context) error {
 	var last []netip.Prefix
 	carriers := n.carriers
-	for look := 1; n.sleep(ctx, trustEvery) == nil; look++ {
+	for look := 1; pacing.Sleep(ctx, n.clock, trustEvery); look++ {
 		if look%rulesEvery == 0 {
 			if err := n.own.look(); err != nil {
 				n.logger.Debug("cannot refresh this machine's addresses", "error", err)

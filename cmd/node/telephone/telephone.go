@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -44,9 +45,7 @@ func (t *Telephone) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	if strings.HasSuffix(number, NoAnswer) {
 		wait = time.Hour
 	}
-	select {
-	case <-t.Legs.Clock.After(wait):
-	case <-ctx.Done():
+	if !pacing.Sleep(ctx, t.Legs.Clock, wait) {
 		return
 	}
 	c := &call{telephone: t, confirms: !strings.HasSuffix(number, Machine), answered: t.Legs.Clock.Now()}

@@ -1,11 +1,10 @@
 package copies
 
 import (
-	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -95,11 +94,10 @@ func (s segment) compare(a, b store.Place) int {
 	if order := cmp.Compare(class(a), class(b)); order != 0 {
 		return order
 	}
-	hash := func(p store.Place) []byte {
-		sum := sha256.Sum256([]byte(string(s.Segment) + "/" + p.Site + "/" + p.Node))
-		return sum[:]
+	score := func(p store.Place) uint64 {
+		return rendezvous.ScoreSHA(string(s.Segment) + "/" + p.Site + "/" + p.Node)
 	}
-	return bytes.Compare(hash(a), hash(b))
+	return cmp.Compare(score(a), score(b))
 }
 
 func severalSites(nodes []store.Place) bool {
