@@ -20,7 +20,7 @@ import (
 var sizes = map[string]struct{ files, lines int }{
 	"callflow":            {10, 1500},
 	"cmd/node/clustering": {15, 1300},
-	"cmd/node/server":     {50, 4600},
+	"cmd/node/server":     {30, 2800},
 }
 
 // telephony matches the packages that deal with calls.

@@ -43,7 +43,6 @@ var (
 		"api/v1.Room":                 33,
 		"api/v1.XDR":                  31,
 		"cmd/node/clustering.Cluster": 29,
-		"cmd/node/server.Config":      101,
 		"cmd/node/server.Node":        82,
 		"conference.Caller":           31,
 		"conference.Conference":       35,

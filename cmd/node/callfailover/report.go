@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cmd/node/component"
 )
 
 // maxListed stuck calls are named in a node's status.
@@ -54,7 +55,7 @@ func (s *System) ReportStop(ctx context.Context) error {
 }
 
 // Metrics registers the figures.
-func (s *System) Metrics(gauge, counter func(name, help string, value func() float64)) {
+func (s *System) Metrics(gauge, counter component.Metric) {
 	outcomes := &s.config.Calls.Outcomes
 	counter("failover_calls_moved_total", "Calls of other nodes that continue here after a failover or a handover.",
 		func() float64 { return float64(outcomes.Totals().Moved) })

@@ -3,14 +3,12 @@ package dbfailover
 import (
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/store/journal"
 )
 
-// Metric registers one.
-type Metric = func(name, help string, value func() float64)
-
 // Metrics registers those of the replay and the copies.
-func (c *Copies) Metrics(gauge, counter Metric, j *journal.Journal, clock clockwork.Clock) {
+func (c *Copies) Metrics(gauge, counter component.Metric, j *journal.Journal, clock clockwork.Clock) {
 	stats := func() journal.RetentionStats { return j.Stats().Retention }
 	counter("store_rewinds_total", "Times that the database has lost commits, by a promotion or a restore.",
 		func() float64 { return float64(stats().Rewinds) })

@@ -4,7 +4,7 @@ import "context"
 
 // recordingBucket tries everything that a node does with its bucket.
 func recordingBucket(ctx context.Context, p *patient) {
-	b, err := p.config.OpenBucket()
+	b, err := p.config.Recording.OpenBucket()
 	if b == nil || err != nil { // the check of the configuration has reported the error
 		return
 	}
@@ -14,7 +14,7 @@ func recordingBucket(ctx context.Context, p *patient) {
 			"objects; until then recordings stay on the nodes", "%v", err)
 		return
 	}
-	p.add("bucket", OK, "", "%s allows put, list, get and delete", p.config.RecordingBucket)
+	p.add("bucket", OK, "", "%s allows put, list, get and delete", p.config.Recording.Bucket)
 	if b.Versioned(ctx) {
 		p.add("bucket", Warning, "turn versioning off, or add a lifecycle rule that expires noncurrent versions",
 			"the bucket is versioned: it keeps removed recordings")

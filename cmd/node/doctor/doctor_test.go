@@ -25,7 +25,7 @@ import (
 // config is that of a node on free ports of this machine.
 func config(t *testing.T) server.Config {
 	c, port := server.RunConfig(), loopback.Ports(t, 12)
-	c.DataDir, c.SIP, c.HTTP, c.RTP = t.TempDir(), loopback.Address(port), loopback.Address(port+1), fmt.Sprintf("%d-%d", port+2, port+11)
+	c.DataDir, c.SIP, c.Web.HTTP, c.Media.RTP = t.TempDir(), loopback.Address(port), loopback.Address(port+1), fmt.Sprintf("%d-%d", port+2, port+11)
 	return c
 }
 
@@ -71,25 +71,25 @@ func TestAlone(t *testing.T) {
 	defer taken.Close()
 	expect(t, Examine(t.Context(), c), "ports", Error, "--sip tcp", "ss -lnp")
 
-	c.Prompts = t.TempDir()
-	expect(t, Examine(t.Context(), c), "prompts", OK, c.Prompts)
+	c.Calls.Prompts = t.TempDir()
+	expect(t, Examine(t.Context(), c), "prompts", OK, c.Calls.Prompts)
 	for _, folder := range []string{"en", "de_DE"} {
-		if err := os.Mkdir(filepath.Join(c.Prompts, folder), 0o700); err != nil {
+		if err := os.Mkdir(filepath.Join(c.Calls.Prompts, folder), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
 	expect(t, Examine(t.Context(), c), "prompts", Warning, "de_DE")
-	if err := os.WriteFile(filepath.Join(c.Prompts, "en", "welcom.wav"), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(c.Calls.Prompts, "en", "welcom.wav"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, Examine(t.Context(), c), "prompts", Error, "en/welcom.wav")
 
-	c.TLSCert, c.TLSKey = filepath.Join(t.TempDir(), "tls.crt"), filepath.Join(t.TempDir(), "tls.key")
+	c.Web.TLSCert, c.Web.TLSKey = filepath.Join(t.TempDir(), "tls.crt"), filepath.Join(t.TempDir(), "tls.key")
 	for days, level := range map[int]Level{-1: Error, 5: Warning, 300: OK} {
-		selfsigned.Write(t, c.TLSCert, c.TLSKey, time.Now().AddDate(0, 0, days))
+		selfsigned.Write(t, c.Web.TLSCert, c.Web.TLSKey, time.Now().AddDate(0, 0, days))
 		expect(t, Examine(t.Context(), c), "certificate", level, "HTTPS")
 	}
-	if err := os.Chmod(c.TLSKey, 0o644); err != nil {
+	if err := os.Chmod(c.Web.TLSKey, 0o644); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, Examine(t.Context(), c), "exposure", Warning, "--tls-key", "everybody", "chmod 600")
@@ -142,7 +142,7 @@ func others(t *testing.T) (dir, address string) {
 // The database and another node are asked, by the means that a node has.
 func TestOfACluster(t *testing.T) {
 	c := config(t)
-	c.Store = postgres.Start(t)
+	c.Storage.Store = postgres.Start(t)
 	c.ClusterDir, c.Join = others(t)
 	nobody := loopback.Address(loopback.Ports(t, clustering.Ports))
 	c.Cluster = loopback.Address(loopback.Ports(t, clustering.Ports))
@@ -157,7 +157,7 @@ func TestOfACluster(t *testing.T) {
 	expect(t, findings, "certificate", OK, "this node")
 	expect(t, findings, "other nodes", Error, nobody, "firewalls")
 
-	c.Store = "postgresql://nobody:secret@" + nobody + "/none?connect_timeout=1"
+	c.Storage.Store = "postgresql://nobody:secret@" + nobody + "/none?connect_timeout=1"
 	for _, f := range Examine(t.Context(), c) {
 		if strings.Contains(f.Found, "secret") {
 			t.Errorf("it tells the password: %+v", f)
@@ -169,7 +169,7 @@ func TestOfACluster(t *testing.T) {
 func TestLicence(t *testing.T) {
 	for onlyWarns, level := range map[bool]Level{true: Warning, false: Error} {
 		c := config(t)
-		c.Store = sqltest.Unlicensed(t, postgres.Start(t), onlyWarns)
+		c.Storage.Store = sqltest.Unlicensed(t, postgres.Start(t), onlyWarns)
 		expect(t, Examine(t.Context(), c), "database", level, "license", "docs/operator/cockroachdb.md")
 	}
 }

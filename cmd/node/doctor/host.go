@@ -50,7 +50,7 @@ func data(_ context.Context, p *patient) {
 		p.add("data", Error, "name another directory with --data", "%s: %v", dir, err)
 		return
 	}
-	need, free := int64(p.config.JournalSize), int64(disk.Bavail)*disk.Bsize>>20
+	need, free := int64(p.config.Storage.JournalSize), int64(disk.Bavail)*disk.Bsize>>20
 	level := OK
 	if free < need {
 		level = Warning

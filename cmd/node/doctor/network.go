@@ -76,14 +76,14 @@ func ports(_ context.Context, p *patient) {
 		p.add("ports", OK, "", "the running node is using them")
 		return
 	}
-	list := []port{{"--http", "tcp", p.config.HTTP}}
-	if p.config.Monitoring != "" {
-		list = append(list, port{"--monitoring", "tcp", p.config.Monitoring})
+	list := []port{{"--http", "tcp", p.config.Web.HTTP}}
+	if p.config.Web.Monitoring != "" {
+		list = append(list, port{"--monitoring", "tcp", p.config.Web.Monitoring})
 	}
 	for _, sip := range p.places.SIP {
 		list = append(list, port{"--sip", "udp", sip.String()}, port{"--sip", "tcp", sip.String()})
-		if p.config.SIPTLS != 0 {
-			list = append(list, port{"--sip-tls", "tcp", netip.AddrPortFrom(sip.Addr(), uint16(p.config.SIPTLS)).String()})
+		if p.config.SIPTLS.Port != 0 {
+			list = append(list, port{"--sip-tls", "tcp", netip.AddrPortFrom(sip.Addr(), uint16(p.config.SIPTLS.Port)).String()})
 		}
 	}
 	if first := p.places.Cluster; first.IsValid() {
@@ -117,7 +117,7 @@ func ports(_ context.Context, p *patient) {
 
 func (p *patient) videoPorts() {
 	switch n := int(p.places.RTPLast-p.places.RTPFirst) + 1 - int(p.places.RTPFirst%2); {
-	case p.config.MaxVideoRate == 0:
+	case p.config.Media.MaxVideoRate == 0:
 		p.add("video", OK, "", "video is turned off")
 	case n < video.MinPorts:
 		p.add("video", Warning, video.PortsFix, "video is off, because --rtp has only %d ports", n)

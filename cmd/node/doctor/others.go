@@ -9,9 +9,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cmd/node/server"
+	"github.com/conclave-voice/conclave/cmd/node/storage"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
@@ -39,11 +41,11 @@ const clockFix = "synchronise both clocks (NTP): calls between nodes whose clock
 
 // database looks at whether the store answers, and how quickly.
 func database(ctx context.Context, p *patient) {
-	if p.config.Store == "" && p.config.StoreFile == "" {
+	if p.config.Storage.Store == "" && p.config.Storage.StoreFile == "" {
 		p.add("database", OK, "", "SQLite, in the data directory")
 		return
 	}
-	known, _ := p.config.KnownGeneration() // a user who may not read the data directory gets the other checks
+	known, _ := storage.KnownGeneration(p.config.DataDir) // a user who may not read the data directory gets the other checks
 	s, err := sqlstore.Open(ctx, p.places.Store, sqlstore.Knowing(known))
 	if errors.Is(err, store.ErrSuperseded) {
 		p.add("database", Error, "point --store to the current primary: docs/operator/database-failover.md", "%v", err)
@@ -65,12 +67,12 @@ func database(ctx context.Context, p *patient) {
 		return
 	}
 	level := OK
-	if about.RoundTrip > p.config.StorePatience/3 {
+	if about.RoundTrip > p.config.Storage.Timeout/3 {
 		level = Warning
 	}
 	p.add("database", level, "name a server nearer to this machine, or set --store-timeout above three round trips",
 		"%s answers within %v", about.Version, about.RoundTrip.Round(10*time.Microsecond))
-	if about.Admission > p.config.StorePatience {
+	if about.Admission > p.config.Storage.Timeout {
 		p.add("database", Warning, "name a server in the primary region, or raise --store-timeout",
 			"admitting a call without a lease takes about %v, which is longer than --store-timeout", about.Admission.Round(time.Millisecond))
 	}
@@ -88,8 +90,8 @@ func database(ctx context.Context, p *patient) {
 			"foreign keys lock accounts on CockroachDB, so imports delay calls, and nodes deadlock on busy accounts")
 	}
 	licence(ctx, p, s)
-	if p.config.StoreRegion != "" {
-		if err := s.CheckRegion(ctx, p.config.StoreRegion); err != nil {
+	if p.config.Storage.StoreRegion != "" {
+		if err := s.CheckRegion(ctx, p.config.Storage.StoreRegion); err != nil {
 			p.add("database", Warning, "docs/operator/cockroachdb.md", "%v", err)
 		} else {
 			localities(ctx, p, s)
@@ -125,7 +127,7 @@ func prompts(ctx context.Context, p *patient) {
 		return
 	}
 	notes := library.Notes()
-	if p.config.Store != "" || p.config.StoreFile != "" { // opening SQLite would make files
+	if p.config.Storage.Store != "" || p.config.Storage.StoreFile != "" { // opening SQLite would make files
 		if s, err := sqlstore.Open(ctx, p.places.Store); err == nil { // else database tells
 			defer s.Close()
 			notes = server.PromptNotes(ctx, library, s)
@@ -149,7 +151,7 @@ func exposures(_ context.Context, p *patient) {
 // certificates looks at this node's, and at the other nodes by means of it.
 func certificates(ctx context.Context, p *patient) {
 	if https := p.places.HTTPS; https != nil {
-		p.expiry("the HTTPS certificate", https.NotAfter, server.RenewBefore(https), "replace the files of --tls-cert and --tls-key; "+
+		p.expiry("the HTTPS certificate", https.NotAfter, certfile.RenewBefore(https), "replace the files of --tls-cert and --tls-key; "+
 			"the node reloads them while it runs")
 	}
 	if p.config.ClusterDir == "" {

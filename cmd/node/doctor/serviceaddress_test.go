@@ -48,7 +48,7 @@ func TestServiceAddressIsCheckedOnlyIfConfigured(t *testing.T) {
 	if findings := Examine(t.Context(), c); slices.ContainsFunc(findings, func(f Finding) bool { return f.Check == serviceCheck }) {
 		t.Errorf("%+v", findings)
 	}
-	c.Store, c.Failover.Address = "postgresql://conclave@"+loopback.Address(loopback.Ports(t, 1))+"/conclave", "192.0.2.21"
+	c.Storage.Store, c.Failover.Address = "postgresql://conclave@"+loopback.Address(loopback.Ports(t, 1))+"/conclave", "192.0.2.21"
 	c.ClusterDir, c.Join = others(t)
 	c.Cluster = loopback.Address(loopback.Ports(t, clustering.Ports))
 	expect(t, Examine(t.Context(), c), serviceCheck, Error, "CAP_NET_ADMIN, CAP_NET_RAW, AF_PACKET", "service-addresses.conf")

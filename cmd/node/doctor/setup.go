@@ -24,8 +24,8 @@ func checklist(ctx context.Context, p *patient) {
 		p.add("setup", Warning, "run conclave status when the node is running", "the checklist cannot be read: %v", err)
 		return
 	}
-	list := setup.Checklist(have, setup.Web{PortalURL: p.config.PortalURL, HTTPS: p.places.HTTPS != nil,
-		Proxied: p.config.TrustedProxies != "", Demo: p.config.TrustsLoopback()})
+	list := setup.Checklist(have, setup.Web{PortalURL: p.config.Web.PortalURL, HTTPS: p.places.HTTPS != nil,
+		Proxied: p.config.Web.TrustedProxies != "", Demo: p.config.Web.TrustsLoopback()})
 	if list.Complete {
 		p.add("setup", OK, "", "every step of the checklist is done or skipped")
 	}
@@ -42,7 +42,7 @@ func checklist(ctx context.Context, p *patient) {
 }
 
 func (p *patient) inventory(ctx context.Context) (store.Inventory, error) {
-	if p.config.Store == "" && p.config.StoreFile == "" {
+	if p.config.Storage.Store == "" && p.config.Storage.StoreFile == "" {
 		if _, err := os.Stat(p.places.Store); errors.Is(err, fs.ErrNotExist) { // opening it would create it
 			return store.Inventory{}, nil
 		}

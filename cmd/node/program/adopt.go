@@ -45,7 +45,7 @@ or a restored dump does not need this command.`,
 }
 
 func adopt(ctx context.Context, config server.Config) error {
-	if config.Store == "" && config.StoreFile == "" {
+	if config.Storage.Store == "" && config.Storage.StoreFile == "" {
 		return errors.New("name the PostgreSQL server by --store, --store-file or --config")
 	}
 	dsn, err := config.DSN()

@@ -31,14 +31,14 @@ only slow.`,
 			if err := settings.Read(cmd.Flags(), file, os.LookupEnv); err != nil {
 				return err
 			}
-			if config.Store == "" && config.StoreFile == "" {
+			if config.Storage.Store == "" && config.Storage.StoreFile == "" {
 				return errors.New("name the server by --store, --store-file or --config")
 			}
 			dsn, err := config.DSN()
 			if err != nil {
 				return err
 			}
-			return dbcheck.New(cmd.OutOrStdout(), config.StorePatience).Run(cmd.Context(), dsn)
+			return dbcheck.New(cmd.OutOrStdout(), config.Storage.Timeout).Run(cmd.Context(), dsn)
 		},
 	}
 	settings.Bind(cmd.Flags(), &config, &log)

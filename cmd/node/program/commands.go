@@ -152,7 +152,7 @@ run it again with another --token.`,
 				return err
 			}
 			database := "The database"
-			if config.Store == "" && config.StoreFile == "" { // else somebody who forgot the key learns it from the second node
+			if config.Storage.Store == "" && config.Storage.StoreFile == "" { // else somebody who forgot the key learns it from the second node
 				database = fmt.Sprintf("The standalone database (SQLite in %s; a cluster needs --store or --store-file)", config.DataDir)
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%s is ready. The operator's token %q, shown only once:\n\n  %s\n", database, name, secret)
@@ -174,7 +174,7 @@ func prepare(ctx context.Context, config server.Config, token string) (secret st
 	if err != nil {
 		return "", err
 	}
-	if config.Store == "" && config.StoreFile == "" {
+	if config.Storage.Store == "" && config.Storage.StoreFile == "" {
 		if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
 			return "", fmt.Errorf("--data %q: %w; name a writable directory", config.DataDir, err)
 		}
@@ -195,8 +195,8 @@ func prepare(ctx context.Context, config server.Config, token string) (secret st
 	if err != nil {
 		return "", err
 	}
-	if config.StoreRegion != "" {
-		if _, err := s.Localize(ctx, config.StoreRegion); err != nil {
+	if config.Storage.StoreRegion != "" {
+		if _, err := s.Localize(ctx, config.Storage.StoreRegion); err != nil {
 			return "", fmt.Errorf("--store-region: %w", err)
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
@@ -28,7 +28,7 @@ func (c Config) listens() (list []netip.AddrPort, err error) {
 		return nil, errors.New("--sip is missing: name the address at which callers reach this machine, such as 192.0.2.10:5060")
 	}
 	for text := range strings.SplitSeq(c.SIP, ",") {
-		a, err := hostPort("--sip", strings.TrimSpace(text))
+		a, err := setting.HostPort("--sip", strings.TrimSpace(text))
 		if err != nil {
 			return nil, err
 		}
@@ -70,31 +70,4 @@ func (c Config) public(sip []netip.AddrPort) (list addresses.Public, err error) 
 		list = append(list, a)
 	}
 	return list, nil
-}
-
-// hostPort reads an address with a port. A host name is looked up.
-func hostPort(flag, value string) (netip.AddrPort, error) {
-	fix := func(why string) error {
-		return fmt.Errorf("%s %q: %s; write HOST:PORT, such as 127.0.0.1:5060 or [::1]:5060", flag, value, why)
-	}
-	host, port, err := net.SplitHostPort(value)
-	if err != nil {
-		return netip.AddrPort{}, fix(err.Error())
-	}
-	n, err := strconv.ParseUint(port, 10, 16)
-	if err != nil {
-		return netip.AddrPort{}, fix("the port is not a number from 0 to 65535")
-	}
-	if host == "" {
-		return netip.AddrPort{}, fix("the host is missing")
-	}
-	addr, err := netip.ParseAddr(host)
-	if err != nil {
-		found, lookupErr := net.LookupIP(host)
-		if lookupErr != nil || len(found) == 0 {
-			return netip.AddrPort{}, fix("the host is not an IP address and cannot be resolved")
-		}
-		addr, _ = netip.AddrFromSlice(found[0])
-	}
-	return netip.AddrPortFrom(addr.Unmap(), uint16(n)), nil
 }

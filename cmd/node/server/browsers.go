@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 )
 
 // linkKeys are what links to rooms are signed by: a secret of the cluster, or one that a node without a cluster keeps on its disk.
@@ -31,19 +32,19 @@ func (n *Node) linkKeys() (joinlink.Keys, error) {
 
 // turn reads the TURN servers; nil if there are none.
 func (c Config) turn() (*turn.Servers, error) {
-	if c.TURN == "" {
+	if c.Calls.TURN == "" {
 		return nil, nil
 	}
-	servers := &turn.Servers{URLs: commaList(c.TURN)}
+	servers := &turn.Servers{URLs: setting.List(c.Calls.TURN)}
 	for _, url := range servers.URLs {
 		if !strings.HasPrefix(url, "turn:") && !strings.HasPrefix(url, "turns:") || strings.Contains(url, "//") {
 			return nil, fmt.Errorf("--turn %q: write turn:HOST:PORT, turn:HOST:PORT?transport=tcp or turns:HOST:PORT", url)
 		}
 	}
-	secret, err := os.ReadFile(c.TURNSecretFile)
+	secret, err := os.ReadFile(c.Calls.TURNSecretFile)
 	if servers.Secret = bytes.TrimSpace(secret); len(servers.Secret) == 0 {
 		return nil, errors.Join(fmt.Errorf("--turn-secret-file %q: name a file with the secret of the TURN servers",
-			c.TURNSecretFile), err)
+			c.Calls.TURNSecretFile), err)
 	}
 	return servers, nil
 }

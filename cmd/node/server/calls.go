@@ -2,45 +2,105 @@ package server
 
 import (
 	"context"
+	"runtime"
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/bridge"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/callflow/trunk/trial"
 	"github.com/conclave-voice/conclave/cmd/node/office"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz"
-	"github.com/conclave-voice/conclave/jambonz/tunnel"
-	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
+func (n *Node) openConferences(ctx context.Context) (err error) {
+	if n.prompts, err = n.config.LoadPrompts(); err != nil {
+		return err
+	}
+	n.warnOfPrompts(ctx, n.prompts)
+	n.prompts.Serve(uploads{n.storage.Reader})
+	hosting := conference.Config{
+		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.Calls.MaxParticipants, Engine: n.audio.Engine,
+		Store: n.storage.Journal, Prompts: n.prompts, Recorder: n.recordings.Recorder, Video: n.audio.Video.Router,
+		Clock: n.clock, Logger: n.logger.Named("conference"), Recognizes: n.stt.Recognizer.Configured(),
+		CaptionsMissed: n.stt.Recognizer.NoteMissed, Mixing: n.audio.Mixing(), Happened: n.integrations.Events.Decided,
+		Closed:   func(c store.Conference) { n.locator.Release(c.RoomID, c.Epoch) },
+		CallOut:  func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
+		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
+	}
+	if n.cluster != nil {
+		hosting.Voices, hosting.Tell, hosting.Relays = n.audio.Links, n.cluster.Foci().Tell, n.config.Role == "edge"
+	}
+	n.host = conference.NewHost(hosting)
+	return nil
+}
+
+func (n *Node) openCalls(ctx context.Context) error {
+	digest := screening.DefaultChallengerConfig(n.config.Calls.Realm)
+	digest.Algorithms = n.checked.digest
+	challenger, err := screening.NewChallenger(digest, n.clock)
+	if err != nil {
+		return err
+	}
+	if n.guard, err = screening.NewGuard(screening.DefaultGuardConfig(), n.clock); err != nil {
+		return err
+	}
+	if n.links, err = n.linkKeys(); err != nil {
+		return err
+	}
+	n.trunks = trunk.NewBook(n.storage.Reader, n.clock)
+	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
+	n.messages = ladder.NewBook(n.run.Node, n.clock)
+	n.intake = intake.NewQueue(intake.NewProcessors(runtime.GOMAXPROCS(0)).Busy, n.logger.Named("call"))
+	n.calls = callflow.New(n.callConfig(n.checked, challenger))
+	n.registerApplications()
+	n.loadRegistrations()
+	if err := n.openOffice(); err != nil {
+		return err
+	}
+	legs := leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine, Clock: n.clock, Logger: n.logger}
+	n.tests = &trial.Caller{Legs: legs, Desk: n.desk, Place: n.run.Place,
+		Prompts: n.prompts, Traces: n.storage.Journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}
+	if n.config.Seed {
+		return n.openTelephone(ctx, n.prompts, legs)
+	}
+	return nil
+}
+
 // callConfig returns the dependencies of the call core.
-func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challenger *screening.Challenger) callflow.Config {
+func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow.Config {
 	c := callflow.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, Clock: n.clock, Logger: n.logger.Named("call"),
-		Catalogue: n.reader, Billing: n.billing, Locator: l, Host: n.host, Prompts: prompts, Trunks: n.trunks, Carriers: n.desk,
-		Legs: leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media}, MediaTimeout: n.config.MediaTimeout,
-		Captions: n.stt.Captions, RingTime: n.config.MaxRingTime,
-		Tracing: call.Tracing{Store: n.journal, Tracer: n.tracer, Messages: n.messages, Events: n.events},
+		Catalogue: n.storage.Reader, Billing: n.charging.Service, Locator: n.locator, Host: n.host, Prompts: n.prompts, Trunks: n.trunks,
+		Carriers:     n.desk,
+		Legs:         leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine},
+		MediaTimeout: n.config.Calls.MediaTimeout,
+		Captions:     n.stt.Captions, RingTime: n.config.Calls.MaxRingTime,
+		Tracing: call.Tracing{Store: n.storage.Journal, Tracer: n.observers.Tracer, Messages: n.messages, Events: n.integrations.Events},
 		Admission: callflow.Admission{
-			Realm: n.config.Realm, Challenger: challenger, Guard: n.guard, Applications: n.reader, LinkKeys: n.links,
-			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.MaxCalls, Refuses: n.refuses, Logins: n.replica.Logins(),
+			Realm: n.config.Calls.Realm, Challenger: challenger, Guard: n.guard, Applications: n.storage.Reader, LinkKeys: n.links,
+			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.Calls.MaxCalls, Refuses: n.refuses,
+			Logins: n.storage.Replica.Logins(),
 			Intake: n.intake,
 		},
-		TURN: s.turn, BrowserVideo: n.video.Browsers, PhoneVideo: n.video.Phones, StorePatience: n.config.StorePatience,
+		TURN: s.turn, BrowserVideo: n.audio.Video.Browsers, PhoneVideo: n.audio.Video.Phones, StorePatience: n.config.Storage.Timeout,
 	}
 	if n.cluster == nil {
 		return c
 	}
 	c.Cluster = callflow.Cluster{
-		Foci: n.cluster.Foci(), Links: n.voices, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
+		Foci: n.cluster.Foci(), Links: n.audio.Links, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
@@ -53,41 +113,38 @@ func (n *Node) callConfig(s settings, l locator, prompts *prompt.Library, challe
 }
 
 // registerApplications gives the call core the applications that numbers lead to.
-func (n *Node) registerApplications(s settings) {
+func (n *Node) registerApplications() {
 	core := n.calls
-	n.clients = tunnel.NewHub(n.run.Place, n.clock)
 	config := jambonz.Config{
-		Catalogue: n.reader, Dialer: core.Dialer, Transfers: core.Transfers, Host: n.host, Sessions: n.programs(s), VoiceMail: n.sendVoiceMail,
+		Catalogue: n.storage.Reader, Dialer: core.Dialer, Transfers: core.Transfers, Host: n.host,
+		Sessions: n.integrations.Applications(n.stt, n.audio.CustomerShare), VoiceMail: n.integrations.SendVoiceMail,
 		Directory: core.Directory,
 	}
 	if n.cluster != nil {
 		config.Cluster = n.cluster.Switchboards()
 	}
 	n.control = jambonz.New(core.Node, config)
-	n.callbacks = callback.New(core.Node, core.Dialer, n.reader, n.reader)
+	n.callbacks = callback.New(core.Node, core.Dialer, n.storage.Reader, n.storage.Reader)
 
 	core.Register(store.ApplicationConference, conferencing.New(core.Codes, core.Dialer, dialogue.DefaultConfig()))
-	core.Register(store.ApplicationForward, bridge.New(n.reader))
+	core.Register(store.ApplicationForward, bridge.New(n.storage.Reader))
 	core.Register(store.ApplicationCallback, n.callbacks)
 	core.Register(store.ApplicationProgram, n.control)
 }
 
 // openOffice gives the call core the office phone system.
 func (n *Node) openOffice() (err error) {
-	c := office.Config{Core: n.calls, Reader: n.reader, Store: n.store, Trail: n.journal, DataDir: n.config.DataDir}
-	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.RecordingMinFree) << 20, Recognizer: n.stt.VoiceMail}
-	if c.StateBytes = n.config.OfficeMemory << 20; n.mail.Sends() {
-		c.VoiceMail.Email = n.emailMessage
+	c := office.Config{Core: n.calls, Reader: n.storage.Reader, Store: n.storage.Store, Trail: n.storage.Journal, DataDir: n.config.DataDir}
+	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.Recording.MinFree) << 20, Recognizer: n.stt.VoiceMail}
+	c.StateBytes = n.config.Calls.OfficeMemory << 20
+	if n.integrations.Mail.Sends() {
+		c.VoiceMail.Email = n.integrations.EmailMessage
 	}
 	if n.cluster != nil {
 		c.Peers = n.cluster.Office()
 	}
-	n.office, err = office.New(c)
-	return err
-}
-
-// callServices is what the RPC server needs of the call core.
-type callServices struct {
-	peers.Hosting
-	custody.Calls
+	if n.office, err = office.New(c); err != nil {
+		return err
+	}
+	return n.opened(n.office, nil)
 }

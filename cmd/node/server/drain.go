@@ -5,14 +5,13 @@ import (
 
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
-	"github.com/conclave-voice/conclave/media/overload"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // drain refuses new calls or accepts them again. It does not block: evacuate does the rest.
 func (n *Node) drain(d clustering.Drain) {
 	n.draining.Store(&d)
-	n.parts.LeaveOut(d.Removed)
+	n.storage.Shares.LeaveOut(d.Removed)
 	n.logger.Info("draining", "on", d.On, "calls_end", d.Until)
 	n.admit()
 }
@@ -21,7 +20,8 @@ func (n *Node) openCallFailover(s settings) (err error) {
 	n.moving, err = callfailover.New(callfailover.Config{
 		Settings: n.config.Failover, Addresses: s.service, SIP: s.sip[0].Addr(), Service: &n.service, Cluster: n.cluster, Calls: n.calls.Node,
 		Host: n.host, Endpoint: func() *signaling.Endpoint { return n.sip }, Draining: func() bool { return n.draining.Load().On },
-		Engine: n.calls, Accepts: n.accepts, Store: n.store, Breaker: n.breaker, Journal: n.journal, Clock: n.clock, Logger: n.logger,
+		Engine: n.calls, Accepts: n.accepts, Store: n.storage.Store, Breaker: n.storage.Breaker, Journal: n.storage.Journal, Clock: n.clock,
+		Logger: n.logger,
 	})
 	return err
 }
@@ -29,9 +29,8 @@ func (n *Node) openCallFailover(s settings) (err error) {
 // evacuate moves conferences and calls that should run elsewhere, until ctx is done. At a drain's deadline it ends
 // the remaining calls.
 func (n *Node) evacuate(ctx context.Context) error {
-	var shedder overload.Shedder
 	return n.moving.Evacuate(ctx, func() {
-		n.shedLoad(&shedder)
+		n.audio.Shed(n.calls.Members)
 		if d := n.draining.Load(); d.On && !d.Until.IsZero() && n.clock.Now().After(d.Until) {
 			n.calls.ReleaseAll()
 		}

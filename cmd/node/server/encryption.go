@@ -1,10 +1,9 @@
 package server
 
 import (
-	"context"
-
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
+	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -14,10 +13,6 @@ func (n *Node) nodeCertificates() signaling.Nodes {
 		return nil
 	}
 	return n.cluster.Encryption().Certificates
-}
-
-func (n *Node) monitorTLS(ctx context.Context) error {
-	return n.cluster.Encryption().TLS.Run(ctx, n.sip)
 }
 
 // unencrypted is nil if all calls to other nodes are encrypted.
@@ -33,11 +28,11 @@ func (n *Node) unencrypted() *v1.Unencrypted {
 }
 
 // encryptionMetrics are about calls between nodes.
-func (n *Node) encryptionMetrics(gauge metric) {
+func (n *Node) encryptionMetrics(gauge component.Metric) {
 	peers := func(broken bool) func() float64 {
 		return func() (count float64) {
 			for _, p := range n.cluster.Encryption().TLS.Problems() {
-				count += flag((p.Cause == nodetls.Broken) == broken)
+				count += component.Flag((p.Cause == nodetls.Broken) == broken)
 			}
 			return count
 		}

@@ -69,7 +69,7 @@ func (n *Node) vitals() []*vital {
 func (n *Node) audioMoves() func() bool {
 	var ticks uint64
 	return func() bool {
-		l := n.media.Load()
+		l := n.audio.Engine.Load()
 		moved := l.Ticks != ticks || l.Tickers == 0
 		ticks = l.Ticks
 		return moved

@@ -78,10 +78,10 @@ func TestHealthOfANode(t *testing.T) {
 // Health and metrics can have an address of their own, and are then not at that of the API.
 func TestMonitoringApart(t *testing.T) {
 	c := labConfig(t)
-	c.Monitoring = loopback.Address(loopback.Ports(t, 1))
+	c.Web.Monitoring = loopback.Address(loopback.Ports(t, 1))
 	newLab(t, c).run()
 	for _, page := range []string{"/healthz", "/readyz", "/metrics"} {
-		for at, there := range map[string]bool{c.Monitoring: true, c.HTTP: false} {
+		for at, there := range map[string]bool{c.Web.Monitoring: true, c.Web.HTTP: false} {
 			res, err := http.Get("http://" + at + page)
 			if err != nil {
 				t.Fatal(err)

@@ -24,18 +24,18 @@ func pair(t *testing.T, until time.Time) (cert, key string) {
 // The API is served by HTTPS alone, and a new certificate is taken while the node runs.
 func TestHTTPS(t *testing.T) {
 	c := labConfig(t)
-	c.TLSCert, c.TLSKey = pair(t, time.Now().AddDate(1, 0, 0))
+	c.Web.TLSCert, c.Web.TLSKey = pair(t, time.Now().AddDate(1, 0, 0))
 	l := newLab(t, c)
 	l.run()
 	ask := func(version uint16) (*x509.Certificate, error) {
-		text, err := os.ReadFile(c.TLSCert)
+		text, err := os.ReadFile(c.Web.TLSCert)
 		if err != nil {
 			t.Fatal(err)
 		}
 		roots := x509.NewCertPool()
 		roots.AppendCertsFromPEM(text)
 		client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: roots, MaxVersion: version}}}
-		res, err := client.Get("https://" + c.HTTP + "/api/v1/rooms")
+		res, err := client.Get("https://" + c.Web.HTTP + "/api/v1/rooms")
 		if err != nil {
 			return nil, err
 		}
@@ -52,10 +52,10 @@ func TestHTTPS(t *testing.T) {
 	if _, err := ask(tls.VersionTLS11); err == nil {
 		t.Error("TLS 1.1 is spoken")
 	}
-	if res, err := http.Get("http://" + c.HTTP + "/api/v1/rooms"); err != nil || res.StatusCode != http.StatusBadRequest {
+	if res, err := http.Get("http://" + c.Web.HTTP + "/api/v1/rooms"); err != nil || res.StatusCode != http.StatusBadRequest {
 		t.Errorf("plain HTTP: %v, %v", res, err)
 	}
-	selfsigned.Write(t, c.TLSCert, c.TLSKey, time.Now().AddDate(2, 0, 0))
+	selfsigned.Write(t, c.Web.TLSCert, c.Web.TLSKey, time.Now().AddDate(2, 0, 0))
 	for { // it trusts the new one alone
 		l.clock.Advance(certfile.ReloadInterval)
 		if second, err := ask(0); err == nil && !second.Equal(first) {

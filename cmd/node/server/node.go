@@ -2,168 +2,105 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
-	"net/http"
+	"io"
 	"net/netip"
 	"os"
-	"runtime"
+	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"syscall"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/api"
-	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/clusterstatus"
-	"github.com/conclave-voice/conclave/api/controlsocket"
-	"github.com/conclave-voice/conclave/api/forwarded"
-	"github.com/conclave-voice/conclave/api/mail"
-	"github.com/conclave-voice/conclave/api/webhook"
-	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/billing/lease"
-	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
-	"github.com/conclave-voice/conclave/callflow/call/tracing"
-	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/intake"
-	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/callflow/trunk/trial"
-	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/cmd/node/audio"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
+	"github.com/conclave-voice/conclave/cmd/node/charging"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
-	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
+	"github.com/conclave-voice/conclave/cmd/node/demo"
+	"github.com/conclave-voice/conclave/cmd/node/integrations"
+	"github.com/conclave-voice/conclave/cmd/node/observers"
 	"github.com/conclave-voice/conclave/cmd/node/office"
+	"github.com/conclave-voice/conclave/cmd/node/recordings"
 	"github.com/conclave-voice/conclave/cmd/node/speech"
-	"github.com/conclave-voice/conclave/cmd/node/video"
+	"github.com/conclave-voice/conclave/cmd/node/storage"
+	"github.com/conclave-voice/conclave/cmd/node/web"
 	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/conference/mixer"
-	"github.com/conclave-voice/conclave/conference/recording"
-	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/jambonz"
-	"github.com/conclave-voice/conclave/jambonz/control"
-	"github.com/conclave-voice/conclave/jambonz/sounds"
-	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/addresses"
-	"github.com/conclave-voice/conclave/media/codec"
-	"github.com/conclave-voice/conclave/media/engine"
-	"github.com/conclave-voice/conclave/media/garbage"
-	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
-	"github.com/conclave-voice/conclave/media/sockets"
-	"github.com/conclave-voice/conclave/sip/capture"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
-	"github.com/conclave-voice/conclave/sites"
-	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/breaker"
-	"github.com/conclave-voice/conclave/store/distance"
-	"github.com/conclave-voice/conclave/store/failover"
-	"github.com/conclave-voice/conclave/store/journal"
-	"github.com/conclave-voice/conclave/store/replica"
-	"github.com/conclave-voice/conclave/store/sqlstore"
-	"github.com/conclave-voice/conclave/store/telephone"
+	"github.com/conclave-voice/conclave/store/money"
 )
+
+// lockFile is in the data directory.
+const lockFile = "lock"
 
 // Node is everything that runs. Make one with New; call Run.
 type Node struct {
 	config  Config
+	checked settings
 	clock   clockwork.Clock
 	logger  hclog.Logger
 	run     store.NodeRun
-	country telephone.Country // of numbers that do not say theirs
+	closers []io.Closer // in the order of their opening
+
+	// The units.
+	storage      *storage.System
+	integrations *integrations.System
+	observers    observers.System
+	charging     *charging.System
+	audio        *audio.System
+	recordings   *recordings.System
+	stt          *speech.System
+	office       *office.System
+	web          *web.System
+	cluster      *clustering.Cluster  // nil for a single node
+	moving       *callfailover.System // likewise
+
+	// The call core and its applications.
+	locator   locator
+	host      *conference.Host
+	prompts   *prompt.Library
+	guard     *screening.Guard
+	intake    *intake.Queue
+	calls     *callflow.Engine
+	callbacks *callback.Application
+	control   *jambonz.Application
+	tests     *trial.Caller
+	trunks    *trunk.Book
+	desk      *trunk.Desk
+	bindings  *registrar.File
+	messages  *ladder.Book
+	links     joinlink.Keys
+
+	sip       *signaling.Endpoint
+	telephone *signaling.Endpoint // of conclave dev, or nil
+	service   addresses.Service
+	carriers  []netip.Prefix // trusted when the ports were bound
+	own       ownAddresses
 
 	releasesChecked bool // another node has answered checkReleases
-
-	lock       *os.File
-	store      *sqlstore.Store
-	breaker    *breaker.Breaker
-	database   *api.Database // what operators know of the store
-	replica    *replica.Replica
-	reader     *replica.Reader
-	distance   *distance.Gauge
-	coherence  *coherence.Coordinator
-	mirror     *dbfailover.Copies
-	intake     *intake.Queue
-	leases     *lease.Keeper
-	credit     *billing.Credit
-	parts      *billing.Parts
-	journal    *journal.Journal
-	failover   *failover.Coordinator
-	recovery   *billing.Recovery
-	codecs     *codec.Registry
-	media      *engine.Engine
-	garbage    garbage.Collector
-	ports      *sockets.Ports
-	billing    *billing.Service
-	radius     *radius.Client // nil: there is no external billing
-	heart      *billing.Heart
-	recorder   *recording.Recorder
-	archive    *recording.Archive
-	copies     *recordingCopies
-	webhooks   *webhook.Deliverer
-	events     *events.Hub
-	sockets    *controlsocket.Server
-	parsers    *isolate.Workers
-	speech     sounds.Speech
-	stt        *speech.System
-	outward    *http.Transport // to the programs of customers
-	clients    *tunnel.Hub
-	host       *conference.Host
-	voices     *link.Hub // nil outside a cluster
-	video      *video.System
-	guard      *screening.Guard
-	mail       *mail.Mailer
-	provider   *openid.Provider
-	calls      *callflow.Engine
-	office     *office.System
-	callbacks  *callback.Application
-	control    *jambonz.Application
-	tests      *trial.Caller
-	trunks     *trunk.Book
-	desk       *trunk.Desk
-	telephone  *signaling.Endpoint  // of conclave dev; nil: there is none
-	cluster    *clustering.Cluster  // nil: none
-	moving     *callfailover.System // likewise
-	service    addresses.Service
-	bindings   *registrar.File
-	tracer     *tracing.Tracer // nil: calls are not traced
-	capture    *capture.Sender // nil: SIP is not mirrored
-	messages   *ladder.Book
-	history    clusterstatus.History
-	symptoms   clusterstatus.Symptoms
-	prompts    *prompt.Library
-	sip        *signaling.Endpoint
-	carriers   []netip.Prefix // trusted when the ports were bound
-	own        ownAddresses
-	web        net.Listener
-	https      *certfile.Certificate // nil: the API is served by plain HTTP
-	proxies    forwarded.Proxies
-	tls        sipTLS
-	links      joinlink.Keys
-	monitoring net.Listener           // nil: health and metrics are at web
-	profiles   net.Listener           // nil: none
-	epochFloor atomic.Pointer[uint64] // the database's highest epoch after this node had started; nil: not read yet
-	ready      atomic.Bool
-	joined     atomic.Bool // to the cluster, if there is one
-	draining   atomic.Pointer[clustering.Drain]
-	overloaded atomic.Bool            // new callers are refused
-	audioGaps  atomic.Bool            // calls are moved to other nodes
-	stuck      atomic.Pointer[string] // parts that stand still; nil or empty: none
-	full       atomic.Pointer[error]  // why calls are refused: the journal could not keep their records
+	history         clusterstatus.History
+	symptoms        clusterstatus.Symptoms
+	ready, joined   atomic.Bool
+	draining        atomic.Pointer[clustering.Drain]
+	stuck           atomic.Pointer[string] // the unresponsive parts; nil or empty: none
 }
 
-// New opens the store, or the local copy if the store is away, and binds every port. The
-// errors name what to change. Whoever gets a Node must Run it.
+// New opens the units and binds all ports. Its errors name the setting to change. The node must be run.
 func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logger) (*Node, error) {
 	s, err := c.check()
 	if err != nil {
@@ -172,14 +109,14 @@ func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logg
 	if c, err = c.named(); err != nil {
 		return nil, err
 	}
-	n := &Node{config: c, clock: clock, logger: logger, country: s.country, https: s.https, proxies: s.proxies, tls: s.tls}
+	n := &Node{config: c, checked: s, clock: clock, logger: logger}
 	n.draining.Store(&clustering.Drain{})
 	if err := n.own.look(); err != nil {
 		return nil, err
 	}
-	for _, step := range []func(context.Context, settings) error{n.openData, n.checkReleases, n.openStore, n.openJournal,
-		n.begin, n.openObservers, n.makeParts, n.bind} {
-		if err := step(ctx, s); err != nil {
+	for _, step := range []func(context.Context) error{n.lockData, n.checkReleases, n.openStorage, n.begin, n.openIntegrations,
+		n.openCluster, n.openBilling, n.openMedia, n.openConferences, n.openCalls, n.serveCluster, n.bindSIP, n.openWeb} {
+		if err := step(ctx); err != nil {
 			n.close()
 			return nil, err
 		}
@@ -188,218 +125,105 @@ func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logg
 	return n, nil
 }
 
-// makeParts wires everything that needs no port.
-func (n *Node) makeParts(ctx context.Context, s settings) error {
-	prompts, err := n.config.LoadPrompts()
-	if err != nil {
-		return err
-	}
-	n.warnOfPrompts(ctx, prompts)
-	if err := n.openMail(); err != nil {
-		return err
-	}
-	n.provider, n.speech = s.provider, s.speech
-	prompts.Serve(uploads{n.reader})
-	n.prompts = prompts
-	var other []netip.Addr
-	for _, a := range s.sip[1:] {
-		other = append(other, a.Addr())
-	}
-	if n.ports, err = sockets.NewPorts(s.sip[0].Addr(), s.rtpFirst, s.rtpLast, other...); err != nil {
-		return fmt.Errorf("--rtp: %w", err)
-	}
-	n.ports.Public, n.ports.Service = s.public, &n.service
-	digest := screening.DefaultChallengerConfig(n.config.Realm)
-	digest.Algorithms = s.digest
-	challenger, err := screening.NewChallenger(digest, n.clock)
-	if err != nil {
-		return err
-	}
-	if n.guard, err = screening.NewGuard(screening.DefaultGuardConfig(), n.clock); err != nil {
-		return err
-	}
-	n.openCodecs()
-	n.media = engine.New(0, engine.Sending(n.sending()))
-	n.events = events.New(events.Config{Site: n.run.Site, Keep: n.config.EventsKept, Clock: n.clock, Logger: n.logger.Named("events")})
-	n.sockets = controlsocket.NewServer(controlsocket.Config{Heartbeat: n.config.SocketHeartbeat, Timeout: n.config.SocketTimeout,
-		Clock: n.clock, Logger: n.logger.Named("api")})
-	if err := n.makeBilling(s); err != nil {
-		return err
-	}
-	n.heart = billing.NewHeart(n.journal, n.run, min(n.config.Heartbeat, store.MaxHeartbeat), n.clock, n.logger.Named("billing"))
-	locator, err := n.makeLocator(s)
-	if err != nil {
-		return err
-	}
-	if err := n.openRecordings(n.codecs); err != nil {
-		return err
-	}
-	n.webhooks = webhook.New(n.store, n.reach(), n.clock, n.logger.Named("webhook"))
-	if err := n.openVoices(); err != nil {
-		return err
-	}
-	n.video, err = video.Open(video.Config{Ports: n.ports, Cluster: n.cluster, MaxRate: n.config.MaxVideoRate, Logger: n.logger.Named("video")})
-	if err != nil {
-		return err
-	}
-	n.stt, err = speech.New(speech.Config{Settings: n.config.Recognition, Place: n.run.Place, Cluster: n.cluster, Events: n.events,
-		Journal: n.journal, Store: n.store, RetentionDays: n.config.RecordingRetention, Clock: n.clock, Logger: n.logger.Named("speech")})
-	if err != nil {
-		return err
-	}
-	n.ports.Hold()
-	hosting := conference.Config{
-		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.MaxParticipants, Engine: n.media,
-		Store: n.journal, Prompts: prompts, Recorder: n.recorder, Video: n.video.Router,
-		Clock: n.clock, Logger: n.logger.Named("conference"), Recognizes: n.stt.Recognizer.Configured(),
-		CaptionsMissed: n.stt.Recognizer.NoteMissed,
-		Mixing:         mixer.Config{MaxSpeakers: n.config.MaxSpeakers, AutoGain: n.config.AutoGain, Comfort: float64(n.config.ComfortNoise)},
-		Happened:       n.events.Decided,
-		Closed:         func(c store.Conference) { locator.Release(c.RoomID, c.Epoch) },
-		CallOut:        func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
-		Invitees:       control.Invitees{Board: func() *control.Board { return n.control.Board() }},
-	}
-	if n.voices != nil {
-		hosting.Voices, hosting.Tell, hosting.Relays = n.voices, n.cluster.Foci().Tell, n.config.Role == "edge"
-	}
-	n.host = conference.NewHost(hosting)
-	n.parsers = isolate.NewWorkers(n.logger.Named("isolate"))
-	n.trunks = trunk.NewBook(n.reader, n.clock)
-	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
-	if n.links, err = n.linkKeys(); err != nil {
-		return err
-	}
-	n.messages = ladder.NewBook(n.run.Node, n.clock)
-	n.intake = intake.NewQueue(intake.NewProcessors(runtime.GOMAXPROCS(0)).Busy, n.logger.Named("call"))
-	n.calls = callflow.New(n.callConfig(s, locator, prompts, challenger))
-	n.registerApplications(s)
-	n.loadRegistrations()
-	if err := n.openOffice(); err != nil {
-		return err
-	}
-	legs := leg.Config{Dial: n.dial, Ports: n.ports, Registry: n.codecs, Media: n.media, Clock: n.clock, Logger: n.logger}
-	n.tests = &trial.Caller{Legs: legs, Desk: n.desk, Place: n.run.Place,
-		Prompts: prompts, Traces: n.journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}
-	if n.config.Seed {
-		if err := n.openTelephone(ctx, prompts, legs); err != nil {
-			return err
+// opened has a unit closed with the node, and passes the error of its constructor on.
+func (n *Node) opened(unit io.Closer, err error) error {
+	n.closers = append(n.closers, unit)
+	return err
+}
+
+func (n *Node) close() {
+	for _, unit := range slices.Backward(n.closers) {
+		if err := unit.Close(); err != nil {
+			n.logger.Warn("cannot close a part of the node", "part", fmt.Sprintf("%T", unit), "error", err)
 		}
 	}
-	if n.cluster != nil {
-		here := api.NewLocalFocus(n.host)
-		n.cluster.Serve(callServices{peers.HostingOf(n.calls), n.calls}, here, api.NewRemoteOrders(n.apiStore(), here, n.run.Place, n.clock))
-		n.cluster.ServeMixing(n.host, n.voices)
-		n.cluster.ServeRecordings(n.archive)
-		n.cluster.Copying().Serve(n.copies.disk, n.copies.library)
-		n.cluster.ShareGuesses(n.guard)
-		n.cluster.SharePhones(peers.PhonesOf(n.calls))
-		n.cluster.ShareCalls(n.control)
-		n.cluster.ShareClients(n.clients)
-		n.cluster.ShareEvents(n.events)
-		n.cluster.Leasing().Serve(n.leases.Yield)
-		n.coherence.Join(n.cluster.Coherence())
-		n.cluster.CallUsage().Serve(n.billing.Usage)
-		return errors.Join(n.mirror.Join(n.cluster.Coherence(), n.journal.Copies()), n.openCallFailover(s))
+	n.closers = nil
+}
+
+// lockData takes the data directory for this process.
+func (n *Node) lockData(context.Context) error {
+	if err := os.MkdirAll(n.config.DataDir, 0o700); err != nil {
+		return fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)
+	}
+	lock, err := os.OpenFile(filepath.Join(n.config.DataDir, lockFile), os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)
+	}
+	n.closers = append(n.closers, lock)
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		return fmt.Errorf("--data %q is in use by another node; stop that one or name another directory", n.config.DataDir)
 	}
 	return nil
 }
 
-// dial makes a call, once the ports are bound.
-func (n *Node) dial(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
-	return n.sip.Dial(ctx, r, h)
+func (n *Node) openStorage(ctx context.Context) (err error) {
+	c := &n.config
+	n.storage, err = storage.New(ctx, storage.Config{
+		Settings: c.Storage, DSN: n.checked.dsn, DataDir: c.DataDir, Credit: n.checked.offlineCredit, Clustered: c.ClusterDir != "",
+		Place: store.Place{Site: c.Site, Node: c.Node}, Clock: n.clock, Logger: n.logger,
+		BeforeMigration: n.checkListedReleases, SlowStep: n.startup().during, Superseded: n.superseded,
+		FlushCalls:    func(ctx context.Context) { n.calls.Node.Flush(ctx); n.host.Flush(ctx) },
+		Reserved:      func(id store.ParticipantID, total money.Amount) { n.charging.Leases.Reserved(id, total) },
+		CustomerShare: func() float64 { return n.audio.CustomerShare() },
+	})
+	return n.opened(n.storage, err)
 }
 
-// reach is where customers may have events sent.
-func (n *Node) reach() webhook.Reach {
-	return webhook.Reach{Private: n.config.WebhookPrivate, Own: n.own.has}
-}
-
-// locator knows where conferences run, and is told when one has ended.
-type locator interface {
-	callflow.Locator
-	Release(room store.RoomID, epoch uint64)
-}
-
-// makeLocator joins the cluster, if the node is to be in one.
-func (n *Node) makeLocator(s settings) (locator, error) {
-	if n.config.ClusterDir == "" {
-		return sites.NewSingle(n.run.Place, n.run.Incarnation), nil
+// begin records the new run. What earlier runs left open is closed once the store knows
+// what they knew.
+func (n *Node) begin(ctx context.Context) error {
+	now := n.clock.Now().UTC()
+	n.run = store.NodeRun{Place: store.Place{Site: n.config.Site, Node: n.config.Node}, Incarnation: now.UnixMicro(), StartedAt: now}
+	if err := n.storage.Journal.StartRun(ctx, n.run); err != nil {
+		return fmt.Errorf("--data %q: %w", n.config.DataDir, err)
 	}
-	var err error
-	config := n.config.clustering(s)
-	config.Draining, config.Status, config.History, config.Events = n.drain, n.status, n.history.From, n.events.Applied
-	config.RunEnded = n.events.RunEnded
-	config.Directory, config.Service = n.store, &n.service
-	if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
-		return nil, fmt.Errorf("--data %q: %w; name a directory that can be written", n.config.DataDir, err)
+	if n.storage.Breaker.Open() {
+		return nil
 	}
-	if n.cluster, err = clustering.Open(config, n.run, guardedEpochs{n.store, n.breaker}, n.clock, n.logger); err != nil {
-		return nil, err
-	}
-	return n.cluster.Locator(), nil
-}
-
-// warnOfPrompts says which prompts callers will not hear as the operator expects.
-func (n *Node) warnOfPrompts(ctx context.Context, prompts *prompt.Library) {
-	ctx, cancel := context.WithTimeout(ctx, n.config.StorePatience)
-	defer cancel()
-	for _, note := range PromptNotes(ctx, prompts, n.store) {
-		n.logger.Warn("prompts", "problem", note)
-	}
-}
-
-// bind takes the ports.
-func (n *Node) bind(ctx context.Context, s settings) error {
-	var err error
-	if n.carriers, err = n.trustedNetworks(ctx); err != nil {
-		return err
-	}
-	var mirror func(network string, from, to netip.AddrPort, raw []byte)
-	if n.capture != nil {
-		mirror = n.capture.Message
+	if err := n.storage.Shares.Look(ctx); err != nil {
+		n.logger.Warn("cannot read this node's share of the offline credit; using the last known one", "error", err)
 	}
 	if n.config.Seed {
-		if err := n.tls.forDeveloper(n.config.DataDir, s.sip, n.clock.Now()); err != nil {
-			return err
-		}
+		return demo.Seed(ctx, n.storage.Store, n.config.Calls.Realm, n.checked.sip[0], now)
 	}
-	var listen []signaling.ListenAddr
-	for _, a := range s.sip {
-		listen = append(listen, signaling.ListenAddr{Network: "udp", Addr: a.String()},
-			signaling.ListenAddr{Network: "tcp", Addr: a.String()})
-		if n.tls.port != 0 {
-			listen = append(listen, signaling.ListenAddr{Network: "tls", Addr: netip.AddrPortFrom(a.Addr(), n.tls.port).String()})
-		}
-	}
-	encryption := n.tls.config()
-	encryption.Trust = n.trunks.Trust
-	config := signaling.Config{Service: &n.service, Mirror: mirror, Observe: n.messages.Observe, Listen: listen, TLS: encryption,
-		Nodes: n.nodeCertificates(), Public: s.public,
-		UserAgent: "Conclave", Shun: n.config.Role == "edge", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)},
-		Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}
-	if n.cluster != nil {
-		config.Elsewhere = n.moving.Elsewhere
-	}
-	if n.sip, err = signaling.Listen(config, n.calls); err != nil {
-		return inUse("--sip", n.config.SIP, err)
-	}
-	n.calls.Registrar.Endpoint = n.sip
-	n.office.Notifier.Attach(n.sip)
-	if n.web, err = net.Listen("tcp", n.config.HTTP); err != nil {
-		return inUse("--http", n.config.HTTP, err)
-	}
-	if n.config.Monitoring != "" {
-		if n.monitoring, err = net.Listen("tcp", n.config.Monitoring); err != nil {
-			return inUse("--monitoring", n.config.Monitoring, err)
-		}
-	}
-	return n.bindProfiles()
+	return nil
 }
 
-// inUse says which flag to change.
-func inUse(flag, value string, err error) error {
-	if errors.Is(err, syscall.EADDRINUSE) {
-		return fmt.Errorf("%s %s: the port is in use; stop what uses it or choose another with %s HOST:PORT (%w)", flag, value, flag, err)
+func (n *Node) openIntegrations(ctx context.Context) (err error) {
+	n.observers, err = observers.New(ctx, n.checked.observers, n.run.Place, n.clock, n.logger)
+	if err := n.opened(n.observers.Tracer, err); err != nil {
+		return err
 	}
-	return fmt.Errorf("%s %s: %w", flag, value, err)
+	n.integrations, err = integrations.New(integrations.Config{Settings: n.config.Integrations, TTS: n.checked.speech, Place: n.run.Place,
+		Storage: n.storage, IsOwn: n.own.has, Clock: n.clock, Logger: n.logger})
+	return n.opened(n.integrations, err)
+}
+
+func (n *Node) openBilling(context.Context) (err error) {
+	n.charging, err = charging.New(charging.Config{Settings: n.config.Billing, DataDir: n.config.DataDir, Run: n.run, Storage: n.storage,
+		StoreTimeout: n.config.Storage.Timeout, Cluster: n.cluster, Country: n.checked.country, Events: n.integrations.Events,
+		Clock: n.clock, Logger: n.logger})
+	return n.opened(n.charging, err)
+}
+
+func (n *Node) openMedia(context.Context) (err error) {
+	n.audio, err = audio.New(audio.Config{Settings: n.config.Media, SIP: n.checked.sip, Public: n.checked.public, Service: &n.service,
+		Site: n.run.Site, Cluster: n.cluster, Clock: n.clock, Logger: n.logger})
+	if err := n.opened(n.audio, err); err != nil {
+		return err
+	}
+	n.recordings, err = recordings.New(recordings.Config{Settings: n.config.Recording, DataDir: n.config.DataDir, Run: n.run,
+		Storage: n.storage, Codecs: n.audio.Codecs, Cluster: n.cluster, Clock: n.clock, Logger: n.logger.Named("recording")})
+	if err := n.opened(n.recordings, err); err != nil {
+		return err
+	}
+	n.stt, err = speech.New(speech.Config{Settings: n.config.Recognition, Place: n.run.Place, Cluster: n.cluster,
+		Events: n.integrations.Events, Journal: n.storage.Journal, Store: n.storage.Store, RetentionDays: n.config.Recording.Retention,
+		Clock: n.clock, Logger: n.logger.Named("speech")})
+	return err
+}
+
+func (n *Node) openWeb(context.Context) (err error) {
+	n.web, err = web.New(n.checked.web, n.clock, n.logger)
+	return n.opened(n.web, err)
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/cmd/node/demo"
+	"github.com/conclave-voice/conclave/cmd/node/storage"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -34,7 +36,7 @@ func startCoast(t *testing.T, changes ...func(*Config)) *coast {
 	t.Helper()
 	dsn := postgres.Start(t)
 	c := &coast{config: labConfig(t), proxy: postgres.NewProxy(t, dsn)}
-	c.config.Store = c.proxy.DSN()
+	c.config.Storage.Store = c.proxy.DSN()
 	for _, change := range changes {
 		change(&c.config)
 	}
@@ -45,7 +47,7 @@ func startCoast(t *testing.T, changes ...func(*Config)) *coast {
 	}
 	t.Cleanup(func() { c.direct.Close() })
 	c.run()
-	c.eventually("the copy has the number and the room, which came after the first one", func() bool { return c.node.replica.Stats().Refreshed > 1 })
+	c.eventually("the copy has the number and the room, which came after the first one", func() bool { return c.node.storage.Replica.Stats().Refreshed > 1 })
 	return c
 }
 
@@ -55,7 +57,7 @@ func (c *coast) cut(how func()) {
 	how()
 	c.eventually("the node knows that the store is away", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
-		return c.node.breaker.Open()
+		return c.node.storage.Breaker.Open()
 	})
 }
 
@@ -65,20 +67,22 @@ func (c *coast) heal() {
 	c.proxy.Heal()
 	c.eventually("the store has been told everything", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
-		return !c.node.breaker.Open() && c.node.journal.Stats().Waiting == 0
+		return !c.node.storage.Breaker.Open() && c.node.storage.Journal.Stats().Waiting == 0
 	})
 }
 
 // keysTheCode is a caller of the demo room, who waits until it is hung up on.
 func (c *coast) keysTheCode() sipp.Caller {
-	return sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, End: sipp.AwaitBye, Patience: 5 * time.Minute,
+	return sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Patience: 5 * time.Minute,
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}}
 }
 
 // joinAlone lets a caller in during a database outage, on a lease or on offline credit.
 func (c *coast) joinAlone() *sipp.Running {
 	c.Helper()
-	promises := func() uint64 { return c.node.billing.Stats().Offline + c.node.leases.Stats().Promised }
+	promises := func() uint64 {
+		return c.node.charging.Service.Stats().Offline + c.node.charging.Leases.Stats().Promised
+	}
 	before, seats := promises(), c.node.host.Load().Seats
 	call := sipp.Start(c.T, c.keysTheCode())
 	c.eventually("the caller is in", func() bool {
@@ -128,7 +132,7 @@ func (c *coast) complete(stays int) []store.XDR {
 			c.Errorf("trace of the call: %+v, %d steps, %v", call, len(steps), err)
 		}
 	}
-	account, err := c.direct.AccountByName(ctx, store.Scope{}, demoAccount)
+	account, err := c.direct.AccountByName(ctx, store.Scope{}, demo.Account)
 	if err != nil {
 		c.Fatal(err)
 	}
@@ -158,7 +162,7 @@ func (c *coast) complete(stays int) []store.XDR {
 			}
 		}
 	}
-	if dead := c.node.journal.Stats().DeadLetters; dead != 0 {
+	if dead := c.node.storage.Journal.Stats().DeadLetters; dead != 0 {
 		c.Errorf("%d dead letters", dead)
 	}
 	return xdrs
@@ -168,7 +172,7 @@ func (c *coast) complete(stays int) []store.XDR {
 // who were in stay in; the node says how it is. Afterwards every stay has one record, in
 // the right length, and the money adds up.
 func TestAnHourWithoutTheStore(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.StorePatience = 5 * time.Second }) // a busy machine must not look like a second outage
+	c := startCoast(t, func(c *Config) { c.Storage.Timeout = 5 * time.Second }) // a busy machine must not look like a second outage
 	before := c.join()
 	c.cut(c.proxy.Cut)
 	if status, body := c.ready(); status != http.StatusOK || !strings.Contains(body, "store away") {
@@ -180,8 +184,8 @@ func TestAnHourWithoutTheStore(t *testing.T) {
 	late := c.joinAlone()
 	c.pass(30)
 	c.leave(early)
-	if n := len(c.records()); n != 0 || c.node.journal.Stats().Waiting == 0 {
-		t.Errorf("%d records in a store that is away, %d in the journal", n, c.node.journal.Stats().Waiting)
+	if n := len(c.records()); n != 0 || c.node.storage.Journal.Stats().Waiting == 0 {
+		t.Errorf("%d records in a store that is away, %d in the journal", n, c.node.storage.Journal.Stats().Waiting)
 	}
 	c.heal()
 	c.eventually("/readyz says that all is well", func() bool {
@@ -194,7 +198,7 @@ func TestAnHourWithoutTheStore(t *testing.T) {
 	c.eventually("the last stay is settled", func() bool { return len(c.records()) == 3 })
 	c.eventually("everything is told", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
-		return c.node.host.Load().Conferences == 0 && c.node.calls.Calls() == 0 && c.node.journal.Stats().Waiting == 0
+		return c.node.host.Load().Conferences == 0 && c.node.calls.Calls() == 0 && c.node.storage.Journal.Stats().Waiting == 0
 	})
 	for i, x := range c.complete(3) {
 		// before: 30 minutes; early: an hour; late: 40 minutes, and what the clock was
@@ -230,7 +234,7 @@ func TestStalledStore(t *testing.T) {
 
 // The caller who finds the store away is let in too, however long the node is told to wait for it.
 func TestCallerOutlastsThePatience(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.StorePatience = 5 * time.Second })
+	c := startCoast(t, func(c *Config) { c.Storage.Timeout = 5 * time.Second })
 	c.proxy.Stall()
 	c.leave(c.joinAlone())
 	c.heal()
@@ -239,7 +243,7 @@ func TestCallerOutlastsThePatience(t *testing.T) {
 
 // A caller is refused for want of offline credit, though the account has money. The trace says so.
 func TestRefusalWithoutTheStoreIsExplained(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.OfflineCredit = "0" })
+	c := startCoast(t, func(c *Config) { c.Storage.OfflineCredit = "0" })
 	c.cut(c.proxy.Cut)
 	refused := sipp.Call(t, t.Context(), c.keysTheCode())
 	if refused.Successful != 1 {
@@ -277,14 +281,14 @@ func TestConferenceThatHasLost(t *testing.T) {
 	c.heal()
 	c.eventually("the conference has ended here", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
-		return c.node.host.Load().Conferences == 0 && c.node.journal.Stats().Waiting == 0 && len(c.records()) == 1
+		return c.node.host.Load().Conferences == 0 && c.node.storage.Journal.Stats().Waiting == 0 && len(c.records()) == 1
 	})
 	if x := c.records()[0]; x.Cause != store.CauseEnded || x.ConferenceID == winner.ID {
 		t.Errorf("%+v", x)
 	}
 	open, err := c.direct.ListConferences(t.Context(), store.Scope{}, "", false, store.Page{})
-	if err != nil || len(open) != 1 || open[0].ID != winner.ID || c.node.journal.Stats().DeadLetters != 0 {
-		t.Errorf("open are %+v, %v; %d dead letters", open, err, c.node.journal.Stats().DeadLetters)
+	if err != nil || len(open) != 1 || open[0].ID != winner.ID || c.node.storage.Journal.Stats().DeadLetters != 0 {
+		t.Errorf("open are %+v, %v; %d dead letters", open, err, c.node.storage.Journal.Stats().DeadLetters)
 	}
 }
 
@@ -294,7 +298,7 @@ func TestStartWithoutTheStore(t *testing.T) {
 	dsn := postgres.Start(t)
 	proxy := postgres.NewProxy(t, dsn)
 	config := labConfig(t)
-	config.Store = proxy.DSN()
+	config.Storage.Store = proxy.DSN()
 	proxy.Cut()
 	_, err := New(t.Context(), config, newLabClock(), hclog.NewNullLogger())
 	if err == nil || !strings.Contains(err.Error(), "--store") || !strings.Contains(err.Error(), "local replica") {
@@ -304,12 +308,12 @@ func TestStartWithoutTheStore(t *testing.T) {
 	c := &coast{lab: newLab(t, config), proxy: proxy, config: config}
 	c.node.close()
 	// That copy is from before the demo data. A node without one makes it as it starts.
-	if err := os.Remove(filepath.Join(config.DataDir, replicaFile)); err != nil {
+	if err := os.Remove(filepath.Join(config.DataDir, storage.ReplicaFile)); err != nil {
 		t.Fatal(err)
 	}
 	restart := func() *lab {
 		again := labConfig(t)
-		again.Store, again.DataDir = config.Store, config.DataDir
+		again.Storage.Store, again.DataDir = config.Storage.Store, config.DataDir
 		return newLab(t, again)
 	}
 	restart().node.close()
@@ -336,7 +340,7 @@ func TestStartWithoutTheStore(t *testing.T) {
 // records are lost, and taken again when there is room.
 func TestFullDisk(t *testing.T) {
 	c := &coast{config: labConfig(t)}
-	dir := filepath.Join(c.config.DataDir, journalDir)
+	dir := filepath.Join(c.config.DataDir, storage.JournalDir)
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -349,7 +353,7 @@ func TestFullDisk(t *testing.T) {
 		}
 	})
 	c.lab = newLab(t, c.config)
-	c.direct = c.node.store
+	c.direct = c.node.storage.Store
 	c.run()
 	running := c.join()
 	ballast := filepath.Join(dir, "ballast")
@@ -364,7 +368,7 @@ func TestFullDisk(t *testing.T) {
 	if _, body := c.ready(); !strings.Contains(body, "journal full") {
 		t.Errorf("/readyz: %s", body)
 	}
-	refused := sipp.Call(t, t.Context(), sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, Expect: 503})
+	refused := sipp.Call(t, t.Context(), sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, Expect: 503})
 	if refused.Successful != 1 {
 		t.Errorf("%v\n%s", refused, refused.Errors)
 	}
@@ -378,7 +382,7 @@ func TestFullDisk(t *testing.T) {
 	c.leave(c.join())
 	c.eventually("everything is told", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
-		return len(c.records()) == 2 && c.node.host.Load().Conferences == 0 && c.node.calls.Calls() == 0 && c.node.journal.Stats().Waiting == 0
+		return len(c.records()) == 2 && c.node.host.Load().Conferences == 0 && c.node.calls.Calls() == 0 && c.node.storage.Journal.Stats().Waiting == 0
 	})
 	c.complete(2)
 }

@@ -1,12 +1,17 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 	"path/filepath"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/cmd/node/demo"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // maxCustomerSIPUsers is the most that one query of the store can count.
@@ -14,22 +19,22 @@ const maxCustomerSIPUsers = 1000
 
 // checkPhones validates the settings for customers' phones.
 func (c Config) checkPhones() error {
-	if c.CustomerSIPUsers < 0 || c.CustomerSIPUsers > maxCustomerSIPUsers {
-		return fmt.Errorf("--customer-sip-users %d: write 0 to %d", c.CustomerSIPUsers, maxCustomerSIPUsers)
+	if c.Calls.CustomerSIPUsers < 0 || c.Calls.CustomerSIPUsers > maxCustomerSIPUsers {
+		return fmt.Errorf("--customer-sip-users %d: write 0 to %d", c.Calls.CustomerSIPUsers, maxCustomerSIPUsers)
 	}
-	if strings.ContainsAny(c.PhoneServer, " /@;,") || strings.HasPrefix(c.PhoneServer, "sip:") {
-		return fmt.Errorf("--phone-server %q: write HOST or HOST:PORT, such as sip.example.com", c.PhoneServer)
+	if strings.ContainsAny(c.Calls.PhoneServer, " /@;,") || strings.HasPrefix(c.Calls.PhoneServer, "sip:") {
+		return fmt.Errorf("--phone-server %q: write HOST or HOST:PORT, such as sip.example.com", c.Calls.PhoneServer)
 	}
 	return nil
 }
 
 // phoneServer returns the address that users are told to configure their phones with.
 func (n *Node) phoneServer() string {
-	if n.config.PhoneServer != "" {
-		return n.config.PhoneServer
+	if n.config.Calls.PhoneServer != "" {
+		return n.config.Calls.PhoneServer
 	}
 	own := n.sip.Addrs()[0].Addr
-	for _, public := range n.ports.Public {
+	for _, public := range n.audio.Ports.Public {
 		if public.Is4() == own.Addr().Is4() {
 			return netip.AddrPortFrom(public, own.Port()).String()
 		}
@@ -44,4 +49,21 @@ func (n *Node) loadRegistrations() {
 	if err := n.bindings.Load(); err != nil {
 		n.logger.Warn("phones get no calls until they register again", "error", err)
 	}
+}
+
+// openTelephone gives the node a telephone that can be called. Its port is another one each time.
+func (n *Node) openTelephone(ctx context.Context, prompts *prompt.Library, legs leg.Config) (err error) {
+	n.telephone, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}},
+		Clock: n.clock, Logger: legs.Logger},
+		&demo.Telephone{Legs: legs, Prompts: prompts})
+	if err != nil {
+		return fmt.Errorf("open the test phone: %w", err)
+	}
+	if n.storage.Breaker.Open() {
+		return nil
+	}
+	if err := demo.SeedTelephone(ctx, n.storage.Store, n.telephone.Addrs()[0].Addr.String()); err != nil {
+		return fmt.Errorf("create the test phone's carrier: %w", err)
+	}
+	return nil
 }

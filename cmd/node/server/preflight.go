@@ -35,8 +35,8 @@ func (c Config) Places() (Places, error) {
 		return Places{}, err
 	}
 	p := Places{SIP: s.sip, Public: s.public, RTPFirst: s.rtpFirst, RTPLast: s.rtpLast, Store: s.dsn, Service: s.service}
-	if s.https != nil {
-		p.HTTPS = s.https.Leaf()
+	if s.web.HTTPS != nil {
+		p.HTTPS = s.web.HTTPS.Leaf()
 	}
 	if c.ClusterDir != "" {
 		p.Cluster, p.Join, err = c.clustering(s).Places(c.Node)

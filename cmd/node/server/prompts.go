@@ -17,8 +17,8 @@ import (
 // PromptsDir is the directory with the operator's prompts: the one that is named, else that in the data
 // directory, where conclave prompts build puts them. It need not be there if none is named.
 func (c Config) PromptsDir() string {
-	if c.Prompts != "" {
-		return c.Prompts
+	if c.Calls.Prompts != "" {
+		return c.Calls.Prompts
 	}
 	return filepath.Join(c.DataDir, "prompts")
 }
@@ -27,7 +27,7 @@ func (c Config) PromptsDir() string {
 func (c Config) LoadPrompts() (*prompt.Library, error) {
 	dir := c.PromptsDir()
 	info, err := os.Stat(dir)
-	if c.Prompts == "" && errors.Is(err, fs.ErrNotExist) {
+	if c.Calls.Prompts == "" && errors.Is(err, fs.ErrNotExist) {
 		return prompt.Load()
 	}
 	if err != nil || !info.IsDir() {
@@ -112,4 +112,13 @@ func (u uploads) Uploads(ctx context.Context, customer string) (list []prompt.Up
 
 func (u uploads) Sound(ctx context.Context, id string) ([]byte, error) {
 	return u.reader.PromptSound(ctx, store.PromptID(id))
+}
+
+// warnOfPrompts says which prompts callers will not hear as the operator expects.
+func (n *Node) warnOfPrompts(ctx context.Context, prompts *prompt.Library) {
+	ctx, cancel := context.WithTimeout(ctx, n.config.Storage.Timeout)
+	defer cancel()
+	for _, note := range PromptNotes(ctx, prompts, n.storage.Store) {
+		n.logger.Warn("prompts", "problem", note)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // recoveryTime is how long a node that has started may refuse calls while it closes what its last
@@ -28,21 +29,21 @@ func (n *Node) readiness() (r readiness, ready bool) { return n.readinessWith(*n
 func (n *Node) readinessWith(d clustering.Drain) (r readiness, ready bool) {
 	r, ready = readiness{Status: "ready", SIP: "ok", Media: "ok", Store: "ok", Journal: "ok"}, true
 	not := func(status string) { r.Status, ready = status, false }
-	if n.breaker.Open() {
+	if n.storage.Breaker.Open() {
 		r.Status, r.Store = "store away", "away; the database is unavailable, and calls use the local replica"
-		if err := n.replica.Usable(); err != nil {
+		if err := n.storage.Replica.Usable(); err != nil {
 			r.Store = "away, and " + err.Error()
 			not("store away")
 		}
 	} else if !n.recovered() {
 		not("recovering the previous run's open calls and stays")
 	}
-	if n.overloaded.Load() {
+	if n.audio.Overloaded() {
 		r.Media = "new callers are refused: media overload"
 		not("overloaded")
 	}
-	if full := n.full.Load(); full != nil {
-		r.Journal = (*full).Error()
+	if full := n.storage.Full(); full != nil {
+		r.Journal = full.Error()
 		not("journal full")
 	}
 	if d.On {
@@ -66,7 +67,7 @@ func (n *Node) readinessWith(d clustering.Drain) (r readiness, ready bool) {
 // admit lets new calls in, or refuses them, as the node is.
 func (n *Node) admit() {
 	n.sip.Drain(!n.accepts())
-	n.sip.Avoid(n.full.Load() != nil)
+	n.sip.Avoid(n.storage.Full() != nil)
 }
 
 func (n *Node) accepts() bool { return n.joined.Load() && n.ready.Load() && !n.draining.Load().On }
@@ -75,9 +76,9 @@ func (n *Node) accepts() bool { return n.joined.Load() && n.ready.Load() && !n.d
 // conferences need neither its journal, nor more audio than the conference allows.
 func (n *Node) refuses() (why string) {
 	switch {
-	case n.overloaded.Load():
+	case n.audio.Overloaded():
 		return "media overload"
-	case n.full.Load() != nil:
+	case n.storage.Full() != nil:
 		return "journal full"
 	}
 	return ""
@@ -86,7 +87,7 @@ func (n *Node) refuses() (why string) {
 // join lets calls in when the node is one of its cluster.
 func (n *Node) join(ctx context.Context) error {
 	n.cluster.Join(ctx)
-	n.failover.Joined(n.cluster.Generations())
+	n.storage.Failover.Joined(n.cluster.Generations())
 	n.joined.Store(true)
 	n.admit()
 	<-ctx.Done()
@@ -96,7 +97,7 @@ func (n *Node) join(ctx context.Context) error {
 // recovered says whether what the last run has left open is closed, or has taken too long.
 func (n *Node) recovered() bool {
 	select {
-	case <-n.recovery.Done():
+	case <-n.charging.Recovery.Done():
 		return true
 	default:
 		return n.clock.Since(n.run.StartedAt) > recoveryTime
@@ -125,4 +126,15 @@ func writeReadiness(w http.ResponseWriter, r readiness, ready bool) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 	}
 	json.NewEncoder(w).Encode(r)
+}
+
+// watch applies the state of the media and the journal to new calls, once a second.
+func (n *Node) watch(ctx context.Context) error {
+	for pacing.Sleep(ctx, n.clock, time.Second) {
+		n.audio.Observe()
+		if n.storage.Check(ctx) {
+			n.admit()
+		}
+	}
+	return nil
 }

@@ -8,20 +8,20 @@ import (
 
 // checkReleases refuses to start beside a node that is too old. It runs before the database and the data directory are migrated,
 // so that the operator can still go back.
-func (n *Node) checkReleases(ctx context.Context, s settings) (err error) {
+func (n *Node) checkReleases(ctx context.Context) (err error) {
 	if n.config.ClusterDir != "" {
-		n.releasesChecked, err = n.config.clustering(s).CheckReleases(ctx)
+		n.releasesChecked, err = n.config.clustering(n.checked).CheckReleases(ctx)
 	}
 	return err
 }
 
 // checkListedReleases does the same for a node that knows the others only from the database.
-func (n *Node) checkListedReleases(ctx context.Context, s settings) error {
+func (n *Node) checkListedReleases(ctx context.Context, database *sqlstore.Store) error {
 	if n.config.ClusterDir == "" || n.releasesChecked {
 		return nil
 	}
-	config := n.config.clustering(s)
-	config.Directory = n.store
+	config := n.config.clustering(n.checked)
+	config.Directory = database
 	_, err := config.CheckReleases(ctx)
 	return err
 }

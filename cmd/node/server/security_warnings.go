@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/conclave-voice/conclave/cmd/node/demo"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -25,7 +27,7 @@ func (c Config) Exposures() (list []Exposure) {
 		add("name a certificate with --tls-cert and --tls-key, or an address of a private network with --http",
 			"the API and the portal are served at %s by plain HTTP: tokens and access codes can be read in transit", at)
 	}
-	if u, err := url.Parse(c.RecordingBucket); err == nil && u.Scheme == "http" {
+	if u, err := url.Parse(c.Recording.Bucket); err == nil && u.Scheme == "http" {
 		if ip, err := netip.ParseAddr(u.Hostname()); err != nil || !addresses.Private(ip) {
 			add("use https:// in --recording-bucket", "recordings go to %s by plain HTTP, and can be read in transit", u.Host)
 		}
@@ -53,8 +55,8 @@ func (c Config) Exposures() (list []Exposure) {
 
 // publicHTTP is a public address that the API has by plain HTTP.
 func (c Config) publicHTTP() (netip.AddrPort, bool) {
-	at, err := hostPort("--http", c.HTTP)
-	if err != nil || c.TLSCert != "" {
+	at, err := setting.HostPort("--http", c.Web.HTTP)
+	if err != nil || c.Web.TLSCert != "" {
 		return at, false
 	}
 	if !at.Addr().IsUnspecified() {
@@ -74,19 +76,20 @@ type secretFile struct{ key, name string }
 
 // secretFiles are those that the configuration names. Its own is one if the database's password is in it.
 func (c Config) secretFiles(dsn string) (list []secretFile) {
-	for _, f := range []secretFile{{"--store-file", c.StoreFile}, {"--radius-secret-file", c.RadiusSecretFile},
-		{"--hep-key-file", c.HEPKeyFile}, {"--tls-key", c.TLSKey}, {"--mail-password-file", c.MailPasswordFile}, {"--turn-secret-file", c.TURNSecretFile}} {
+	for _, f := range []secretFile{{"--store-file", c.Storage.StoreFile}, {"--radius-secret-file", c.Billing.RadiusSecretFile},
+		{"--hep-key-file", c.Observers.HEPKeyFile}, {"--tls-key", c.Web.TLSKey}, {"--mail-password-file", c.Integrations.MailPasswordFile},
+		{"--turn-secret-file", c.Calls.TURNSecretFile}} {
 		if f.name != "" {
 			list = append(list, f)
 		}
 	}
-	if c.RecordingBucketKeyFile != "" {
-		list = append(list, secretFile{"--recording-bucket-key-file", c.RecordingBucketKeyFile})
+	if c.Recording.BucketKeyFile != "" {
+		list = append(list, secretFile{"--recording-bucket-key-file", c.Recording.BucketKeyFile})
 	}
-	for _, name := range commaList(c.SIPTLSKey) {
+	for _, name := range setting.List(c.SIPTLS.Key) {
 		list = append(list, secretFile{"--sip-tls-key", name})
 	}
-	if c.File == "" || c.Store == "" {
+	if c.File == "" || c.Storage.Store == "" {
 		return list
 	}
 	text, _ := os.ReadFile(c.File) // it was read a moment ago
@@ -124,15 +127,15 @@ func (n *Node) warnOfExposures(ctx context.Context) {
 	if n.config.Seed {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.config.StorePatience)
+	ctx, cancel := context.WithTimeout(ctx, n.config.Storage.Timeout)
 	defer cancel()
-	for _, demo := range demoUsers() {
-		user, err := n.reader.SIPUser(ctx, n.config.Realm, demo.Username)
-		if known, _ := screening.HA1(demo.Username, n.config.Realm, demoPassword); err == nil && user.HA1MD5 == known {
-			n.logger.Warn("the database has the demo data of conclave dev: anybody may call as "+demo.Username+
+	for _, u := range demo.Users() {
+		user, err := n.storage.Reader.SIPUser(ctx, n.config.Calls.Realm, u.Username)
+		if known, _ := screening.HA1(u.Username, n.config.Calls.Realm, demo.Password); err == nil && user.HA1MD5 == known {
+			n.logger.Warn("the database has the demo data of conclave dev: anybody may call as "+u.Username+
 				", whose password is in the manual, as are the codes of the demo rooms",
 				"fix", "run the node with other --data, or a database of its own; "+
-					"or change the password with conclave users set "+demo.Username+" --account "+demoAccount)
+					"or change the password with conclave users set "+u.Username+" --account "+demo.Account)
 		}
 	}
 }

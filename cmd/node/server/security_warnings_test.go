@@ -27,16 +27,16 @@ func TestExposures(t *testing.T) {
 		change     func(*Config)
 	}{
 		{"as it comes", none, func(*Config) {}},
-		{"plain HTTP at a public address", "203.0.113.5:8080 by plain HTTP", func(c *Config) { c.HTTP = "203.0.113.5:8080" }},
-		{"the same by IPv6", "[2001:db8::5]:8080 by plain HTTP", func(c *Config) { c.HTTP = "[2001:db8::5]:8080" }},
-		{"HTTPS there", none, func(c *Config) { c.HTTP, c.TLSCert = "203.0.113.5:8080", "tls.crt" }},
-		{"plain HTTP at a private one", none, func(c *Config) { c.HTTP = "10.1.2.3:8080" }},
+		{"plain HTTP at a public address", "203.0.113.5:8080 by plain HTTP", func(c *Config) { c.Web.HTTP = "203.0.113.5:8080" }},
+		{"the same by IPv6", "[2001:db8::5]:8080 by plain HTTP", func(c *Config) { c.Web.HTTP = "[2001:db8::5]:8080" }},
+		{"HTTPS there", none, func(c *Config) { c.Web.HTTP, c.Web.TLSCert = "203.0.113.5:8080", "tls.crt" }},
+		{"plain HTTP at a private one", none, func(c *Config) { c.Web.HTTP = "10.1.2.3:8080" }},
 		{"a node alone at a public address", none, func(c *Config) { c.SIP = "203.0.113.5:5060" }},
 		{"nodes at public addresses", none, func(c *Config) { c.SIP, c.ClusterDir = "203.0.113.5:5060", "m1" }},
-		{"a database elsewhere without TLS", "not encrypted", func(c *Config) { c.Store = "postgresql://u@db.example/d?sslmode=disable" }},
-		{"a database elsewhere without sslmode", "has no sslmode", func(c *Config) { c.Store = "postgresql://conclave@db.example/conclave" }},
-		{"the same with it", none, func(c *Config) { c.Store = "postgresql://conclave@db.example/conclave?sslmode=verify-full" }},
-		{"a database here", none, func(c *Config) { c.Store = "postgresql://conclave@127.0.0.1/conclave" }},
+		{"a database elsewhere without TLS", "not encrypted", func(c *Config) { c.Storage.Store = "postgresql://u@db.example/d?sslmode=disable" }},
+		{"a database elsewhere without sslmode", "has no sslmode", func(c *Config) { c.Storage.Store = "postgresql://conclave@db.example/conclave" }},
+		{"the same with it", none, func(c *Config) { c.Storage.Store = "postgresql://conclave@db.example/conclave?sslmode=verify-full" }},
+		{"a database here", none, func(c *Config) { c.Storage.Store = "postgresql://conclave@127.0.0.1/conclave" }},
 	} {
 		if got := expose(c.change); c.want == none && got != none || !strings.Contains(got, c.want) {
 			t.Errorf("%s: %s, want %q", c.name, got, c.want)
@@ -52,11 +52,11 @@ func TestSecretsThatOthersMayRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	for key, change := range map[string]func(*Config){
-		"--store-file":         func(c *Config) { c.StoreFile = name },
-		"--radius-secret-file": func(c *Config) { c.RadiusSecretFile = name },
-		"--hep-key-file":       func(c *Config) { c.HEPKeyFile = name },
-		"--tls-key":            func(c *Config) { c.TLSKey = name },
-		"--config":             func(c *Config) { c.File, c.Store = name, url },
+		"--store-file":         func(c *Config) { c.Storage.StoreFile = name },
+		"--radius-secret-file": func(c *Config) { c.Billing.RadiusSecretFile = name },
+		"--hep-key-file":       func(c *Config) { c.Observers.HEPKeyFile = name },
+		"--tls-key":            func(c *Config) { c.Web.TLSKey = name },
+		"--config":             func(c *Config) { c.File, c.Storage.Store = name, url },
 	} {
 		for mode, open := range map[os.FileMode]bool{0o600: false, 0o640: false, 0o644: true, 0o604: true} {
 			if err := os.Chmod(name, mode); err != nil {
@@ -67,7 +67,7 @@ func TestSecretsThatOthersMayRead(t *testing.T) {
 			}
 		}
 	}
-	if got := expose(func(c *Config) { c.File, c.Store = name, "postgresql://conclave@127.0.0.1/conclave" }); got != "[]" {
+	if got := expose(func(c *Config) { c.File, c.Storage.Store = name, "postgresql://conclave@127.0.0.1/conclave" }); got != "[]" {
 		t.Errorf("a configuration without a secret: %s", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/cmd/node/demo"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/sipp"
@@ -26,17 +27,17 @@ func TestStrangersNeedAPassword(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	target := l.node.sip.Addrs()[0].Addr.String()
-	for _, number := range []string{demoNumber, "5550000"} {
+	for _, number := range []string{demo.Number, "5550000"} {
 		result := sipp.Call(t, ctx, sipp.Caller{Target: target, Number: number, Local: stranger, Expect: 401})
 		if result.Successful != 1 {
 			t.Errorf("%s without a password: %v\n%s", number, result, result.Errors)
 		}
 	}
 	for _, c := range []struct{ name, user, password, number, want string }{
-		{"right", demoUser, demoPassword, demoNumber, ""},
-		{"right, unknown number", demoUser, demoPassword, "5550000", "404"},
-		{"wrong password", demoUser, "looking-glass", demoNumber, "401"},
-		{"unknown user", "mallory", demoPassword, demoNumber, "401"},
+		{"right", demo.User, demo.Password, demo.Number, ""},
+		{"right, unknown number", demo.User, demo.Password, "5550000", "404"},
+		{"wrong password", demo.User, "looking-glass", demo.Number, "401"},
+		{"unknown user", "mallory", demo.Password, demo.Number, "401"},
 	} {
 		phone := baresip.Start(t, baresip.Options{Name: "phone", Local: stranger, Username: c.user, Password: c.password})
 		err := phone.Call(ctx, c.number, target)
@@ -53,7 +54,7 @@ func TestThisMachineNeedsNoPassword(t *testing.T) {
 		if !own.Is4() || !own.IsGlobalUnicast() {
 			continue
 		}
-		call := sipp.Start(t, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, Local: own.String()})
+		call := sipp.Start(t, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, Local: own.String()})
 		if result, err := call.Wait(t.Context()); err != nil || result.Successful != 1 {
 			t.Errorf("from %s: %v, %v", own, result, err)
 		}

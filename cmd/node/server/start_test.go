@@ -18,7 +18,7 @@ func tryStart(t *testing.T, change func(*Config)) error {
 	t.Helper()
 	port := loopback.Ports(t, 2)
 	c := DevConfig()
-	c.DataDir, c.SIP, c.HTTP = t.TempDir(), loopback.Address(port), loopback.Address(port+1)
+	c.DataDir, c.SIP, c.Web.HTTP = t.TempDir(), loopback.Address(port), loopback.Address(port+1)
 	change(&c)
 	n, err := New(t.Context(), c, clockwork.NewRealClock(), hclog.NewNullLogger())
 	if err == nil {
@@ -35,7 +35,7 @@ func TestFirstStartMakesACopy(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.close()
-	if err := n.replica.Usable(); err != nil {
+	if err := n.storage.Replica.Usable(); err != nil {
 		t.Error(err)
 	}
 }
@@ -63,7 +63,7 @@ func TestStartErrorsNameTheFlag(t *testing.T) {
 	}{
 		{"SIP port in use, TCP", func(c *Config) { c.SIP = tcp.Addr().String() }, []string{"--sip", "in use", tcp.Addr().String()}},
 		{"SIP port in use, UDP", func(c *Config) { c.SIP = udp.LocalAddr().String() }, []string{"--sip", "in use"}},
-		{"HTTP port in use", func(c *Config) { c.HTTP = tcp.Addr().String() }, []string{"--http", "in use"}},
+		{"HTTP port in use", func(c *Config) { c.Web.HTTP = tcp.Addr().String() }, []string{"--http", "in use"}},
 		{"an address of another machine", func(c *Config) { c.SIP = "192.0.2.1:5060" }, []string{"--sip", "192.0.2.1"}},
 		{"data below a file", func(c *Config) { c.DataDir = file + "/data" }, []string{"--data", file}},
 	} {

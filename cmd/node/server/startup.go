@@ -15,6 +15,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/httpserver"
 	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 )
 
 // startExtension is how long systemd waits after each report of a slow start. It equals TimeoutStartSec of the
@@ -33,17 +34,17 @@ type startup struct {
 }
 
 func (n *Node) startup() startup {
-	if n.config.Monitoring != "" {
-		return startup{"--monitoring", n.config.Monitoring, nil, n.logger}
+	if n.config.Web.Monitoring != "" {
+		return startup{"--monitoring", n.config.Web.Monitoring, nil, n.logger}
 	}
-	return startup{"--http", n.config.HTTP, n.https, n.logger}
+	return startup{"--http", n.config.Web.HTTP, n.checked.web.HTTPS, n.logger}
 }
 
 // during runs step, and reports status meanwhile. The port is free again when it returns.
 func (s startup) during(ctx context.Context, status string, step func() error) error {
 	listener, err := net.Listen("tcp", s.address)
 	if err != nil {
-		return inUse(s.flag, s.address, err)
+		return setting.ListenError(s.flag, s.address, err)
 	}
 	if s.https != nil {
 		listener = tls.NewListener(listener, s.https.TLSConfig())

@@ -41,7 +41,7 @@ func TestMigratingNodeInformsSupervisors(t *testing.T) {
 		await("STATUS=migrating the database\nEXTEND_TIMEOUT_USEC=120000000")
 	}
 	for path, want := range map[string]int{"/healthz": 200, "/readyz": 503, "/readyz?ignore=drain": 503, "/api/v1/rooms": 503} {
-		res, err := http.Get("http://" + c.HTTP + path)
+		res, err := http.Get("http://" + c.Web.HTTP + path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +51,7 @@ func TestMigratingNodeInformsSupervisors(t *testing.T) {
 			t.Errorf("%s: %s %s", path, res.Status, body)
 		}
 	}
-	silent, err := net.Dial("tcp", c.HTTP) // must not hold up the start
+	silent, err := net.Dial("tcp", c.Web.HTTP) // must not hold up the start
 	if err != nil {
 		t.Fatal(err)
 	}

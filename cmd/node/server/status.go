@@ -16,19 +16,19 @@ const historyInterval = 10 * time.Second
 // status is the node's status for operators.
 func (n *Node) status() v1.NodeStatus {
 	ready, since := n.statusSince()
-	load, journal := n.host.Load(), n.journal.Stats()
+	load, journal := n.host.Load(), n.storage.Journal.Stats()
 	s := v1.NodeStatus{Ready: ready, ReadySince: since, Calls: n.calls.Calls(), Conferences: load.Conferences, Seats: load.Seats,
 		Store: "ok", JournalRecords: int64(journal.Waiting), DeadLetters: journal.DeadLetters}
-	if n.breaker.Open() {
-		s.Store, s.StoreProblem = "away", n.storeProblem()
+	if n.storage.Breaker.Open() {
+		s.Store, s.StoreProblem = "away", n.storage.Problem()
 	}
-	if age, copied := n.replica.Age(); copied {
+	if age, copied := n.storage.Replica.Age(); copied {
 		s.CopyAgeSeconds = age.Seconds()
 	}
-	s.Unencrypted, s.LostRevocations = n.unencrypted(), n.replica.LostRevocations()
+	s.Unencrypted, s.LostRevocations = n.unencrypted(), n.storage.Replica.LostRevocations()
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
-	s.Recordings, s.RecognizerProblem = n.copies.status(), n.stt.Recognizer.Problem()
+	s.Recordings, s.RecognizerProblem = n.recordings.Status(), n.stt.Recognizer.Problem()
 	if s.Carriers, s.Time = carrierHealth(n.desk.Problems()), n.clock.Now().UTC(); n.cluster != nil {
 		n.moving.Describe(&s)
 	}
@@ -48,9 +48,9 @@ func carrierHealth(problems []trunk.Problem) *v1.CarrierHealth {
 
 // storeSample reads the counters that show overload, or trouble with the database.
 func (n *Node) storeSample() clusterstatus.StoreSample {
-	journal := n.journal.Stats()
-	return clusterstatus.StoreSample{At: n.clock.Now(), Unavailable: n.breaker.Open(), Trips: n.breaker.Trips(),
-		Oldest: journal.Oldest, Failed: journal.Failed, Offline: n.billing.Stats().Offline, OnCredit: n.credit.Stays(),
+	journal := n.storage.Journal.Stats()
+	return clusterstatus.StoreSample{At: n.clock.Now(), Unavailable: n.storage.Breaker.Open(), Trips: n.storage.Breaker.Trips(),
+		Oldest: journal.Oldest, Failed: journal.Failed, Offline: n.charging.Service.Stats().Offline, OnCredit: n.storage.Credit.Stays(),
 		Refused: n.intake.Stats().Refused}
 }
 
@@ -64,9 +64,9 @@ func (n *Node) sampleSymptoms(ctx context.Context) error {
 
 // keepHistory samples the load until ctx is done.
 func (n *Node) keepHistory(ctx context.Context) error {
-	last, at := n.media.Load(), n.clock.Now()
+	last, at := n.audio.Engine.Load(), n.clock.Now()
 	for pacing.Sleep(ctx, n.clock, historyInterval) {
-		now, load := n.clock.Now(), n.media.Load()
+		now, load := n.clock.Now(), n.audio.Engine.Load()
 		host := n.host.Load()
 		n.history.Add(v1.LoadPoint{Minute: now.Unix() / 60, Calls: n.calls.Calls(), Participants: host.Seats,
 			Conferences: host.Conferences, Audio: clusterstatus.AudioPercent(last, load, now.Sub(at))})

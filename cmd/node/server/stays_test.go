@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/cmd/node/demo"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/loopback"
@@ -31,7 +32,7 @@ func startLab(t *testing.T, change func(ctx context.Context, s store.Store)) *la
 	t.Helper()
 	l := newLab(t, labConfig(t))
 	if change != nil {
-		change(t.Context(), l.node.store)
+		change(t.Context(), l.node.storage.Store)
 	}
 	l.run()
 	return l
@@ -42,10 +43,10 @@ func labConfig(t *testing.T) Config {
 	port := loopback.Ports(t, 204)
 	c := DevConfig()
 	c.DataDir = t.TempDir()
-	c.SIP, c.HTTP = loopback.Address(port), loopback.Address(port+2)
-	c.RTP = fmt.Sprintf("%d-%d", port+4, port+203)
-	c.MediaTimeout = 0  // the callers of these tests do not talk all the time
-	c.journalGather = 0 // records would wait for the fake clock
+	c.SIP, c.Web.HTTP = loopback.Address(port), loopback.Address(port+2)
+	c.Media.RTP = fmt.Sprintf("%d-%d", port+4, port+203)
+	c.Calls.MediaTimeout = 0    // the callers of these tests do not talk all the time
+	c.Storage.JournalGather = 0 // records would wait for the fake clock
 	return c
 }
 
@@ -96,8 +97,8 @@ func (l *lab) eventually(what string, is func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			l.Fatalf("never: %s; the breaker is open: %v, and has opened %d times\njournal %+v", what, l.node.breaker.Open(), l.node.breaker.Trips(),
-				l.node.journal.Stats())
+			l.Fatalf("never: %s; the breaker is open: %v, and has opened %d times\njournal %+v", what, l.node.storage.Breaker.Open(), l.node.storage.Breaker.Trips(),
+				l.node.storage.Journal.Stats())
 		}
 	}
 }
@@ -106,7 +107,7 @@ func (l *lab) eventually(what string, is func() bool) {
 func (l *lab) join() *sipp.Running {
 	l.Helper()
 	before := len(l.stays())
-	call := sipp.Start(l, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, End: sipp.AwaitBye, Patience: 5 * time.Minute,
+	call := sipp.Start(l, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Patience: 5 * time.Minute,
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}})
 	l.eventually("the caller is in", func() bool { return len(l.stays()) == before+1 && l.seen() })
 	return call
@@ -114,7 +115,7 @@ func (l *lab) join() *sipp.Running {
 
 // stays are those that are open.
 func (l *lab) stays() []store.Participant {
-	list, err := l.node.store.ListParticipants(l.Context(), store.Scope{}, "", false, store.Page{})
+	list, err := l.node.storage.Store.ListParticipants(l.Context(), store.Scope{}, "", false, store.Page{})
 	if err != nil {
 		l.Fatal(err)
 	}
@@ -122,7 +123,7 @@ func (l *lab) stays() []store.Participant {
 }
 
 func (l *lab) account() store.Account {
-	a, err := l.node.store.AccountByName(l.Context(), store.Scope{}, demoAccount)
+	a, err := l.node.storage.Store.AccountByName(l.Context(), store.Scope{}, demo.Account)
 	if err != nil {
 		l.Fatal(err)
 	}
@@ -154,7 +155,7 @@ func (l *lab) seen() bool {
 	ctx, cancel := context.WithTimeout(l.Context(), 50*time.Millisecond)
 	defer cancel()
 	waiting := parts + l.more + l.node.calls.Calls()
-	if l.node.breaker.Open() {
+	if l.node.storage.Breaker.Open() {
 		waiting++
 	}
 	return l.clock.BlockUntilContext(ctx, waiting) == nil
@@ -200,7 +201,7 @@ func TestThreeStays(t *testing.T) {
 }
 
 func (l *lab) xdrs() []store.XDR {
-	list, err := l.node.store.ListXDRs(l.Context(), store.Scope{}, store.XDRFilter{}, store.Page{})
+	list, err := l.node.storage.Store.ListXDRs(l.Context(), store.Scope{}, store.XDRFilter{}, store.Page{})
 	if err != nil {
 		l.Fatal(err)
 	}
@@ -212,7 +213,7 @@ func (l *lab) xdrs() []store.XDR {
 func TestMoneyIsUsedUp(t *testing.T) {
 	t.Parallel()
 	l := startLab(t, func(ctx context.Context, s store.Store) {
-		a, err := s.AccountByName(ctx, store.Scope{}, demoAccount)
+		a, err := s.AccountByName(ctx, store.Scope{}, demo.Account)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -222,7 +223,7 @@ func TestMoneyIsUsedUp(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	call := sipp.Start(t, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demoNumber, End: sipp.AwaitBye, Patience: time.Minute,
+	call := sipp.Start(t, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Patience: time.Minute,
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}})
 	l.eventually("the stay has begun", func() bool { return len(l.stays()) == 1 && l.seen() })
 	for step := 0; len(l.xdrs()) == 0; step++ {
@@ -241,7 +242,7 @@ func TestMoneyIsUsedUp(t *testing.T) {
 		t.Errorf("%v %v", result, err)
 	}
 	l.eventually("the warning is in the call's trace", func() bool {
-		_, steps, err := l.node.store.Call(t.Context(), store.Scope{}, x.CallID)
+		_, steps, err := l.node.storage.Store.Call(t.Context(), store.Scope{}, x.CallID)
 		return err == nil && slices.ContainsFunc(steps, func(s store.CallStep) bool { return s.Step == "funds" && s.Outcome == "low" })
 	})
 	if a := l.account(); a.Balance != money.MustParse("0.01") || a.Reserved != 0 {

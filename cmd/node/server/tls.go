@@ -2,22 +2,29 @@ package server
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"net"
 	"net/netip"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // usualSIP and usualSIPTLS are the ports of RFC 3261.
 const usualSIP, usualSIPTLS = 5060, 5061
 
-// sipTLS is what the settings say of it.
+// TLSSettings are those of SIP over TLS.
+type TLSSettings struct {
+	Port      int    // 0: none
+	Cert, Key string // files, separated by commas; empty: those of HTTPS
+	CA, Roots string // files with the CAs of carriers that call, and of hosts that are called
+	Wildcards bool   // those hosts may have wildcard certificates
+}
+
+// sipTLS has their files.
 type sipTLS struct {
 	port         uint16 // 0: none is listened on
 	certificates []*certfile.Certificate
@@ -28,14 +35,14 @@ type sipTLS struct {
 
 // sipTLS reads the certificates. Without any, the node of a developer makes one later, and others have none.
 func (c Config) sipTLS(https *certfile.Certificate) (s sipTLS, err error) {
-	if c.SIPTLS < 0 || c.SIPTLS > 65535 {
-		return s, fmt.Errorf("--sip-tls %d: write a port, such as %d, or 0 for none", c.SIPTLS, usualSIPTLS)
+	if c.SIPTLS.Port < 0 || c.SIPTLS.Port > 65535 {
+		return s, fmt.Errorf("--sip-tls %d: write a port, such as %d, or 0 for none", c.SIPTLS.Port, usualSIPTLS)
 	}
-	s.port, s.wildcards = uint16(c.SIPTLS), c.SIPTLSWildcards
-	certs, keys := commaList(c.SIPTLSCert), commaList(c.SIPTLSKey)
+	s.port, s.wildcards = uint16(c.SIPTLS.Port), c.SIPTLS.Wildcards
+	certs, keys := setting.List(c.SIPTLS.Cert), setting.List(c.SIPTLS.Key)
 	if len(certs) != len(keys) {
 		return s, fmt.Errorf("--sip-tls-cert %q, --sip-tls-key %q: name a key for each certificate, in the same order",
-			c.SIPTLSCert, c.SIPTLSKey)
+			c.SIPTLS.Cert, c.SIPTLS.Key)
 	}
 	for i := range certs {
 		pair, err := certfile.Open("--sip-tls", "SIP", certs[i], keys[i])
@@ -49,24 +56,15 @@ func (c Config) sipTLS(https *certfile.Certificate) (s sipTLS, err error) {
 	}
 	if s.certificates == nil && s.port != 0 && !c.Seed {
 		return s, fmt.Errorf("--sip-tls %d needs a certificate: name one with --sip-tls-cert and --sip-tls-key, "+
-			"or with --tls-cert and --tls-key", c.SIPTLS)
+			"or with --tls-cert and --tls-key", c.SIPTLS.Port)
 	}
-	if c.SIPTLSCA != "" {
-		s.authorities, err = certfile.OpenAuthorities("--sip-tls-ca", c.SIPTLSCA)
+	if c.SIPTLS.CA != "" {
+		s.authorities, err = certfile.OpenAuthorities("--sip-tls-ca", c.SIPTLS.CA)
 	}
-	if c.SIPTLSRoots != "" && err == nil {
-		s.roots, err = certfile.OpenAuthorities("--sip-tls-roots", c.SIPTLSRoots)
+	if c.SIPTLS.Roots != "" && err == nil {
+		s.roots, err = certfile.OpenAuthorities("--sip-tls-roots", c.SIPTLS.Roots)
 	}
 	return s, err
-}
-
-func commaList(text string) (list []string) {
-	for name := range strings.SplitSeq(text, ",") {
-		if name = strings.TrimSpace(name); name != "" {
-			list = append(list, name)
-		}
-	}
-	return list
 }
 
 // forDeveloper listens at the usual port if that is free, and has a certificate that the node has signed itself.
@@ -82,7 +80,7 @@ func (s *sipTLS) forDeveloper(dir string, sip []netip.AddrPort, now time.Time) e
 	cert, key := filepath.Join(dir, "dev.crt"), filepath.Join(dir, "dev.key")
 	pair, err := certfile.Open("--sip-tls", "SIP", cert, key)
 	if err != nil || pair.Leaf().VerifyHostname(sip[0].Addr().String()) != nil ||
-		pair.Leaf().NotAfter.Sub(now) < RenewBefore(pair.Leaf()) {
+		pair.Leaf().NotAfter.Sub(now) < certfile.RenewBefore(pair.Leaf()) {
 		if err := certfile.SelfSign(cert, key, sip, now); err != nil {
 			return fmt.Errorf("make a certificate for SIP: %w", err)
 		}
@@ -109,17 +107,3 @@ func (s *sipTLS) config() *signaling.TLS {
 	}
 	return c
 }
-
-// https reads the certificate; nil if there is none.
-func (c Config) https() (*certfile.Certificate, error) {
-	switch {
-	case c.TLSCert == "" && c.TLSKey == "":
-		return nil, nil
-	case c.TLSCert == "" || c.TLSKey == "":
-		return nil, fmt.Errorf("--tls-cert %q, --tls-key %q: HTTPS needs both, a certificate and its key", c.TLSCert, c.TLSKey)
-	}
-	return certfile.Open("--tls", "HTTPS", c.TLSCert, c.TLSKey)
-}
-
-// RenewBefore is how long before its expiry a certificate should have been replaced.
-func RenewBefore(c *x509.Certificate) time.Duration { return certfile.RenewBefore(c) }

@@ -19,7 +19,7 @@ func TestCertificatesByName(t *testing.T) {
 	c := RunConfig()
 	first, firstKey, named, namedKey := at("a.crt"), at("a.key"), at("b.crt"), at("b.key")
 	selfsigned.Write(t, first, firstKey, time.Now().Add(time.Hour))
-	c.SIPTLS, c.SIPTLSCert, c.SIPTLSKey = 5061, first+", "+named, firstKey+","+namedKey
+	c.SIPTLS.Port, c.SIPTLS.Cert, c.SIPTLS.Key = 5061, first+", "+named, firstKey+","+namedKey
 	var s sipTLS
 	for _, address := range []string{"192.0.2.1", "192.0.2.2"} {
 		err := certfile.SelfSign(named, namedKey, []netip.AddrPort{netip.MustParseAddrPort(address + ":5060")}, time.Now())
@@ -45,14 +45,14 @@ func TestWrongSettingsOfEncryption(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, change := range map[string]func(*Config){
-		"--sip-tls 5061 needs a certificate": func(c *Config) { c.SIPTLS = 5061 },
-		"write a port":                       func(c *Config) { c.SIPTLS = 70000 },
-		"a key for each certificate":         func(c *Config) { c.SIPTLSCert = empty },
-		"--sip-tls-cert " + empty:            func(c *Config) { c.SIPTLSCert, c.SIPTLSKey = empty, empty },
-		"has no certificate in PEM":          func(c *Config) { c.SIPTLSCA = empty },
-		"--sip-tls-roots " + empty:           func(c *Config) { c.SIPTLSRoots = empty },
-		"write turn:HOST:PORT":               func(c *Config) { c.TURN = "turn://turn.example" },
-		"--turn-secret-file":                 func(c *Config) { c.TURN, c.TURNSecretFile = "turns:turn.example:443", empty },
+		"--sip-tls 5061 needs a certificate": func(c *Config) { c.SIPTLS.Port = 5061 },
+		"write a port":                       func(c *Config) { c.SIPTLS.Port = 70000 },
+		"a key for each certificate":         func(c *Config) { c.SIPTLS.Cert = empty },
+		"--sip-tls-cert " + empty:            func(c *Config) { c.SIPTLS.Cert, c.SIPTLS.Key = empty, empty },
+		"has no certificate in PEM":          func(c *Config) { c.SIPTLS.CA = empty },
+		"--sip-tls-roots " + empty:           func(c *Config) { c.SIPTLS.Roots = empty },
+		"write turn:HOST:PORT":               func(c *Config) { c.Calls.TURN = "turn://turn.example" },
+		"--turn-secret-file":                 func(c *Config) { c.Calls.TURN, c.Calls.TURNSecretFile = "turns:turn.example:443", empty },
 	} {
 		c := RunConfig()
 		c.SIP = "127.0.0.1:5060"

@@ -87,7 +87,7 @@ func (n *Node) peers() []netip.Prefix {
 
 // trustedNetworks are those of carriers' gateways, by the call-handling rules.
 func (n *Node) trustedNetworks(ctx context.Context) ([]netip.Prefix, error) {
-	rules, err := n.reader.ListCallRules(ctx)
+	rules, err := n.storage.Reader.ListCallRules(ctx)
 	if err != nil {
 		return nil, err
 	}

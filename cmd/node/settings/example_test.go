@@ -15,7 +15,7 @@ func TestExampleIsTrue(t *testing.T) {
 		t.Errorf("as it is: %+v, %v", c, err)
 	}
 	all := regexp.MustCompile(`(?m)^#([a-z-]+: )`).ReplaceAllString(Example(), "$1")
-	if c, err = read(t, all, nil); err != nil || c.Site != "local" || c.RTP != "20000-29999" {
+	if c, err = read(t, all, nil); err != nil || c.Site != "local" || c.Media.RTP != "20000-29999" {
 		t.Errorf("with all keys: %+v, %v", c, err)
 	}
 	if found := len(regexp.MustCompile(`(?m)^[a-z-]+: `).FindAllString(all, -1)); found != len(keys()) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/conclave-voice/conclave/cmd/node/charging"
 	"github.com/conclave-voice/conclave/cmd/node/server"
 )
 
@@ -18,7 +19,7 @@ var update = flag.Bool("update", false, "write docs/operator/configuration.md")
 // read reads settings as conclave run does.
 func read(t *testing.T, file string, env map[string]string, args ...string) (server.Config, error) {
 	t.Helper()
-	c, l := server.Config{Site: "default", Heartbeat: time.Second}, Log{}
+	c, l := server.Config{Site: "default", Billing: charging.Settings{Heartbeat: time.Second}}, Log{}
 	f := pflag.NewFlagSet("", pflag.ContinueOnError)
 	Bind(f, &c, &l)
 	if err := f.Parse(args); err != nil {
@@ -39,7 +40,7 @@ func read(t *testing.T, file string, env map[string]string, args ...string) (ser
 func TestWhoWins(t *testing.T) {
 	c, err := read(t, "site: file\nnode: file\nmax-calls: 5\nmedia-timeout: 2m\n# a comment\n",
 		map[string]string{"CONCLAVE_SITE": "environment", "CONCLAVE_NODE": "environment", "CONCLAVE_SOMETHING": "x"}, "--site", "flag")
-	if err != nil || c.Site != "flag" || c.Node != "environment" || c.MaxCalls != 5 || c.MediaTimeout != 2*time.Minute || c.Heartbeat != time.Second {
+	if err != nil || c.Site != "flag" || c.Node != "environment" || c.Calls.MaxCalls != 5 || c.Calls.MediaTimeout != 2*time.Minute || c.Billing.Heartbeat != time.Second {
 		t.Errorf("%+v, %v", c, err)
 	}
 }
@@ -61,8 +62,8 @@ func TestFormerNameOfAKey(t *testing.T) {
 		"variable over former key": {file: "store-patience: 2s\n", env: map[string]string{"CONCLAVE_STORE_TIMEOUT": "3s"}},
 		"variable over former one": {env: map[string]string{"CONCLAVE_STORE_TIMEOUT": "3s", "CONCLAVE_STORE_PATIENCE": "2s"}},
 	} {
-		if c, err := read(t, test.file, test.env, test.args...); err != nil || c.StorePatience != 3*time.Second {
-			t.Errorf("%s: %v, %v", name, c.StorePatience, err)
+		if c, err := read(t, test.file, test.env, test.args...); err != nil || c.Storage.Timeout != 3*time.Second {
+			t.Errorf("%s: %v, %v", name, c.Storage.Timeout, err)
 		}
 	}
 	_, err := read(t, "store-timeout: 2s\nstore-patience: 3s\n", nil)

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
 )
@@ -99,7 +100,7 @@ func (s *System) expire(parent context.Context) {
 }
 
 // Metrics registers those of speech recognition.
-func (s *System) Metrics(gauge, counter func(name, help string, value func() float64)) {
+func (s *System) Metrics(gauge, counter component.Metric) {
 	stats := s.Recognizer.Stats
 	gauge("recognizer_sessions", "Utterances that are being recognized, or wait for it.", func() float64 { return float64(stats().Sessions) })
 	counter("recognizer_utterances_total", "Utterances that a recognizer has completed.", func() float64 { return float64(stats().Done) })

@@ -1,7 +1,9 @@
 package video
 
+import "github.com/conclave-voice/conclave/cmd/node/component"
+
 // Metrics registers those of video.
-func (s *System) Metrics(gauge, counter func(name, help string, value func() float64)) {
+func (s *System) Metrics(gauge, counter component.Metric) {
 	c := s.Router.Counters()
 	gauge("video_endpoints", "Browsers and phones of this node that have a video connection.", reading(c.Peers.Load))
 	gauge("video_sources", "Cameras and screens of this node's callers that are on and may be seen.", reading(c.Sources.Load))

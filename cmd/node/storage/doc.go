@@ -1,0 +1,9 @@
+// Package storage is a node's database, with the parts that let calls go on without it: the circuit breaker, the local replica, the
+// journal and the offline credit. If the database is unavailable at startup, the node starts from the replica of its last run.
+//
+//	system.go      opens the parts, and lists their components; settings.go configures them
+//	admission.go   decides when calls are admitted without asking the database
+//	upkeep.go      migrations, the journal's limit and the audit trail's retention
+//	views.go       the store as billing and the API see it
+//	status.go      problems and metrics
+package storage

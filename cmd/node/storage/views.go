@@ -1,0 +1,65 @@
+package storage
+
+import (
+	"context"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/journal"
+	"github.com/conclave-voice/conclave/store/replica"
+	"github.com/conclave-voice/conclave/store/sqlstore"
+)
+
+// APIStore is the store, except that tokens are also checked against the local replica. So conferences can be controlled
+// while the database is unavailable.
+type APIStore struct {
+	*sqlstore.Store
+	copied  *replica.Reader
+	exports sqlstore.Exports
+	confirm func(context.Context) error
+}
+
+// ForAPI returns that view.
+func (s *System) ForAPI() APIStore {
+	return APIStore{s.Store, s.Reader, s.Store.Exports(s.Journal.Direct().KeepBatch), s.Failover.AwaitConfirmation}
+}
+
+func (s APIStore) NewXDRs(ctx context.Context, sc store.Scope, f store.XDRFilter, p store.Page) ([]store.XDR, error) {
+	return s.exports.NewXDRs(ctx, sc, f, p)
+}
+
+func (s APIStore) NewCorrections(ctx context.Context, sc store.Scope, f store.XDRFilter, p store.Page) ([]store.XDR, error) {
+	return s.exports.NewCorrections(ctx, sc, f, p)
+}
+
+func (s APIStore) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
+	return s.copied.TokenByHash(ctx, hash)
+}
+
+// BeginSession refuses a password that was checked against a database that has lost its change.
+func (s APIStore) BeginSession(ctx context.Context, by store.Person, t store.APIToken) error {
+	if err := s.confirm(ctx); err != nil {
+		return err
+	}
+	return s.Store.BeginSession(ctx, by, t)
+}
+
+// RetainedStore is the store, with the writes of money that the journal is to deliver again.
+type RetainedStore struct {
+	*sqlstore.Store
+	direct journal.Direct
+}
+
+// Retained returns that view.
+func (s *System) Retained() RetainedStore { return RetainedStore{s.Store, s.Journal.Direct()} }
+
+func (s RetainedStore) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
+	return s.direct.SettleStay(ctx, x)
+}
+
+// pingForAPI has the API do without a database whose replay is held: changes to it would conflict with those that wait.
+func (s *System) pingForAPI(ctx context.Context) error {
+	if s.Journal.Replay().Status().Waiting {
+		return journal.ErrReplaying
+	}
+	return s.Store.Ping(ctx)
+}

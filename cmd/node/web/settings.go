@@ -1,0 +1,123 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/auth/openid"
+	"github.com/conclave-voice/conclave/api/forwarded"
+	"github.com/conclave-voice/conclave/cluster/certfile"
+	"github.com/conclave-voice/conclave/cmd/node/devmode"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
+)
+
+// Settings are the operator's. Package settings has their help texts.
+type Settings struct {
+	HTTP, Monitoring, Profiling string // HOST:PORT; only the first is required
+	TLSCert, TLSKey             string // files; empty: plain HTTP
+	TrustedProxies              string
+	OpenHTTP                    bool // see TrustsLoopback
+	PortalURL                   string
+
+	OIDCIssuer, OIDCClientID, OIDCClientSecretFile, OIDCName, OIDCScopes string
+
+	SocketHeartbeat, SocketTimeout time.Duration // see controlsocket.Config
+}
+
+// Checked are settings that Check has read.
+type Checked struct {
+	Settings
+	HTTPS    *certfile.Certificate // nil: plain HTTP
+	Proxies  forwarded.Proxies
+	Provider *openid.Provider // nil: there is none
+}
+
+// Check validates the settings, and reads their files.
+func (c Settings) Check() (s Checked, err error) {
+	s.Settings = c
+	if _, err = setting.HostPort("--http", c.HTTP); err != nil {
+		return s, err
+	}
+	if s.HTTPS, err = c.https(); err != nil {
+		return s, err
+	}
+	if s.Proxies, err = forwarded.ParseProxies(c.TrustedProxies); err != nil {
+		return s, fmt.Errorf("--trusted-proxies %w", err)
+	}
+	if c.SocketHeartbeat < time.Second || c.SocketTimeout < 2*c.SocketHeartbeat {
+		return s, fmt.Errorf("--socket-heartbeat %s and --socket-timeout %s: write a heartbeat of at least 1s, and a timeout of at least "+
+			"twice that", c.SocketHeartbeat, c.SocketTimeout)
+	}
+	for flag, value := range map[string]string{"--monitoring": c.Monitoring, "--profiling": c.Profiling} {
+		if value == "" {
+			continue
+		}
+		if _, err = setting.HostPort(flag, value); err != nil {
+			return s, err
+		}
+	}
+	if c.PortalURL != "" {
+		if u, err := url.Parse(c.PortalURL); err != nil || u.Scheme != "https" && u.Scheme != "http" ||
+			u.Host == "" || u.RawQuery+u.Fragment != "" {
+			return s, fmt.Errorf("--portal-url %q: write an address such as https://conferences.example.com", c.PortalURL)
+		}
+	}
+	s.Provider, err = c.provider()
+	return s, err
+}
+
+// TrustsLoopback reports whether local processes need no token.
+func (c Settings) TrustsLoopback() bool {
+	return c.OpenHTTP && devmode.Open(c.PortalURL, c.TrustedProxies != "")
+}
+
+// https reads the certificate; nil if there is none.
+func (c Settings) https() (*certfile.Certificate, error) {
+	switch {
+	case c.TLSCert == "" && c.TLSKey == "":
+		return nil, nil
+	case c.TLSCert == "" || c.TLSKey == "":
+		return nil, fmt.Errorf("--tls-cert %q, --tls-key %q: HTTPS needs both, a certificate and its key", c.TLSCert, c.TLSKey)
+	}
+	return certfile.Open("--tls", "HTTPS", c.TLSCert, c.TLSKey)
+}
+
+// provider is the OpenID Connect provider that people sign in by; nil: there is none. It need not answer yet.
+func (c Settings) provider() (*openid.Provider, error) {
+	if c.OIDCIssuer+c.OIDCClientID+c.OIDCClientSecretFile+c.OIDCName+c.OIDCScopes == "" {
+		return nil, nil
+	}
+	for _, needed := range []struct{ flag, value, what string }{
+		{"--oidc-issuer", c.OIDCIssuer, "the provider's issuer URL"},
+		{"--oidc-client-id", c.OIDCClientID, "the portal's client ID at the provider"},
+		{"--oidc-client-secret-file", c.OIDCClientSecretFile, "a file with the portal's client secret"},
+		{"--portal-url", c.PortalURL, "the portal's public URL, which the provider redirects to"},
+	} {
+		if needed.value == "" {
+			return nil, fmt.Errorf("%s is missing for signing in by an OpenID Connect provider: name %s", needed.flag, needed.what)
+		}
+	}
+	u, err := url.Parse(c.OIDCIssuer)
+	if err != nil || u.Host == "" || u.RawQuery+u.Fragment != "" ||
+		u.Scheme != "https" && (u.Scheme != "http" || !onThisMachine(u.Hostname())) {
+		return nil, fmt.Errorf("--oidc-issuer %q: write an address such as https://login.example.com; "+
+			"plain HTTP is allowed only for a provider on this machine", c.OIDCIssuer)
+	}
+	secret, err := os.ReadFile(c.OIDCClientSecretFile)
+	if err != nil {
+		return nil, fmt.Errorf("--oidc-client-secret-file: %w", err)
+	}
+	return openid.New(openid.Config{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: strings.TrimSpace(string(secret)),
+		Name: cmp.Or(c.OIDCName, u.Hostname()), Scopes: strings.Fields(c.OIDCScopes), Return: api.ReturnURL(c.PortalURL)}), nil
+}
+
+func onThisMachine(host string) bool {
+	a, err := netip.ParseAddr(host)
+	return host == "localhost" || err == nil && a.IsLoopback()
+}
