@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing/rating"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -178,16 +179,9 @@ func (m *Meter) Refused(now time.Time) {
 
 // Failed records that the request to the database failed or timed out.
 func (m *Meter) Failed(now time.Time) {
-	pause := m.policy.Retry
-	for range m.failures {
-		pause = min(2*pause, max(m.policy.RetryMost, m.policy.Retry))
-	}
-	// No more doublings than matter.
-	m.failures = min(m.failures+1, maxDoublings)
-	m.notUntil = now.Add(pause)
+	m.failures++
+	m.notUntil = now.Add(pacing.Backoff(m.policy.Retry, max(m.policy.RetryMost, m.policy.Retry), m.failures))
 }
-
-const maxDoublings = 32
 
 // Limit returns the time at which the stay must end unless its reservation grows. Time beyond it, caused by a late release, must
 // not be charged.

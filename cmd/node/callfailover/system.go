@@ -13,8 +13,8 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/focus/evacuation"
-	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
@@ -66,7 +66,7 @@ type System struct {
 	Elsewhere func(context.Context, signaling.StrayRequest) bool
 
 	config    Config
-	witnesses *peers.Witnesses
+	witnesses *custody.Witnesses
 	keeper    *serviceaddress.Keeper
 	hook      *serviceaddress.Hook // may be nil
 	standby   *standby.Service
@@ -120,7 +120,7 @@ func (s *System) shareDialogs() {
 
 // lastHeartbeat asks the other nodes, then this node's disk, and then the database. It returns the zero time if none knows.
 func (s *System) lastHeartbeat(node store.Place, incarnation int64) time.Time {
-	heard := s.witnesses.LastHeard(peers.NodeRun{Node: node.Node, Incarnation: incarnation})
+	heard := s.witnesses.LastHeard(custody.NodeRun{Node: node.Node, Incarnation: incarnation})
 	if node == s.config.Calls.Place {
 		if own := s.config.Journal.LastHeartbeat(incarnation); own.After(heard) {
 			heard = own

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/focus/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
@@ -23,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
+	"github.com/conclave-voice/conclave/sip/screening/lockouts"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/discovery"
 	"github.com/conclave-voice/conclave/sites/probe"
@@ -57,9 +59,9 @@ type Cluster struct {
 	// Set by Serve and the methods beside it.
 	users    Users
 	leases   *serviceaddress.Keeper
-	bindings *peers.BindingReplicator // nil: no phones register
-	lockouts *peers.Lockouts          // nil: lockouts are not shared
-	mixing   atomic.Pointer[Mixing]   // nil: this node mixes no callers of remote conferences
+	bindings *phonerpc.BindingReplicator // nil: no phones register
+	lockouts *lockouts.Replicator        // nil: lockouts are not shared
+	mixing   atomic.Pointer[Mixing]      // nil: this node mixes no callers of remote conferences
 }
 
 // Locator finds the focus of a room.

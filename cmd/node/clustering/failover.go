@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -38,13 +38,13 @@ func (c *Cluster) GoingOn(ctx context.Context) (func(store.CallID) bool, error) 
 
 // ShareDialogs lets other nodes pass SIP requests on to this one, and returns the function by which this one does.
 func (c *Cluster) ShareDialogs(serve func(signaling.StrayRequest) bool) func(context.Context, signaling.StrayRequest) bool {
-	peers.ServeStrays(c.server, c.bundle, serve)
+	custody.ServeStrays(c.server, c.bundle, serve)
 	return c.failover().PassOn
 }
 
 // Scout lets other nodes have this one probe a SIP server, and returns the search for a node that reaches one.
-func (c *Cluster) Scout(probe func(context.Context, signaling.NextHop) error) *peers.Scout {
-	s := &peers.Scout{Probe: probe, Ask: c.failover().Reaches, Clock: c.clock, Others: func() []string {
+func (c *Cluster) Scout(probe func(context.Context, signaling.NextHop) error) *custody.Scout {
+	s := &custody.Scout{Probe: probe, Ask: c.failover().Reaches, Clock: c.clock, Others: func() []string {
 		return slices.DeleteFunc(c.FailoverTargets(), func(node string) bool { return node == c.View.Self().Node })
 	}}
 	s.Serve(c.server, c.bundle)
@@ -52,8 +52,8 @@ func (c *Cluster) Scout(probe func(context.Context, signaling.NextHop) error) *p
 }
 
 // Witnesses lets other nodes ask when this one has last heard a failed node, and returns the means to ask them.
-func (c *Cluster) Witnesses() *peers.Witnesses {
-	w := &peers.Witnesses{Others: c.View.SitePeers, Ask: c.failover().Silence, Clock: c.clock, Heard: func(run peers.NodeRun) time.Time {
+func (c *Cluster) Witnesses() *custody.Witnesses {
+	w := &custody.Witnesses{Others: c.View.SitePeers, Ask: c.failover().Silence, Clock: c.clock, Heard: func(run custody.NodeRun) time.Time {
 		return c.gossip.LastHeard(c.View.Self().Site, run.Node, uint64(run.Incarnation))
 	}}
 	w.Serve(c.server, c.bundle)
@@ -62,7 +62,7 @@ func (c *Cluster) Witnesses() *peers.Witnesses {
 
 // ShareLosses has count take the calls that other nodes end as they stop, and returns the means to report this node's.
 func (c *Cluster) ShareLosses(count func(node string, calls uint32)) (report func(context.Context, uint32) bool) {
-	peers.ServeLosses(c.server, c.bundle, count)
+	custody.ServeLosses(c.server, c.bundle, count)
 	return c.failover().ReportLosses
 }
 
@@ -87,8 +87,8 @@ func (c *Cluster) supports(feature membership.Feature) func() bool {
 	return func() bool { return c.View.Supports(feature) == nil }
 }
 
-func (c *Cluster) failover() peers.Failover {
-	return peers.Failover{View: c.View, Client: c.client, Group: c.group}
+func (c *Cluster) failover() custody.Peers {
+	return custody.Peers{View: c.View, Client: c.client, Group: c.group}
 }
 
 // Standby connects a site to its standby site.

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/focus/handover"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/standby"
@@ -127,7 +128,7 @@ func (b builder) openRaft() error {
 		Dir: b.config.raftDir(), Listener: listener, Dialer: b.config.Network.Dialer, Seeds: b.config.founders,
 		ServerTLS: b.bundle.ServerTLS(b.admitToRaft), ClientTLS: b.bundle.ClientTLS(b.admitToRaft),
 		Forwarder: link, Live: link.Live, Announce: link.Announce,
-		Events: peers.DecryptEvents(b.encryption.Sealer, b.config.Events, b.logger), RunEnded: b.config.RunEnded,
+		Events: events.Decrypt(b.encryption.Sealer, b.config.Events, b.logger), RunEnded: b.config.RunEnded,
 		Timing: b.config.Timing.raft(), Logger: b.logger.Named("raft")})
 	if err != nil {
 		return fmt.Errorf("the site's Raft group: %w", err)

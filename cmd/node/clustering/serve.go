@@ -8,12 +8,14 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/sip/screening"
+	"github.com/conclave-voice/conclave/sip/screening/lockouts"
 	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -28,7 +30,7 @@ type Calls interface {
 func (c *Cluster) Serve(calls Calls, conferences peers.Conferences, users Users) {
 	c.users = users
 	peers.Serve(c.server, calls, c.locator)
-	peers.ServeFailover(c.server, c.bundle, c.custody, calls)
+	custody.Serve(c.server, c.bundle, c.custody, calls)
 	peers.ServeConferences(c.server, conferences, c.users)
 	raftlink.Serve(c.server, c.bundle, c.group)
 	c.Admin.Serve(c.server, c.users.MayRun)
@@ -85,23 +87,23 @@ func (c *Cluster) Switchboards() control.Cluster {
 
 // ShareEvents connects a hub to the cluster. Config.Events must be its Applied.
 func (c *Cluster) ShareEvents(hub *events.Hub) {
-	hub.Join(peers.EventStream{Topology: c.Map, Client: c.client, Group: c.group, Sealer: c.encryption.Sealer,
+	hub.Join(events.Stream{Topology: c.Map, Client: c.client, Group: c.group, Sealer: c.encryption.Sealer,
 		Run: events.NodeRun{Node: c.View.Self().Node, Incarnation: c.incarnation}})
-	peers.ServeEvents(c.server, hub)
+	events.Serve(c.server, hub)
 }
 
 // ShareGuesses shares lockouts after wrong access codes and passwords with the other nodes.
 func (c *Cluster) ShareGuesses(g *screening.Guard) {
-	c.lockouts = &peers.Lockouts{Guard: g, View: c.View, Client: c.client, Clock: c.clock, Logger: c.logger}
+	c.lockouts = &lockouts.Replicator{Guard: g, View: c.View, Client: c.client, Clock: c.clock, Logger: c.logger}
 	c.lockouts.Serve(c.server)
 }
 
 // Phones is a node's side of calls to registered phones.
-type Phones = peers.Phones
+type Phones = phonerpc.Phones
 
 // SharePhones shares SIP registrations with the other nodes.
 func (c *Cluster) SharePhones(phones Phones) {
-	c.bindings = &peers.BindingReplicator{Table: phones.Bindings(), Incarnation: c.incarnation, Topology: c.Map, Client: c.client,
+	c.bindings = &phonerpc.BindingReplicator{Table: phones.Bindings(), Incarnation: c.incarnation, Topology: c.Map, Client: c.client,
 		Clock: c.clock}
 	c.bindings.Serve(c.server, c.bundle)
 	c.registrars().Serve(c.server, phones)
@@ -110,13 +112,13 @@ func (c *Cluster) SharePhones(phones Phones) {
 // Registrars reaches the phones that are registered at other nodes.
 func (c *Cluster) Registrars() callflow.Registrars { return c.registrars() }
 
-func (c *Cluster) registrars() peers.Registrars {
-	return peers.Registrars{Topology: c.Map, Client: c.client, Role: c.config.role, Holder: c.holder, Clock: c.clock, Logger: c.logger}
+func (c *Cluster) registrars() phonerpc.Registrars {
+	return phonerpc.Registrars{Topology: c.Map, Client: c.client, Role: c.config.role, Holder: c.holder, Clock: c.clock, Logger: c.logger}
 }
 
 // Office connects the office features to the other nodes.
-func (c *Cluster) Office() *peers.Office {
-	return &peers.Office{Topology: c.Map, Client: c.client, Server: c.server, Clock: c.clock}
+func (c *Cluster) Office() *phonerpc.Office {
+	return &phonerpc.Office{Topology: c.Map, Client: c.client, Server: c.server, Clock: c.clock}
 }
 
 // Leasing lets nodes recall one another's leases.

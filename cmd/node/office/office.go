@@ -8,7 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/notifier"
-	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/office/forwardcodes"
 	"github.com/conclave-voice/conclave/office/forwarding"
@@ -34,7 +34,7 @@ type Config struct {
 	// StateBytes limits the memory of the office state.
 	StateBytes int
 	// Peers is nil outside a cluster.
-	Peers *peers.Office
+	Peers *phonerpc.Office
 
 	VoiceMail VoiceMailConfig
 }

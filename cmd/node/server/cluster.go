@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/conference"
@@ -54,7 +55,7 @@ func (n *Node) serveCluster(context.Context) error {
 	n.cluster.Serve(callServices{peers.HostingOf(n.calls), n.calls}, here, orders)
 	n.cluster.ServeMixing(n.host, n.audio.Links)
 	n.cluster.ShareGuesses(n.guard)
-	n.cluster.SharePhones(peers.PhonesOf(n.calls))
+	n.cluster.SharePhones(phonerpc.PhonesOf(n.calls))
 	n.cluster.ShareCalls(n.control)
 	n.cluster.ShareClients(n.integrations.Clients)
 	n.cluster.ShareEvents(n.integrations.Events)

@@ -1,4 +1,4 @@
-package peers
+package custody
 
 import (
 	"context"
@@ -50,7 +50,7 @@ func (w *Witnesses) Serve(server *rpc.Server, bundle *certs.Bundle) {
 }
 
 // Silence is for Witnesses.Ask. A node of the previous release does not know.
-func (f Failover) Silence(ctx context.Context, node certs.Identity, run NodeRun) time.Duration {
+func (f Peers) Silence(ctx context.Context, node certs.Identity, run NodeRun) time.Duration {
 	silence, _ := rpc.Call[NodeRun, time.Duration](ctx, f.Client, node, methodSilence, run)
 	return silence
 }

@@ -1,4 +1,4 @@
-package peers
+package custody
 
 import (
 	"context"
@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
@@ -34,13 +33,13 @@ type takeRequest struct {
 	From registry.Instance `json:"From"`
 }
 
-// ServeFailover lets the nodes of the bundle's site hand their calls to this one.
-func ServeFailover(s *rpc.Server, bundle *certs.Bundle, replicas *custody.Custody, calls custody.Calls) {
-	rpc.Handle(s, methodTake, func(ctx context.Context, peer certs.Identity, r takeRequest) (empty, error) {
+// Serve lets the nodes of the bundle's site hand their calls to this one.
+func Serve(s *rpc.Server, bundle *certs.Bundle, replicas *Custody, calls Calls) {
+	rpc.Handle(s, methodTake, func(ctx context.Context, peer certs.Identity, r takeRequest) (struct{}, error) {
 		if err := bundle.SameSite()(peer); err != nil {
-			return empty{}, err
+			return struct{}{}, err
 		}
-		return empty{}, replicas.Take(ctx, calls, r.Call, r.From)
+		return struct{}{}, replicas.Take(ctx, calls, r.Call, r.From)
 	})
 }
 
@@ -54,21 +53,21 @@ func ServeStrays(s *rpc.Server, bundle *certs.Bundle, serve func(signaling.Stray
 	})
 }
 
-// Failover reaches the other nodes of the site about replicated calls.
-type Failover struct {
+// Peers reaches the other nodes of the site about replicated calls.
+type Peers struct {
 	View   *membership.View
 	Client *rpc.Client
 	Group  *raftgroup.Group
 }
 
-// Transfer asks a node to take over a call, and returns when it has (custody.Config.Ask).
-func (f Failover) Transfer(ctx context.Context, node string, call store.CallID, from registry.Instance) error {
-	_, err := rpc.Call[takeRequest, empty](ctx, f.Client, f.View.Identity(f.View.Self().Site, node), methodTake, takeRequest{call, from})
+// Transfer asks a node to take over a call, and returns when it has (Config.Ask).
+func (f Peers) Transfer(ctx context.Context, node string, call store.CallID, from registry.Instance) error {
+	_, err := rpc.Call[takeRequest, struct{}](ctx, f.Client, f.View.Identity(f.View.Self().Site, node), methodTake, takeRequest{call, from})
 	return err
 }
 
 // PassOn sends a SIP request to all other nodes of the site, and reports whether one has its dialog.
-func (f Failover) PassOn(ctx context.Context, r signaling.StrayRequest) bool {
+func (f Peers) PassOn(ctx context.Context, r signaling.StrayRequest) bool {
 	ctx, cancel := context.WithTimeout(ctx, strayTimeout)
 	defer cancel()
 	var found atomic.Bool
@@ -87,7 +86,7 @@ func (f Failover) PassOn(ctx context.Context, r signaling.StrayRequest) bool {
 }
 
 // ActiveCalls returns a test for calls that a node of the site has, or is about to take over (billing.GoingOn).
-func (f Failover) ActiveCalls(ctx context.Context) (func(store.CallID) bool, error) {
+func (f Peers) ActiveCalls(ctx context.Context) (func(store.CallID) bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	if err := f.Group.Sync(ctx); err != nil {

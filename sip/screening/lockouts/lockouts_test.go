@@ -1,4 +1,4 @@
-package peers_test
+package lockouts_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package peers
+package events
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
@@ -25,20 +24,20 @@ const (
 // eventsLabel binds an envelope to its use as a batch of events.
 const eventsLabel = "events"
 
-// ServeEvents lets other nodes read this node's events.
-func ServeEvents(s *rpc.Server, hub *events.Hub) {
-	rpc.Handle(s, methodFetchEvents, func(ctx context.Context, _ certs.Identity, query events.Ask) (events.Page, error) {
+// Serve lets other nodes read this node's events.
+func Serve(s *rpc.Server, hub *Hub) {
+	rpc.Handle(s, methodFetchEvents, func(ctx context.Context, _ certs.Identity, query Ask) (Page, error) {
 		return hub.Fetch(ctx, query), nil
 	})
-	rpc.Handle(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w events.Wish) (empty, error) {
+	rpc.Handle(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w Wish) (struct{}, error) {
 		hub.Wish(w)
-		return empty{}, nil
+		return struct{}{}, nil
 	})
 }
 
-// DecryptEvents passes the batches of the Raft log on to next, which may be nil. A node that restarts after a key rotation
+// Decrypt passes the batches of the Raft log on to next, which may be nil. A node that restarts after a key rotation
 // cannot decrypt older batches; its readers are told of the gap, as after a snapshot.
-func DecryptEvents(sealer *envelope.Sealer, next raftgroup.Events, logger hclog.Logger) raftgroup.Events {
+func Decrypt(sealer *envelope.Sealer, next raftgroup.Events, logger hclog.Logger) raftgroup.Events {
 	return func(group string, first uint64, data []byte) {
 		if next == nil {
 			return
@@ -51,17 +50,17 @@ func DecryptEvents(sealer *envelope.Sealer, next raftgroup.Events, logger hclog.
 	}
 }
 
-// EventStream implements events.Cluster.
-type EventStream struct {
+// Stream implements Cluster.
+type Stream struct {
 	Topology topology.Map
 	Client   *rpc.Client
 	Group    *raftgroup.Group
 	Sealer   *envelope.Sealer
-	Run      events.NodeRun
+	Run      NodeRun
 }
 
 // Ready returns an error until the site has formed its Raft group, to whose id the numbers of events belong.
-func (s EventStream) Ready() error {
+func (s Stream) Ready() error {
 	var founded bool
 	if err := s.Group.View(func(r *registry.State) { founded = r.Published() > 0 || r.Group() != "" }); err != nil || founded {
 		return err
@@ -70,18 +69,18 @@ func (s EventStream) Ready() error {
 }
 
 // Publish encrypts a batch and commits it to the site's Raft log.
-func (s EventStream) Publish(ctx context.Context, serial uint64, count int, data []byte) error {
+func (s Stream) Publish(ctx context.Context, serial uint64, count int, data []byte) error {
 	return s.Group.Publish(ctx, serial, count, s.Sealer.Seal(eventsLabel, data))
 }
 
 // Leads reports whether this node is the site's Raft leader.
-func (s EventStream) Leads() bool { return s.Group.Status().Leading }
+func (s Stream) Leads() bool { return s.Group.Status().Leading }
 
 // Self names this run of the node.
-func (s EventStream) Self() events.NodeRun { return s.Run }
+func (s Stream) Self() NodeRun { return s.Run }
 
 // Sites lists the other sites.
-func (s EventStream) Sites() (sites []string) {
+func (s Stream) Sites() (sites []string) {
 	for _, m := range s.Topology.View.Reported() {
 		if m.Site != s.Topology.View.Self().Site && !slices.Contains(sites, m.Site) {
 			sites = append(sites, m.Site)
@@ -91,7 +90,7 @@ func (s EventStream) Sites() (sites []string) {
 }
 
 // Nodes lists the other reachable nodes of a site.
-func (s EventStream) Nodes(site string) (nodes []store.Place) {
+func (s Stream) Nodes(site string) (nodes []store.Place) {
 	for _, node := range s.Topology.Reachable() {
 		if node.Site == site {
 			nodes = append(nodes, topology.PlaceOf(node))
@@ -101,12 +100,12 @@ func (s EventStream) Nodes(site string) (nodes []store.Place) {
 }
 
 // Fetch reads a page of events from a node.
-func (s EventStream) Fetch(ctx context.Context, node store.Place, query events.Ask) (events.Page, error) {
-	return rpc.Ask[events.Ask, events.Page](ctx, s.Client, s.Topology.Identity(node), methodFetchEvents, query)
+func (s Stream) Fetch(ctx context.Context, node store.Place, query Ask) (Page, error) {
+	return rpc.Ask[Ask, Page](ctx, s.Client, s.Topology.Identity(node), methodFetchEvents, query)
 }
 
 // Wish tells a node which optional events this node's readers want.
-func (s EventStream) Wish(ctx context.Context, node store.Place, w events.Wish) error {
-	_, err := rpc.Ask[events.Wish, empty](ctx, s.Client, s.Topology.Identity(node), methodSubscribe, w)
+func (s Stream) Wish(ctx context.Context, node store.Place, w Wish) error {
+	_, err := rpc.Ask[Wish, struct{}](ctx, s.Client, s.Topology.Identity(node), methodSubscribe, w)
 	return err
 }

@@ -1,4 +1,4 @@
-package peers
+package phonerpc
 
 import (
 	"cmp"
@@ -92,22 +92,22 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 		}
 		return all, nil
 	})
-	rpc.Handle(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) (empty, error) {
-		return empty{}, phones.Ring(topology.PlaceOf(peer), want)
+	rpc.Handle(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) (struct{}, error) {
+		return struct{}{}, phones.Ring(topology.PlaceOf(peer), want)
 	})
-	rpc.Handle(s, methodUnring, func(_ context.Context, _ certs.Identity, call store.CallID) (empty, error) {
+	rpc.Handle(s, methodUnring, func(_ context.Context, _ certs.Identity, call store.CallID) (struct{}, error) {
 		phones.Unring(call, signaling.Reason{})
-		return empty{}, nil
+		return struct{}{}, nil
 	})
-	rpc.Handle(s, methodUnringWhy, func(_ context.Context, _ certs.Identity, r unringRequest) (empty, error) {
+	rpc.Handle(s, methodUnringWhy, func(_ context.Context, _ certs.Identity, r unringRequest) (struct{}, error) {
 		phones.Unring(r.Call, r.Reason)
-		return empty{}, nil
+		return struct{}{}, nil
 	})
 	rpc.Handle(s, methodRung, func(_ context.Context, _ certs.Identity, result outbound.Rung) (bool, error) {
 		return phones.Rung(result), nil
 	})
-	rpc.Handle(s, methodDeflect, func(ctx context.Context, _ certs.Identity, d outbound.Deflection) (empty, error) {
-		return empty{}, phones.Deflect(ctx, d)
+	rpc.Handle(s, methodDeflect, func(ctx context.Context, _ certs.Identity, d outbound.Deflection) (struct{}, error) {
+		return struct{}{}, phones.Deflect(ctx, d)
 	})
 }
 
@@ -182,16 +182,16 @@ func (r Registrars) Edge() (store.Place, bool) {
 
 // Ring has a node call a phone that is registered there.
 func (r Registrars) Ring(ctx context.Context, node store.Place, want outbound.Ringing) error {
-	_, err := rpc.Call[outbound.Ringing, empty](ctx, r.Client, r.Topology.Identity(node), methodRing, want)
+	_, err := rpc.Call[outbound.Ringing, struct{}](ctx, r.Client, r.Topology.Identity(node), methodRing, want)
 	return err
 }
 
 // Unring cancels such a call.
 func (r Registrars) Unring(ctx context.Context, node store.Place, call store.CallID, why signaling.Reason) (err error) {
 	if why == (signaling.Reason{}) {
-		_, err = rpc.Ask[store.CallID, empty](ctx, r.Client, r.Topology.Identity(node), methodUnring, call)
+		_, err = rpc.Ask[store.CallID, struct{}](ctx, r.Client, r.Topology.Identity(node), methodUnring, call)
 	} else {
-		_, err = rpc.Ask[unringRequest, empty](ctx, r.Client, r.Topology.Identity(node), methodUnringWhy, unringRequest{call, why})
+		_, err = rpc.Ask[unringRequest, struct{}](ctx, r.Client, r.Topology.Identity(node), methodUnringWhy, unringRequest{call, why})
 	}
 	return err
 }
@@ -203,7 +203,7 @@ func (r Registrars) Rung(ctx context.Context, node store.Place, result outbound.
 
 // Deflect asks the node that requested such a call to send its caller elsewhere.
 func (r Registrars) Deflect(ctx context.Context, node store.Place, d outbound.Deflection) error {
-	_, err := callinfo.FromRPC(rpc.Call[outbound.Deflection, empty](ctx, r.Client, r.Topology.Identity(node), methodDeflect, d))
+	_, err := callinfo.FromRPC(rpc.Call[outbound.Deflection, struct{}](ctx, r.Client, r.Topology.Identity(node), methodDeflect, d))
 	return err
 }
 

@@ -1,4 +1,4 @@
-package peers
+package phonerpc
 
 import (
 	"github.com/jonboulle/clockwork"

@@ -1,4 +1,4 @@
-package peers
+package custody
 
 import (
 	"context"
@@ -55,7 +55,7 @@ func (s *Scout) Serve(server *rpc.Server, bundle *certs.Bundle) {
 }
 
 // Reaches is for Scout.Ask. A node of the previous release counts as not reaching anything.
-func (f Failover) Reaches(ctx context.Context, node string, hop signaling.NextHop) bool {
+func (f Peers) Reaches(ctx context.Context, node string, hop signaling.NextHop) bool {
 	to := certs.Identity{Site: f.View.Self().Site, Node: node}
 	reaches, _ := rpc.Call[signaling.NextHop, bool](ctx, f.Client, to, methodReaches, hop)
 	return reaches

@@ -1,4 +1,4 @@
-package peers
+package custody
 
 import (
 	"context"
@@ -11,19 +11,19 @@ const methodLosses = "node.lost-calls"
 
 // ServeLosses takes the number of calls that another node of the site has ended as it stopped. That node cannot report them any more.
 func ServeLosses(server *rpc.Server, bundle *certs.Bundle, count func(node string, calls uint32)) {
-	rpc.Handle(server, methodLosses, func(_ context.Context, peer certs.Identity, calls uint32) (empty, error) {
+	rpc.Handle(server, methodLosses, func(_ context.Context, peer certs.Identity, calls uint32) (struct{}, error) {
 		err := bundle.SameSite()(peer)
 		if err == nil {
 			count(peer.Node, calls)
 		}
-		return empty{}, err
+		return struct{}{}, err
 	})
 }
 
 // ReportLosses tells one other node of the site, and reports whether one has answered. A node of the previous release refuses.
-func (f Failover) ReportLosses(ctx context.Context, calls uint32) bool {
+func (f Peers) ReportLosses(ctx context.Context, calls uint32) bool {
 	for _, node := range f.View.SitePeers() {
-		if _, err := rpc.Call[uint32, empty](ctx, f.Client, node, methodLosses, calls); err == nil {
+		if _, err := rpc.Call[uint32, struct{}](ctx, f.Client, node, methodLosses, calls); err == nil {
 			return true
 		}
 	}

@@ -1,4 +1,4 @@
-package peers
+package lockouts
 
 import (
 	"context"
@@ -28,9 +28,9 @@ const (
 	fetchTimeout = 2 * time.Second
 )
 
-// Lockouts makes all nodes count wrong access codes and passwords together, so that a caller who is locked out at one is
+// Replicator makes all nodes count wrong access codes and passwords together, so that a caller who is locked out at one is
 // locked out at all. A node that is unreachable counts on its own.
-type Lockouts struct {
+type Replicator struct {
 	Guard  *screening.Guard
 	View   *membership.View
 	Client *rpc.Client
@@ -39,18 +39,18 @@ type Lockouts struct {
 }
 
 // Serve registers the RPC methods.
-func (l Lockouts) Serve(s *rpc.Server) {
-	rpc.Handle(s, methodPushFailures, func(_ context.Context, _ certs.Identity, counts []screening.Count) (empty, error) {
+func (l Replicator) Serve(s *rpc.Server) {
+	rpc.Handle(s, methodPushFailures, func(_ context.Context, _ certs.Identity, counts []screening.Count) (struct{}, error) {
 		l.Guard.Hear(counts)
-		return empty{}, nil
+		return struct{}{}, nil
 	})
-	rpc.Handle(s, methodFetchLockouts, func(context.Context, certs.Identity, empty) ([]screening.Standing, error) {
+	rpc.Handle(s, methodFetchLockouts, func(context.Context, certs.Identity, struct{}) ([]screening.Standing, error) {
 		return l.Guard.Standings(), nil
 	})
 }
 
 // Run pushes failed attempts to all other nodes, until ctx is done.
-func (l Lockouts) Run(ctx context.Context) error {
+func (l Replicator) Run(ctx context.Context) error {
 	for {
 		select {
 		case <-l.Guard.HasNews():
@@ -64,14 +64,14 @@ func (l Lockouts) Run(ctx context.Context) error {
 	}
 }
 
-func (l Lockouts) push(ctx context.Context, counts []screening.Count) {
+func (l Replicator) push(ctx context.Context, counts []screening.Count) {
 	ctx, cancel := context.WithTimeout(ctx, pushTimeout)
 	defer cancel()
 	var g errgroup.Group
 	g.SetLimit(membership.FanOut)
 	for _, node := range l.View.Peers() {
 		g.Go(func() error {
-			if _, err := rpc.Call[[]screening.Count, empty](ctx, l.Client, node, methodPushFailures, counts); err != nil {
+			if _, err := rpc.Call[[]screening.Count, struct{}](ctx, l.Client, node, methodPushFailures, counts); err != nil {
 				l.Logger.Debug("cannot send counts of wrong codes and passwords to a node", "error", err)
 			}
 			return nil
@@ -81,12 +81,12 @@ func (l Lockouts) push(ctx context.Context, counts []screening.Count) {
 }
 
 // Fetch loads the present lockouts at startup from the first node that responds, trying this site first.
-func (l Lockouts) Fetch(ctx context.Context) {
+func (l Replicator) Fetch(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	remote := slices.DeleteFunc(l.View.Peers(), func(node certs.Identity) bool { return node.Site == l.View.Self().Site })
 	for _, node := range append(l.View.SitePeers(), remote...) {
-		lockouts, err := rpc.Ask[empty, []screening.Standing](ctx, l.Client, node, methodFetchLockouts, empty{})
+		lockouts, err := rpc.Ask[struct{}, []screening.Standing](ctx, l.Client, node, methodFetchLockouts, struct{}{})
 		if err == nil {
 			l.Guard.Learn(lockouts)
 			return

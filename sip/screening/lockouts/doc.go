@@ -1,0 +1,2 @@
+// Package lockouts shares the counts of wrong access codes and passwords among all nodes.
+package lockouts
