@@ -173,3 +173,10 @@ func TestLayersOfTheSchemaHaveNumbersOfTheirOwn(t *testing.T) {
 		seen[number] = file
 	}
 }
+
+func TestNolabLeavesTheLabOut(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-tags", "nolab", "./cmd/conclave").CombinedOutput()
+	if err != nil || strings.Contains(string(out), module+"testenv") || strings.Contains(string(out), module+"chaos") {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}

@@ -13,9 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/conclave-voice/conclave/api"
-	"github.com/conclave-voice/conclave/cmd/node/chaoscommands"
 	"github.com/conclave-voice/conclave/cmd/node/cli"
-	"github.com/conclave-voice/conclave/cmd/node/labcommands"
 	"github.com/conclave-voice/conclave/cmd/node/manual"
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
@@ -42,8 +40,8 @@ API, at http://127.0.0.1:8080 or the URL in --api.`,
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	root.AddGroup(&cobra.Group{ID: "run", Title: "Run a node, or a lab of many:"}, &cobra.Group{ID: "use", Title: "Manage a running node:"})
-	for _, c := range []*cobra.Command{devCommand(), runCommand(), initCommand(), adoptCommand(), checkDatabaseCommand(), doctorCommand(),
-		clusterCommand(), labcommands.Command(), chaoscommands.Command()} {
+	for _, c := range append([]*cobra.Command{devCommand(), runCommand(), initCommand(), adoptCommand(), checkDatabaseCommand(),
+		doctorCommand(), clusterCommand()}, labCommands()...) {
 		c.GroupID = "run"
 		root.AddCommand(c)
 	}
