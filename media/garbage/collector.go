@@ -35,7 +35,11 @@ type Audio interface {
 }
 
 // Collector runs the garbage collections of a node. The zero value is ready.
-type Collector struct{ crowded atomic.Bool }
+type Collector struct {
+	// Limit is the memory of the node and its child processes, in bytes; 0: no limit.
+	Limit   int64
+	crowded atomic.Bool
+}
 
 // Crowded reports whether a collection runs on a node whose audio has been delayed lately. Work that can wait should then do so:
 // the collector leaves goroutines in its own run queues, and only a processor with nothing else to do takes them from there.
@@ -45,11 +49,14 @@ func (c *Collector) Crowded() bool { return c.crowded.Load() }
 // sets GOGC, it leaves both to the runtime.
 func (c *Collector) Run(ctx context.Context, audio Audio) error {
 	if os.Getenv("GOGC") != "" {
+		defer c.applyLimit(0)()
 		<-ctx.Done()
 		return nil
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(allowed))
-	defer runtime.KeepAlive(newBallast())
+	ballast := newBallast()
+	defer runtime.KeepAlive(ballast)
+	defer c.applyLimit(len(ballast))()
 	beat := newMetronome()
 	defer beat.close()
 	for pacing.SleepReal(ctx, idleInterval) {

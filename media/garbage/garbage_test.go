@@ -155,3 +155,19 @@ func TestShortTimeSlicesKeepThePriorityAndEnd(t *testing.T) {
 		t.Errorf("afterwards the thread has %+v, want %+v: %v", after, before, err)
 	}
 }
+
+func TestLimitBoundsTheHeapWhateverGOGC(t *testing.T) {
+	t.Setenv("GOMEMLIMIT", "")
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	limit, err := MemoryLimit(256)
+	if err != nil {
+		t.Fatal(err)
+	}
+	runtime.GC()
+	defer (&Collector{Limit: limit}).applyLimit(0)()
+	cycles := metric("/gc/cycles/total:gc-cycles")
+	litter(2 * int(limit))
+	if goal := metric("/gc/heap/goal:bytes"); goal > uint64(limit) || metric("/gc/cycles/total:gc-cycles") == cycles {
+		t.Errorf("the heap may grow to %d MiB, or was not collected", goal>>20)
+	}
+}

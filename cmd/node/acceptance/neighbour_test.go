@@ -90,6 +90,11 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 		}
 	}
 	t.Log(longPauses(calls))
+	for _, name := range []string{"conclave_media_ticks_total", "conclave_media_ticks_late_total", "conclave_media_ticks_skipped_total"} {
+		count, err := n.Metric(ctx, name, nil)
+		must(t, err)
+		t.Log(name, count)
+	}
 	await(t, ctx, "the quiet customer's mail", func() (got int, all bool) {
 		for _, m := range post.Letters(t, 1) {
 			if strings.Contains(m.Header.Get("To"), "@acme.example") {

@@ -65,6 +65,8 @@ func (s *System) Metrics(gauge, counter component.Metric) {
 	counter("media_ticks_late_total", "Ticks that began more than 5 ms late.", func() float64 { return float64(s.Engine.Load().Late) })
 	counter("media_ticks_skipped_total", "Ticks skipped after a stall.", func() float64 { return float64(s.Engine.Load().Skipped) })
 	counter("media_busy_seconds_total", "Time spent in ticks, over all workers.", func() float64 { return s.Engine.Load().Busy.Seconds() })
+	gauge("memory_limit_bytes", "The setting memory-limit, or the limit of the node's cgroup; 0: there is none.",
+		func() float64 { return float64(s.Garbage.Limit) })
 	s.Video.Metrics(gauge, counter)
 	if s.Links == nil {
 		return

@@ -30,6 +30,7 @@ type Settings struct {
 	AutoGain                  bool
 	ComfortNoise              int // dBm0; 0: none
 	SendBatching              string
+	MemoryLimit               int // MiB; 0: that of the cgroup
 }
 
 // Defaults returns the default settings.
@@ -43,6 +44,8 @@ func (c Settings) Check() error {
 	switch {
 	case c.CustomerCPU < 0 || c.CustomerCPU > 100:
 		return fmt.Errorf("--customer-cpu %d: write a percentage, 1 to 100, or 0 for no limit", c.CustomerCPU)
+	case c.MemoryLimit != 0 && (c.MemoryLimit < 256 || c.MemoryLimit > 1<<30):
+		return fmt.Errorf("--memory-limit %d: write at least 256 MiB, or 0 for the limit of the node's cgroup", c.MemoryLimit)
 	case c.MaxVideoRate < 0:
 		return fmt.Errorf("--max-video-rate %d: write Mbit/s, or 0 for no video", c.MaxVideoRate)
 	case c.MaxMediaLoad < 0 || c.MaxMediaLoad > 100:

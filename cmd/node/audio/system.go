@@ -59,6 +59,9 @@ func New(c Config) (*System, error) {
 	if err != nil {
 		return s, err
 	}
+	if s.Garbage.Limit, err = garbage.MemoryLimit(c.MemoryLimit); err != nil {
+		c.Logger.Warn("cannot read the memory limit of the node's cgroup", "error", err, "fix", "set --memory-limit")
+	}
 	var other []netip.Addr
 	for _, a := range c.SIP[1:] {
 		other = append(other, a.Addr())

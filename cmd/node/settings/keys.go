@@ -229,6 +229,8 @@ func keys() []key {
 		number(sectionCalls, "customer-cpu", "`PERCENT` of CPU time for each kind of one customer's work, such as its imports or its "+
 			"queries; twice that for API requests and sounds. Above it, that work is throttled while the node has calls. 0: no limit",
 			func(c *server.Config) *int { return &c.Media.CustomerCPU }),
+		number(sectionCalls, "memory-limit", "`MEBIBYTES` for the node and its child processes; near three quarters of that it collects "+
+			"garbage more often. 0: the limit of its cgroup at startup, if any", func(c *server.Config) *int { return &c.Media.MemoryLimit }),
 		number(sectionCalls, "max-media-load", "`PERCENT` of CPU time for audio above which new calls are refused with 503, as they "+
 			"are while audio is late, so that active calls do not degrade (admission control). 0: never",
 			func(c *server.Config) *int { return &c.Media.MaxMediaLoad }),
