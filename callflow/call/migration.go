@@ -70,8 +70,6 @@ type Adopter interface {
 	Alive(site string) bool
 	// Expects reports whether a site has just fallen silent, so that its calls may be about to come.
 	Expects() bool
-	// AcceptedBy probes a peer, and reports whether it serves this node.
-	AcceptedBy(signaling.NextHop) bool
 	// StandIn returns the site that has taken a site over, or "" if that has been heard since.
 	StandIn(site string) string
 	// FindRoom returns a reachable site that has a conference of the room, or "".
@@ -115,7 +113,8 @@ func (t *takeover) migrate() (result outcome) {
 		if !withdrew && !outranked(err) {
 			result = lost
 		}
-		if !withdrew && m.Offered == 0 && hungUp(err) && t.acceptsThisSite() {
+		// By any other route, 481 may come from an endpoint that accepts only its own server.
+		if !withdrew && m.Offered == 0 && hungUp(err) && (t.isOwnFlow(t.route()) || m.WithAddress) {
 			c.Emit(EndedAtLostSite{})
 		}
 		c.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", err)
@@ -123,17 +122,6 @@ func (t *takeover) migrate() (result outcome) {
 	f.vanish("its takeover has been left to another node")
 	done(false)
 	return result
-}
-
-// acceptsThisSite tells an endpoint that has hung up from one that answers 481 to any server but its own.
-func (t *takeover) acceptsThisSite() bool {
-	if t.isOwnFlow(t.route()) || t.saved.Migration.WithAddress {
-		return true
-	}
-	d := t.saved.Dialog
-	d.BehindNAT, d.Registered = false, false // it has just answered
-	hop, found := d.NextHop()
-	return found && t.call.Node.Replication.Adopter.AcceptedBy(hop)
 }
 
 func (t *takeover) mustWithdraw() bool {

@@ -2,9 +2,9 @@ package standby
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -12,13 +12,14 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
-	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
 const (
 	// adoptAtOnce groups are begun at the same time, and each call counts toward that for paceTime at most.
 	adoptAtOnce, paceTime = 32, 30 * time.Millisecond
+	// probeTime allows for one retransmission.
+	probeTime = 700 * time.Millisecond
 	// addressTime bounds the wait for a service address.
 	addressTime = 5 * time.Second
 	// lookInterval is how often a waiting group looks at the site's Raft state.
@@ -40,15 +41,6 @@ func newAdopter(c *Config) *Adopter {
 // Expects reports whether a site has just stopped polling this node.
 func (a *Adopter) Expects() bool {
 	return a.anySilent(suspicionTime, timing(a.config.SiteTimeout).takeover()+aliveTime)
-}
-
-// AcceptedBy probes a peer. Some proxies answer all OPTIONS with 404 or 405.
-func (a *Adopter) AcceptedBy(hop signaling.NextHop) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), suspicionTime)
-	defer cancel()
-	err := a.config.Probe(ctx, hop)
-	refused, is := errors.AsType[*signaling.StatusError](err)
-	return err == nil || is && (refused.Status == 404 || refused.Status == 405)
 }
 
 // Attempt records the result of a takeover for the call's old site, and the move before it for the earlier ones.
@@ -99,10 +91,46 @@ func (a *Adopter) adoptGroup(site string, g group) {
 	a.await(addressTime, func() bool {
 		return !slices.ContainsFunc(g.Endpoints, func(e adoptee) bool { return e.Address.IsValid() && a.config.Addresses.Holder(e.Address) == "" })
 	})
+	if a.wouldSplit(g) {
+		for _, e := range g.Endpoints {
+			a.results.add(site, result{e.Call, e.Term, false})
+		}
+		return
+	}
 	endpoints := a.adopt(g.Endpoints)
 	if len(g.Hairpins) > 0 && (len(g.Endpoints) == 0 || a.awaitMove(endpoints, call.RecoveryTimeout)) && !a.Alive(site) {
 		a.adopt(g.Hairpins)
 	}
+}
+
+// wouldSplit reports whether a takeover might move only some parties of a call that goes on at its own site. A fence is a sign of life
+// of that site, though another party may ignore its own. A takeover that passes fences must reach all parties.
+func (a *Adopter) wouldSplit(g group) bool {
+	if len(g.Endpoints) < 2 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), probeTime)
+	defer cancel()
+	var probes sync.WaitGroup
+	var splits atomic.Bool
+	for _, e := range g.Endpoints {
+		cp, err := call.ReadCheckpoint(e.State)
+		if err != nil || e.Address.IsValid() {
+			continue
+		}
+		probes.Go(func() {
+			status := 0 // without a response
+			if !cp.Dialog.BehindNAT {
+				status, _ = a.config.ProbeDialog(ctx, cp.Dialog)
+			}
+			fenced, reached := status == 500, status == 500 || status/100 == 2
+			if passes := cp.Migration.PassesFence; passes && !reached || !passes && fenced {
+				splits.Store(true)
+			}
+		})
+	}
+	probes.Wait()
+	return splits.Load()
 }
 
 // adopt adds calls to this site, and then begins their takeovers. It returns those that it has added.

@@ -62,6 +62,8 @@ type Config struct {
 	Accepts func() bool
 	// Probe sends OPTIONS. It returns nil or a *signaling.StatusError if there is a response.
 	Probe func(context.Context, signaling.NextHop) error
+	// ProbeDialog is signaling.DialogState.Probe.
+	ProbeDialog func(context.Context, signaling.DialogState) (status int, err error)
 	// Heartbeat returns the last one that the database has of a node.
 	Heartbeat func(ctx context.Context, node string) (time.Time, error)
 	Clock     clockwork.Clock

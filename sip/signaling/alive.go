@@ -36,3 +36,30 @@ func (d *Dialog) Overtaken(ctx context.Context) bool {
 func (uac *dialogClient) outranked(status int, before uint32) bool {
 	return status == 500 && uac.dialog.State().LocalCSeq == before+1
 }
+
+// Probe sends OPTIONS in the dialog of another node, and returns the status. Its CSeq is ahead of that node's ordinary requests and
+// behind a takeover's, so 500 means that the dialog is fenced. If that node lives, it must Reassert.
+func (s DialogState) Probe(ctx context.Context, from *Endpoint) (status int, err error) {
+	s.LocalCSeq -= cseqLeap / 2 // Restore adds a whole leap
+	d, err := from.Restore(ctx, s, Tentative{probing{}})
+	if err != nil {
+		return 0, err
+	}
+	defer d.Abandon()
+	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
+	if err != nil {
+		return 0, err
+	}
+	return res.status, nil
+}
+
+// probing is the handler of such a dialog.
+type probing struct{}
+
+var errProbing = &StatusError{Status: 491}
+
+func (probing) Offer([]byte) ([]byte, error) { return nil, errProbing }
+func (probing) LocalOffer() ([]byte, error)  { return nil, errProbing }
+func (probing) RemoteAnswer([]byte) error    { return errProbing }
+func (probing) Info(string, []byte) int      { return 500 }
+func (probing) Ended(End)                    {}

@@ -294,7 +294,7 @@ func (p *Process) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(readyEvery)
 	defer ticker.Stop()
 	for {
-		_, err := p.Get(ctx, "/readyz")
+		_, err := p.Get(ctx, "/readyz?ignore=drain")
 		if err == nil {
 			return nil
 		}

@@ -198,6 +198,9 @@ export class Call extends EventTarget {
     this.#session = session;
     this.#connection.settle();
     session.on('reinvite', () => this.#found());
+    session.on('sdp', (/** @type {any} */ e) => { // JsSIP keeps a hold only in its offers
+      if (e.originator === 'local' && this.held) e.sdp = e.sdp.replace('a=sendrecv', 'a=sendonly').replace('a=recvonly', 'a=inactive');
+    });
     // The node learns our address from the connectivity checks, so no candidate is worth waiting for.
     session.on('icecandidate', (/** @type {any} */ e) => e.ready());
     session.on('progress', (/** @type {any} */ e) => e.originator === 'remote' && this.#update({ state: 'alerting' }));

@@ -87,7 +87,16 @@ func testStandbyOfPages(t *testing.T, nodes ...int) {
 		})
 	}
 	talkAt("alpha", "no fault")
+	softphone := pages[1]
+	softphone.Click("main", "Hold")
+	softphone.HearsNone(farTone)
+	tr.pass(time.Second) // its checkpoint
 	tr.process(victim).Kill()
+	tr.until("the calls have failed over", func() bool { return tr.sumAt("alpha", "failover_calls_moved_total") == len(pages) })
+	pages[2].Hears(farTone)
+	tr.pass(time.Second) // for audio that must not come
+	softphone.HearsNone(farTone)
+	softphone.Click("main", "Resume")
 	talkAt("alpha", "their node is killed")
 	tr.must(tr.process(victim).Restart(tr.ctx))
 	for _, o := range siteOutages(sites[1:]...) {

@@ -230,10 +230,10 @@ func TestStandbyTakesFencedCallsOfASiteThatDies(t *testing.T) {
 
 func TestStandbyReleasesThePeerOfACallerWhoHasHungUp(t *testing.T) {
 	testenv.Long(t)
-	b := newStandbyBench(t, standbyKinds[:1], lab.Spec{}, nil, 2, 1, 1)
+	b := newStandbyBench(t, standbyKinds[2:3], lab.Spec{}, nil, 2, 1, 1)
 	tr := &trial{bench: b, began: time.Now()}
 	tr.awaitRest()
-	tr.place(standbyKinds[0])
+	tr.place(standbyKinds[2])
 	tr.awaitAudio(tr.calls)
 	tr.hangUpAll(tr.calls[:1])
 	tr.awaitCopy(1)
