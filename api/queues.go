@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 )
 
@@ -35,7 +36,7 @@ func (h *liveCalls) listQueues(ctx context.Context, in *Named) (*reply[v1.Live[v
 		for i, p := range q.Callers {
 			if view.LongestWait = max(view.LongestWait, int(h.clock.Now().Sub(p.Since).Seconds())); i < maxQueued {
 				view.Callers = append(view.Callers,
-					v1.QueuedCall{CallID: string(p.Call), Priority: p.Priority, Since: p.Since, Callback: p.Part == control.Absent})
+					v1.QueuedCall{CallID: string(p.Call), Priority: p.Priority, Since: p.Since, Callback: p.Part == queueing.Absent})
 			}
 		}
 		list.Items = append(list.Items, view)

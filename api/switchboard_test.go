@@ -8,6 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -36,7 +37,7 @@ func (s *switchboard) Live(_ context.Context, f callinfo.Filter) ([]callinfo.Cal
 	}), nil
 }
 
-func (*switchboard) Places(context.Context, store.AccountID, string) ([]control.Place, error) {
+func (*switchboard) Places(context.Context, store.AccountID, string) ([]queueing.Place, error) {
 	return nil, nil
 }
 

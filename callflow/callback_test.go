@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -95,7 +95,7 @@ func TestQueueCallsBackAssertedNumbersOnly(t *testing.T) {
 	absent := func() int {
 		places, err := p.nodes["a"].control.Places(ctx, p.room.AccountID, "q")
 		p.must(err)
-		return len(slices.DeleteFunc(places, func(place control.Place) bool { return place.Part != control.Absent }))
+		return len(slices.DeleteFunc(places, func(place queueing.Place) bool { return place.Part != queueing.Absent }))
 	}
 	h := p.handset(0, 0)
 	p.must(h.callAs(ctx, personNumber, scriptNumber, h))

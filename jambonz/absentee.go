@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -21,7 +22,7 @@ const absenteeTimeout = 4 * time.Hour
 
 // Absentee is a caller who has hung up, and is called back when it is its turn. It has a checkpoint, and fails over like a call.
 type Absentee struct {
-	Place    control.Place    `json:"Place"` // its Call is an id of its own
+	Place    queueing.Place   `json:"Place"` // its Call is an id of its own
 	Customer store.CustomerID `json:"Customer"`
 	Account  store.AccountID  `json:"Account"`
 	Number   string           `json:"Number"`

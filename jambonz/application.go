@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -58,7 +59,7 @@ func New(node *call.Node, c Config) *Application {
 	}
 	a := &Application{node: node, config: c}
 	a.config.Sessions.Board = control.NewBoard(a, c.Cluster, node.Clock)
-	a.queues.places, a.queues.absentees = map[store.AccountID]map[store.CallID]control.Place{}, map[store.CallID]*Absentee{}
+	a.queues.places, a.queues.absentees = map[store.AccountID]map[store.CallID]queueing.Place{}, map[store.CallID]*Absentee{}
 	a.listeners.byConference = map[store.ConferenceID]map[string]*listener{}
 	a.followers.cancels = map[store.CallID]context.CancelCauseFunc{}
 	return a

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -56,7 +57,7 @@ type controller struct {
 	opened    *store.Room  // the conference that its two-party call is about to become
 	recording bool         // has been requested in this conference
 	awaited   []awaitedState
-	place     *control.Place // in a queue
+	place     *queueing.Place // in a queue
 }
 
 // verbs is the call.App of a call whose verbs decide where it goes. The controller handles its events.

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -18,12 +19,12 @@ import (
 // queues has the queue places of this node's calls, and of callers who wait for a callback.
 type queues struct {
 	mu        sync.Mutex
-	places    map[store.AccountID]map[store.CallID]control.Place
+	places    map[store.AccountID]map[store.CallID]queueing.Place
 	absentees map[store.CallID]*Absentee
 }
 
 // put sets the place of a call. nil removes it.
-func (q *queues) put(account store.AccountID, id store.CallID, p *control.Place) {
+func (q *queues) put(account store.AccountID, id store.CallID, p *queueing.Place) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if p == nil {
@@ -33,7 +34,7 @@ func (q *queues) put(account store.AccountID, id store.CallID, p *control.Place)
 		return
 	}
 	if q.places[account] == nil {
-		q.places[account] = map[store.CallID]control.Place{}
+		q.places[account] = map[store.CallID]queueing.Place{}
 	}
 	q.places[account][id] = *p
 }
@@ -45,7 +46,7 @@ func (q *queues) isFull(account store.AccountID) bool {
 }
 
 // Places returns this node's places in one of an account's queues, or in all if the name is empty.
-func (a *Application) Places(_ context.Context, account store.AccountID, name string) (list []control.Place, _ error) {
+func (a *Application) Places(_ context.Context, account store.AccountID, name string) (list []queueing.Place, _ error) {
 	a.queues.mu.Lock()
 	defer a.queues.mu.Unlock()
 	for _, p := range a.queues.places[account] {
@@ -56,7 +57,7 @@ func (a *Application) Places(_ context.Context, account store.AccountID, name st
 	return list, nil
 }
 
-func (l line) Stand(p *control.Place, result string) error {
+func (l line) Stand(p *queueing.Place, result string) error {
 	return l.inTurn(func() error {
 		if l.place == nil && p != nil && l.app.queues.isFull(l.call.Payer.Account) {
 			return notNow(fmt.Sprintf("the account's queues have %d calls at this node", control.MaxPlaces))
@@ -89,10 +90,10 @@ func (l line) CallBack() error {
 	})
 }
 
-func (ctl *controller) waits() bool { return ctl.place != nil && ctl.place.Part == control.Waits }
+func (ctl *controller) waits() bool { return ctl.place != nil && ctl.place.Part == queueing.Waits }
 
 // setPlace sends no event.
-func (ctl *controller) setPlace(p *control.Place) {
+func (ctl *controller) setPlace(p *queueing.Place) {
 	if ctl.place = nil; p != nil {
 		ctl.place = new(*p)
 	}
@@ -100,7 +101,7 @@ func (ctl *controller) setPlace(p *control.Place) {
 }
 
 // movePlace is setPlace with events.
-func (ctl *controller) movePlace(to *control.Place, result string) {
+func (ctl *controller) movePlace(to *queueing.Place, result string) {
 	from, waited := ctl.place, ctl.waits()
 	switch ctl.setPlace(to); {
 	case waited && !ctl.waits():
@@ -110,7 +111,7 @@ func (ctl *controller) movePlace(to *control.Place, result string) {
 	}
 }
 
-func (ctl *controller) announce(t store.EventType, p control.Place, result string) {
+func (ctl *controller) announce(t store.EventType, p queueing.Place, result string) {
 	live := ctl.call.Live()
 	data := events.Queue{
 		Queue: p.Queue, CustomerID: live.Customer, AccountID: live.Account, CallID: live.ID, From: live.From, Priority: p.Priority,
@@ -133,7 +134,7 @@ func (ctl *controller) leaveQueue() {
 	ctl.movePlace(nil, "abandoned")
 	if ctl.state.Absent != nil {
 		p := *ctl.state.Absent
-		p.Call, p.Part = store.NewCallID(), control.Absent
+		p.Call, p.Part = store.NewCallID(), queueing.Absent
 		ctl.app.keepAbsentee(&Absentee{Place: p, Customer: c.Payer.Customer, Account: c.Payer.Account, Number: c.Row.From, Called: c.Row.To})
 	}
 }

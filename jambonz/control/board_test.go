@@ -13,12 +13,13 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // node has calls that wait in queues. One that is silent answers nothing.
 type node struct {
-	places []Place
+	places []queueing.Place
 	silent bool
 	made   map[Key]store.CallID
 }
@@ -35,7 +36,7 @@ func (n *node) Live(ctx context.Context, _ callinfo.Filter) ([]callinfo.Call, er
 	return nil, n.reached(ctx)
 }
 
-func (n *node) Places(ctx context.Context, _ store.AccountID, _ string) ([]Place, error) {
+func (n *node) Places(ctx context.Context, _ store.AccountID, _ string) ([]queueing.Place, error) {
 	return slices.Clone(n.places), n.reached(ctx)
 }
 
@@ -43,7 +44,7 @@ func (n *node) Control(ctx context.Context, k Command) (Outcome, error) {
 	if err := n.reached(ctx); err != nil {
 		return Outcome{}, err
 	}
-	if !slices.ContainsFunc(n.places, func(p Place) bool { return p.Call == k.Call }) {
+	if !slices.ContainsFunc(n.places, func(p queueing.Place) bool { return p.Call == k.Call }) {
 		return Outcome{}, callinfo.ErrNoCall
 	}
 	return Outcome{Call: k.Call}, nil
@@ -75,7 +76,7 @@ func board(here *node, nodes ...Node) *Board {
 // A program is told that a call is over only if it surely is.
 func TestCommandFindsItsCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		there, silent := &node{places: []Place{{Call: "ann"}}}, &node{silent: true}
+		there, silent := &node{places: []queueing.Place{{Call: "ann"}}}, &node{silent: true}
 		for _, c := range []struct {
 			board *Board
 			call  store.CallID
@@ -110,11 +111,11 @@ func TestCallIsMadeByOneNode(t *testing.T) {
 }
 
 func TestQueueIsInOrderAcrossNodes(t *testing.T) {
-	at := func(call store.CallID, part Part, priority int, second int64) Place {
-		return Place{Queue: "help", Call: call, Part: part, Priority: priority, Since: time.Unix(second, 0)}
+	at := func(call store.CallID, part queueing.Part, priority int, second int64) queueing.Place {
+		return queueing.Place{Queue: "help", Call: call, Part: part, Priority: priority, Since: time.Unix(second, 0)}
 	}
-	moving := at("second", Absent, 5, 1)
-	b := board(&node{places: []Place{at("third", Waits, 5, 2), moving, at("agent", Agent, 0, 1)}}, &node{places: []Place{at("first", Waits, 1, 9), moving, at("talks", Attended, 5, 0)}})
+	moving := at("second", queueing.Absent, 5, 1)
+	b := board(&node{places: []queueing.Place{at("third", queueing.Waits, 5, 2), moving, at("agent", queueing.Agent, 0, 1)}}, &node{places: []queueing.Place{at("first", queueing.Waits, 1, 9), moving, at("talks", queueing.Attended, 5, 0)}})
 	list, whole := b.Queues(t.Context(), "", "")
 	var order []store.CallID
 	for _, p := range list[0].Callers {
@@ -123,7 +124,7 @@ func TestQueueIsInOrderAcrossNodes(t *testing.T) {
 	if !whole || len(list) != 1 || fmt.Sprint(order) != "[first second third]" || len(list[0].Agents) != 1 || list[0].Talking != 1 {
 		t.Errorf("%+v", list)
 	}
-	for p, want := range map[Place]string{moving: "1 3", at("new", Waits, 2, 10): "1 4"} {
+	for p, want := range map[queueing.Place]string{moving: "1 3", at("new", queueing.Waits, 2, 10): "1 4"} {
 		if got := fmt.Sprint(list[0].Position(p)); got != want {
 			t.Errorf("before %s, and in all: %s, want %s", p.Call, got, want)
 		}
@@ -147,7 +148,7 @@ func (c counted) Control(ctx context.Context, k Command) (Outcome, error) {
 func TestCommandGoesToTheLastOwnerFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var commands atomic.Int32
-		ann := []Place{{Call: "ann"}}
+		ann := []queueing.Place{{Call: "ann"}}
 		first, second, third := &node{places: ann}, &node{}, &node{}
 		b := board(&node{}, counted{first, &commands}, counted{second, &commands}, counted{third, &commands})
 		expect := func(when string, most int32, takes time.Duration) {

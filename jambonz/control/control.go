@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -15,7 +16,7 @@ type Node interface {
 	// Live are its calls that a filter lets through, MaxListed at most.
 	Live(ctx context.Context, f callinfo.Filter) ([]callinfo.Call, error)
 	// Places are those in queues of an account; name is that of one, or empty for all.
-	Places(ctx context.Context, account store.AccountID, name string) ([]Place, error)
+	Places(ctx context.Context, account store.AccountID, name string) ([]queueing.Place, error)
 	// Control carries out a command. ErrNoCall: the call is not at this node.
 	Control(ctx context.Context, k Command) (Outcome, error)
 	// Made is what has come of a request for a call that had this key. ErrNoCall: none had. ErrUnsure: it is being made.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -32,7 +33,7 @@ func Serve(s *rpc.Server, local Node, scope func(context.Context) (store.Scope, 
 	rpc.Handle(s, methodLiveCalls, func(ctx context.Context, _ certs.Identity, f callinfo.Filter) ([]callinfo.Call, error) {
 		return local.Live(ctx, f)
 	})
-	rpc.Handle(s, methodQueuePlaces, func(ctx context.Context, _ certs.Identity, r placesRequest) ([]Place, error) {
+	rpc.Handle(s, methodQueuePlaces, func(ctx context.Context, _ certs.Identity, r placesRequest) ([]queueing.Place, error) {
 		return local.Places(ctx, r.Account, r.Queue)
 	})
 	rpc.Handle(s, methodOutcome, func(ctx context.Context, _ certs.Identity, key Key) (Outcome, error) {
@@ -86,8 +87,8 @@ func (r remoteCalls) Live(ctx context.Context, f callinfo.Filter) ([]callinfo.Ca
 	return callinfo.FromRPC(rpc.Ask[callinfo.Filter, []callinfo.Call](ctx, r.client, r.node, methodLiveCalls, f))
 }
 
-func (r remoteCalls) Places(ctx context.Context, account store.AccountID, queue string) ([]Place, error) {
-	return callinfo.FromRPC(rpc.Ask[placesRequest, []Place](ctx, r.client, r.node, methodQueuePlaces, placesRequest{account, queue}))
+func (r remoteCalls) Places(ctx context.Context, account store.AccountID, queue string) ([]queueing.Place, error) {
+	return callinfo.FromRPC(rpc.Ask[placesRequest, []queueing.Place](ctx, r.client, r.node, methodQueuePlaces, placesRequest{account, queue}))
 }
 
 func (r remoteCalls) Made(ctx context.Context, key Key) (Outcome, error) {

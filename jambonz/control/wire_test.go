@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
@@ -32,7 +33,7 @@ func TestRPCJSONIsFrozen(t *testing.T) {
 	wiretest.Frozen(t, "filter", callinfo.Filter{
 		Scope: scope, Account: "account", Call: "call", Room: "room", Numbers: []string{"+15550100"}, After: "earlier",
 	})
-	wiretest.Frozen(t, "place", Place{Queue: "sales", Call: "call", Part: Waits, Priority: 5, Since: at})
+	wiretest.Frozen(t, "place", queueing.Place{Queue: "sales", Call: "call", Part: queueing.Waits, Priority: 5, Since: at})
 
 	room := RoomOf("customer", "account", "Weekly", "west") // its id must be the same at every node
 	wiretest.Frozen(t, "command", Command{
@@ -45,7 +46,7 @@ func TestRPCJSONIsFrozen(t *testing.T) {
 
 	wiretest.Frozen(t, "constants", map[string]any{
 		"Status": []callinfo.Status{callinfo.Ringing, callinfo.Answered, callinfo.Ended},
-		"Part":   []Part{Waits, Absent, Agent, Attended},
+		"Part":   []queueing.Part{queueing.Waits, queueing.Absent, queueing.Agent, queueing.Attended},
 		"Verb": []Verb{
 			Answer, End, Redirect, Whisper, Mute, Hold, Record, Keys, Tag, Member, Coach, Leave, Stream, Pause, Open, Enter, Claim, Ask, Attend,
 		},

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -25,7 +26,7 @@ func TestStateJSONIsFrozen(t *testing.T) {
 		Verbs:      parse(t, `[{"verb": "say", "text": "Hello", "unknown": true}]`),
 		Due:        &Due{Hook: verb.Hook{URL: "/dialed"}, Data: object{"dial_sip_status": 200}},
 		Until:      at.Add(time.Hour),
-		Place:      &control.Place{Queue: "sales", Call: "call", Part: control.Attended, Priority: 5, Since: at},
+		Place:      &queueing.Place{Queue: "sales", Call: "call", Part: queueing.Attended, Priority: 5, Since: at},
 		Stream:     listen[0].Does.(*verb.Listen),
 		Tag:        json.RawMessage(`{"ticket":7}`),
 		Voice:      verb.Voice{Language: "en-US", Name: "bob"},

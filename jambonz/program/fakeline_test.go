@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -28,7 +29,7 @@ type fakeLine struct {
 	ended  bool
 	seat   *Seat
 	entry  Entry
-	place  *control.Place
+	place  *queueing.Place
 	wire   mixer.Wire
 	speech *Recognition
 	rings  map[string]Ring // by target
@@ -230,7 +231,7 @@ func (l *fakeLine) Ring(r Ring) (store.CallID, error) {
 
 func (l *fakeLine) PassOn(store.Ending) {}
 
-func (l *fakeLine) Stand(p *control.Place, result string) error {
+func (l *fakeLine) Stand(p *queueing.Place, result string) error {
 	if p == nil {
 		return l.do("", "", func() {
 			if l.place != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -82,7 +83,7 @@ type Line interface {
 	// PassOn notes how a dialled call has failed, for the caller's final response if its verbs end without a further bridge.
 	PassOn(e store.Ending)
 	// Stand gives the call a place in a queue, in that of the one before; nil: none. result is why it waits no more.
-	Stand(p *control.Place, result string) error
+	Stand(p *queueing.Place, result string) error
 	// CallBack keeps the call's place for when it has ended.
 	CallBack() error
 	// Mail sends a message to one of the customer's people.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -49,7 +50,7 @@ func (qs *queues) claim(k control.Command) error {
 }
 
 // stand sets and replicates the call's place in a queue. result says why the caller has stopped waiting.
-func (qs *queues) stand(p *control.Place, result string) error {
+func (qs *queues) stand(p *queueing.Place, result string) error {
 	err := qs.line.Stand(p, result)
 	qs.change(func(st *State) { st.Place = p })
 	return err
@@ -60,7 +61,7 @@ func (qs *queues) enqueue(ctx context.Context, v *verb.Enqueue) ([]verb.Verb, er
 		return nil, err
 	}
 	me := qs.line.Call()
-	place := control.Place{Queue: v.Name, Call: me.Known, Part: control.Waits, Priority: *v.Priority, Since: qs.now().UTC()}
+	place := queueing.Place{Queue: v.Name, Call: me.Known, Part: queueing.Waits, Priority: *v.Priority, Since: qs.now().UTC()}
 	if had := qs.current().Place; had != nil && had.Queue == v.Name { // at the node before
 		place.Since = had.Since
 	}
@@ -85,7 +86,7 @@ func (qs *queues) enqueue(ctx context.Context, v *verb.Enqueue) ([]verb.Verb, er
 		}
 		if seat, met := qs.conferences.bridge(ctx, *claim.Room, bridgeTimeout); met {
 			bridged, talks := outcome("bridged"), place
-			talks.Part = control.Attended
+			talks.Part = queueing.Attended
 			qs.flow.consume(v.ActionHook, bridged)
 			qs.stand(&talks, "answered")
 			qs.conferences.remain(ctx, seat, time.Time{})
@@ -97,7 +98,7 @@ func (qs *queues) enqueue(ctx context.Context, v *verb.Enqueue) ([]verb.Verb, er
 
 // queue waits until the caller is claimed, or stops waiting for another reason.
 func (qs *queues) queue(
-	ctx context.Context, v *verb.Enqueue, place control.Place, outcome func(string) object,
+	ctx context.Context, v *verb.Enqueue, place queueing.Place, outcome func(string) object,
 ) (claim *control.Command, result string) {
 	var until time.Time
 	if v.Timeout > 0 {
@@ -157,7 +158,7 @@ func (qs *queues) mayCallBack(w *waiter) bool {
 }
 
 // withPosition adds the caller's position in the queue to data.
-func (qs *queues) withPosition(place control.Place, data object) object {
+func (qs *queues) withPosition(place queueing.Place, data object) object {
 	before, all := qs.config.Board.Glance(qs.line.Call().Account, place.Queue).Position(place)
 	data["queue_size"], data["queue_position"], data["queue_place"] = all, before, before+1
 	delete(data, "queue_result")
@@ -172,7 +173,7 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 		return nil, err
 	}
 	me := qs.line.Call()
-	place := control.Place{Queue: v.Name, Call: me.Known, Part: control.Agent, Since: qs.now().UTC()}
+	place := queueing.Place{Queue: v.Name, Call: me.Known, Part: queueing.Agent, Since: qs.now().UTC()}
 	if had := qs.current().Place; had != nil && had.Queue == v.Name {
 		place.Since = had.Since
 	}
@@ -187,7 +188,7 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 			break
 		}
 		timeout := bridgeTimeout
-		if caller.Part == control.Absent {
+		if caller.Part == queueing.Absent {
 			timeout = callbackTimeout
 		}
 		if seat, met := qs.conferences.bridge(ctx, *room, timeout); met {
@@ -206,22 +207,22 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 }
 
 // claimNext waits for the agent's turn, claims a caller, and returns the room of their bridge. It returns nil when ctx is done.
-func (qs *queues) claimNext(ctx context.Context, me callinfo.Call, v *verb.Dequeue) (*store.Room, control.Place) {
+func (qs *queues) claimNext(ctx context.Context, me callinfo.Call, v *verb.Dequeue) (*store.Room, queueing.Place) {
 	for ; ctx.Err() == nil; qs.sleep(ctx, control.GlanceTime/2) {
 		q := qs.config.Board.Glance(me.Account, v.Name)
-		turn := slices.IndexFunc(q.Agents, func(p control.Place) bool { return p.Call == me.Known })
+		turn := slices.IndexFunc(q.Agents, func(p queueing.Place) bool { return p.Call == me.Known })
 		if v.Call != "" {
-			turn = slices.IndexFunc(q.Callers, func(p control.Place) bool { return string(p.Call) == v.Call })
+			turn = slices.IndexFunc(q.Callers, func(p queueing.Place) bool { return string(p.Call) == v.Call })
 		}
 		if turn < 0 || turn >= len(q.Callers) {
 			continue
 		}
 		room, caller := control.PairOf(me, "queue "+v.Name), q.Callers[turn]
-		room.Music = caller.Part == control.Absent
+		room.Music = caller.Part == queueing.Absent
 		claim := control.Command{Verb: control.Claim, Call: caller.Call, From: me.Known, Account: me.Account, Text: v.Name, Room: &room}
 		if _, err := qs.config.Board.Do(context.WithoutCancel(ctx), claim); err == nil {
 			return &room, caller
 		}
 	}
-	return nil, control.Place{}
+	return nil, queueing.Place{}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
@@ -219,7 +220,7 @@ func (n *testNode) Live(_ context.Context, f callinfo.Filter) (calls []callinfo.
 	return calls, nil
 }
 
-func (n *testNode) Places(_ context.Context, _ store.AccountID, queue string) (places []control.Place, _ error) {
+func (n *testNode) Places(_ context.Context, _ store.AccountID, queue string) (places []queueing.Place, _ error) {
 	for _, l := range n.all() {
 		_ = l.do("", "", func() {
 			if l.place != nil && l.place.Queue == queue {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
@@ -64,7 +65,7 @@ type State struct {
 	Consumed *Consumed       `json:"Consumed,omitempty"`
 	Paused   bool            `json:"Paused,omitempty"` // the call's audio stream
 	Until    time.Time       `json:"Until,omitzero"`   // when the call leaves its conference
-	Place    *control.Place  `json:"Place,omitempty"`
+	Place    *queueing.Place `json:"Place,omitempty"`
 	Stream   *verb.Listen    `json:"Stream,omitempty"` // that runs beside the verbs
 	Token    string          `json:"Token,omitempty"`  // as in control.Command: of the last one that has brought verbs or a stream
 	Tracks   []verb.Dub      `json:"Tracks,omitempty"` // the sounds that loop; only Session.State fills it in

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -24,7 +25,7 @@ type Steering struct {
 	Held        bool                `json:"Held,omitempty"`
 	Records     bool                `json:"Records,omitempty"`
 	Member      string              `json:"Member,omitempty"`    // the call's tag in its conference
-	Absent      *control.Place      `json:"Absent,omitempty"`    // the queue place to keep after the call has ended
+	Absent      *queueing.Place     `json:"Absent,omitempty"`    // the queue place to keep after the call has ended
 	TimeLimit   time.Duration       `json:"TimeLimit,omitempty"` // from the answer
 	Ignored     []string            `json:"Ignored,omitempty"`   // as in control.Order, until it is in the trace
 

@@ -1,0 +1,2 @@
+// Package queueing orders the calls that wait in a queue.
+package queueing
