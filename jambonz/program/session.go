@@ -41,6 +41,9 @@ type Config struct {
 	// Recognizer may be nil.
 	Recognizer *recognizer.Service
 
+	// Deposit puts a narrowband message into the mailbox of a user of the call's customer.
+	Deposit func(ctx context.Context, of callinfo.Call, user string, said []int16) error
+
 	// Revoked reports whether the API token with a hash has been removed. It may be nil.
 	Revoked func(ctx context.Context, hash string) bool
 
