@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/presence"
+	"github.com/conclave-voice/conclave/office/voicemail"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store/replica"
@@ -49,6 +50,7 @@ type System struct {
 	// Notifier serves the event packages.
 	Notifier  *notifier.Service
 	Mailboxes *mailbox.Mailboxes
+	VoiceMail *voicemail.Application
 	Groups    *groups.State
 
 	config Config

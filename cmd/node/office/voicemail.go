@@ -39,8 +39,8 @@ func (s *System) addVoiceMail() {
 	s.background(s.Mailboxes.Run)
 	s.background(func(ctx context.Context) error { return emailer.Run(ctx, s.Mailboxes) })
 	s.background(func(ctx context.Context) error { return transcriber.Run(ctx, s.Mailboxes) })
-	app := &voicemail.Application{Mailboxes: s.Mailboxes, Directory: core.Directory, Guard: core.Codes.Guard}
-	core.Register(store.ApplicationVoiceMail, app)
+	s.VoiceMail = &voicemail.Application{Mailboxes: s.Mailboxes, Directory: core.Directory, Guard: core.Codes.Guard}
+	core.Register(store.ApplicationVoiceMail, s.VoiceMail)
 	s.background(mwi.New(mwi.Config{
 		Mailboxes: s.Mailboxes, Directory: core.Directory, Registrar: core.Registrar, Notifier: s.Notifier, Clock: clock, Logger: logger,
 	}).Run)

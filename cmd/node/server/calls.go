@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -122,6 +123,9 @@ func (n *Node) registerApplications() {
 	}
 	if n.cluster != nil {
 		config.Cluster = n.cluster.Switchboards()
+	}
+	config.Sessions.Deposit = func(ctx context.Context, of callinfo.Call, user string, said []int16) error {
+		return n.office.VoiceMail.Deposit(ctx, of, user, said) // the office is opened later
 	}
 	n.control = jambonz.New(core.Node, config)
 	n.callbacks = callback.New(core.Node, core.Dialer, n.storage.Reader, n.storage.Reader)
