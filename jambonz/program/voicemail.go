@@ -56,11 +56,18 @@ func (vm *voiceMail) record(ctx context.Context, v *verb.VoiceMail) ([]verb.Verb
 	<-finished
 	said := message.take()
 	length := time.Duration(len(said)) * time.Second / prompt.Narrowband
-	if v.Mail != "" && length >= time.Second && !errors.Is(context.Cause(ctx), errFailover) {
+	if length >= time.Second && !errors.Is(context.Cause(ctx), errFailover) {
 		sending, cancel := vm.withTimeout(context.Background(), hookTimeout)
 		defer cancel()
-		if err := vm.line.Mail(sending, v.Mail, soundfile.WAV(said, prompt.Narrowband, true)); err != nil {
-			vm.client.report(fmt.Errorf("voicemail: %w", err))
+		var failed error
+		if v.Mailbox != "" {
+			failed = vm.config.Deposit(sending, me, v.Mailbox, said)
+		}
+		if v.Mail != "" {
+			failed = errors.Join(failed, vm.line.Mail(sending, v.Mail, soundfile.WAV(said, prompt.Narrowband, true)))
+		}
+		if failed != nil {
+			vm.client.report(fmt.Errorf("voicemail: %w", failed))
 		}
 	}
 	return vm.client.actionHook(ctx, v.ActionHook, object{"duration": int(length.Seconds())})

@@ -387,6 +387,7 @@ func (t *Tag) check() error {
 // VoiceMail records a message.
 type VoiceMail struct {
 	Mail        string  `json:"mail"`
+	Mailbox     string  `json:"mailbox"` // the name or extension of a SIP user
 	Longest     Seconds `json:"maxLength"`
 	FinishOnKey string  `json:"finishOnKey"`
 	ActionHook  Hook    `json:"actionHook"`

@@ -65,6 +65,9 @@ func TestVoiceMail(t *testing.T) {
 	if subject := letter.Header.Get("Subject"); !strings.Contains(subject, ann.Name()) || !has(attached(t, letter), 0) {
 		t.Errorf("the letter %q has not what the caller said", subject)
 	}
+	if m := bobsMessage(t, ctx, n); m.LengthSeconds < 1 {
+		t.Errorf("the mailbox has %+v", m)
+	}
 
 	var invited struct{ Link string }
 	must(t, n.Read(ctx, &invited, "people", "invite", "bob@example.com"))

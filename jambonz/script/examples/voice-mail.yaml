@@ -1,5 +1,5 @@
-# Rings a SIP user, and takes a message if nobody answers. The message is among the
-# recordings in the portal, and is sent by mail.
+# Rings a SIP user, and takes a message if nobody answers. The message goes to the user's
+# mailbox, is among the recordings in the portal, and is sent by mail.
 variables:
   user: alice   # who is rung first; empty: nobody is
   rings: 20     # for so many seconds
@@ -22,5 +22,5 @@ hooks:
 
   /message:
     - {verb: say, text: "${greeting}"}
-    - {verb: voicemail, mail: "${mail}", maxLength: 120, finishOnKey: "#"}
+    - {verb: voicemail, mailbox: "${user}", mail: "${mail}", maxLength: 120, finishOnKey: "#"}
     - {verb: say, text: Thank you. Goodbye.}
