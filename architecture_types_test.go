@@ -29,7 +29,7 @@ var (
 		"conference.Conference":       83,
 		"conference/mixer.Mixer":      58,
 		"conference/roster.Roster":    104,
-		"jambonz.controller":          78,
+		"jambonz.controller":          77,
 		"jambonz/program.core":        167,
 		"media/session.Session":       108,
 		"store/journal.Journal":       73,

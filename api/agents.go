@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
@@ -61,7 +62,10 @@ func (h agents) status(ctx context.Context, in *InGroup) (*reply[v1.GroupStatus]
 		}
 	}
 	for _, d := range h.state.Waiting(g) {
-		v.Waiting = append(v.Waiting, v1.WaitingCaller{CallID: string(d.Call), Number: d.Remote, Name: d.RemoteName, Since: d.Since, Ringing: d.Offered})
+		v.Waiting = append(v.Waiting, v1.WaitingCaller{
+			CallID: string(d.Call), Number: d.Remote, Name: d.RemoteName, Since: d.Since, Ringing: d.Offered,
+			Callback: queueing.PlaceOf(d).Part == queueing.Absent,
+		})
 	}
 	return &reply[v1.GroupStatus]{v}, nil
 }

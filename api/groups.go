@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -25,6 +26,7 @@ type callGroups struct {
 		store.Offices
 	}
 	inviter Inviter
+	cluster Cluster
 	groups  *groups.State
 	realm   string
 	country telephone.Country
@@ -32,7 +34,7 @@ type callGroups struct {
 }
 
 func registerCallGroups(s *server) {
-	h := callGroups{store: s.Store, inviter: s.Inviter, groups: s.Groups, realm: s.Realm, country: s.Country, now: s.now}
+	h := callGroups{store: s.Store, inviter: s.Inviter, cluster: s.Cluster, groups: s.Groups, realm: s.Realm, country: s.Country, now: s.now}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups", id: "list-groups", tag: "Office",
 		summary: "List ring groups and queues", access: auth.Reader}, h.list)
@@ -81,6 +83,7 @@ func groupView(g store.Group) v1.Group {
 		ID: string(g.ID), CustomerID: string(g.CustomerID), AccountID: string(g.AccountID), Name: g.Name, Extension: g.Extension,
 		Kind: string(g.Kind), Strategy: string(g.Strategy), Members: append([]string{}, g.Members...), Fallback: g.Fallback,
 		RingSeconds: int(g.RingTime / time.Second), WrapUpSeconds: int(g.WrapUp / time.Second), CreatedAt: g.CreatedAt,
+		AnnouncePosition: g.AnnouncePosition, Callback: g.Callback,
 	}
 	if g.Kind == store.GroupQueue {
 		v.MaxWaitSeconds, v.MaxWaiting = int(g.LongestWait()/time.Second), g.MostWaiting()
@@ -164,6 +167,9 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 		}
 	}
 	setGroupSettings(&g, b)
+	if err := h.cluster.Supports(membership.SharedQueues); err != nil && (g.AnnouncePosition || g.Callback) {
+		return nil, problem.New(http.StatusConflict, "%s", err)
+	}
 	var members []store.SIPUser
 	if b.Members != nil {
 		if members, err = h.setMembers(ctx, &g, *b.Members); err != nil {
@@ -196,7 +202,7 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	}
 	if b.Kind != nil {
 		if g.Kind = store.GroupKind(*b.Kind); g.Kind == store.GroupRing {
-			g.MaxWait, g.MaxWaiting, g.WrapUp = 0, 0, 0
+			g.MaxWait, g.MaxWaiting, g.WrapUp, g.AnnouncePosition, g.Callback = 0, 0, 0, false, false
 		}
 	}
 	if b.Strategy != nil {
@@ -206,6 +212,8 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	setSeconds(&g.MaxWait, b.MaxWaitSeconds)
 	setSeconds(&g.WrapUp, b.WrapUpSeconds)
 	set(&g.MaxWaiting, b.MaxWaiting)
+	set(&g.AnnouncePosition, b.AnnouncePosition)
+	set(&g.Callback, b.Callback)
 }
 
 // setMembers takes names or extensions, and returns their users.

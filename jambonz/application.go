@@ -45,7 +45,7 @@ type Application struct {
 	node      *call.Node
 	config    Config
 	done      control.Memory // of commands
-	queues    queues
+	absentees *queueing.Absentees
 	listeners listeners
 	followers followers
 	watches   watches
@@ -57,9 +57,9 @@ func New(node *call.Node, c Config) *Application {
 		_, err := c.Catalogue.TokenByHash(ctx, hash)
 		return errors.Is(err, store.ErrNotFound)
 	}
-	a := &Application{node: node, config: c}
+	a := &Application{node: node, config: c, absentees: queueing.NewAbsentees(node)}
 	a.config.Sessions.Board = control.NewBoard(a, c.Cluster, node.Clock)
-	a.queues.places, a.queues.absentees = map[store.AccountID]map[store.CallID]queueing.Place{}, map[store.CallID]*Absentee{}
+	a.config.Sessions.Board.Activity = node.Activity
 	a.listeners.byConference = map[store.ConferenceID]map[string]*listener{}
 	a.followers.cancels = map[store.CallID]context.CancelCauseFunc{}
 	return a
@@ -107,9 +107,9 @@ func (a *Application) lobby(customer store.CustomerID, account store.AccountID, 
 
 // Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Steering *interp.Steering `json:"Steering,omitempty"`
-	Absentee *Absentee        `json:"Absentee,omitempty"` // the checkpoint is of a queue place, and not of a call
-	Stream   *SavedStream     `json:"Stream,omitempty"`   // or of a conference's audio stream
+	Steering *interp.Steering   `json:"Steering,omitempty"`
+	Absentee *queueing.Absentee `json:"Absentee,omitempty"` // the checkpoint is of a queue place, and not of a call
+	Stream   *SavedStream       `json:"Stream,omitempty"`   // or of a conference's audio stream
 }
 
 // Restore leaves the state to ExtendRestored.
@@ -134,7 +134,7 @@ func (a *Application) Adopt(cp *call.Checkpoint) bool {
 	case cp.Decode(&saved) != nil:
 		return false
 	case saved.Absentee != nil:
-		a.keepAbsentee(saved.Absentee)
+		a.keepAbsentee(*saved.Absentee)
 	case saved.Stream == nil:
 		return false
 	case cp.Migration.Stale: // a moderator may have removed the stream since
@@ -148,7 +148,7 @@ func (a *Application) Adopt(cp *call.Checkpoint) bool {
 
 // Lost drops an absentee or a stream that another node has taken over.
 func (a *Application) Lost(id store.CallID) {
-	a.dropAbsentee(id)
+	a.absentees.Drop(id)
 	a.followers.remove(id, errTaken)
 }
 

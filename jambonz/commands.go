@@ -49,7 +49,7 @@ func (a *Application) executorOf(ctx context.Context, k control.Command) func() 
 	if k.Call == "" {
 		return nil
 	}
-	if absent := a.queues.claimed(k); absent != nil {
+	if absent := a.absentees.Get(k.Call); claims(k, absent) {
 		return func() (control.Outcome, error) { return a.callAbsentee(ctx, absent, k) }
 	}
 	calls := a.node.Calls.Matching(callinfo.Filter{Scope: k.Scope, Account: k.Account, Call: k.Call})

@@ -13,6 +13,6 @@
 //	line.go          what verbs do to the call; conference.go has those about conferences
 //	sip.go           SIP messages that verbs send, and REFERs for a referHook; overlays.go plays the tracks of dub
 //	adhoc.go         turns a call into an ad-hoc conference
-//	queues.go        places in queues; absentee.go keeps them for callers who are called back
+//	queues.go        places in queues; absentee.go calls back those who have hung up
 //	listeners.go     audio streams that are participants; follower.go takes them along when a conference moves
 package jambonz

@@ -36,6 +36,10 @@ type GroupSettings struct {
 	MaxWaiting int           `json:",omitzero"` // callers; 0 is the default
 	// WrapUp is how long an agent gets no call after one has ended.
 	WrapUp time.Duration `json:",omitzero"`
+	// AnnouncePosition tells callers their position while they wait.
+	AnnouncePosition bool `json:",omitzero"`
+	// Callback lets a caller hang up and keep its place. The group's account pays for calling it back.
+	Callback bool `json:",omitzero"`
 }
 
 // GroupKind tells ring groups from queues.
@@ -88,6 +92,8 @@ func (g Group) Validate() error {
 		return invalid("group name", g.Name, "leave out * # : ; and @, which have a meaning in feature codes and SIP addresses")
 	case g.Kind == GroupRing && (g.MaxWait != 0 || g.MaxWaiting != 0 || g.WrapUp != 0):
 		return invalid("kind of group", g.Kind, "only a queue has a longest wait, a limit of waiting callers and a wrap-up time")
+	case g.Kind == GroupRing && (g.AnnouncePosition || g.Callback):
+		return invalid("kind of group", g.Kind, "only a queue announces positions and calls back")
 	}
 	if g.Fallback != "" {
 		if err := ValidateDestination("fallback", g.Fallback); err != nil {

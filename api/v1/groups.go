@@ -20,6 +20,9 @@ type Group struct {
 	MaxWaiting     int       `json:"maxWaiting,omitempty" doc:"Of a queue: how many callers may wait"`
 	WrapUpSeconds  int       `json:"wrapUpSeconds,omitempty" doc:"Of a queue: how long an agent gets no call after one has ended"`
 	CreatedAt      time.Time `json:"createdAt"`
+
+	AnnouncePosition bool `json:"announcePosition,omitempty" doc:"Of a queue: callers hear their position"`
+	Callback         bool `json:"callback,omitempty" doc:"Of a queue: a caller may press 1 to keep its place and be called back"`
 }
 
 // GroupSettings are the optional settings of a group. Those that are absent keep their values or defaults.
@@ -33,6 +36,9 @@ type GroupSettings struct {
 	MaxWaitSeconds *int      `json:"maxWaitSeconds,omitempty" minimum:"0" maximum:"7200" doc:"Only for a queue. 0: the default, 600"`
 	MaxWaiting     *int      `json:"maxWaiting,omitempty" minimum:"0" maximum:"1000" doc:"Only for a queue. 0: the default, 100"`
 	WrapUpSeconds  *int      `json:"wrapUpSeconds,omitempty" minimum:"0" maximum:"600" doc:"Only for a queue"`
+
+	AnnouncePosition *bool `json:"announcePosition,omitempty" doc:"Only for a queue. Default: false"`
+	Callback         *bool `json:"callback,omitempty" doc:"Only for a queue. The group's account pays for the calls back. Default: false"`
 }
 
 // NewGroup asks to add a group.
@@ -68,11 +74,12 @@ type GroupMember struct {
 
 // WaitingCaller is a call in a queue.
 type WaitingCaller struct {
-	CallID  string    `json:"callId"`
-	Number  string    `json:"number,omitempty" doc:"Absent if it is withheld"`
-	Name    string    `json:"name,omitempty"`
-	Since   time.Time `json:"since"`
-	Ringing bool      `json:"ringing" doc:"Agents are being called for it"`
+	CallID   string    `json:"callId"`
+	Number   string    `json:"number,omitempty" doc:"Absent if it is withheld"`
+	Name     string    `json:"name,omitempty"`
+	Since    time.Time `json:"since"`
+	Ringing  bool      `json:"ringing" doc:"Agents are being called for it"`
+	Callback bool      `json:"callback,omitempty" doc:"It has hung up, and is to be called back. callId is then that of no call"`
 }
 
 // AgentLogin logs a member of a queue in or out.

@@ -101,6 +101,7 @@ type Caption struct {
 // Queue is a caller's time in a queue.
 type Queue struct {
 	Queue      string           `json:"queue"`
+	GroupID    store.GroupID    `json:"groupId,omitempty" doc:"Only for an office queue"`
 	CustomerID store.CustomerID `json:"customerId"`
 	AccountID  store.AccountID  `json:"accountId"`
 	CallID     store.CallID     `json:"callId"`

@@ -18,7 +18,8 @@ const (
 	Attended Part = "talks"  // a caller with an agent
 )
 
-// Place is that of a call in a queue.
+// Place is that of a call in a queue. Queue is the name of an application's queue, or the id of a group. Its JSON is the format
+// between nodes.
 type Place struct {
 	Queue    string       `json:"Queue"`
 	Call     store.CallID `json:"Call"`

@@ -38,10 +38,14 @@ const JournalCopies Feature = "copies of journals"
 // StandbySites has a site copy its calls and registrations to another, which takes them over.
 const StandbySites Feature = "standby sites"
 
+// SharedQueues has the queues of applications on the activity board, and gives office queues announcements and callbacks.
+const SharedQueues Feature = "announcements and callbacks in office queues"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
+	SharedQueues: 13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

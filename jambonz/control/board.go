@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -20,6 +21,8 @@ type Cluster interface {
 	Others() []Node
 	// Kept says whether the site has a call that some node has, or is about to take over.
 	Kept(call store.CallID) bool
+	// SharesQueues reports whether all nodes publish their queue places on the activity board.
+	SharesQueues() bool
 }
 
 // Here is this node.
@@ -31,6 +34,9 @@ type Here interface {
 
 // Board has the calls of all nodes. It is safe for concurrent use.
 type Board struct {
+	// Activity has the queues of a cluster. Set it before the first use.
+	Activity *activity.Board
+
 	here    Here
 	cluster Cluster // nil: there is none
 	clock   clockwork.Clock

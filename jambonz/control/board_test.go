@@ -67,6 +67,7 @@ func (n *node) Make(_ context.Context, _ Order, vacant func() (Outcome, error)) 
 type others []Node
 
 func (o others) Others() []Node            { return o }
+func (others) SharesQueues() bool          { return false }
 func (others) Kept(call store.CallID) bool { return call == "moving" }
 
 func board(here *node, nodes ...Node) *Board {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -18,6 +19,14 @@ const MaxPlaces = 4000
 
 // Queues are those of an account that somebody is in, by name. If a name is given it is that one, or none.
 func (b *Board) Queues(ctx context.Context, account store.AccountID, name string) (list []queueing.Queue, whole bool) {
+	if b.cluster != nil && b.cluster.SharesQueues() {
+		return queueing.Read(b.Activity, activity.QueuesOf(account), name)
+	}
+	return b.queryQueues(ctx, account, name)
+}
+
+// queryQueues asks each node for its places.
+func (b *Board) queryQueues(ctx context.Context, account store.AccountID, name string) (list []queueing.Queue, whole bool) {
 	places, _ := b.here.Places(ctx, account, name) // it does not fail
 	whole = true
 	query := func(ctx context.Context, n Node) ([]queueing.Place, error) { return n.Places(ctx, account, name) }
@@ -30,7 +39,7 @@ func (b *Board) Queues(ctx context.Context, account store.AccountID, name string
 // GlanceTime is how old a Glance may be.
 const GlanceTime = 200 * time.Millisecond
 
-// glances are the last looks at queues, so that many agents and callers of one node cost other nodes no more than one.
+// glances are the last looks at queues, so that a long one is not sorted for each of its agents and callers.
 type glances struct {
 	mu   sync.Mutex
 	last map[[2]string]glance
@@ -68,7 +77,7 @@ func (b *Board) Next(ctx context.Context, k Command) (Outcome, error) {
 			return o, nil
 		}
 	}
-	list, _ := b.Queues(ctx, k.Account, k.Text)
+	list, _ := b.queryQueues(ctx, k.Account, k.Text) // the request may answer a hook of a caller who is not on this node's board yet
 	for _, caller := range append(list, queueing.Queue{})[0].Callers {
 		k.Call = caller.Call
 		if o, err := b.Do(ctx, k); !errors.Is(err, callinfo.ErrNoCall) && !errors.Is(err, callinfo.ErrNotNow) {

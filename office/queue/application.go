@@ -10,24 +10,29 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Application is a call.Factory.
+// Application is a call.Factory and a callflow.Extension.
 type Application struct {
 	node       *call.Node
 	dialer     *outbound.Dialer
 	directory  directory.Directory
 	groups     *groups.State
 	dispatcher *dispatcher
+	absentees  *queueing.Absentees
 
 	admitting sync.Mutex // makes counting the callers and adding one a single step
 }
 
 // New returns the application. Call Run.
 func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory, state *groups.State) *Application {
-	return &Application{node: node, dialer: dialer, directory: names, groups: state, dispatcher: newDispatcher(node, names, state)}
+	return &Application{
+		node: node, dialer: dialer, directory: names, groups: state, dispatcher: newDispatcher(node, names, state),
+		absentees: queueing.NewAbsentees(node),
+	}
 }
 
 // Run offers the node's waiting callers to agents until ctx is done.
@@ -53,7 +58,10 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 		return call.Acceptance{}, &call.Rejection{Status: 486, Cause: store.CauseBusy, Step: "queue", Detail: "the queue is full"}
 	}
 	now := c.Now().UTC()
-	a.enqueue(c, state{Number: shown.Number, Name: shown.Name, Since: now, Until: now.Add(queue.LongestWait())})
+	a.enqueue(c, state{
+		Number: shown.Number, Name: shown.Name, Since: now, Until: now.Add(queue.LongestWait()),
+		Announces: queue.AnnouncePosition || queue.Callback,
+	})
 	c.Step("queue", call.OK, fmt.Sprintf("%s, position %d", queue.Name, ahead+1))
 	return call.Acceptance{App: call.Music{Call: c}}, nil
 }
@@ -70,6 +78,26 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 	a.enqueue(c, *s.InQueue)
 	return call.Music{Call: c}, nil
 }
+
+// Adopt takes over the checkpoint of a caller who is to be called back.
+func (a *Application) Adopt(cp *call.Checkpoint) bool {
+	var s Saved
+	err := cp.Decode(&s)
+	if err != nil || s.QueueCallback == nil {
+		return false
+	}
+	a.keepAbsentee(*s.QueueCallback)
+	return true
+}
+
+// Lost drops such a caller, whom another node has taken over.
+func (a *Application) Lost(id store.CallID) { a.absentees.Drop(id) }
+
+// A queue adds nothing to other calls, and its callbacks stop with the node's tasks.
+
+func (*Application) ExtendOutbound(*call.Call, *outbound.Invitation) error { return nil }
+func (*Application) ExtendRestored(*call.Call, *call.Checkpoint) error     { return nil }
+func (*Application) Stop()                                                 {}
 
 func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, error) {
 	ctx, cancel := a.node.StoreContext(ctx)

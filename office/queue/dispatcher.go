@@ -31,9 +31,12 @@ type dispatcher struct {
 	queues    map[store.GroupID]settings // only run uses it
 
 	mu      sync.Mutex
-	waiting map[store.CustomerID]map[store.CallID]*waiting
+	waiting map[store.CustomerID]map[store.CallID]caller
 	changed map[store.CustomerID]bool
 }
+
+// caller is a waiting call or a callback. propose must not block.
+type caller interface{ propose(*proposal) }
 
 // settings are those of a queue. A queue that has been removed, or is now a ring group, is closed.
 type settings struct {
@@ -52,26 +55,24 @@ type proposal struct {
 func newDispatcher(node *call.Node, names directory.Directory, state *groups.State) *dispatcher {
 	d := &dispatcher{
 		node: node, directory: names, groups: state, wake: make(chan struct{}, 1), queues: map[store.GroupID]settings{},
-		waiting: map[store.CustomerID]map[store.CallID]*waiting{}, changed: map[store.CustomerID]bool{},
+		waiting: map[store.CustomerID]map[store.CallID]caller{}, changed: map[store.CustomerID]bool{},
 	}
 	node.Activity.Watch(func(p activity.Party) { d.notice(p.Customer) })
 	return d
 }
 
-func (d *dispatcher) add(w *waiting) {
+func (d *dispatcher) add(customer store.CustomerID, id store.CallID, w caller) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	customer := w.call.Number.CustomerID
 	if d.waiting[customer] == nil {
-		d.waiting[customer] = map[store.CallID]*waiting{}
+		d.waiting[customer] = map[store.CallID]caller{}
 	}
-	d.waiting[customer][w.call.Row.ID] = w
+	d.waiting[customer][id] = w
 }
 
-func (d *dispatcher) remove(w *waiting) {
+func (d *dispatcher) remove(customer store.CustomerID, id store.CallID, w caller) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	customer, id := w.call.Number.CustomerID, w.call.Row.ID
 	if d.waiting[customer][id] == w {
 		delete(d.waiting[customer], id)
 	}
@@ -81,10 +82,10 @@ func (d *dispatcher) remove(w *waiting) {
 }
 
 // find returns nil for the call of another node.
-func (d *dispatcher) find(caller activity.Dialog) *waiting {
+func (d *dispatcher) find(entry activity.Dialog) caller {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.waiting[caller.Customer][caller.Call]
+	return d.waiting[entry.Customer][entry.Call]
 }
 
 // notice has a customer's queues served soon, if any of its callers waits at this node.
@@ -134,9 +135,9 @@ func (d *dispatcher) run(ctx context.Context) {
 // serve gives each idle agent to the oldest caller who is first in line in one of the agent's queues, at whatever node.
 func (d *dispatcher) serve(ctx context.Context, customer store.CustomerID) {
 	served, taken := map[store.GroupID]bool{}, map[string]bool{}
-	for _, caller := range d.node.Activity.OfCustomer(customer) {
-		id, waits := caller.Queue()
-		if !waits || caller.Offered || served[id] {
+	for _, entry := range d.node.Activity.OfCustomer(customer) {
+		id, waits := entry.Queue()
+		if !waits || entry.Offered || served[id] {
 			continue
 		}
 		served[id] = true
@@ -146,7 +147,7 @@ func (d *dispatcher) serve(ctx context.Context, customer store.CustomerID) {
 				taken[agent.Username], p.idle = true, append(p.idle, agent)
 			}
 		}
-		if w := d.find(caller); w != nil && (p.closed || len(p.idle) > 0) {
+		if w := d.find(entry); w != nil && (p.closed || len(p.idle) > 0) {
 			d.groups.Sort(p.queue, p.idle)
 			w.propose(&p)
 		}

@@ -5,14 +5,15 @@
 //
 //	caller ══ bridge ══ outbound call ── hairpin ── inbound call (waiting)
 //
-// No node owns a queue. Each waiting call publishes itself on the activity board with the time of its arrival, and each node offers
-// only its own callers. An idle agent belongs to the oldest caller who could use it and for whom no phone rings yet, in any of the
-// customer's queues. If two nodes disagree for a moment, the node that rings the agent's phone admits one of them (package outbound).
-// During a partition each site serves its own callers.
+// Each node sees all callers (package queueing), and offers only its own. An idle agent belongs to the oldest caller who could use it
+// and for whom no phone rings yet, in any of the customer's queues. If two nodes disagree for a moment, the node that rings the agent's
+// phone admits one of them (package outbound).
 //
 //	application.go   accepts the calls
 //	dispatcher.go    decides which callers get which agents
 //	waiting.go       a waiting call
 //	offer.go         rings agents for it
 //	overflow.go      sends it to the fallback after the longest wait
+//	menu.go          tells it its position, and offers a callback
+//	callback.go      rings agents for a caller who has hung up
 package queue

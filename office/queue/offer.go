@@ -34,18 +34,18 @@ type offer struct {
 }
 
 // choose returns the agents to ring now. Those who have not missed this call come first.
-func (w *waiting) choose(p *proposal, now time.Time) []store.SIPUser {
-	agents := slices.DeleteFunc(p.idle, func(u store.SIPUser) bool { return now.Sub(w.missed[u.Username]) < retryPause })
+func (p *proposal) choose(missed map[string]time.Time, now time.Time) []store.SIPUser {
+	agents := slices.DeleteFunc(p.idle, func(u store.SIPUser) bool { return now.Sub(missed[u.Username]) < retryPause })
 	if p.queue.Strategy == store.RingAll || len(agents) == 0 {
 		return agents
 	}
-	return []store.SIPUser{slices.MinFunc(agents, func(a, b store.SIPUser) int { return w.missed[a.Username].Compare(w.missed[b.Username]) })}
+	return []store.SIPUser{slices.MinFunc(agents, func(a, b store.SIPUser) int { return missed[a.Username].Compare(missed[b.Username]) })}
 }
 
 // offerTo calls agents into the bridge. The caller hears the music until one of them answers.
 func (w *waiting) offerTo(p *proposal) {
 	c := w.call
-	o := &offer{agents: w.choose(p, c.Now())}
+	o := &offer{agents: p.choose(w.missed, c.Now())}
 	in := outbound.Invitation{
 		Origin: dialplan.FromTransfer, To: dialplan.User(string(p.queue.ID)), By: "call " + string(c.Row.ID) + ", which waits in a queue",
 		Over: o.over.Done(),
@@ -112,6 +112,14 @@ func (w *waiting) ClaimAfterFailover(bridge store.RoomID) bool {
 		w.offer.over.Set()
 	}
 	return granted
+}
+
+// cancelOffer stops the ringing, if there is any.
+func (w *waiting) cancelOffer() {
+	if w.offer != nil {
+		w.offer.over.Set()
+		w.offer = nil
+	}
 }
 
 // offerEnded gives the caller its turn back.

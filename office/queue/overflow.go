@@ -25,10 +25,11 @@ type overflow struct {
 	In      store.ConferenceID `json:"In,omitempty"`
 }
 
-// overflow takes the caller out of the line, and sends it to the fallback or ends its call.
-func (w *waiting) overflow(why string) {
+// overflow takes the caller out of the line, and sends it to the fallback or ends its call. result is that of queue.left.
+func (w *waiting) overflow(result, why string) {
 	c := w.call
 	w.leaveLine()
+	w.report(result)
 	queue, err := w.app.queueOf(context.Background(), c)
 	w.state.Overflow = &overflow{To: queue.Fallback, Account: queue.AccountID, Until: c.Now().Add(overflowTimeout)}
 	if err != nil || queue.Fallback == "" {

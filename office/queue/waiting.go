@@ -5,14 +5,17 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
+	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/replication/activity"
 )
 
 // Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	InQueue *state `json:"InQueue,omitempty"`
+	InQueue       *state             `json:"InQueue,omitempty"`
+	QueueCallback *queueing.Absentee `json:"QueueCallback,omitempty"` // the checkpoint is of a place, and not of a call
 }
 
 type state struct {
@@ -24,6 +27,9 @@ type state struct {
 	Until         time.Time `json:"Until"`
 	hairpin.Claim           // of the agent who has answered
 	Overflow      *overflow `json:"Overflow,omitempty"` // nil while the caller is in line
+	// Announces is set if the caller hears more than music. CallsBack is set once it has been promised a callback.
+	Announces bool `json:"Announces,omitzero"`
+	CallsBack bool `json:"CallsBack,omitzero"`
 }
 
 // waiting is the call.Part of a call in a queue.
@@ -36,38 +42,39 @@ type waiting struct {
 	offers   int
 	missed   map[string]time.Time // when each agent has last not taken this call
 	proposal atomic.Pointer[proposal]
+
+	announceAt time.Time
 }
 
 func (a *Application) enqueue(c *call.Call, s state) {
 	hairpin.Declare(c, roster.UseWaiting)
-	w := &waiting{app: a, call: c, state: s, missed: map[string]time.Time{}}
+	w := &waiting{app: a, call: c, state: s, missed: map[string]time.Time{}, announceAt: c.Now().Add(firstAnnouncement)}
 	c.Attach(w)
 	if s.Overflow == nil {
-		a.dispatcher.add(w)
+		a.dispatcher.add(c.Number.CustomerID, c.Row.ID, w)
 		w.publish()
 	}
 }
 
 // publish shows the caller to the dispatchers of all nodes, and to the API.
-func (w *waiting) publish() {
+func (w *waiting) publish() { w.call.Node.Activity.Set(w.entry()) }
+
+func (w *waiting) entry() activity.Dialog {
 	c := w.call
-	c.Node.Activity.Set(activity.Dialog{
+	return activity.Dialog{
 		Party: activity.Party{Customer: c.Number.CustomerID, Name: activity.Queue(queueID(c))}, Call: c.Row.ID, Called: true, Answered: true,
 		Offered: w.state.IsClaimed() || w.offer != nil && w.offer.rings, Since: w.state.Since, Remote: w.state.Number, RemoteName: w.state.Name,
-	})
+	}
 }
 
 // leaveLine may be called more than once.
 func (w *waiting) leaveLine() {
-	if w.offer != nil {
-		w.offer.over.Set()
-		w.offer = nil
-	}
-	w.app.dispatcher.remove(w)
+	w.cancelOffer()
+	w.app.dispatcher.remove(w.call.Number.CustomerID, w.call.Row.ID, w)
 	w.call.Node.Activity.Remove(w.call.Row.ID)
 }
 
-func (w *waiting) Save() any { return Saved{&w.state} }
+func (w *waiting) Save() any { return Saved{InQueue: &w.state} }
 
 // propose is for the dispatcher's goroutine. A later proposal replaces one that the call has not seen yet.
 func (w *waiting) propose(p *proposal) {
@@ -83,7 +90,7 @@ func (w *waiting) Ready() func() {
 		switch p := w.proposal.Swap(nil); {
 		case !w.call.Active() || w.offer != nil || w.state.IsClaimed() || w.state.Overflow != nil:
 		case p.closed:
-			w.overflow("the queue has been removed")
+			w.overflow("left", "the queue has been removed")
 		default:
 			w.offerTo(p)
 		}
@@ -101,10 +108,35 @@ func (w *waiting) Handle(e call.Event) bool {
 	switch e := e.(type) {
 	case call.Tick:
 		w.tick(e.Now)
+	case call.Answered:
+		w.report("")
+	case call.DTMF:
+		w.press(e.Digit)
 	case call.Closing:
+		w.conclude()
 		w.leaveLine()
 	}
 	return false
+}
+
+// conclude reports why a call has ended while it was in line. A callback begins only now, or it would find the caller busy.
+func (w *waiting) conclude() {
+	switch c := w.call; {
+	case c.Failover.Gone() || !c.Answered() || c.Live() == nil || w.state.Overflow != nil:
+	case w.state.CallsBack:
+		absent := queueing.NewAbsentee(c, queueing.PlaceOf(w.entry()))
+		absent.Called = c.Party.Outside
+		w.app.keepAbsentee(absent)
+		w.report("callback")
+	case w.state.IsClaimed():
+		w.report("answered")
+	default:
+		w.report("abandoned")
+	}
+}
+
+func (w *waiting) report(result string) {
+	queueing.Report(w.call, w.state.Since, events.Queue{Queue: w.call.Row.To, GroupID: queueID(w.call), Result: result})
 }
 
 func (w *waiting) tick(now time.Time) {
@@ -120,6 +152,8 @@ func (w *waiting) tick(now time.Time) {
 			w.publish()
 		}
 	case !now.Before(w.state.Until):
-		w.overflow("the longest wait is over")
+		w.overflow("timeout", "the longest wait is over")
+	case w.state.Announces && !now.Before(w.announceAt):
+		w.announce()
 	}
 }

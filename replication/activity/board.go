@@ -120,6 +120,37 @@ func (b *Board) Of(p Party) []Dialog {
 	return b.dialogs(b.parties[p.Customer][p.Name])
 }
 
+// Visit calls f with a party's dialogs, in no order and under the lock. It leaves out the nodes that have fallen silent, and reports
+// whether there are none.
+func (b *Board) Visit(p Party, f func(Dialog)) (whole bool) {
+	b.mu.RLock()
+	defer b.mu.RUnlock()
+	silent := map[store.Place]bool{}
+	for node, s := range b.nodes {
+		if node != b.place && b.clock.Since(s.heard) >= maxSilence {
+			silent[node] = true
+		}
+	}
+	for _, id := range b.parties[p.Customer][p.Name] {
+		if d := b.calls[id]; !silent[d.Node] {
+			f(d)
+		}
+	}
+	return len(silent) == 0
+}
+
+// VisitOwn is Visit for this node's dialogs, including those that another node has published too.
+func (b *Board) VisitOwn(p Party, f func(Dialog)) {
+	b.mu.RLock()
+	defer b.mu.RUnlock()
+	own := b.nodes[b.place].dialogs
+	for _, id := range b.parties[p.Customer][p.Name] {
+		if d, has := own[id]; has {
+			f(d)
+		}
+	}
+}
+
 // NodeOf returns the node that has published a call last.
 func (b *Board) NodeOf(id store.CallID) (_ store.Place, found bool) {
 	b.mu.RLock()

@@ -28,6 +28,9 @@ func (p Party) Queue() (_ store.GroupID, is bool) {
 	return store.GroupID(id), is
 }
 
+// QueuesOf returns the party that has the places in the queues of an account's applications. It is in no customer's office.
+func QueuesOf(account store.AccountID) Party { return Party{Name: "queues:" + string(account)} }
+
 // IsUser reports whether the party is a SIP user.
 func (p Party) IsUser() bool { return !strings.Contains(p.Name, ":") }
 
@@ -51,6 +54,15 @@ type Dialog struct {
 	Remote     string    `json:"Remote,omitempty"`
 	RemoteName string    `json:"RemoteName,omitempty"`
 	Since      time.Time `json:"Since"`
+	Queued     Queued    `json:"Queued,omitzero"`
+}
+
+// Queued is the rest of a place in a queue; see queueing.Place. It is the zero value for a live caller of an office queue.
+type Queued struct {
+	Queue    string       `json:"Queue,omitempty"`
+	Call     store.CallID `json:"Call,omitempty"`
+	Part     string       `json:"Part"`
+	Priority int          `json:"Priority,omitzero"`
 }
 
 // Ringing reports whether the party's phone rings.

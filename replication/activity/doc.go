@@ -1,4 +1,4 @@
-// Package activity tells every node which calls the SIP users and park slots of the cluster have. Busy lamps, presence, pickup and
+// Package activity tells every node which calls the SIP users, park slots and queues of the cluster have. Busy lamps, presence, pickup and
 // queues read it.
 //
 // Nothing is stored. Each node publishes its own live calls on its [Board], and follows the boards of all nodes that it reaches. The

@@ -50,6 +50,7 @@ type groupFlags struct {
 	members                             []string
 	ringTime, maxWait, wrapUp           time.Duration
 	maxWaiting                          int
+	announcePosition, callback          bool
 }
 
 func (g *groupFlags) addTo(cmd *cobra.Command) {
@@ -63,6 +64,8 @@ func (g *groupFlags) addTo(cmd *cobra.Command) {
 	f.DurationVar(&g.maxWait, "max-wait", 0, "for a queue: how long a caller waits at most; 0: 10m")
 	f.IntVar(&g.maxWaiting, "max-waiting", 0, "for a queue: how many callers may wait; 0: 100")
 	f.DurationVar(&g.wrapUp, "wrap-up", 0, "for a queue: how long an agent gets no call after one has ended")
+	f.BoolVar(&g.announcePosition, "announce-position", false, "for a queue: callers hear their position")
+	f.BoolVar(&g.callback, "callback", false, "for a queue: a caller may press 1 to keep its place and be called back; the account pays")
 }
 
 func (g *groupFlags) given(t task) (v1.GroupSettings, error) {
@@ -73,6 +76,7 @@ func (g *groupFlags) given(t task) (v1.GroupSettings, error) {
 		Extension: given(t, "extension", &g.extension), Kind: given(t, "kind", &g.kind), Strategy: given(t, "strategy", &g.strategy),
 		Members: given(t, "members", &g.members), Fallback: given(t, "fallback", &g.fallback), MaxWaiting: given(t, "max-waiting", &g.maxWaiting),
 		RingSeconds: ringTime, MaxWaitSeconds: maxWait, WrapUpSeconds: wrapUp,
+		AnnouncePosition: given(t, "announce-position", &g.announcePosition), Callback: given(t, "callback", &g.callback),
 	}, errors.Join(badRingTime, badMaxWait, badWrapUp)
 }
 
@@ -178,10 +182,10 @@ func printGroup(p printer, v v1.Group, status v1.GroupStatus) error {
 		fmt.Fprintf(w, "%s\t%s\n", plain(m.Username), m.Status)
 	}
 	if len(status.Waiting) > 0 {
-		fmt.Fprint(w, "\nCALLER\tNAME\tWAITS-SINCE\tRINGING\n")
+		fmt.Fprint(w, "\nCALLER\tNAME\tWAITS-SINCE\tRINGING\tCALLBACK\n")
 	}
 	for _, c := range status.Waiting {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", cellText(c.Number), cellText(c.Name), clock(c.Since), cellText(c.Ringing))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", cellText(c.Number), cellText(c.Name), clock(c.Since), cellText(c.Ringing), cellText(c.Callback))
 	}
 	return w.Flush()
 }

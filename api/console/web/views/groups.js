@@ -73,6 +73,7 @@ function drawGroup({ group, status }) {
       ['Type', typeName(group)], ['Extension', group.extension], ['Ring time', seconds(group.ringSeconds) ?? 'As in the office settings'],
       ['If nobody answers', group.fallback ?? 'The call ends'], ['Longest wait', seconds(group.maxWaitSeconds)],
       ['Most waiting callers', group.maxWaiting], ['Wrap-up time', seconds(group.wrapUpSeconds)],
+      ['Position', group.announcePosition ? 'Announced' : ''], ['Callback', group.callback ? 'Offered' : ''],
       ['Account', group.accountName], ['Customer', isOperator() ? group.customerName : ''],
     ]), h('p', { class: 'soft' }, 'Outside callers reach it by a call link, or by an access number that the operator forwards to it.')),
     status && queue && panel('Callers', queueFigures(status), callerTable(status.waiting)),

@@ -3,7 +3,7 @@
 import { edit, get, me, path, post } from '../../api.js';
 import { toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
-import { drawFields, editObject, filled, integer, readFields, removeObject, select, text } from '../../editor.js';
+import { checkbox, drawFields, editObject, filled, integer, readFields, removeObject, select, text } from '../../editor.js';
 import { accountField, onlyAccount } from '../office/frame.js';
 import { MembersField } from './members.js';
 
@@ -23,6 +23,8 @@ import { MembersField } from './members.js';
  * @property {number} [maxWaitSeconds]
  * @property {number} [maxWaiting]
  * @property {number} [wrapUpSeconds]
+ * @property {boolean} [announcePosition]
+ * @property {boolean} [callback]
  */
 
 /** @typedef {import('../../editor.js').Field} Field */
@@ -48,6 +50,8 @@ const queueSettings = [
   integer('Longest wait in seconds', 'maxWaitSeconds', { max: 7200, placeholder: 600 }),
   integer('Most waiting callers', 'maxWaiting', { max: 1000, placeholder: 100 }),
   integer('Wrap-up time in seconds', 'wrapUpSeconds', { max: 600, says: 'An agent’s pause after each call.' }),
+  checkbox('Tell callers their position', 'announcePosition'),
+  checkbox('Offer a callback', 'callback', { says: 'A caller presses 1, and keeps its place. The account pays for the call back.' }),
 ];
 
 /** @type {Field} */

@@ -7,7 +7,7 @@ import { mayChange, userLabel } from '../office/frame.js';
 
 /** @typedef {import('./form.js').Group} Group */
 /** @typedef {import('./members.js').Member & {loggedIn: boolean, offline?: boolean, status: keyof typeof states}} Agent */
-/** @typedef {{callId: string, number?: string, name?: string, since: string, ringing: boolean}} Caller */
+/** @typedef {{callId: string, number?: string, name?: string, since: string, ringing: boolean, callback?: boolean}} Caller */
 /** @typedef {{members: Agent[], waiting: Caller[]}} Status */
 
 const states = {
@@ -57,7 +57,7 @@ export function callerTable(waiting) {
   /** @type {import('../../listing.js').Column<Caller>[]} */
   const columns = [
     ['Caller', caller => [caller.name, caller.number && telephone(caller.number)].filter(Boolean).join(', ') || 'Anonymous'],
-    ['State', caller => caller.ringing ? 'Ringing an agent' : 'Waiting'],
+    ['State', caller => caller.ringing ? 'Ringing an agent' : caller.callback ? 'To be called back' : 'Waiting'],
     ['Wait', waited, 'number'],
   ];
   return table(waiting.length > listedCallers ? `The first ${listedCallers} callers` : '', columns,

@@ -1,0 +1,19 @@
+package queueing
+
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Report emits queue.left if the event has a result, and otherwise queue.entered. It adds the caller and the time that it has waited.
+func Report(c *call.Call, since time.Time, e events.Queue) {
+	live, kind := c.Live(), store.EventQueueEntered
+	e.CustomerID, e.AccountID, e.CallID, e.From = live.Customer, live.Account, live.ID, live.From
+	if e.Result != "" {
+		kind, e.Waited = store.EventQueueLeft, c.Now().Sub(since).Round(time.Millisecond).Seconds()
+	}
+	c.Node.Tracing.Events.Emit(kind, call.About(live), e)
+}
