@@ -42,7 +42,7 @@ while IFS=$'\t' read -r id text; do
 	# Rumble off; silence off both ends, less a short run so that no onset is cut.
 	sox -D "$work/raw.wav" "$work/trimmed.wav" gain -6 highpass 60 \
 		silence 1 0.01 "$silence" fade 0.005 \
-		reverse silence 1 0.01 "$silence" fade 0.03 reverse pad 0.02 0.06
+		reverse silence 1 0.01 "$silence" fade 0.03 reverse pad 0.02 0.04
 
 	# To the level; a compressor with 2 ms look-ahead takes the peaks down, which
 	# costs some level, so the level is set once more, to what is lacking.
