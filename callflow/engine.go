@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/callflow/notifier/subscription"
+	"github.com/conclave-voice/conclave/callflow/notifier/conferenceevent"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/registrar"
@@ -52,7 +52,7 @@ type Engine struct {
 
 	admission     Admission
 	blocks        call.Blocks
-	subscriptions *subscription.Service
+	subscriptions *conferenceevent.Service
 	browsers      *browser.Service
 	hairpins      *hairpin.Service
 	video         phonevideo.Service
@@ -114,7 +114,7 @@ func New(c Config) *Engine {
 		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
-	e.subscriptions = subscription.New(e.Node, e.Focus)
+	e.subscriptions = conferenceevent.New(e.Node, e.Focus)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,

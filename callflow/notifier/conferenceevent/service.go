@@ -1,4 +1,4 @@
-package subscription
+package conferenceevent
 
 import (
 	"context"
