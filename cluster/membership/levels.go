@@ -41,11 +41,14 @@ const StandbySites Feature = "standby sites"
 // SharedQueues has the queues of applications on the activity board, and gives office queues announcements and callbacks.
 const SharedQueues Feature = "announcements and callbacks in office queues"
 
+// RoomSubscriptions lets a node pass a subscription to a room's conference on to another.
+const RoomSubscriptions Feature = "failover of subscriptions to rooms"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
-	SharedQueues: 13,
+	SharedQueues: 13, RoomSubscriptions: 13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.
