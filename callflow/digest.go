@@ -157,18 +157,3 @@ func (e *Engine) ServeRequest(ctx context.Context, r signaling.Request) signalin
 	}
 	return handle(ctx, r, user, account)
 }
-
-// ServeSubscribe authenticates a SUBSCRIBE to a room's conference URI. For users of other accounts that URI does not exist.
-func (e *Engine) ServeSubscribe(ctx context.Context, v signaling.Visitor) (signaling.Watcher, *signaling.Rejection) {
-	ctx, cancel := e.Node.StoreContext(ctx)
-	defer cancel()
-	user, rejection := e.Login(ctx, v.Origin, "SUBSCRIBE", v.User())
-	if rejection != nil {
-		return nil, rejection
-	}
-	room, allowed := e.Directory.RoomAt(ctx, v.User(), user.Username)
-	if !allowed {
-		return nil, &signaling.Rejection{Status: 404}
-	}
-	return e.subscriptions.Room(room.ID), nil
-}

@@ -47,25 +47,25 @@ type Engine struct {
 	Registrar *registrar.Service
 	Limits    *concurrency.Counter
 	Sockets   browser.Sockets
+	// Rosters is the conference event package.
+	Rosters conferenceevent.Package
 	// TURN is as in Config.
 	TURN *turn.Servers
 
-	admission     Admission
-	blocks        call.Blocks
-	subscriptions *conferenceevent.Service
-	browsers      *browser.Service
-	hairpins      *hairpin.Service
-	video         phonevideo.Service
-	restorers     []restorer
-	apps          applications
-	methods       map[string]UserRequestHandler
+	admission Admission
+	blocks    call.Blocks
+	browsers  *browser.Service
+	hairpins  *hairpin.Service
+	video     phonevideo.Service
+	restorers []restorer
+	apps      applications
+	methods   map[string]UserRequestHandler
 }
 
 var (
 	_ signaling.Handler        = (*Engine)(nil)
 	_ signaling.Registrar      = (*Engine)(nil)
 	_ signaling.QuickRegistrar = (*Engine)(nil)
-	_ signaling.Usher          = (*Engine)(nil)
 	_ signaling.RequestHandler = (*Engine)(nil)
 	_ signaling.Replacer       = (*Engine)(nil)
 	_ custody.Calls            = (*Engine)(nil)
@@ -91,7 +91,7 @@ func New(c Config) *Engine {
 		Limits: call.Limits{MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, Inbound: e.limitInbound},
 		InDialog: call.Requests{
 			Refer:     func(of *call.Call, to signaling.Contact) { e.Transfers.Refer(of, to) },
-			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.subscriptions.InDialog(of, s) },
+			Subscribe: func(of *call.Call, s *signaling.Subscription) { e.Rosters.InDialog(of, s) },
 			Video:     e.video.Offered,
 		},
 	})
@@ -114,7 +114,7 @@ func New(c Config) *Engine {
 		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
-	e.subscriptions = conferenceevent.New(e.Node, e.Focus)
+	e.Rosters = conferenceevent.Package{Node: e.Node, Focus: e.Focus, Directory: e.Directory}
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
@@ -152,7 +152,6 @@ func (e *Engine) poll(ctx context.Context) {
 			e.Node.Poll()
 			e.blocks.Poll(e.Node)
 			e.Dialer.Poll()
-			e.subscriptions.Poll()
 		}
 	}
 }

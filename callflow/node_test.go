@@ -24,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz"
@@ -36,6 +37,7 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/office/park"
 	"github.com/conclave-voice/conclave/office/pickup"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -160,7 +162,20 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	n.sip, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}, {Network: "tcp", Addr: addr}}, Observe: messages.Observe, Logger: logger, Clock: clock}, n.engine)
 	p.must(err)
 	n.engine.Registrar.Endpoint = n.sip
-	p.run(n.registerQueues().Run, n.media.Run, bill.Run, n.host.Run, n.engine.Run, n.sip.Run)
+	p.run(n.registerQueues().Run, n.media.Run, bill.Run, n.host.Run, n.engine.Run, n.sip.Run, p.notifierOf(n).Run)
+}
+
+// notifierOf makes a node serve the subscriptions to rooms.
+func (p *pair) notifierOf(n *testNode) *notifier.Service {
+	e := n.engine
+	state, err := officestate.Open(officestate.Config{Clock: e.Node.Clock, Logger: e.Node.Logger})
+	p.must(err)
+	s := notifier.New(notifier.Config{
+		Node: e.Node, State: state, Registrar: e.Registrar, Users: e.Directory, Realm: "test", Login: e.Login,
+		Polled: []notifier.PolledPackage{e.Rosters},
+	})
+	s.Attach(n.sip)
+	return s
 }
 
 // register adds the applications of the product, and one of the tests.

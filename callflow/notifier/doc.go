@@ -1,5 +1,5 @@
-// Package notifier serves the subscriptions of SIP users to event packages (RFC 6665): busy lamps, presence and message waiting. A
-// [Package] only resolves names and renders documents. The [Service] does the rest.
+// Package notifier serves the subscriptions of SIP users to event packages (RFC 6665): busy lamps, presence, message waiting and
+// conferences. A [Package] or [PolledPackage] only resolves names and renders documents. The [Service] does the rest.
 //
 // # Sending
 //
@@ -24,11 +24,12 @@
 //
 // # Files
 //
-//	package.go       the interface of an event package
+//	package.go       the interfaces of event packages
 //	service.go       the service and its periodic work
 //	subscribe.go     SUBSCRIBE, and the limits
 //	table.go         this node's subscriptions, by resource, user and phone
 //	sending.go       NOTIFY
+//	polling.go       queries the resources of polled packages
 //	replication.go   the records, and changes of the owner
 //	reroute.go       finds a phone by its registration or its service address
 //	resolve.go       follows renamed users and moved extensions

@@ -69,6 +69,9 @@ func (s *Service) own(key officestate.Key, r record) (*subscription, error) {
 	sub := s.table.byID[key.ID]
 	if sub == nil {
 		sub = &subscription{key: key, pkg: s.packages[r.Dialog.Package()]}
+		if p, polled := sub.pkg.(PolledPackage); polled {
+			sub.poller = p.NewPoller(r.Resource, r.Dialog.Entity)
+		}
 	}
 	if sub.phone == nil || sub.First != r.First { // another owner may have used all that it had reserved
 		sub.next = max(sub.next, r.Ceiling)

@@ -23,7 +23,7 @@ func (s *Service) resolveAgain(ctx context.Context, c credentials) {
 // target is a copy of the fields that a Package needs, which runs without the lock.
 type target struct {
 	sub              *subscription
-	pkg              Package
+	pkg              eventPackage
 	target, resource string
 }
 

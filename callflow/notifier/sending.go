@@ -146,25 +146,35 @@ func (s *Service) nextTurn(p *phone) (_ turn, found bool) {
 }
 
 // notify renders and sends the document, and waits for the response.
-func (s *Service) notify(t *turn) error {
-	sub, dialog := t.sub, &t.record.Dialog
-	resource := Resource{sub.key.Customer, t.record.Resource}
-	view := View{Entity: dialog.Entity, Version: sub.last.version, Room: dialog.Room(sub.pkg.ContentType())}
-	if !t.forced && maphash.Bytes(documentSeed, sub.pkg.Document(resource, view)) == sub.last.hash {
+func (s *Service) notify(t *turn) (err error) {
+	sub := t.sub
+	n := signaling.Notification{Reason: t.ending, ContentType: sub.pkg.ContentType()}
+	hasDocument := t.ending == "" || t.ending == reasonTimeout
+	if hasDocument && sub.poller != nil {
+		n.Body, err = t.poll()
+	} else if hasDocument && !t.forced && maphash.Bytes(documentSeed, t.render(sub.last.version)) == sub.last.hash {
+		err = errNotSent
+	}
+	if err != nil {
+		return err
+	}
+	version, owned := s.nextVersion(t)
+	if !owned {
 		return errNotSent
 	}
-	var owned bool
-	if view.Version, owned = s.nextVersion(t); !owned {
-		return errNotSent
+	if hasDocument && sub.poller == nil {
+		n.Body = t.render(version)
 	}
-	n := signaling.Notification{
-		CSeq: view.Version + 1, Lasts: t.record.Expires.Sub(s.node.Clock.Now()), Reason: t.ending, ContentType: sub.pkg.ContentType(),
-	}
-	if t.ending == "" || t.ending == reasonTimeout {
-		n.Body = sub.pkg.Document(resource, view)
-	}
-	sub.last.version, sub.last.hash = view.Version, maphash.Bytes(documentSeed, n.Body)
-	return s.sip.Notify(t.ctx, dialog, n)
+	n.CSeq, n.Lasts = version+1, t.record.Expires.Sub(s.node.Clock.Now())
+	sub.last.version, sub.last.hash = version, maphash.Bytes(documentSeed, n.Body)
+	return s.sip.Notify(t.ctx, &t.record.Dialog, n)
+}
+
+// render returns the document of a package that is not polled.
+func (t *turn) render(version uint32) []byte {
+	pkg, dialog := t.sub.pkg.(Package), &t.record.Dialog
+	view := View{Entity: dialog.Entity, Version: version, Room: dialog.Room(pkg.ContentType())}
+	return pkg.Document(Resource{t.sub.key.Customer, t.record.Resource}, view)
 }
 
 // nextVersion takes the lock. It returns false if the subscription has left this node.
@@ -196,6 +206,8 @@ func (s *Service) finishTurn(t *turn, err error) {
 		s.startSenders(t.phone) // its window may have opened
 	}
 	switch {
+	case errors.Is(err, errGone) && s.stillOwns(sub):
+		s.end(sub, reasonNoResource)
 	case sub.phone == nil, errors.Is(err, errNotSent):
 	case t.ending != "" && sub.ending != "":
 		s.table.drop(sub)

@@ -41,6 +41,10 @@ type Config struct {
 	Login func(ctx context.Context, from signaling.Origin, method, called string) (store.SIPUser, *signaling.Rejection)
 	// HasSitePeers reports whether other nodes of the site are alive. It is nil outside a cluster.
 	HasSitePeers func() bool
+	// Polled are served besides the packages that features register.
+	Polled []PolledPackage
+	// HasOlderPeers reports whether a live node lacks the polled packages. It is nil outside a cluster.
+	HasOlderPeers func() bool
 	// Addresses are the service addresses that the node serves. It may be nil.
 	Addresses *addresses.Service
 	// Limits is DefaultLimits if it is the zero value.
@@ -52,7 +56,7 @@ type Service struct {
 	config   Config
 	node     *call.Node
 	sip      *signaling.EventServer
-	packages map[string]Package
+	packages map[string]eventPackage
 	events   []string
 	records  officestate.Table[record]
 	changed  changedKeys
@@ -69,17 +73,21 @@ type Service struct {
 	stopped bool
 }
 
-// New returns a service without packages. Register them, and then call Attach and Run.
+// New returns a service. Register its packages, and then call Attach and Run.
 func New(c Config) *Service {
 	if c.Limits == (Limits{}) {
 		c.Limits = DefaultLimits
 	}
 	s := &Service{
-		config: c, node: c.Node, packages: map[string]Package{}, table: newTable(), owners: map[string]bool{},
+		config: c, node: c.Node, packages: map[string]eventPackage{}, table: newTable(), owners: map[string]bool{},
 		records:     officestate.NewTable[record](c.State, "subscription", officestate.Site),
 		changed:     changedKeys{wake: make(chan struct{}, 1)},
 		senderSlots: quota.NewPool[store.CustomerID](maxSenders, maxSenders/2),
 	}
+	for _, p := range c.Polled {
+		s.packages[strings.ToLower(p.Event())] = p
+	}
+	s.events = slices.Sorted(maps.Keys(s.packages))
 	s.sending, s.stopSending = context.WithCancel(context.Background())
 	s.records.Watch(s.changed.add)
 	return s
@@ -123,6 +131,8 @@ func (s *Service) Run(ctx context.Context) error {
 	checking.Go(func() { s.checkUsers(ctx) })
 	tick := s.node.Clock.NewTicker(sweepInterval)
 	defer tick.Stop()
+	polls := s.node.Clock.NewTicker(PollInterval)
+	defer polls.Stop()
 	for addressChanges := uint64(0); ; {
 		select {
 		case <-s.changed.wake:
@@ -136,6 +146,8 @@ func (s *Service) Run(ctx context.Context) error {
 				s.followAddresses()
 			}
 			s.sweep()
+		case <-polls.Chan():
+			s.schedulePolls()
 		case <-ctx.Done():
 			return nil
 		}

@@ -35,6 +35,8 @@ type site struct {
 	*testing.T
 	clock  *clockwork.FakeClock
 	limits Limits
+	polled []PolledPackage // replaces the package "note"
+	older  atomic.Bool     // some node lacks polled packages
 	nodes  map[string]*node
 	cut    atomic.Bool // no records are replicated, and each node believes that it is alone
 
@@ -85,9 +87,11 @@ func (s *site) start(name string) *node {
 	s.must(err)
 	n.Service = New(Config{
 		Node: core, State: n.state, Registrar: registrar.NewService(core, "", n), Users: s, Login: s.login, Limits: s.limits,
-		HasSitePeers: func() bool { return len(s.nodes) > 1 }, Addresses: &n.addresses,
+		HasSitePeers: func() bool { return len(s.nodes) > 1 }, Polled: s.polled, HasOlderPeers: s.older.Load, Addresses: &n.addresses,
 	})
-	n.Register(s)
+	if s.polled == nil {
+		n.Register(s)
+	}
 	listen := []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}, {Network: "tcp", Addr: "127.0.0.1:0"}}
 	n.endpoint, err = signaling.Listen(signaling.Config{Listen: listen}, nil)
 	s.must(err)

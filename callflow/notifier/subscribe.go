@@ -26,13 +26,19 @@ const probeAfter = time.Minute
 
 // ServeSubscribe begins, refreshes or ends a subscription.
 func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) *signaling.Rejection {
+	s.mu.Lock()
+	key, r, found := s.table.unchallengedRefresh(req)
+	s.mu.Unlock()
+	if found {
+		return s.accept(req, key, r)
+	}
 	ctx, cancel := s.node.StoreContext(ctx)
 	defer cancel()
 	user, rejection := s.config.Login(ctx, req.Origin, "SUBSCRIBE", req.Dialog.User())
 	if rejection != nil {
 		return rejection
 	}
-	pkg, refresh := s.packages[req.Dialog.Package()], req.Dialog.LocalTag != ""
+	pkg := s.packages[req.Dialog.Package()]
 	if !req.Accepts(pkg.ContentType()) {
 		return &signaling.Rejection{Status: 406, Headers: []signaling.Header{{Name: "Accept", Value: pkg.ContentType()}}}
 	}
@@ -44,7 +50,7 @@ func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) 
 	if !found {
 		return &signaling.Rejection{Status: 481}
 	}
-	r := record{Dialog: dialog, User: user.Username, Proof: registrar.ProofOf(user), Instance: s.instanceOf(user, req.Flow())}
+	r = record{Dialog: dialog, User: user.Username, Proof: registrar.ProofOf(user), Instance: s.instanceOf(user, req.Flow())}
 	store.Confirm(ctx, func(ctx context.Context) (refused bool) { // again for a refresh, because an extension may have moved
 		r.Resource, found = pkg.Resolve(ctx, user, account.CustomerID, dialog.User())
 		return !found
@@ -53,13 +59,34 @@ func (s *Service) ServeSubscribe(ctx context.Context, req *signaling.Subscribe) 
 		s.endByKey(key, reasonNoResource)
 		return &signaling.Rejection{Status: 404}
 	}
+	return s.accept(req, key, r)
+}
+
+// unchallengedRefresh returns the subscription that a request may refresh without a password: one to a polled package, by its own flow.
+// Conference clients expect that, as they do within a call.
+func (t *table) unchallengedRefresh(req *signaling.Subscribe) (_ officestate.Key, _ record, found bool) {
+	sub := t.byID[req.Dialog.LocalTag]
+	if sub == nil || sub.poller == nil {
+		return officestate.Key{}, record{}, false
+	}
+	r := sub.record
+	r.Dialog.Target = req.Dialog.Target
+	return sub.key, r, sameDialog(&r.Dialog, &req.Dialog) && r.Dialog.Flow == req.Dialog.Flow && req.Accepts(sub.pkg.ContentType())
+}
+
+func sameDialog(a, b *signaling.EventDialog) bool {
+	return a.CallID == b.CallID && a.RemoteTag == b.RemoteTag && a.Package() == b.Package()
+}
+
+// accept answers an authorized request.
+func (s *Service) accept(req *signaling.Subscribe, key officestate.Key, r record) *signaling.Rejection {
 	r.Expires = s.node.Clock.Now().Add(req.Lasts).UTC()
-	sub, rejection := s.admit(key, r, refresh)
+	sub, rejection := s.admit(key, r, req.Dialog.LocalTag != "")
 	if rejection != nil {
 		return rejection
 	}
 	defer s.accepted(sub, req.Lasts)
-	req.Accept(&dialog)
+	req.Accept(&r.Dialog)
 	return nil
 }
 
@@ -87,7 +114,7 @@ func (s *Service) dialogOf(
 	r, found := s.records.Get(key)
 	known := r.Dialog
 	known.Target, known.Flow = d.Target, d.Flow
-	return key, known, found && known.CallID == d.CallID && known.RemoteTag == d.RemoteTag && known.Package() == d.Package()
+	return key, known, found && sameDialog(&known, &d)
 }
 
 // admit makes this node the owner of a subscription.
@@ -117,6 +144,9 @@ func (s *Service) admit(key officestate.Key, r record, refresh bool) (*subscript
 	}
 	sub.accepting++
 	sub.phone.hear(s.node.Clock.Now())
+	if !exists && sub.poller != nil && len(s.table.polled) > maxPolled {
+		s.end(sub, reasonRejected)
+	}
 	return sub, nil
 }
 

@@ -13,9 +13,10 @@ import (
 // subscription is one that this node owns. Service.mu guards it.
 type subscription struct {
 	record
-	key   officestate.Key
-	pkg   Package
-	phone *phone // nil unless it is in the table
+	key    officestate.Key
+	pkg    eventPackage
+	poller Poller // nil unless pkg is a PolledPackage
+	phone  *phone // nil unless it is in the table
 	// next is the version of the next document. Its CSeq is one more.
 	next uint32
 
@@ -63,6 +64,8 @@ type phoneKey struct {
 	subscriber *subscriber
 	contact    string
 	flow       signaling.Flow
+	// polled gives such a subscription a window of its own, so that its queries delay no other.
+	polled *subscription
 }
 
 // phone is the destination of some subscriptions. Several may share the flow of a proxy.
@@ -86,6 +89,7 @@ type table struct {
 	byCustomer  map[store.CustomerID]int
 	subscribers map[credentials]*subscriber
 	phones      map[phoneKey]*phone
+	polled      map[*subscription]struct{}
 	paused      map[*subscription]time.Time // until their next attempt
 }
 
@@ -93,6 +97,7 @@ func newTable() table {
 	return table{
 		byID: map[string]*subscription{}, byTopic: map[topic]map[*subscription]struct{}{}, byCustomer: map[store.CustomerID]int{},
 		subscribers: map[credentials]*subscriber{}, phones: map[phoneKey]*phone{}, paused: map[*subscription]time.Time{},
+		polled: map[*subscription]struct{}{},
 	}
 }
 
@@ -107,7 +112,10 @@ func (t *table) put(sub *subscription, r record, now time.Time) {
 	if user == nil {
 		user = &subscriber{credentials: c, phones: map[*phone]struct{}{}, checked: now}
 	}
-	key := phoneKey{user, withoutParameters(r.Dialog.Target), r.Dialog.Flow}
+	key := phoneKey{subscriber: user, contact: withoutParameters(r.Dialog.Target), flow: r.Dialog.Flow}
+	if sub.poller != nil {
+		key.polled, t.polled[sub] = sub, struct{}{}
+	}
 	p := t.phones[key]
 	if p == nil {
 		p = &phone{phoneKey: key, subscriptions: map[*subscription]struct{}{}}
@@ -130,7 +138,9 @@ func (t *table) put(sub *subscription, r record, now time.Time) {
 
 // drop removes a subscription without a NOTIFY, and leaves its record alone.
 func (t *table) drop(sub *subscription) {
-	if t.unlink(sub); sub.cancel != nil {
+	t.unlink(sub)
+	delete(t.polled, sub)
+	if sub.cancel != nil {
 		sub.cancel()
 	}
 }

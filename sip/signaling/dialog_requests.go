@@ -137,7 +137,7 @@ func (uas *dialogServer) dispatch(ev event) {
 		ev.tx.reject(uas.onNotify(ev.tx), "")
 	case "SUBSCRIBE":
 		if !uas.refreshReferral(ev.tx) {
-			uas.onSubscribe(ev.tx, "", d.apart)
+			uas.onSubscribe(ev.tx, "")
 		}
 	case "OPTIONS":
 		ev.tx.reject(200, "", d.endpoint.capabilities()...)

@@ -15,7 +15,7 @@
 //   - Dialogs (dialog*.go). A dialog starts with an inbound call (invite.go, early.go, provisional.go), an outbound call
 //     (dial.go, earlydialogs.go), or the state from another node after a failover (restore.go). dialogServer answers the peer's requests,
 //     and dialogClient sends ours.
-//     redirect.go reads 3xx responses, refer.go and referral.go handle transfers, and subscribe.go conference subscriptions.
+//     redirect.go reads 3xx responses, refer.go and referral.go handle transfers, and subscribe.go a call's subscriptions.
 //     strays.go passes requests on to the node that has their dialog, and service.go has the sockets of service addresses.
 //     pending.go ends a call that was ringing at a lost node, and reason.go reads and writes Reason header fields.
 //     register.go reads REGISTER requests, and register_serve.go answers most of them without a transaction.

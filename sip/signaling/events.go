@@ -12,7 +12,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// Subscriptions to other event packages than conference (RFC 6665) are too many to have a Dialog each, and must move between nodes. So
+// The subscriptions of SIP users (RFC 6665) are too many to have a Dialog each, and must move between nodes. So
 // the endpoint keeps no state for them: a Notifier has their dialogs as data.
 
 const (
@@ -114,10 +114,17 @@ func (s *Subscribe) Accept(d *EventDialog) {
 	t.reject(200, d.LocalTag, headers...)
 }
 
-// takes reports whether a request is a SUBSCRIBE that has nothing to do with a call or a conference. s may be nil.
+// takes reports whether a request is a SUBSCRIBE that belongs to no call. s may be nil.
 func (s *EventServer) takes(t *serverTx) bool {
-	return t.method == "SUBSCRIBE" && s != nil && eventPackage(t.get("event")) != conferencePackage &&
-		s.endpoint.dialogs.find(t.callID, t.to.param("tag")) == nil
+	switch {
+	case t.method != "SUBSCRIBE" || s == nil || s.endpoint.dialogs.find(t.callID, t.to.param("tag")) != nil:
+		return false
+	case eventPackage(t.get("event")) != ConferenceEvent:
+		return true
+	case t.inDialog(): // it may belong to a call at another node, unless it is for the Contact of a room
+		return uriUser(&t.target) != "" && !t.target.UriParams.Has(tagParam)
+	}
+	return s.endpoint.dialogs.targeted(t.request) == nil
 }
 
 // allowEvents lists all event packages. s may be nil.
@@ -125,7 +132,9 @@ func (s *EventServer) allowEvents() Header {
 	if s == nil {
 		return allowEvents
 	}
-	return Header{allowEvents.Name, strings.Join(append([]string{conferencePackage}, s.notifier.Events()...), ", ")}
+	events := append([]string{ConferenceEvent}, s.notifier.Events()...)
+	slices.Sort(events)
+	return Header{allowEvents.Name, strings.Join(slices.Compact(events), ", ")}
 }
 
 // onSubscribe queues a SUBSCRIBE. The phones of an office send tens of thousands after a power cut, so they wait their turn, and

@@ -12,7 +12,7 @@ import (
 // notifyHeaders is the size of a NOTIFY without its body, our address and the texts of its dialog, in bytes.
 const notifyHeaders = 310
 
-// Notification is a NOTIFY in an EventDialog.
+// Notification is a NOTIFY. With neither a reason nor a body, it says that the subscription is pending.
 type Notification struct {
 	CSeq uint32
 	// Lasts is the time that the subscription has left.
@@ -21,6 +21,17 @@ type Notification struct {
 	Reason      string
 	ContentType string
 	Body        []byte
+}
+
+func (n Notification) content() (state, body Header) {
+	value, expires := "pending", ";expires="+inSeconds(max(n.Lasts, time.Second))
+	if len(n.Body) > 0 {
+		value, body = "active", Header{n.ContentType, string(n.Body)}
+	}
+	if n.Reason != "" {
+		value, expires = "terminated;reason="+n.Reason, ""
+	}
+	return Header{"Subscription-State", value + expires}, body
 }
 
 // Room returns how many bytes of a body let a NOTIFY fit into one datagram.
@@ -51,21 +62,23 @@ func (s *EventServer) Notify(ctx context.Context, d *EventDialog, n Notification
 	now := e.config.Clock.Now()
 	e.transport.held.hold(nameOf(f), now.Add(n.Lasts), now)
 
-	state := "active;expires=" + inSeconds(max(n.Lasts, time.Second))
-	if n.Reason != "" {
-		state = "terminated;reason=" + n.Reason
-	}
+	state, body := n.content()
 	o := &outgoing{
 		method: "NOTIFY", callID: d.CallID, cseq: n.CSeq, from: d.LocalURI + ";tag=" + d.LocalTag, to: d.RemoteURI,
-		contact: e.transport.eventContact(d, f), headers: []Header{{"Event", d.Event}, {"Subscription-State", state}},
+		contact: e.transport.eventContact(d, f), headers: []Header{{"Event", d.Event}, state}, body: body,
 	}
 	if o.uri, o.routes = route(target, d.Target, d.Routes); d.RemoteTag != "" {
 		o.to += ";tag=" + d.RemoteTag
 	}
-	if len(n.Body) > 0 {
-		o.body = Header{n.ContentType, string(n.Body)}
+	req := o.encode(e.transport, f)
+	if n.ContentType == ConferenceType && f.network() == "UDP" { // a roster may need TCP; other documents fit into a datagram
+		o.fixed, o.peer = f, f.remote()
+		req, f, err = o.prepare(ctx, e.transport)
+		if err != nil {
+			return err
+		}
 	}
-	res, err := e.clients.exchange(ctx, o.encode(e.transport, f), f)
+	res, err := e.clients.exchange(ctx, req, f)
 	if err == nil && res.status >= 300 {
 		err = statusError(res)
 	}

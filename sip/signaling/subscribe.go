@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -12,7 +11,7 @@ import (
 
 // Telephones can have themselves told of the conference that their call leads to (RFC 6665, RFC 4575). They subscribe in
 // the dialog of the call, or in one of its own: by the Contact of the call, which has the call's tag, or with a
-// Target-Dialog (RFC 4538). Who knows neither is not the telephone of a call; an Usher says whether it may watch.
+// Target-Dialog (RFC 4538). The Notifier takes all other subscriptions.
 
 // Watcher is a DialogHandler whose telephone may subscribe to the conference.
 type Watcher interface {
@@ -22,8 +21,9 @@ type Watcher interface {
 }
 
 const (
-	conferencePackage = "conference"
-	conferenceType    = "application/conference-info+xml"
+	// ConferenceEvent and ConferenceType are the name and the content type of the conference event package.
+	ConferenceEvent = "conference"
+	ConferenceType  = "application/conference-info+xml"
 	// tagParam is the parameter of a focus's Contact that names the call.
 	tagParam = "call"
 	// longestWatch is for how long a subscription is granted at most, and if it does not say.
@@ -32,7 +32,7 @@ const (
 	shortestWatch = time.Minute
 )
 
-var allowEvents = Header{"Allow-Events", conferencePackage}
+var allowEvents = Header{"Allow-Events", ConferenceEvent}
 
 // Subscription is a telephone's wish to be told.
 type Subscription struct {
@@ -42,16 +42,17 @@ type Subscription struct {
 	Entity string
 	// Until is when it ends if it is not renewed.
 	Until time.Time
+	// OwnDialog is false if it shares the dialog of the call.
+	OwnDialog bool
 
 	dialog *Dialog
 	event  string // as it came
-	apart  bool   // the dialog is its own
 }
 
 // onSubscribe takes a subscription in a dialog. tag is that of our response, where the request began the dialog.
-func (uas *dialogServer) onSubscribe(t *serverTx, tag string, apart bool) {
+func (uas *dialogServer) onSubscribe(t *serverTx, tag string) {
 	d := uas.dialog
-	s, bad := uas.subscription(t, apart)
+	s, bad := uas.subscription(t)
 	w, may := d.handler.(Watcher)
 	if bad == nil && !may {
 		bad = &refusal{status: 403, extra: []Header{Warning(WarnOther, "this call leads to no conference")}}
@@ -67,7 +68,7 @@ func (uas *dialogServer) onSubscribe(t *serverTx, tag string, apart bool) {
 	d.setTarget(t.contact)
 	contact := d.state.LocalContact
 	d.mu.Unlock()
-	left := strconv.Itoa(int(max(s.Until.Sub(d.endpoint.config.Clock.Now()), 0).Round(time.Second) / time.Second))
+	left := inSeconds(max(d.endpoint.config.Clock.Until(s.Until), 0))
 	t.reject(200, tag, Header{"Contact", contact}, Header{"Expires", left}, allowHeader, allowEvents)
 	taken := false
 	func() {
@@ -75,21 +76,21 @@ func (uas *dialogServer) onSubscribe(t *serverTx, tag string, apart bool) {
 		taken = w.Watch(s)
 	}()
 	if !taken {
-		d.endpoint.tasks.spawn(func() { s.End(context.Background(), "rejected", nil) })
+		d.endpoint.tasks.spawn(func() { s.Notify(context.Background(), "rejected", nil) })
 	}
 }
 
 // subscription reads the request.
-func (uas *dialogServer) subscription(t *serverTx, apart bool) (*Subscription, *refusal) {
+func (uas *dialogServer) subscription(t *serverTx) (*Subscription, *refusal) {
 	d := uas.dialog
 	event := t.get("event")
 	name, rest, _ := strings.Cut(event, ";")
 	params, err := parseParams(rest)
-	if !strings.EqualFold(strings.TrimSpace(name), conferencePackage) || err != nil {
+	if !strings.EqualFold(strings.TrimSpace(name), ConferenceEvent) || err != nil {
 		return nil, &refusal{status: 489, extra: []Header{allowEvents}}
 	}
-	if accept := t.list("accept"); len(accept) > 0 && !takes(accept, conferenceType) {
-		return nil, &refusal{status: 406, extra: []Header{{"Accept", conferenceType}}}
+	if accept := t.list("accept"); len(accept) > 0 && !takes(accept, ConferenceType) {
+		return nil, &refusal{status: 406, extra: []Header{{"Accept", ConferenceType}}}
 	}
 	lasts, bad := grantedExpiry(t)
 	if bad != nil {
@@ -97,7 +98,7 @@ func (uas *dialogServer) subscription(t *serverTx, apart bool) (*Subscription, *
 	}
 	id := address{params: params}
 	return &Subscription{ID: d.ID() + " " + id.param("id"), Entity: strings.Clone(t.uri), Until: d.endpoint.config.Clock.Now().Add(lasts),
-		dialog: d, event: strings.Clone(event), apart: apart}, nil
+		dialog: d, event: strings.Clone(event), OwnDialog: d.apart}, nil
 }
 
 // grantedExpiry returns how long the subscription of a SUBSCRIBE lasts.
@@ -128,63 +129,19 @@ func takes(accept []string, kind string) bool {
 	return false
 }
 
-// Tell sends the telephone a document; nil: it is to wait, for there is none yet. An error means that the
-// subscription is over.
-func (s *Subscription) Tell(ctx context.Context, document []byte) error {
-	state := "active"
-	if document == nil {
-		state = "pending"
-	}
-	left := s.Until.Sub(s.dialog.endpoint.config.Clock.Now())
-	return s.notify(ctx, fmt.Sprintf("%s;expires=%d", state, max(left, 0)/time.Second), document)
-}
-
-// End is the last that the telephone hears. why is a reason of RFC 6665 section 4.1.3.
-func (s *Subscription) End(ctx context.Context, why string, document []byte) {
-	_ = s.notify(ctx, "terminated;reason="+why, document) // it is over in any case
-	s.Drop()
-}
-
-// Leave tells the telephone that the call is over which led to the conference. In the dialog of the call nothing can be
-// said any more.
-func (s *Subscription) Leave(ctx context.Context) {
-	if s.apart {
-		s.End(ctx, "noresource", nil)
-	}
-}
-
-// Drop forgets the subscription without a word.
-func (s *Subscription) Drop() {
-	if s.apart {
+// Notify sends a NOTIFY and waits for its response. The arguments are as in a Notification. A failure ends the subscription too.
+func (s *Subscription) Notify(ctx context.Context, reason string, document []byte) (over bool) {
+	n := Notification{Lasts: s.dialog.endpoint.config.Clock.Until(s.Until), Reason: reason, ContentType: ConferenceType, Body: document}
+	state, body := n.content()
+	res, err := s.dialog.uac.exchangeBody(ctx, "NOTIFY", []Header{{"Event", s.event}, state, allowEvents}, nil, body)
+	over = reason != "" || err != nil || res.status >= 300
+	if over && s.OwnDialog {
 		s.dialog.finish(End{By: ByLocal, Cause: CauseHangup}, false)
 	}
+	return over
 }
 
-func (s *Subscription) notify(ctx context.Context, state string, document []byte) error {
-	body := Header{}
-	if document != nil {
-		body = Header{conferenceType, string(document)}
-	}
-	res, err := s.dialog.uac.exchangeBody(ctx, "NOTIFY", []Header{{"Event", s.event}, {"Subscription-State", state}, allowEvents}, nil, body)
-	if err == nil && res.status >= 300 {
-		err = statusError(res)
-	}
-	return err
-}
-
-// Usher is a Handler that has others watch conferences than the telephones of calls.
-type Usher interface {
-	// ServeSubscribe says who is told of the subscription, or why it is refused.
-	ServeSubscribe(ctx context.Context, v Visitor) (Watcher, *Rejection)
-}
-
-// Visitor asks to watch a conference in which it has no call.
-type Visitor struct{ Origin }
-
-// User is the user part of what was subscribed to.
-func (v Visitor) User() string { return uriUser(&v.tx.target) }
-
-// onOutside takes a subscription in a dialog of its own.
+// onOutside takes a call's subscription in a dialog of its own.
 func (e *Endpoint) onOutside(t *serverTx) {
 	if e.draining.Load() || e.dialogs.size() >= e.config.Limits.MaxDialogs ||
 		e.pending.Load() >= int64(room(e.config.Limits.MaxPending, t.stranger)) {
@@ -193,28 +150,11 @@ func (e *Endpoint) onOutside(t *serverTx) {
 	}
 	if call := e.dialogs.targeted(t.request); call != nil {
 		if w, may := call.handler.(Watcher); may {
-			e.beginWatch(t, w)
+			e.beginAside(t, outside{Watcher: w}, func(d *Dialog, tag string) { d.uas.onSubscribe(t, tag) })
 			return
 		}
 	}
-	usher, is := e.handler.(Usher)
-	if !is {
-		t.reject(404, "")
-		return
-	}
-	e.decide(t, func() {
-		w, bad := usher.ServeSubscribe(e.tasks.calls, Visitor{Origin{t}})
-		if bad != nil {
-			t.reject(bad.Status, "", bad.headers()...)
-			return
-		}
-		e.beginWatch(t, w)
-	})
-}
-
-// beginWatch makes the dialog of a subscription.
-func (e *Endpoint) beginWatch(t *serverTx, w Watcher) {
-	e.beginAside(t, outside{Watcher: w}, func(d *Dialog, tag string) { d.uas.onSubscribe(t, tag, true) })
+	t.reject(404, "")
 }
 
 // onOutsideRefer takes what a telephone says beside its call of who is to be in the conference.

@@ -62,8 +62,8 @@ func TestSubscribe(t *testing.T) {
 		t.Errorf("it lasts %s s", got)
 	}
 	inside := wait(t, w.subscriptions, "the subscription")
-	told(p, inside, "active;expires=3", func() { _ = inside.Tell(t.Context(), []byte("<x/>")) })
-	told(p, inside, "pending;expires=3", func() { _ = inside.Tell(t.Context(), nil) })
+	told(p, inside, "active;expires=3", func() { inside.Notify(t.Context(), "", []byte("<x/>")) })
+	told(p, inside, "pending;expires=3", func() { inside.Notify(t.Context(), "", nil) })
 
 	for name, headers := range map[string][]string{
 		"by the Contact": {event},
@@ -77,14 +77,14 @@ func TestSubscribe(t *testing.T) {
 		beside.subscribe(uri, append(headers, "Expires: 90")...)
 		beside.remote = tagOf(beside.expect("SUBSCRIBE", 200).get("to"))
 		s := wait(t, w.subscriptions, "the subscription "+name)
-		told(beside, s, "active;expires=", func() { _ = s.Tell(t.Context(), []byte("<x/>")) })
+		told(beside, s, "active;expires=", func() { s.Notify(t.Context(), "", []byte("<x/>")) })
 		beside.subscribe(uri, event, "Expires: 0")
 		beside.expect("SUBSCRIBE", 200)
 		over := wait(t, w.subscriptions, "its end")
 		if over.ID != s.ID || over.Until.After(time.Now()) {
 			t.Errorf("%s: %+v ends %+v", name, over, s)
 		}
-		told(beside, over, "terminated;reason=timeout", func() { over.End(t.Context(), "timeout", nil) })
+		told(beside, over, "terminated;reason=timeout", func() { over.Notify(t.Context(), "timeout", nil) })
 	}
 	if n := e.Stats().Dialogs; n != 1 {
 		t.Errorf("%d dialogs are left", n)

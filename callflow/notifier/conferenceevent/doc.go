@@ -1,6 +1,5 @@
-// Package conferenceevent serves SUBSCRIBE and NOTIFY for the conference event package (RFC 4575).
+// Package conferenceevent is the conference event package (RFC 4575). The subscriber's node polls the focus, wherever that is.
 //
-// A phone subscribes within its call to the conference that it is in (indialog.go). A SIP user subscribes outside any call to
-// the conference URI of a room (room.go). The subscriber's node polls the focus once a second, wherever that is. Subscriptions
-// do not fail over: the phone has to subscribe again.
+// A SIP user subscribes to a room's URI through the notifier (room.go). A caller needs no password, and subscribes to the conference
+// that it is in; that subscription is a part of its call, and does not fail over (indialog.go).
 package conferenceevent

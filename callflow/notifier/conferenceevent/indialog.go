@@ -7,61 +7,71 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/notifier/conferenceinfo"
-	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-const (
-	// maxPerCall subscriptions may share a dialog.
-	maxPerCall = 4
-	// notifyInterval is the least time between two notifications.
-	notifyInterval = time.Second
-)
+// maxPerCall bounds the subscriptions of one call.
+const maxPerCall = 4
 
 // inDialog has the subscriptions of one call. It is a call.Part.
 type inDialog struct {
 	call.NopPart
-	service     *Service
+	pkg         Package
 	call        *call.Call
 	subscribers []*subscriber
 	notifying   bool
 	notifiedAt  time.Time
 }
 
+// subscriber is one subscription. While the call is notifying, a goroutine owns documents and over.
+type subscriber struct {
+	*signaling.Subscription
+	renewed   bool // the next NOTIFY must have the full state
+	documents conferenceinfo.Teller
+	over      bool
+}
+
 // InDialog takes a subscription of a call that begins, is renewed or ends. It runs on the call's turn.
-func (s *Service) InDialog(c *call.Call, sub *signaling.Subscription) {
+func (p Package) InDialog(c *call.Call, sub *signaling.Subscription) {
 	if !member.Of(c).Policy().Observable || !c.Active() {
-		s.node.Tasks.Notify(func(ctx context.Context) { sub.End(ctx, "rejected", nil) })
+		p.end(sub, "rejected")
 		return
 	}
 	d, found := call.Find[*inDialog](c)
 	if !found {
-		d = &inDialog{service: s, call: c}
+		d = &inDialog{pkg: p, call: c}
 		c.Attach(d)
 	}
 	switch i := slices.IndexFunc(d.subscribers, func(have *subscriber) bool { return have.ID == sub.ID }); {
 	case i >= 0:
 		d.subscribers[i].Subscription, d.subscribers[i].renewed = sub, true
 	case len(d.subscribers) == maxPerCall:
-		s.node.Tasks.Notify(func(ctx context.Context) { sub.End(ctx, "giveup", nil) })
+		p.end(sub, "giveup")
 		return
 	default:
 		c.Step("watch", call.OK, "")
-		d.subscribers = append(d.subscribers, new(newSubscriber(sub)))
+		d.subscribers = append(d.subscribers, &subscriber{Subscription: sub, renewed: true, documents: conferenceinfo.Teller{Entity: sub.Entity}})
 	}
 	d.notify()
+}
+
+func (p Package) end(sub *signaling.Subscription, reason string) {
+	p.Node.Tasks.Notify(func(ctx context.Context) { sub.Notify(ctx, reason, nil) })
 }
 
 func (d *inDialog) Handle(e call.Event) bool {
 	switch e := e.(type) {
 	case call.Tick:
-		if len(d.subscribers) > 0 && e.Now.Sub(d.notifiedAt) >= notifyInterval {
+		if len(d.subscribers) > 0 && e.Now.Sub(d.notifiedAt) >= notifier.PollInterval {
 			d.notify()
 		}
 	case call.Closing:
 		for _, s := range d.subscribers {
-			d.call.Node.Tasks.Notify(s.Subscription.Leave)
+			if s.OwnDialog { // that of the call has ended
+				d.pkg.end(s.Subscription, "noresource")
+			}
 		}
 		d.subscribers = nil
 	}
@@ -75,21 +85,32 @@ func (d *inDialog) notify() {
 	}
 	d.notifying, d.notifiedAt = true, d.call.Now()
 	m := member.Of(d.call)
-	viewer, node := m.Participant(), m.Assignment().Focus
-	var notifiers []func(context.Context, *conferenceinfo.Conference)
+	at := location{focus: m.Assignment().Focus, viewer: m.Participant()}
+	var senders []func(context.Context, *conferenceinfo.Conference)
 	for _, s := range d.subscribers {
-		notifiers = append(notifiers, s.notifier(d.notifiedAt))
+		senders = append(senders, s.sender(d.notifiedAt))
 	}
 	d.call.Node.Tasks.Notify(func(ctx context.Context) {
 		defer d.call.Do(d.notified)
-		var conf *conferenceinfo.Conference
-		if viewer != "" {
-			conf = d.service.conference(ctx, node, conference.Question{Participant: viewer})
-		}
-		for _, notify := range notifiers {
-			notify(ctx, conf)
+		conf := d.pkg.read(ctx, at)
+		for _, send := range senders {
+			send(ctx, conf)
 		}
 	})
+}
+
+// sender returns a function that sends the changes in a conference. It may run while the phone renews the subscription.
+func (s *subscriber) sender(now time.Time) func(context.Context, *conferenceinfo.Conference) {
+	current, renewed := s.Subscription, s.renewed
+	s.renewed = false
+	return func(ctx context.Context, conf *conferenceinfo.Conference) {
+		document := s.documents.Tell(conf, renewed)
+		if !now.Before(current.Until) {
+			s.over = current.Notify(ctx, "timeout", document)
+		} else if document != nil || renewed {
+			s.over = current.Notify(ctx, "", document)
+		}
+	}
 }
 
 func (d *inDialog) notified() {

@@ -5,126 +5,106 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/notifier/conferenceinfo"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
 const (
-	// maxRoomSubscriptions is the limit for one node.
-	maxRoomSubscriptions = 1000
 	// searchInterval is the time between two searches for a conference that has not begun.
 	searchInterval = 5 * time.Second
+	queryTimeout   = 5 * time.Second
 )
 
-// roomSubscription follows the conference of a room. While notifying is set, a goroutine owns the fields below it.
-type roomSubscription struct {
-	subscriber
-	room      store.RoomID
-	next      time.Time
-	notifying bool
-
-	begun      bool // a conference has been reported
-	node       store.Place
-	conference store.ConferenceID // empty while none is known
+// Package is a notifier.PolledPackage whose resources are rooms.
+type Package struct {
+	Node      *call.Node
+	Focus     *focus.Service
+	Directory directory.Directory
 }
 
-// Room returns the watcher for an authorized subscription to a room's conference URI.
-func (s *Service) Room(id store.RoomID) signaling.Watcher { return roomWatcher{s, id} }
+func (Package) Event() string       { return signaling.ConferenceEvent }
+func (Package) ContentType() string { return signaling.ConferenceType }
 
-type roomWatcher struct {
-	service *Service
-	room    store.RoomID
+// Resolve finds only the rooms of the subscriber's account.
+func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, _ store.CustomerID, target string) (string, bool) {
+	room, allowed := p.Directory.RoomAt(ctx, target, subscriber.Username)
+	return string(room.ID), allowed
 }
 
-// Watch takes a subscription that begins, is renewed or ends.
-func (w roomWatcher) Watch(sub *signaling.Subscription) bool {
-	s := w.service
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	r := s.rooms[sub.ID]
-	if r == nil {
-		if len(s.rooms) >= maxRoomSubscriptions {
-			return false
+// NewPoller follows a room's conference from its beginning to its end.
+func (p Package) NewPoller(room, entity string) notifier.Poller {
+	documents := conferenceinfo.Teller{Entity: entity}
+	var at location
+	var nextSearch time.Time
+	return func(ctx context.Context, usedVersions uint32, full bool) (document []byte, gone bool) {
+		begun := at != location{}
+		if !begun && !full && p.Node.Clock.Now().Before(nextSearch) {
+			return nil, false
 		}
-		r = &roomSubscription{subscriber: newSubscriber(sub), room: w.room}
-		s.rooms[sub.ID] = r
-	}
-	r.Subscription, r.renewed, r.next = sub, true, time.Time{}
-	s.notify(r)
-	return true
-}
-
-// Poll notifies the subscribers of rooms of changes.
-func (s *Service) Poll() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, r := range s.rooms {
-		s.notify(r)
-	}
-}
-
-// notify starts a notification if one is due. The lock is held.
-func (s *Service) notify(r *roomSubscription) {
-	now := s.node.Clock.Now()
-	if r.notifying || now.Before(r.next) && now.Before(r.Until) || !s.node.Tasks.TryAdd() {
-		return
-	}
-	defer s.node.Tasks.Done()
-	r.notifying = true
-	sub, notify := r.Subscription, r.notifier(now)
-	s.node.Tasks.Notify(func(ctx context.Context) {
-		defer s.notified(r)
-		conf := s.find(ctx, r)
-		if conf == nil && r.begun {
-			r.over = true
-			sub.End(ctx, "noresource", nil)
-			return
+		conf := p.read(ctx, at)
+		if conf == nil { // it has not begun, or has ended or moved
+			found := p.search(ctx, store.RoomID(room))
+			conf, nextSearch = p.read(ctx, found), p.Node.Clock.Now().Add(searchInterval)
+			if conf == nil {
+				return nil, begun
+			}
+			at = found
 		}
-		r.begun = conf != nil
-		notify(ctx, conf)
-	})
-}
-
-func (s *Service) notified(r *roomSubscription) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	r.notifying = false
-	switch {
-	case r.over:
-		delete(s.rooms, r.ID)
-	case r.renewed:
-		s.notify(r)
-	case r.conference == "":
-		r.next = s.node.Clock.Now().Add(searchInterval)
+		documents.Skip(int(usedVersions))
+		return documents.Tell(conf, full), false
 	}
 }
 
-// find returns the room's conference, or nil. It prefers the main conference to a local one.
-func (s *Service) find(ctx context.Context, r *roomSubscription) *conferenceinfo.Conference {
-	if r.conference != "" {
-		if conf := s.conference(ctx, r.node, conference.Question{Conference: r.conference}); conf != nil {
-			return conf
-		}
-		r.conference = "" // it has ended or moved
-	}
-	nodes := s.focus.Nodes()
+// location names a conference at its focus, by its id or by a participant.
+type location struct {
+	focus      store.Place
+	conference store.ConferenceID
+	viewer     store.ParticipantID
+}
+
+// search queries all nodes for a room's conference. It prefers the main conference to a local one.
+func (p Package) search(ctx context.Context, room store.RoomID) (at location) {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	nodes := p.Focus.Nodes()
 	running := make([][]conference.Running, len(nodes))
-	var asking sync.WaitGroup // in parallel, because the round trips would add up
+	var queries sync.WaitGroup // in parallel, because the round trips would add up
 	for i, node := range nodes {
-		asking.Go(func() { running[i] = s.focus.Running(ctx, node, conference.Question{Room: r.room}) })
+		queries.Go(func() { running[i] = p.Focus.Running(ctx, node, conference.Question{Room: room}) })
 	}
-	asking.Wait()
+	queries.Wait()
 	for i, node := range nodes {
 		for _, c := range running[i] {
-			if c.Row.Kind == store.KindMain || r.conference == "" {
-				r.node, r.conference = node, c.Row.ID
+			if c.Row.Kind == store.KindMain || at.conference == "" {
+				at = location{focus: node, conference: c.Row.ID}
 			}
 		}
 	}
-	if r.conference == "" {
+	return at
+}
+
+// read returns nil if there is no such conference, or its focus does not answer.
+func (p Package) read(ctx context.Context, at location) *conferenceinfo.Conference {
+	if at.conference == "" && at.viewer == "" {
 		return nil
 	}
-	return s.conference(ctx, r.node, conference.Question{Conference: r.conference})
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	found := p.Focus.Running(ctx, at.focus, conference.Question{Conference: at.conference, Participant: at.viewer})
+	if len(found) != 1 {
+		return nil
+	}
+	history, err := conference.History(found[0].Events)
+	if err != nil {
+		p.Node.Logger.Error("decoding a conference's roster failed", "node", at.focus.Node, "error", err)
+		return nil
+	}
+	return &conferenceinfo.Conference{ID: found[0].Row.ID, Room: found[0].Row.RoomName, Roster: roster.Replay(history), Viewer: at.viewer}
 }

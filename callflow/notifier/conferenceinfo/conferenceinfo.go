@@ -31,12 +31,22 @@ type Teller struct {
 	of      store.ConferenceID
 }
 
-// Anew has the next document be whole.
-func (t *Teller) Anew() { t.last = nil }
+// Skip continues above the versions that another node may have sent, with the full state.
+func (t *Teller) Skip(versions int) {
+	if t.version < versions {
+		t.version, t.last = versions, nil
+	}
+}
 
-// Tell is the next document; nil: nothing has changed.
-func (t *Teller) Tell(c Conference) []byte {
-	now := describe(c)
+// Tell returns the next document, or nil if c is nil or has not changed. After a reset, the next document has the full state.
+func (t *Teller) Tell(c *Conference, reset bool) []byte {
+	if reset {
+		t.last = nil
+	}
+	if c == nil {
+		return nil
+	}
+	now := describe(*c)
 	if t.of != c.ID {
 		t.last, t.of = nil, c.ID
 	}

@@ -26,13 +26,13 @@ func TestTeller(t *testing.T) {
 	c := Conference{ID: "c", Room: "Board", Roster: r, Most: 20, Viewer: "one"}
 	tell := func(want ...string) {
 		t.Helper()
-		text := string(teller.Tell(c))
+		text := string(teller.Tell(&c, false))
 		for _, w := range want {
 			if !strings.Contains(text, w) {
 				t.Errorf("no %s in %s", w, text)
 			}
 		}
-		if again := teller.Tell(c); again != nil {
+		if again := teller.Tell(&c, false); again != nil {
 			t.Errorf("told again: %s", again)
 		}
 		if len(want) == 0 && text != "" {
@@ -48,10 +48,14 @@ func TestTeller(t *testing.T) {
 	tell(`state="partial" version="2"><users state="partial"><user entity="sip:two@participant.invalid" state="full">`, "<status>muted-via-focus<", "<status>recvonly<")
 	r.Leave(t0, "two", store.CauseHangup, roster.By{})
 	tell(`version="3"><conference-state><user-count>1<`, `<user entity="sip:two@participant.invalid" state="deleted"></user>`)
-	teller.Anew()
+	teller.Tell(nil, true)
 	tell(`state="full" version="4"`)
 	c.ID = "elsewhere" // the conference has moved
 	tell(`state="full" version="5"`)
+	teller.Skip(1000)
+	tell(`state="full" version="1001"`)
+	teller.Skip(1000)
+	tell()
 }
 
 // Of many participants the first are named, so that a document fits a datagram.
@@ -63,7 +67,7 @@ func TestManyUsers(t *testing.T) {
 		}
 	}
 	teller := Teller{Entity: "sip:1866@192.0.2.1"}
-	text := string(teller.Tell(Conference{Room: strings.Repeat("Board", 51), Roster: r}))
+	text := string(teller.Tell(&Conference{Room: strings.Repeat("Board", 51), Roster: r}, false))
 	if !strings.Contains(text, "<user-count>1000<") || len(text) > 63000 {
 		t.Errorf("%d bytes", len(text))
 	}

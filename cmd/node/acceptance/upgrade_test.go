@@ -117,6 +117,7 @@ func TestUpgradeUnderCalls(t *testing.T) {
 	o.peterCallsAlice(c.nodes["a1"])
 	first, second := c.call(4, "a2"), c.call(5, "a3")
 	talk(t, ctx, first, 4, second, 5)
+	addUser(t, ctx, o.node, "watcher", "acme-1")
 
 	versions := map[string]string{"a1": "0.1.0", "a2": "0.1.0", "a3": "0.1.0"}
 	for _, name := range []string{"a2", "a1", "a3"} {
@@ -134,9 +135,13 @@ func TestUpgradeUnderCalls(t *testing.T) {
 				`{"locked":false,"allMuted":false}`)
 		}
 
+		roster, err := c.watchRoom("watcher", name) // older nodes get its record, but lack its event package
+		must(t, err)
 		late := c.call(6, name) // a new caller at the upgraded node meets the others, whatever release they are at
 		talk(t, ctx, late, 6, first, 4)
 		talk(t, ctx, late, 6, second, 5)
+		c.awaitNotify(roster, name, `state="partial".*<status>connected<`)
+		must(t, roster.Unsubscribe(ctx))
 		must(t, late.Hangup(ctx))
 	}
 	for _, p := range []*baresip.Phone{first, second, o.peter} {
