@@ -44,7 +44,7 @@ var forbiddenImports = []struct{ pkg, imports, why string }{
 // forbiddenCode are regular expressions for a package, and for source text that it must not have.
 var forbiddenCode = []struct{ pkg, code, why string }{
 	{handlers, `\.Leg\b`, "an application uses call.Call and member.Member, and not the leg"},
-	{telephony, `\.Kept\(\)|(oom|Room\(\))\.(Pair|Made)\b`, "test a field of conference.Policy, and not the kind of room"},
+	{telephony, `(oom|Room\(\))\.(TwoParty|AppControlled)\b`, "test a field of conference.Policy, and not the kind of room"},
 	{`^callflow/member$`, `\.\(\*?(\w+Seat|focusLeg)\)|case \*?\w+Seat\b`, "add a method to seat instead of testing its kind"},
 	{handlers + `|^callflow/(call|member|focus|outbound|transfer|notifier/conferenceevent|browser)$`, `\.Application [!=]= store\.`,
 		"add an event or a method to the application instead of testing the kind of call"},

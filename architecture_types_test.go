@@ -53,7 +53,7 @@ var (
 		"media/playout.Buffer":        38,
 		"media/session.Session":       26,
 		"store.Participant":           29,
-		"store.Room":                  38,
+		"store.Room":                  32,
 		"store.XDR":                   34,
 		"store/journal.Journal":       26,
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -61,7 +62,7 @@ func (a adHocConferences) optionsOf(ctx context.Context, b v1.NewAdHocConference
 		}
 		o.Owner = owner.ID
 	}
-	o.Prompts = store.ConferencePrompts(b.Prompts)
+	o.Prompts = roster.Prompts(b.Prompts)
 	return o, checkAdHocPrompts(b.Prompts)
 }
 

@@ -84,7 +84,7 @@ func withConference(t *testing.T, records func(*fixture) conference.Store,
 	known := origins{}
 	for _, role := range []store.Role{store.RoleModerator, store.RoleSpeaker} {
 		guest = store.NewParticipantID()
-		seat, err := host.Admit(t.Context(), conference.Admission{Room: f.one.room, Role: role, Participant: guest, Caller: "anonymous", Kind: store.KindMain, Epoch: 2})
+		seat, err := host.Admit(t.Context(), conference.Admission{Room: conference.Spec{Room: f.one.room}, Role: role, Participant: guest, Caller: "anonymous", Kind: store.KindMain, Epoch: 2})
 		f.must(err)
 		media, err := session.Open(ports, codec.NewRegistry())
 		f.must(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -59,7 +60,8 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 	for _, number := range in.Body.Numbers {
 		called := v1.CalledNumber{Number: number}
 		id, err := h.inviter.Invite(ctx,
-			outbound.Invitation{Room: room, Role: store.Role(in.Body.Role), To: dialplan.Number(number), By: authorOf(ctx).String()})
+			outbound.Invitation{Room: conference.Spec{Room: room}, Role: store.Role(in.Body.Role), To: dialplan.Number(number),
+				By: authorOf(ctx).String()})
 		switch {
 		case err == nil:
 			called.CallID = string(id)

@@ -42,5 +42,5 @@ func (f LocalFocus) Room(id store.ConferenceID) (*store.Room, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.Room(), nil
+	return &c.Room().Room, nil
 }

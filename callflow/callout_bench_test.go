@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/loopback"
@@ -71,7 +72,7 @@ func BenchmarkCallsOut(b *testing.B) {
 				group.Go(func() {
 					for next.Add(1) <= int64(b.N) {
 						if whole {
-							if _, err := core.Dialer.Invite(b.Context(), outbound.Invitation{Room: p.room, To: dialplan.Number(personNumber), By: "test"}); err != nil {
+							if _, err := core.Dialer.Invite(b.Context(), outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test"}); err != nil {
 								b.Error(err)
 								return
 							}

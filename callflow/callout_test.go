@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -29,7 +30,7 @@ func (p *pair) invited(ctx context.Context, node string) *handset {
 func (p *pair) invite(ctx context.Context, node string, h *handset) *handset {
 	p.Helper()
 	p.phone.set(h.sip.Addrs()[0].Addr.String())
-	_, err := p.nodes[node].engine.Dialer.Invite(ctx, outbound.Invitation{Room: p.room, To: dialplan.Number(personNumber), By: "test"})
+	_, err := p.nodes[node].engine.Dialer.Invite(ctx, outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test"})
 	p.must(err)
 	<-h.rang
 	return h
@@ -150,7 +151,7 @@ func TestAnotherSiteCalls(t *testing.T) {
 
 	p.phone.set(sipp.Answer(t, sipp.Answerer{Status: 486}).Address())
 	told := make(chan store.ReleaseCause, 1)
-	id, err := p.nodes["a"].engine.Dialer.Invite(ctx, outbound.Invitation{Room: p.room, To: dialplan.Number(personNumber), By: "test", Told: func(e store.Ending) { told <- e.Cause }})
+	id, err := p.nodes["a"].engine.Dialer.Invite(ctx, outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test", Told: func(e store.Ending) { told <- e.Cause }})
 	p.must(err)
 	if cause := <-told; cause != store.CauseBusy {
 		t.Errorf("told: %q", cause)

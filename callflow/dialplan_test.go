@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -235,7 +236,7 @@ var origins = map[string]origin{
 	"a dial-out": {
 		call: func(o *office, to callee, setState func()) {
 			setState()
-			_, _ = o.nodes["b"].engine.Dialer.Invite(o.ctx, outbound.Invitation{Room: o.room, Origin: dialplan.FromRoom, To: dialplan.Number(to.dialled)})
+			_, _ = o.nodes["b"].engine.Dialer.Invite(o.ctx, outbound.Invitation{Room: conference.Spec{Room: o.room}, Origin: dialplan.FromRoom, To: dialplan.Number(to.dialled)})
 		},
 		shown:   without("pbx", fromNumber(testNumber)),
 		counted: true,

@@ -205,7 +205,7 @@ func TestRoomDoesNotHearTheEarlyMediaOfADialOut(t *testing.T) {
 	participant.sendKeys(testCode + "#")
 	p.entered("b", 1)
 	p.phone.set(g.address())
-	p.nodes["b"].engine.Dialer.CallOut(conference.CallOut{Room: p.room, Number: personNumber})
+	p.nodes["b"].engine.Dialer.CallOut(conference.CallOut{Room: conference.Spec{Room: p.room}, Number: personNumber})
 	g.rings()
 	g.progress("network", announcement)
 	p.eventually("the announcement has played for 2 s", func() bool { return announcement.media.Stats().Received > 100 })

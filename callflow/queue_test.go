@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/office/agentcodes"
 	"github.com/conclave-voice/conclave/office/groups"
@@ -189,7 +190,7 @@ func TestCallerLeavesTheQueue(t *testing.T) {
 	f.onBoard("a", activity.Queue(support.ID), 0)
 	f.nothingLeft()
 
-	_, err := f.dialer().Invite(f.ctx, outbound.Invitation{Room: f.room, To: dialplan.User("support")})
+	_, err := f.dialer().Invite(f.ctx, outbound.Invitation{Room: conference.Spec{Room: f.room}, To: dialplan.User("support")})
 	if !errors.Is(err, store.ErrInvalid) {
 		t.Errorf("a room calls a queue: %v", err)
 	}

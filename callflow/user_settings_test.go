@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/office/forwardcodes"
 	rules "github.com/conclave-voice/conclave/office/forwarding"
 	"github.com/conclave-voice/conclave/office/groups"
@@ -210,9 +211,9 @@ func TestWhereForwardingApplies(t *testing.T) {
 			in   outbound.Invitation
 			want string
 		}{
-			"a dial-out":     {outbound.Invitation{Room: o.room}, "cat"},
-			"one of several": {outbound.Invitation{Room: o.room, Parallel: true}, member},
-			"a ring-back":    {outbound.Invitation{Room: o.room, Delivery: outbound.DeliverBack}, "bob"},
+			"a dial-out":     {outbound.Invitation{Room: conference.Spec{Room: o.room}}, "cat"},
+			"one of several": {outbound.Invitation{Room: conference.Spec{Room: o.room}, Parallel: true}, member},
+			"a ring-back":    {outbound.Invitation{Room: conference.Spec{Room: o.room}, Delivery: outbound.DeliverBack}, "bob"},
 		} {
 			if got := outcome(c.in); got != c.want {
 				t.Errorf("%s, do not disturb %v: %s, want %s", name, doNotDisturb, got, c.want)
@@ -222,7 +223,7 @@ func TestWhereForwardingApplies(t *testing.T) {
 	o.forwards("bob", dialplan.ForwardAlways, "*99bob")
 	bridge := outbound.TwoPartyRoom(o.account(o.room.AccountID), "click", "here")
 	bridge.Calls = []string{personNumber[1:]}
-	for name, in := range map[string]outbound.Invitation{"a room": {Room: o.room}, "a click to call": {Room: bridge, Role: store.RoleModerator}} {
+	for name, in := range map[string]outbound.Invitation{"a room": {Room: conference.Spec{Room: o.room}}, "a click to call": {Room: bridge, Role: store.RoleModerator}} {
 		if got := outcome(in); got != "busy" {
 			t.Errorf("%s must not reach a mailbox: %s", name, got)
 		}

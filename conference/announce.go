@@ -198,7 +198,7 @@ func (b *Branch) soundLeft(m roster.Member, cause store.ReleaseCause) {
 
 // lostWithout says whether the conference goes on without the moderator, who was
 // lost.
-func lostWithout(r store.Room, cause store.ReleaseCause) bool {
+func lostWithout(r Spec, cause store.ReleaseCause) bool {
 	return r.LostGrace == 0 && roster.Lost(cause)
 }
 

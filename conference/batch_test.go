@@ -10,7 +10,7 @@ import (
 )
 
 func TestARefusedBatchChangesNothing(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.Lobby, r.Moderated = true, true })
+	h := newHall(t, func(_ *Config, r *Spec) { r.Lobby, r.Moderated = true, true })
 	host, first, second := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	c := host.seat.Conference()
 	do := func(by By, commands ...Command) error {

@@ -24,7 +24,7 @@ import (
 // all have, and for a while longer, the branch also uses the roster of the previous conference, so the move is inaudible.
 type Branch struct {
 	host     *Host
-	room     *store.Room // shared, and not to be written to
+	room     *Spec // shared, and not to be written to
 	policy   Policy
 	announce announcer
 	keys     map[string]store.Action
@@ -52,10 +52,10 @@ type Branch struct {
 type view struct {
 	focus     store.Place
 	roster    *roster.Roster
-	leaving   bool        // the conference goes on at another node
-	homeward  bool        // that is in the main one of its room
-	unwatched bool        // see News
-	next      *store.Room // where who is left of two is to go; nil: nowhere
+	leaving   bool  // the conference goes on at another node
+	homeward  bool  // that is in the main one of its room
+	unwatched bool  // see News
+	next      *Spec // where who is left of two is to go; nil: nowhere
 	failure   roster.TransferFailure
 	transfer  *Attempt
 	parties   roster.Parties
@@ -69,7 +69,7 @@ type news struct {
 	events   []roster.Event
 	leaving  bool
 	homeward bool
-	next     *store.Room
+	next     *Spec
 	failure  roster.TransferFailure
 	transfer *Attempt
 	parties  roster.Parties
@@ -77,7 +77,7 @@ type news struct {
 
 func newView(focus store.Place) *view { return &view{focus: focus, roster: roster.Replay(nil)} }
 
-func newBranch(h *Host, room *store.Room, language string, v *view) *Branch {
+func newBranch(h *Host, room *Spec, language string, v *view) *Branch {
 	return &Branch{host: h, room: room, policy: PolicyOf(*room), keys: keysOfRoom(*room), views: []*view{v}, uses: 1,
 		announce: announcer{library: h.config.Prompts.For("", string(room.CustomerID)), language: firstOf(room.Language, language)},
 		callers:  map[store.ParticipantID]*Caller{}, far: map[store.ParticipantID]far{}, names: map[store.ParticipantID]mixer.Sound{}}

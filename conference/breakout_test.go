@@ -10,7 +10,7 @@ import (
 )
 
 func TestBreakoutByKeys(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.Interpretation = []string{"es"} })
+	h := newHall(t, func(_ *Config, r *Spec) { r.Interpretation = []string{"es"} })
 	host, first, second := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	type all = [3]roster.Placement
 	for _, step := range []struct {

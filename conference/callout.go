@@ -15,7 +15,7 @@ type CallOut struct {
 	Progress func(status int)
 	// Answered is set if its first party has been answered already, as by a menu.
 	Answered bool
-	Room     store.Room
+	Room     Spec
 	Number   string // as the moderator dialled it; a number from the room's list has a plus sign
 	// By is the requesting participant. It is empty if the room dials its list at the start of the conference.
 	By     store.ParticipantID

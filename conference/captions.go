@@ -21,7 +21,7 @@ var (
 )
 
 // CaptionMode returns when a room's conferences have captions. An ad-hoc conference has no settings, and gets them on request.
-func CaptionMode(room *store.Room) store.CaptionMode {
+func CaptionMode(room *Spec) store.CaptionMode {
 	if p := PolicyOf(*room); p.AppControlled && !p.TwoParty {
 		return store.CaptionsOnDemand
 	}

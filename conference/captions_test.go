@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func withCaptions(mode store.CaptionMode) func(*Config, *store.Room) {
-	return func(c *Config, r *store.Room) { c.Recognizes, r.Captions = true, mode }
+func withCaptions(mode store.CaptionMode) func(*Config, *Spec) {
+	return func(c *Config, r *Spec) { c.Recognizes, r.Captions = true, mode }
 }
 
 func wantHearers(t *testing.T, h *Hearers, want ...store.ParticipantID) {
@@ -56,7 +56,7 @@ func TestCaptionsReachOnlyThoseWhoHeard(t *testing.T) {
 }
 
 func TestCaptionsStayInTheirBreakoutRoom(t *testing.T) {
-	h := newHall(t, func(c *Config, r *store.Room) {
+	h := newHall(t, func(c *Config, r *Spec) {
 		withCaptions(store.CaptionsAlways)(c, r)
 		r.Interpretation = []string{"es"}
 	})
@@ -90,12 +90,12 @@ func TestCaptionsStayInTheirBreakoutRoom(t *testing.T) {
 
 func TestCaptionsAreRefused(t *testing.T) {
 	for _, c := range []struct {
-		setup func(*Config, *store.Room)
+		setup func(*Config, *Spec)
 		role  store.Role
 		on    bool
 		want  error
 	}{
-		{func(_ *Config, r *store.Room) { r.Captions = store.CaptionsAlways }, store.RoleModerator, true, ErrNoRecognizer},
+		{func(_ *Config, r *Spec) { r.Captions = store.CaptionsAlways }, store.RoleModerator, true, ErrNoRecognizer},
 		{withCaptions(store.CaptionsOff), store.RoleModerator, true, ErrNoCaptions},
 		{withCaptions(store.CaptionsOnDemand), store.RoleSpeaker, true, roster.ErrForbidden},
 		{withCaptions(store.CaptionsAlways), store.RoleModerator, false, roster.ErrForbidden},
@@ -149,7 +149,7 @@ func TestAnotherLanguageRestartsTheCaptions(t *testing.T) {
 
 func TestRoomWithoutItsCaptionsIsReported(t *testing.T) {
 	missed := 0
-	h := newHall(t, func(c *Config, r *store.Room) {
+	h := newHall(t, func(c *Config, r *Spec) {
 		c.CaptionsMissed, r.Captions = func() { missed++ }, store.CaptionsAlways
 	})
 	if h.join(store.RoleSpeaker); missed != 1 {

@@ -18,7 +18,7 @@ func (daily) Now() time.Time { return time.Now() }
 // The end of a stay has a monotonic reading, so that a clock that is set meanwhile
 // changes no charge.
 func TestEndOfAStayIsMonotonic(t *testing.T) {
-	h := newHall(t, func(c *Config, _ *store.Room) { c.Clock = daily{c.Clock} })
+	h := newHall(t, func(c *Config, _ *Spec) { c.Clock = daily{c.Clock} })
 	g := h.join(store.RoleSpeaker)
 	g.seat.Leave(store.CauseHangup)
 	if at := g.released(t).At; !strings.Contains(at.String(), " m=") {

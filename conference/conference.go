@@ -23,7 +23,7 @@ var errClosing = errors.New("the conference is closing")
 // Conference is a running conference of which this node is the focus: it decides who participates, and who hears whom.
 type Conference struct {
 	host   *Host
-	room   *store.Room
+	room   *Spec
 	policy Policy
 	alone  bool // hosted on this node's own word: see Admission
 	row    store.Conference
@@ -49,7 +49,7 @@ type Conference struct {
 	failed    atomic.Bool // something has panicked in it
 	why       string      // it ends, if that is known before its last caller has gone
 	moved     bool        // it goes on from another conference
-	next      *store.Room // where who is left of two is to go; nil: nowhere
+	next      *Spec       // where who is left of two is to go; nil: nowhere
 	transfer  *transfer   // of a bridge; nil if it has had none
 	abandoned bool        // see Seat.LeaveAtShutdown
 	watched   bool        // it has been asked for its active speakers
@@ -88,7 +88,7 @@ func (c *Conference) ID() store.ConferenceID { return c.row.ID }
 func (c *Conference) Row() store.Conference  { return c.row }
 
 // Room returns the room as it was when the conference started. The value is shared and must not be modified.
-func (c *Conference) Room() *store.Room { return c.room }
+func (c *Conference) Room() *Spec { return c.room }
 
 // Policy returns how the conference treats its calls.
 func (c *Conference) Policy() Policy { return c.policy }

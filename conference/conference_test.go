@@ -112,12 +112,12 @@ type hall struct {
 	ports  *sockets.Ports
 	clock  *clockwork.FakeClock
 	store  *memory
-	room   store.Room
+	room   Spec
 	next   int
 	epoch  uint64
 }
 
-func newHall(t *testing.T, change func(*Config, *store.Room)) *hall {
+func newHall(t *testing.T, change func(*Config, *Spec)) *hall {
 	t.Helper()
 	prompts, err := builtIn()
 	if err != nil {
@@ -129,7 +129,7 @@ func newHall(t *testing.T, change func(*Config, *store.Room)) *hall {
 	}
 	h := &hall{t: t, engine: engine.New(1), ports: ports, store: newMemory(),
 		clock: clockwork.NewFakeClockAt(time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)),
-		room:  store.Room{ID: "room", AccountID: "account", Name: "Test", GuestRole: store.RoleSpeaker, EntrySound: store.SoundTone, Music: true}}
+		room:  Spec{Room: store.Room{ID: "room", AccountID: "account", Name: "Test", GuestRole: store.RoleSpeaker, EntrySound: store.SoundTone, Music: true}}}
 	c := Config{Place: store.Place{Site: "a", Node: "n"}, Engine: h.engine, Store: h.store, Prompts: prompts,
 		Clock: h.clock, Logger: hclog.NewNullLogger()}
 	if change != nil {
@@ -259,7 +259,7 @@ func TestKeys(t *testing.T) {
 
 // Each limit refuses with an error of its own.
 func TestLimits(t *testing.T) {
-	h := newHall(t, func(c *Config, r *store.Room) { c.MaxParticipants, r.MaxParticipants = 3, 2 })
+	h := newHall(t, func(c *Config, r *Spec) { c.MaxParticipants, r.MaxParticipants = 3, 2 })
 	h.join(store.RoleSpeaker)
 	h.join(store.RoleSpeaker)
 	if _, err := h.admit(store.RoleSpeaker); !errors.Is(err, roster.ErrFull) {
@@ -280,7 +280,7 @@ func TestLimits(t *testing.T) {
 
 // The conference ends after its grace, by the clock.
 func TestModeratedEnd(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.Moderated, r.EndGrace = true, 30*time.Second })
+	h := newHall(t, func(_ *Config, r *Spec) { r.Moderated, r.EndGrace = true, 30*time.Second })
 	g := h.join(store.RoleSpeaker)
 	host := h.join(store.RoleModerator)
 	host.seat.Leave(store.CauseHangup)

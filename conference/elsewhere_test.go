@@ -27,12 +27,12 @@ type halls struct {
 // newHalls makes nodes of site "a" by their names.
 func newHalls(t *testing.T, names ...string) *halls { return newHallsWith(t, nil, names...) }
 
-func newHallsWith(t *testing.T, change func(*Config, *store.Room), names ...string) *halls {
+func newHallsWith(t *testing.T, change func(*Config, *Spec), names ...string) *halls {
 	hs := &halls{T: t, all: map[store.Place]*hall{}, mute: map[string]func(){}}
 	hubs := map[string]*link.Hub{}
 	for _, name := range names {
 		at := store.Place{Site: "a", Node: name}
-		hs.all[at] = newHall(t, func(c *Config, r *store.Room) {
+		hs.all[at] = newHall(t, func(c *Config, r *Spec) {
 			conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 			if err != nil {
 				t.Fatal(err)
@@ -78,7 +78,7 @@ func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, fr
 	hs.Helper()
 	here, there := store.Place{Site: "a", Node: by}, store.Place{Site: "a", Node: focus}
 	a := Admission{Room: hs.all[there].room, Role: store.RoleSpeaker, Participant: id, Kind: store.KindMain, Epoch: epoch}
-	if a.Room.Pair && len(hs.all[there].host.Conferences()) == 0 {
+	if a.Room.TwoParty && len(hs.all[there].host.Conferences()) == 0 {
 		a.Role = store.RoleModerator // the originator
 	}
 	w := &away{id: id}
@@ -267,7 +267,7 @@ func TestMuteOutlastsAShortCut(t *testing.T) {
 }
 
 func TestRemoteFocusOfABridgeGetsAudioOnceAskedForSpeakers(t *testing.T) {
-	hs := newHallsWith(t, func(_ *Config, r *store.Room) { r.Pair, r.Made = true, true }, "1", "2")
+	hs := newHallsWith(t, func(_ *Config, r *Spec) { r.TwoParty, r.AppControlled = true, true }, "1", "2")
 	one, _ := hs.join("p1", "2", "1", 7, nil), hs.join("p2", "2", "1", 7, nil)
 	b := one.caller.branch
 	one.knows(t, "it may forward", func(r *roster.Roster) bool { return r.Len() == 2 && b.selfContained() })
@@ -299,7 +299,7 @@ func TestNodeGetsTheRosterWhenItsCallerReturnsToAKeptSeat(t *testing.T) {
 // The first roster that the node gets may already differ from what the caller has brought, as if the focus had yet to learn that.
 func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
 	var lost atomic.Bool
-	hs := newHallsWith(t, func(c *Config, _ *store.Room) {
+	hs := newHallsWith(t, func(c *Config, _ *Spec) {
 		tell := c.Tell
 		c.Tell = func(ctx context.Context, node store.Place, n News) error {
 			if lost.Load() {

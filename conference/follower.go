@@ -26,7 +26,7 @@ type News struct {
 	Whole    bool                    `json:"Whole,omitempty"`
 	Leaving  bool                    `json:"Leaving,omitempty"`  // the conference is moving to another node
 	Homeward bool                    `json:"Homeward,omitempty"` // it is merging into its room's main conference
-	Next     *store.Room             `json:"Next,omitempty"`     // see roster.Standing
+	Next     *Spec                   `json:"Next,omitempty"`     // see roster.Standing
 	Keys     []PassedKey             `json:"Keys,omitempty"`
 	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio.
 	Unwatched bool `json:"Unwatched,omitempty"`

@@ -175,7 +175,7 @@ func (h *Host) Flush(ctx context.Context) { h.outbox.Flush(ctx) }
 
 // Admission is a request to join a conference.
 type Admission struct {
-	Room        store.Room          `json:"Room"`
+	Room        Spec                `json:"Room"`
 	Role        store.Role          `json:"Role"`
 	Participant store.ParticipantID `json:"Participant"`
 	Caller      string              `json:"Caller"`

@@ -67,7 +67,7 @@ type Press struct {
 // Unheard returns the DTMF digits to replay after a failover: those of pressed that the room's conference has not acted on,
 // given that it received nothing from the time deaf on. A key such as "*6" of which it received only the first digit is returned
 // whole.
-func Unheard(room store.Room, pressed []Press, deaf, now time.Time) string {
+func Unheard(room Spec, pressed []Press, deaf, now time.Time) string {
 	var unheard, key string
 	pad := newKeypad(keysOfRoom(room))
 	for _, p := range pressed {

@@ -13,7 +13,7 @@ import (
 // other, and stay with one another meanwhile: it does not end when its moderator has gone there
 // first. Who is still here when the time is over is let go, to be moved.
 func TestConferenceIsLeft(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.Moderated = true })
+	h := newHall(t, func(_ *Config, r *Spec) { r.Moderated = true })
 	host, one, two := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	c := host.seat.Conference()
 	h.host.Supersede(h.room.ID, store.KindMain, 100)
@@ -63,7 +63,7 @@ func TestShortPartitionIsRemembered(t *testing.T) {
 }
 
 func TestAMergeIsCalledOff(t *testing.T) {
-	h := newHall(t, func(*Config, *store.Room) {})
+	h := newHall(t, func(*Config, *Spec) {})
 	one := h.join(store.RoleSpeaker)
 	c := one.seat.Conference()
 	awaitLeaving := func(want bool) {

@@ -7,7 +7,7 @@ import (
 )
 
 func TestLobbyByKeys(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.Lobby = true })
+	h := newHall(t, func(_ *Config, r *Spec) { r.Lobby = true })
 	host, first, second := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	if first.press("#4"); !h.member(first).InLobby {
 		t.Error("a guest has admitted itself")

@@ -8,7 +8,7 @@ import (
 
 // A room without a mute key must not leave a promoted listener muted for good.
 func TestUnmuteRequestInARoomWithoutAMuteKey(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.Keys = map[string]store.Action{"*1": store.ActionRaiseHand} })
+	h := newHall(t, func(_ *Config, r *Spec) { r.Keys = map[string]store.Action{"*1": store.ActionRaiseHand} })
 	g := h.join(store.RoleListenOnly)
 	if err := g.seat.Conference().Do(Command{Verb: SetRole, Participant: g.id, Role: store.RoleSpeaker, By: By{API: "desk"}}); err != nil {
 		t.Fatal(err)

@@ -34,7 +34,7 @@ func (c *Conference) callOther(s *Seat) {
 }
 
 // PeerCall returns the request to call the party that the room of a bridge names, on behalf of a participant.
-func PeerCall(room store.Room, by store.ParticipantID, caller string) CallOut {
+func PeerCall(room Spec, by store.ParticipantID, caller string) CallOut {
 	want := CallOut{Room: room, By: by, Caller: caller}
 	for _, number := range room.Calls {
 		want.Number = "+" + number
@@ -43,7 +43,7 @@ func PeerCall(room store.Room, by store.ParticipantID, caller string) CallOut {
 }
 
 // call places that call from the focus. The lock is held.
-func (c *Conference) call(room store.Room, by *Seat) {
+func (c *Conference) call(room Spec, by *Seat) {
 	want := PeerCall(room, by.id, by.caller)
 	want.Over, want.Failed = c.over, c.GiveUp
 	c.host.config.CallOut(want)

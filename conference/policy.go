@@ -1,10 +1,13 @@
 package conference
 
-import "github.com/conclave-voice/conclave/store"
+import "github.com/conclave-voice/conclave/conference/roster"
+
+// Spec describes a conference of any kind.
+type Spec = roster.Spec
 
 // Policy is how a conference treats its calls. There are four kinds of conference: that of a stored room, an ad-hoc conference
 // of a customer application, and a two-party bridge with or without such an application. Code tests the field for the
-// behaviour that it needs, and never the flags of store.Room. Package roster derives its own rules from the same flags.
+// behaviour that it needs, and never the flags of a Spec. Package roster derives its own rules from the same flags.
 type Policy struct {
 	// TwoParty: it bridges two calls, which end together. It is established only when the second party has answered.
 	TwoParty bool
@@ -76,18 +79,18 @@ const (
 )
 
 // PolicyOf returns the policy of a room's conferences.
-func PolicyOf(room store.Room) Policy {
-	p := Policy{AppControlled: room.Made, Video: room.Video}
-	if room.Pair {
+func PolicyOf(room Spec) Policy {
+	p := Policy{AppControlled: room.AppControlled, Video: room.Video}
+	if room.TwoParty {
 		p.TwoParty, p.Ringback, p.PassesCallerID, p.CallCommands = true, true, true, true
 		p.Keys, p.Refer, p.Dial = KeysPassThrough, ReferTransfers, DialPeer
-		if room.Made {
+		if room.AppControlled {
 			p.Dial = DialNone
 		}
 		return p
 	}
 	p.AnswersOnJoin, p.EntrySounds, p.Observable, p.CountsTowardLimit = true, true, true, true
-	if room.Made {
+	if room.AppControlled {
 		p.Keys, p.Refer, p.CallCommands = KeysIgnored, ReferRefused, true
 		p.FromCall, p.ChargesStays, p.SeparateStays = room.Billed, room.Billed, room.Billed
 		return p

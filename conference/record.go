@@ -62,7 +62,7 @@ var (
 )
 
 // keysOfRoom are its keys: without that for recording where moderators cannot use it.
-func keysOfRoom(r store.Room) map[string]store.Action {
+func keysOfRoom(r Spec) map[string]store.Action {
 	onDemand := r.Recording.Mode == store.RecordOnDemand
 	switch {
 	case r.Keys == nil && onDemand:
@@ -97,7 +97,7 @@ func (c *Conference) carryRecording(e roster.Event) {
 }
 
 // recordingRow is what the store keeps of a recording.
-func recordingRow(room *store.Room, rec roster.Recording) store.Recording {
+func recordingRow(room *Spec, rec roster.Recording) store.Recording {
 	return store.Recording{ID: rec.ID, CustomerID: room.CustomerID, RoomID: room.ID, ConferenceID: rec.Conference, RoomName: room.Name,
 		Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent, Retention: room.Recording.Retention,
 		StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By}

@@ -20,15 +20,15 @@ import (
 )
 
 // recordingHall is a hall that records into a folder.
-func recordingHall(t *testing.T, change func(*recording.Config, *store.Room)) (*hall, string) {
+func recordingHall(t *testing.T, change func(*recording.Config, *Spec)) (*hall, string) {
 	t.Helper()
 	dir := t.TempDir()
 	return newHall(t, recordingInto(t, dir, change)), dir
 }
 
 // recordingInto gives a node a recorder.
-func recordingInto(t *testing.T, dir string, change func(*recording.Config, *store.Room)) func(*Config, *store.Room) {
-	return func(c *Config, r *store.Room) {
+func recordingInto(t *testing.T, dir string, change func(*recording.Config, *Spec)) func(*Config, *Spec) {
+	return func(c *Config, r *Spec) {
 		config := recording.Config{Dir: dir, Place: c.Place, Incarnation: 1, Codecs: codec.NewRegistry(), Clock: c.Clock, Logger: hclog.NewNullLogger()}
 		r.CustomerID, r.Recording.Mode = "customer", store.RecordOnDemand
 		if change != nil {
@@ -103,7 +103,7 @@ func (h *hall) history(c *Conference) (kinds []string) {
 // A moderator's key begins and ends a recording; it is in the history, in the store
 // and on the disk. A guest's key does nothing.
 func TestRecordByKey(t *testing.T) {
-	h, dir := recordingHall(t, func(_ *recording.Config, r *store.Room) { r.Recording.Retention, r.Recording.Tracks = 9, true })
+	h, dir := recordingHall(t, func(_ *recording.Config, r *Spec) { r.Recording.Retention, r.Recording.Tracks = 9, true })
 	host, g := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
 	c := g.seat.Conference()
 	g.press("**")
@@ -148,7 +148,7 @@ func TestRoomSaysWhoRecords(t *testing.T) {
 		{store.RecordOnDemand, true, nil, 0},
 		{store.RecordAlways, false, nil, 1},
 	} {
-		h, _ := recordingHall(t, func(_ *recording.Config, r *store.Room) { r.Recording.Mode = c.mode })
+		h, _ := recordingHall(t, func(_ *recording.Config, r *Spec) { r.Recording.Mode = c.mode })
 		host := h.join(store.RoleModerator)
 		if _, has := host.seat.keys.keys["**"]; has != c.key {
 			t.Errorf("%q: there is a key: %v", c.mode, has)
@@ -178,7 +178,7 @@ func TestRoomSaysWhoRecords(t *testing.T) {
 // who were on hold. With an explicit setting nobody is.
 func TestConsent(t *testing.T) {
 	for _, silent := range []bool{false, true} {
-		h, _ := recordingHall(t, func(_ *recording.Config, r *store.Room) { r.Recording.Silent = silent })
+		h, _ := recordingHall(t, func(_ *recording.Config, r *Spec) { r.Recording.Silent = silent })
 		told := func(g guest, want bool) {
 			t.Helper()
 			c := g.seat.Conference()
@@ -206,7 +206,7 @@ func TestConsent(t *testing.T) {
 
 // A full disk ends the recording; that is in the history, and the call goes on.
 func TestRecordingFailsAndTheCallGoesOn(t *testing.T) {
-	h, _ := recordingHall(t, func(c *recording.Config, r *store.Room) { c.MinFree, r.Recording.Mode = 1<<63, store.RecordAlways })
+	h, _ := recordingHall(t, func(c *recording.Config, r *Spec) { c.MinFree, r.Recording.Mode = 1<<63, store.RecordAlways })
 	g := h.join(store.RoleSpeaker)
 	recordings, segments := h.await(1, 1)
 	if recordings[0].Reason != store.RecordingDiskFull || segments[0].Reason != store.RecordingDiskFull || segments[0].Detail == "" {
@@ -320,7 +320,7 @@ func TestNextSegment(t *testing.T) {
 func TestRecordingWhenTheNodeStops(t *testing.T) {
 	var h *hall
 	t.Run("a node that runs", func(t *testing.T) {
-		h, _ = recordingHall(t, func(_ *recording.Config, r *store.Room) { r.Recording.Mode = store.RecordAlways })
+		h, _ = recordingHall(t, func(_ *recording.Config, r *Spec) { r.Recording.Mode = store.RecordAlways })
 		h.join(store.RoleSpeaker)
 		h.ticks(5)
 	})

@@ -57,7 +57,7 @@ func TestEpochs(t *testing.T) {
 // The call knows the latest standing, and who returns with it is muted before the
 // first packet, in a conference that is locked and full.
 func TestStandingIsKept(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.MaxParticipants = 1 })
+	h := newHall(t, func(_ *Config, r *Spec) { r.MaxParticipants = 1 })
 	g := h.join(store.RoleSpeaker)
 	c := g.seat.Conference()
 	if err := errors.Join(c.Do(Command{Verb: Mute, Participant: g.id, On: true, By: By{API: "test"}}), c.Do(Command{Verb: Lock, On: true, By: By{API: "test"}})); err != nil {

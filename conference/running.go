@@ -27,7 +27,7 @@ type AdHocFilter struct {
 	Owner store.AccountID `json:"Owner,omitempty"`
 }
 
-func (f *AdHocFilter) matches(room *store.Room) bool {
+func (f *AdHocFilter) matches(room *Spec) bool {
 	return f == nil || room.Opener != "" && (f.Owner == "" || f.Owner == room.AccountID)
 }
 

@@ -9,7 +9,7 @@ import (
 
 // A node tells of its conferences what the store would, to those who may know.
 func TestRunning(t *testing.T) {
-	h := newHall(t, func(_ *Config, r *store.Room) { r.CustomerID = "acme" })
+	h := newHall(t, func(_ *Config, r *Spec) { r.CustomerID = "acme" })
 	host, guest := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
 	c := host.seat.Conference()
 	if err := c.Do(Command{Verb: Mute, Participant: guest.id, On: true, By: By{API: "desk"}}); err != nil {

@@ -27,7 +27,7 @@ type Transfer struct {
 	// Attempt begins a transfer whose outcome the transferor waits for. With Next, both parties move to that bridge.
 	Attempt *Attempt `json:"Attempt,omitempty"`
 	// Without an Attempt, the participant leaves at once, and the other party moves to the bridge Next.
-	Next *store.Room `json:"Next"`
+	Next *Spec `json:"Next"`
 	// Both moves both parties to the conference Next, and nobody leaves.
 	Both bool `json:"Both,omitempty"`
 	// Out names the participant that a moderator removes from a conference, by id or by the number that others see.
@@ -113,7 +113,7 @@ func (s *Seat) remove(r *roster.Roster, now time.Time, idOrCaller string) ([]ros
 }
 
 // moveParties sends both parties to another room. The lock is held.
-func (c *Conference) moveParties(next *store.Room) {
+func (c *Conference) moveParties(next *Spec) {
 	c.next = next
 	c.publish(nil)
 }
@@ -127,7 +127,7 @@ func (s *Seat) leaveBridge(r *roster.Roster, now time.Time, to Transfer) []roste
 }
 
 // beginTransfer starts an Attempt. The lock is held.
-func (s *Seat) beginTransfer(r *roster.Roster, now time.Time, a Attempt, next *store.Room) ([]roster.Event, error) {
+func (s *Seat) beginTransfer(r *roster.Roster, now time.Time, a Attempt, next *Spec) ([]roster.Event, error) {
 	c := s.conference
 	if a.Transferor == s.id && r.Len() < 2 {
 		return nil, roster.ErrNotIn

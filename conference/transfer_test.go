@@ -12,8 +12,8 @@ import (
 func TestRecallAfterAFailedTransfer(t *testing.T) {
 	for _, user := range []string{"bob", ""} {
 		calls := make(chan *TransferCall, 4)
-		h := newHall(t, func(c *Config, room *store.Room) {
-			room.Pair = true
+		h := newHall(t, func(c *Config, room *Spec) {
+			room.TwoParty = true
 			c.CallOut = func(want CallOut) {
 				if want.Transfer != nil {
 					calls <- want.Transfer
@@ -44,7 +44,7 @@ func TestRecallAfterAFailedTransfer(t *testing.T) {
 }
 
 func TestATargetWaitsForTheTransfereeAtANewFocus(t *testing.T) {
-	h := newHall(t, func(c *Config, room *store.Room) { room.Pair, c.CallOut = true, func(CallOut) {} })
+	h := newHall(t, func(c *Config, room *Spec) { room.TwoParty, c.CallOut = true, func(CallOut) {} })
 	transferee, transferor := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
 	h.epoch = 100
 	h.supersede(store.KindMain, h.epoch)

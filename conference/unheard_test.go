@@ -3,8 +3,6 @@ package conference
 import (
 	"testing"
 	"time"
-
-	"github.com/conclave-voice/conclave/store"
 )
 
 // Which digits a conference has not heard, if it heard nothing any more from second 10 on.
@@ -25,7 +23,7 @@ func TestUnheardKeys(t *testing.T) {
 		"half a key, which was given up": {digits{{'*', at(8)}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := Unheard(store.Room{}, c.pressed, at(10), at(12)); got != c.want {
+			if got := Unheard(Spec{}, c.pressed, at(10), at(12)); got != c.want {
 				t.Errorf("%q, want %q", got, c.want)
 			}
 		})

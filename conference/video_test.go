@@ -23,7 +23,7 @@ func TestVideoFollowsTheRoster(t *testing.T) {
 	done, changed := make(chan error), make(chan struct{}, 1)
 	go func() { done <- router.Run(ctx) }()
 	defer func() { stop(); <-done }()
-	h := newHall(t, func(c *Config, room *store.Room) { c.Video, room.Video, room.Moderated = router, true, true })
+	h := newHall(t, func(c *Config, room *Spec) { c.Video, room.Video, room.Moderated = router, true, true })
 
 	var peers []*sfu.Peer
 	join := func(role store.Role) guest {

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (l line) Open(k control.Command) (room store.Room, in bool, err error) {
+func (l line) Open(k control.Command) (room conference.Spec, in bool, err error) {
 	m := l.member
 	err = l.inTurn(func() (err error) {
 		ctx, cancel := l.call.Node.StoreContext(context.Background())
@@ -48,11 +48,11 @@ type adHoc struct {
 }
 
 // create returns the room of a new conference. It refuses what would otherwise fail only after the parties have left their bridge.
-func (a adHoc) create(ctx context.Context, bridged bool) (store.Room, error) {
+func (a adHoc) create(ctx context.Context, bridged bool) (conference.Spec, error) {
 	c, want := a.call, a.request.AdHoc
 	owner, err := a.owner(ctx)
 	if err != nil {
-		return store.Room{}, err
+		return conference.Spec{}, err
 	}
 	room := control.RoomOf(c.Payer.Customer, owner, "", c.Node.Place.Site)
 	room.Name, room.Opener, room.AfterCut = cmp.Or(want.Name, "Conference of "+c.PublicName()), c.Row.ID, store.AfterCutBridge
@@ -71,7 +71,7 @@ func (a adHoc) create(ctx context.Context, bridged bool) (store.Room, error) {
 }
 
 // checkInvitee refuses a conference whose purpose is a call that cannot be made.
-func (a adHoc) checkInvitee(ctx context.Context, room store.Room) error {
+func (a adHoc) checkInvitee(ctx context.Context, room conference.Spec) error {
 	if a.request.To.Type == "" {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (a adHoc) checkInvitee(ctx context.Context, room store.Room) error {
 }
 
 // reuse checks a request for a conference that exists. It usually precedes one more participant.
-func (a adHoc) reuse(ctx context.Context, room *store.Room) error {
+func (a adHoc) reuse(ctx context.Context, room *conference.Spec) error {
 	want := a.request.AdHoc
 	has := control.AdHoc{Name: room.Name, Owner: room.AccountID, Prompts: room.Prompts}
 	if cmp.Or(want.Name, has.Name) != has.Name || cmp.Or(want.Owner, has.Owner) != has.Owner || cmp.Or(want.Prompts, has.Prompts) != has.Prompts {
@@ -120,7 +120,7 @@ func (a adHoc) owner(ctx context.Context) (store.AccountID, error) {
 	return c.Payer.Account, nil
 }
 
-func (a adHoc) checkOwner(ctx context.Context, room *store.Room, participants int) error {
+func (a adHoc) checkOwner(ctx context.Context, room *conference.Spec, participants int) error {
 	if !room.Billed {
 		return nil
 	}
@@ -131,7 +131,7 @@ func (a adHoc) checkOwner(ctx context.Context, room *store.Room, participants in
 	return err
 }
 
-func (a adHoc) checkPrompts(room *store.Room) error {
+func (a adHoc) checkPrompts(room *conference.Spec) error {
 	wanted, audio := conference.PromptsOf(room), &a.call.Audio
 	if wanted != nil {
 		audio.Fetch(room.CustomerID, wanted...)

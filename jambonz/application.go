@@ -99,7 +99,7 @@ func payloadOf(app store.Program, invite callinfo.Invite) callinfo.Payload {
 }
 
 // lobby returns the room that a controlled call is billed to while it is in no conference.
-func (a *Application) lobby(customer store.CustomerID, account store.AccountID, name string) *store.Room {
+func (a *Application) lobby(customer store.CustomerID, account store.AccountID, name string) *conference.Spec {
 	room := control.RoomOf(customer, account, "", a.node.Place.Site)
 	room.Name = name
 	return &room

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
@@ -53,9 +54,9 @@ type controller struct {
 	overlays    map[int]chan struct{} // likewise
 	referred    *transfer.Offered     // the latest REFER that a referHook has got
 
-	seat      *interp.Seat // of the verb that waits for the conference to end
-	opened    *store.Room  // the conference that its two-party call is about to become
-	recording bool         // has been requested in this conference
+	seat      *interp.Seat     // of the verb that waits for the conference to end
+	opened    *conference.Spec // the conference that its two-party call is about to become
+	recording bool             // has been requested in this conference
 	awaited   []awaitedState
 	place     *queueing.Place // in a queue
 }

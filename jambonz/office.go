@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
@@ -95,7 +96,7 @@ func (k officeCommand) peer(ctx context.Context) (callinfo.Call, error) {
 
 // tellPeer sends a command to the other party's call.
 func (k officeCommand) tellPeer(ctx context.Context, peer callinfo.Call, next control.Command) (control.Outcome, error) {
-	next.Call, next.From, next.Room = peer.ID, k.live.ID, &store.Room{ID: k.live.Room}
+	next.Call, next.From, next.Room = peer.ID, k.live.ID, &conference.Spec{Room: store.Room{ID: k.live.Room}}
 	o, err := k.app.Board().Do(ctx, next)
 	if errors.Is(err, callinfo.ErrNoCall) { // to the board it would mean that the command's own call is not at this node
 		err = notNow("the other party has gone")

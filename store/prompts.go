@@ -27,14 +27,6 @@ const (
 	PromptRoomName = "room-name" // heard by who joins the room
 )
 
-// ConferencePrompts are the names of the customer's prompts that an ad-hoc conference plays. Each may be empty.
-type ConferencePrompts struct {
-	Welcome string `json:"Welcome,omitempty"` // to each participant who joins
-	Join    string `json:"Join,omitempty"`    // to all, when somebody joins
-	Leave   string `json:"Leave,omitempty"`   // to all, when somebody leaves
-	Music   string `json:"Music,omitempty"`   // to a participant who is alone or on hold
-}
-
 // What a customer may have.
 const (
 	MaxPrompts      = 200

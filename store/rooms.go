@@ -77,28 +77,11 @@ type Room struct {
 	AfterCut AfterCut `json:"AfterCut,omitempty"` // empty: AfterCutDrain
 	// Schedule is when its conferences take place.
 	Schedule schedule.Schedule `json:"Schedule,omitzero"`
-	// Pair: this is no room that is kept, but what two telephones are connected in. The first one is the
-	// moderator, and has the other called, whom Calls names. Their conference ends when one of them has left.
-	Pair bool `json:"Pair,omitzero"`
-	// Forward is where the other one of a pair is, if it is not called by a number.
-	Forward Forwarding `json:"Forward,omitzero"`
-	// Made: this is no room that is kept, but one that a program has made for its calls. Keys do nothing in it, and
-	// nothing is announced but recordings. Of a pair, the program has the other one called.
-	Made bool `json:"Made,omitzero"`
-	// Opener is the call that has asked for a conference on the spot. Such a conference ends when one caller is left.
-	Opener CallID `json:"Opener,omitzero"`
-	// Billed is set if AccountID pays for each participant's time in such a conference.
-	Billed bool `json:"Billed,omitzero"`
-	// Prompts are those that the opener has chosen.
-	Prompts ConferencePrompts `json:"Prompts,omitzero"`
 
 	Version   int64     `json:"Version"` // grows by one with every change; updates name the version they read
 	CreatedAt time.Time `json:"CreatedAt"`
 	UpdatedAt time.Time `json:"UpdatedAt"`
 }
-
-// Kept reports whether it is a stored room.
-func (r *Room) Kept() bool { return !r.Pair && !r.Made }
 
 // The default and the highest value of Room.MaxVideoSenders.
 const (

@@ -22,7 +22,7 @@ const (
 // source is one participant in one run of captions. It does not change.
 type source struct {
 	service     *Service
-	room        *store.Room
+	room        *conference.Spec
 	captions    *roster.Captions
 	participant store.ParticipantID
 	name        string

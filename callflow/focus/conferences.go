@@ -30,8 +30,8 @@ func (s *Service) MergeLocal() {
 			continue
 		}
 		room := c.Room()
-		merges := room.AfterCut == store.AfterCutBridge || c.CanReturn(shortPartition, s.config.Locator.Healing(*room))
-		switch healed, leaving := s.config.Locator.Healed(*room, c.Alone()), c.Leaving(); {
+		merges := room.AfterCut == store.AfterCutBridge || c.CanReturn(shortPartition, s.config.Locator.Healing(room.Room))
+		switch healed, leaving := s.config.Locator.Healed(room.Room, c.Alone()), c.Leaving(); {
 		case leaving && !healed:
 			c.StayLocal()
 		case merges && !leaving && healed:

@@ -36,7 +36,7 @@ func InBridge(c *call.Call, f func(*member.Member) error) error {
 }
 
 // Bridge returns that of a hairpin's inbound call. It fails while the caller is failing over, because a phone would ring in vain.
-func Bridge(c *call.Call) (room store.Room, err error) {
+func Bridge(c *call.Call) (room conference.Spec, err error) {
 	err = InBridge(c, func(m *member.Member) error {
 		if room = *m.Room(); m.State().PeerLost {
 			return ErrNoBridge
@@ -63,7 +63,7 @@ type Claim struct {
 func (k *Claim) IsClaimed() bool { return k.ClaimedIn != "" }
 
 // Grant begins the claim, and returns the bridge that the party must join now. If expected is not empty, it can join only that one.
-func (k *Claim) Grant(c *call.Call, expected store.RoomID) (room store.Room, err error) {
+func (k *Claim) Grant(c *call.Call, expected store.RoomID) (room conference.Spec, err error) {
 	err = InBridge(c, func(m *member.Member) error {
 		if room = *m.Room(); expected != "" && room.ID != expected {
 			return ErrNoBridge

@@ -23,21 +23,21 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	}
 	// The local focus has seen the repair, and this node may be a moment behind. Or the call has come from a site in its hold-down.
 	if m.call.Now().Sub(r.mergeBegan) < mergeTime || r.seeksMain && !m.HasJoined() {
-		if where, err := locator.Main(ctx, *m.room, over); err == nil {
+		if where, err := locator.Main(ctx, m.room.Room, over); err == nil {
 			return where, nil
 		}
 	}
 	if !m.HasJoined() || r.homeward {
-		return locator.Locate(ctx, *m.room, over)
+		return locator.Locate(ctx, m.room.Room, over)
 	}
 	where, err := sites.Assignment{}, error(nil)
 	switch {
 	case r.hasPeer():
 		where, err = r.locateBridge(ctx, over)
 	case r.awaitsMain():
-		where, err = locator.Main(ctx, *m.room, over)
+		where, err = locator.Main(ctx, m.room.Room, over)
 	default:
-		where, err = locator.Follow(ctx, *m.room, r.where, over)
+		where, err = locator.Follow(ctx, m.room.Room, r.where, over)
 	}
 	leavesMain := r.where.Kind == store.KindMain && r.displaced.IsZero()
 	// The callers of a standby site's local conference scatter when that site is lost too. Only a merge brings them together again.
@@ -51,7 +51,7 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 func (r *router) locateMain(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
-	return r.member.service.config.Locator.Main(ctx, *r.member.room, over)
+	return r.member.service.config.Locator.Main(ctx, r.member.room.Room, over)
 }
 
 // findQuorumless returns the bridge that a node of a site has opened while that had no quorum, or the zero value. The Raft group does
@@ -83,7 +83,7 @@ const lingerTime = 2 * time.Second
 func (r *router) awaitsMain() bool {
 	m := r.member
 	return m.audio.lingering != nil && r.where.Kind == store.KindMain && r.journey.Took(m.call.Now()) < lingerTime &&
-		!r.focusStopped && m.service.config.Locator.MayReturn(*m.room)
+		!r.focusStopped && m.service.config.Locator.MayReturn(m.room.Room)
 }
 
 // mergeTime is how long after the start of a merge a caller takes the home site for reachable.
@@ -107,7 +107,7 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 	locator, here := m.service.config.Locator, m.call.Node.Place
 	if m.audio.mixed != nil {
 		if peer, _, _ := m.audio.mixed.Peer(); peer.Site == here.Site {
-			where, err := locator.Follow(ctx, *m.room, r.where, over)
+			where, err := locator.Follow(ctx, m.room.Room, r.where, over)
 			if err == nil && where.Alone && peer != here {
 				return sites.Assignment{}, errNoQuorum
 			}
@@ -115,13 +115,13 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 		}
 	}
 	if !homeIsLost(m) {
-		where, err := locator.Main(ctx, *m.room, over)
+		where, err := locator.Main(ctx, m.room.Room, over)
 		if err == nil || m.call.Failover.MigratedFrom() != m.room.HomeSite || m.room.HomeSite == "" {
 			return where, err
 		}
 	}
 	rehome(m, here.Site)
-	return locator.Main(ctx, *m.room, sites.Assignment{})
+	return locator.Main(ctx, m.room.Room, sites.Assignment{})
 }
 
 // bypass finds another conference when the focus is alive but unreachable: the room's local conference if the focus is at
@@ -135,7 +135,7 @@ func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 		"check firewalls for TCP to its SIP and RPC ports, and for UDP from and to its RTP ports", "node", where.Focus.Node, "at", where.Focus.Site)
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
-	around, err := m.service.config.Locator.Around(ctx, *m.room, where, r.journey.Over())
+	around, err := m.service.config.Locator.Around(ctx, m.room.Room, where, r.journey.Over())
 	if err == nil {
 		m.service.suspects.add(where.Focus, m.call.Now())
 	}

@@ -42,7 +42,7 @@ func (o *outage) verifyEnd() {
 
 // lostParty is one whose call has ended in an outage.
 type lostParty struct {
-	room  store.Room
+	room  conference.Spec
 	id    store.ParticipantID
 	since time.Time
 }
@@ -69,7 +69,7 @@ func (s *Service) reportLostParty(party lostParty) {
 func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
-	where, err := s.config.Locator.Main(ctx, party.room, over)
+	where, err := s.config.Locator.Main(ctx, party.room.Room, over)
 	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
 	switch {
 	case err != nil:

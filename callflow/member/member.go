@@ -52,7 +52,7 @@ type Member struct {
 
 	call    *call.Call
 	service *Service
-	room    *store.Room // shared by the callers of a conference
+	room    *conference.Spec // shared by the callers of a conference
 	role    store.Role
 	route   router
 	audio   audioPath
@@ -82,7 +82,7 @@ func Of(c *call.Call) *Member {
 }
 
 // Room returns the room, which is empty until SetRoom. It must not be modified.
-func (m *Member) Room() *store.Room { return m.room }
+func (m *Member) Room() *conference.Spec { return m.room }
 
 // Role returns the role in which the caller joins.
 func (m *Member) Role() store.Role { return m.role }
@@ -92,7 +92,7 @@ func (m *Member) Policy() conference.Policy { return conference.PolicyOf(*m.room
 
 // SetRoom sets the room to join, and makes its account the payer of the call. A call keeps its payer in an ad-hoc conference, whose
 // owner pays only for the time in it.
-func (m *Member) SetRoom(room *store.Room, role store.Role) {
+func (m *Member) SetRoom(room *conference.Spec, role store.Role) {
 	m.room, m.role = room, role
 	call.ShowAsGuest(m.call, room.CustomerID)
 	account := room.AccountID
@@ -294,7 +294,7 @@ func (m *Member) startCharging(stay *billing.Stay) {
 }
 
 // transferTo takes one of two parties to another two-party call, or to the conference that their call becomes.
-func (m *Member) transferTo(next *store.Room) {
+func (m *Member) transferTo(next *conference.Spec) {
 	m.transfer = nil
 	if conference.PolicyOf(*next).TwoParty {
 		own := *m.room // the call keeps its account, its trusted hosts and its application

@@ -18,7 +18,7 @@ type part struct{ *Member }
 
 // Saved is a member's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Found    *store.CodeMatch `json:"Found,omitempty"` // the room and the role
+	Found    *SavedRoom       `json:"Found,omitempty"`
 	Where    sites.Assignment `json:"Where"`
 	Standing roster.Standing  `json:"Standing"`
 	Stranger bool             `json:"Stranger,omitempty"` // the caller has been in local conferences only
@@ -40,6 +40,12 @@ type Saved struct {
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 }
 
+// SavedRoom is the conference and the role of a member.
+type SavedRoom struct {
+	Room conference.Spec `json:"Room"`
+	Role store.Role      `json:"Role"`
+}
+
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, Standing: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
@@ -50,7 +56,7 @@ func (m part) Save() any {
 		s.PeerSilentAfter = max(since.Sub(m.call.AnsweredAt()), 1)
 	}
 	if m.room.ID != "" {
-		s.Found = &store.CodeMatch{Room: *m.room, Role: m.role}
+		s.Found = &SavedRoom{Room: *m.room, Role: m.role}
 		if caller := m.room.Forward.Caller; caller != nil { // a signature alone would take a quarter of the checkpoint
 			short := *caller
 			short.Headers, short.IMS, s.Found.Room.Forward.Caller = nil, nil, &short
@@ -67,10 +73,10 @@ func (m part) Save() any {
 }
 
 // RoomOf returns the room of a checkpoint's call, or the zero value. It does not read compressed checkpoints.
-func RoomOf(checkpoint []byte) store.Room {
-	var saved struct{ Found store.CodeMatch } // as in Saved
+func RoomOf(checkpoint []byte) conference.Spec {
+	var saved struct{ Found SavedRoom } // as in Saved
 	if json.Unmarshal(checkpoint, &saved) != nil {
-		return store.Room{}
+		return conference.Spec{}
 	}
 	return saved.Found.Room
 }

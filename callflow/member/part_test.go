@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -12,8 +13,8 @@ func TestBridgeOf(t *testing.T) {
 		saved Saved
 		want  store.RoomID
 	}{
-		"bridge":  {Saved{Found: &store.CodeMatch{Room: store.Room{ID: "1", Pair: true}}}, "1"},
-		"room":    {Saved{Found: &store.CodeMatch{Room: store.Room{ID: "2"}}}, ""},
+		"bridge":  {Saved{Found: &SavedRoom{Room: conference.Spec{TwoParty: true, Room: store.Room{ID: "1"}}}}, "1"},
+		"room":    {Saved{Found: &SavedRoom{Room: conference.Spec{Room: store.Room{ID: "2"}}}}, ""},
 		"outside": {},
 	} {
 		checkpoint, err := call.EncodeCheckpoint(call.Snapshot{}, c.saved)

@@ -126,7 +126,7 @@ func (s *Service) Attach(c *call.Call) *Member {
 	return m
 }
 
-var noRoom store.Room
+var noRoom conference.Spec
 
 func (s *Service) addStay(m *Member) {
 	p := m.stay().Participant

@@ -8,7 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/store"
 )
 
 // maxUnheard digits are kept, which is more than anybody presses during a move.
@@ -53,7 +52,7 @@ func (u *unheardDTMF) lost(now time.Time, silence time.Duration, relayed []timed
 }
 
 // digits returns the digits for the next conference of a room.
-func (u *unheardDTMF) digits(room store.Room, now time.Time) string {
+func (u *unheardDTMF) digits(room conference.Spec, now time.Time) string {
 	var once leg.Digits // an endpoint may send a digit in two ways
 	var list []conference.Press
 	for _, p := range u.pressed {

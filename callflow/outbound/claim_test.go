@@ -12,6 +12,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
@@ -46,7 +47,7 @@ func TestAnAnswerFollowsItsWaitingCaller(t *testing.T) {
 			waiting := feed.Page[activity.Dialog]{Restart: true, Items: []activity.Dialog{{Party: activity.Party{Name: "queue"}, Call: "waiting"}}}
 			d.node.Activity.Learn(old, waiting)
 			time.AfterFunc(1500*time.Millisecond, func() { d.node.Activity.Learn(next.node, waiting) })
-			r := Ringing{Call: "agent", Room: store.Room{ID: c.bridge}, Answered: true, Waiting: "waiting"}
+			r := Ringing{Call: "agent", Room: conference.Spec{Room: store.Room{ID: c.bridge}}, Answered: true, Waiting: "waiting"}
 			if why := d.branchInvitation(old, r, func(*Rung) {}).forked.refusal(); (why == nil) != c.connected {
 				t.Errorf("%+v: the answer is refused with %v", c, why)
 			}

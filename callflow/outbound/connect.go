@@ -38,7 +38,7 @@ func (d *Dialer) Connect(ctx context.Context, want Connection) (store.CallID, er
 }
 
 // SetSecondParty makes a room of TwoPartyRoom call a number or a SIP user, and adds that to its name.
-func (d *Dialer) SetSecondParty(room *store.Room, t dialplan.Target) {
+func (d *Dialer) SetSecondParty(room *conference.Spec, t dialplan.Target) {
 	if room.Name += " to " + t.CallerID(); t.IsNumber() {
 		room.Calls = []string{t.Name}
 	} else {
@@ -48,15 +48,15 @@ func (d *Dialer) SetSecondParty(room *store.Room, t dialplan.Target) {
 
 // TwoPartyRoom returns an unstored room that bridges two calls. They talk in a conference, so failover, moves and recording apply
 // to them too. The first party is its moderator, and the conference calls the second: Room.Calls or Room.Forward.
-func TwoPartyRoom(payer store.Account, name, site string) store.Room {
-	return store.Room{
-		ID: store.NewRoomID(), CustomerID: payer.CustomerID, AccountID: payer.ID, Name: name, HomeSite: site, Pair: true,
+func TwoPartyRoom(payer store.Account, name, site string) conference.Spec {
+	return conference.Spec{TwoParty: true, Room: store.Room{
+		ID: store.NewRoomID(), CustomerID: payer.CustomerID, AccountID: payer.ID, Name: name, HomeSite: site,
 		GuestRole: store.RoleSpeaker, EntrySound: store.SoundNone, ExitSound: store.SoundNone, Music: true, Keys: map[string]store.Action{},
 		Recording: store.RecordingSettings{Mode: store.RecordOnDemand},
-	}
+	}}
 }
 
 // LacksDestination reports whether a room of TwoPartyRoom has no second party yet.
-func LacksDestination(room *store.Room) bool {
+func LacksDestination(room *conference.Spec) bool {
 	return conference.PolicyOf(*room).Dial == conference.DialPeer && len(room.Calls) == 0 && room.Forward.Contact == ""
 }

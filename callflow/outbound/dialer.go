@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -115,7 +116,7 @@ func (d *Dialer) OwnNumber(ctx context.Context, typed string, of store.CustomerI
 }
 
 // Participant returns the record of an outbound call's stay before it rings.
-func (d *Dialer) Participant(room store.Room, id store.CallID, role store.Role, from, to string) store.Participant {
+func (d *Dialer) Participant(room conference.Spec, id store.CallID, role store.Role, from, to string) store.Participant {
 	return store.Participant{
 		ID: store.NewParticipantID(), RoomID: room.ID, CustomerID: room.CustomerID, AccountID: room.AccountID, CallID: id, Role: role,
 		Caller: to, Called: from, Ingress: d.node.Place, Focus: d.node.Place, Incarnation: d.node.Incarnation,

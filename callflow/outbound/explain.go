@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,7 +50,7 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 			return target, fmt.Errorf("%w mailbox %.64q: write the name or extension of a SIP user", store.ErrInvalid, feature.Argument)
 		}
 	}
-	target.Notes = callee{d, Invitation{Room: store.Room{CustomerID: r.Customer}}, target.User}.explain(ctx)
+	target.Notes = callee{d, Invitation{Room: conference.Spec{Room: store.Room{CustomerID: r.Customer}}}, target.User}.explain(ctx)
 	if target.Kind == dialplan.Group {
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
 	}

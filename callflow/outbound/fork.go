@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -31,7 +32,7 @@ type Ringers interface {
 // Ringing asks a node to make one call of a fork. Its JSON is the format between nodes.
 type Ringing struct {
 	Call     store.CallID           `json:"Call"`
-	Room     store.Room             `json:"Room"`
+	Room     conference.Spec        `json:"Room"`
 	By       string                 `json:"By"`
 	Caller   string                 `json:"Caller"`
 	Phone    *registrar.Binding     `json:"Phone"` // nil if the room is forwarded to a URI

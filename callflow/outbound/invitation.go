@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -19,8 +20,8 @@ import (
 
 // Invitation asks to call somebody into a room. The fields that encode as JSON are part of the call's checkpoint.
 type Invitation struct {
-	Room store.Room `json:"Room,omitzero"`
-	Role store.Role `json:"Role,omitzero"` // empty means the room's guest role
+	Room conference.Spec `json:"Room,omitzero"`
+	Role store.Role      `json:"Role,omitzero"` // empty means the room's guest role
 	// Origin and To are for the dial plan. Room.Forward has the trusted hosts and the hops.
 	Origin dialplan.Origin      `json:"-"`
 	To     dialplan.Destination `json:"-"`

@@ -127,7 +127,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	}
 	if audience == identity.Carrier || in.Caller.Number+in.Caller.User == "" {
 		if payer.Default = d.OwnNumber(ctx, in.Caller.Outside, account.CustomerID); payer.Default == "" {
-			payer.Default, err = d.config.Trunks.Shown(ctx, in.Room, account)
+			payer.Default, err = d.config.Trunks.Shown(ctx, in.Room.Room, account)
 		}
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)

@@ -34,7 +34,7 @@ type Sites interface {
 type Reroute struct {
 	Call          store.Call             `json:"Call"`
 	Steps         int64                  `json:"Steps"` // of its trace
-	Room          store.Room             `json:"Room"`
+	Room          conference.Spec        `json:"Room"`
 	Role          store.Role             `json:"Role"`
 	By            string                 `json:"By"`
 	Inviter       []int16                `json:"Inviter"` // the recorded name, at 8 kHz

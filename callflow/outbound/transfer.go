@@ -12,7 +12,7 @@ import (
 )
 
 // TransferInvitation returns the invitation that calls the target of a transfer into a bridge.
-func TransferInvitation(bridge store.Room, a conference.Attempt) Invitation {
+func TransferInvitation(bridge conference.Spec, a conference.Attempt) Invitation {
 	in := Invitation{Room: bridge, Origin: dialplan.FromTransfer, To: dialplan.Any(a.To), By: "participant " + string(a.Transferor)}
 	in.Room.AccountID, in.Room.Forward.Trusted = a.Account, a.Trusted
 	in.Waiting.dialled, in.Waiting.transferee = a.User != "", true

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -34,7 +35,7 @@ func NewAbsentee(c *call.Call, p Place) Absentee {
 }
 
 // CheckCallback returns why the paying account may not call a caller back.
-func CheckCallback(c *call.Call, dialer *outbound.Dialer, room store.Room) error {
+func CheckCallback(c *call.Call, dialer *outbound.Dialer, room conference.Spec) error {
 	if c.Row.Withheld || c.Outgoing() {
 		return errors.New("the caller has no caller ID")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
@@ -29,7 +30,7 @@ func checkpointOf(t *testing.T, id store.CallID, bridge store.RoomID, pin store.
 	if pin != "" {
 		s.Dialog.Network = signaling.Internal
 	}
-	in := member.Saved{Found: &store.CodeMatch{Room: store.Room{ID: cmp.Or(bridge, "room"), Pair: bridge != ""}}}
+	in := member.Saved{Found: &member.SavedRoom{Room: conference.Spec{TwoParty: bridge != "", Room: store.Room{ID: cmp.Or(bridge, "room")}}}}
 	text, err := call.EncodeCheckpoint(s, in, hairpin.Saved{Hairpin: pin})
 	cp, unread := call.ReadCheckpoint(text)
 	if err = errors.Join(err, unread); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -27,7 +28,7 @@ var ErrReferNumbers = errors.New("the application may not refer calls to telepho
 type Referral struct {
 	service *Service
 	app     store.Program
-	room    store.Room // whose account pays
+	room    conference.Spec // whose account pays
 	callID  store.CallID
 	local   string // the number by which the peer knows us
 	dialog  *signaling.Dialog

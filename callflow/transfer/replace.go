@@ -25,7 +25,7 @@ var (
 // Replacement asks to give up the transferor's other call in an attended transfer. Its JSON is the format between nodes.
 type Replacement struct {
 	Call    signaling.Replaced `json:"Call"`
-	Room    store.Room         `json:"Room"` // the bridge of the transferor and the transferee
+	Room    conference.Spec    `json:"Room"` // the bridge of the transferor and the transferee
 	Attempt conference.Attempt `json:"Attempt"`
 	Peer    netip.AddrPort     `json:"Peer"` // the SIP address of the transferor's phone
 }
@@ -35,7 +35,7 @@ type Replacement struct {
 type Replaced struct {
 	Refusal *Refusal `json:"Refusal,omitempty"`
 	// Next is the bridge for which the target still rings, and Conference is its conference.
-	Next       *store.Room        `json:"Next,omitempty"`
+	Next       *conference.Spec   `json:"Next,omitempty"`
 	Conference store.ConferenceID `json:"Conference,omitempty"`
 	// To and Into name a target that must be called, as in conference.Attempt.
 	To   string       `json:"To,omitempty"`
@@ -75,7 +75,7 @@ func (s *Service) replaceAnywhere(r Replacement) Replaced {
 
 // isAtHost makes the target of an attempt the call that a REFER names, if that is at a SIP host which the transferor may reach. A PBX
 // names a call of its own like that.
-func (s *Service) isAtHost(ctx context.Context, bridge store.Room, a *conference.Attempt, to signaling.Contact) bool {
+func (s *Service) isAtHost(ctx context.Context, bridge conference.Spec, a *conference.Attempt, to signaling.Contact) bool {
 	uri, _, _ := strings.Cut(to.URI, "?")
 	a.Replaces = roster.ForeignCall{URI: uri, Dialog: to.Replaces.Header()}
 	target, err := s.dialer.Check(ctx, outbound.TransferInvitation(bridge, *a))

@@ -62,9 +62,9 @@ type Settings struct {
 }
 
 // SettingsOf returns the Settings of a room.
-func SettingsOf(r store.Room) Settings {
+func SettingsOf(r Spec) Settings {
 	return Settings{Moderated: r.Moderated, Lobby: r.Lobby, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
-		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.Pair, Made: r.Made,
+		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.TwoParty, Made: r.AppControlled,
 		OnTheSpot: r.Opener != "", Languages: r.Interpretation}
 }
 

@@ -46,7 +46,7 @@ type Standing struct {
 	// PeerHolds is set if the other party of a bridge has put the call on hold.
 	PeerHolds bool `json:"peerHolds,omitempty"`
 	// Next is the destination of a bridge's party that was transferred to a party of another call; nil if it stays.
-	Next *store.Room `json:"next,omitempty"`
+	Next *Spec `json:"next,omitempty"`
 	// Failure is the outcome of the bridge's last transfer, if that has failed.
 	Failure TransferFailure `json:"transferFailure,omitzero"`
 	// Transfer is the bridge's transfer while its target rings, or nil.

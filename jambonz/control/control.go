@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -78,7 +79,7 @@ type Command struct {
 	Hook       verb.Hook          `json:"Hook,omitzero"`
 	Verbs      []verb.Verb        `json:"Verbs,omitempty"`
 	Data       json.RawMessage    `json:"Data,omitempty"`
-	Room       *store.Room        `json:"Room,omitempty"`
+	Room       *conference.Spec   `json:"Room,omitempty"`
 	Role       store.Role         `json:"Role,omitempty"`
 	Conference store.ConferenceID `json:"Conference,omitempty"`
 	// To is the target of a Deflect or of a Redirect that is a transfer, or the first party to add after an Open.
@@ -90,7 +91,7 @@ type Command struct {
 // Outcome is what has come of a command.
 type Outcome struct {
 	Call        store.CallID        `json:"Call,omitempty"`
-	Room        *store.Room         `json:"Room,omitempty"`
+	Room        *conference.Spec    `json:"Room,omitempty"`
 	Participant store.ParticipantID `json:"Participant,omitempty"`
 	Data        json.RawMessage     `json:"Data,omitempty"`
 	Slot        int                 `json:"Slot,omitempty"`
@@ -119,7 +120,7 @@ type Order struct {
 	Jambonz bool
 	// When it is answered it goes into Room or, if that is nil, does what a program says: Verbs, those of Hook, or else those of
 	// Application.
-	Room        *store.Room
+	Room        *conference.Spec
 	Application store.ApplicationID
 	Hook        verb.Hook
 	StatusHook  verb.Hook

@@ -7,17 +7,19 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // RoomOf is a room that a program makes for calls of an account. Rooms of the same name and home site are one room. Without a
 // name it is a new one.
-func RoomOf(customer store.CustomerID, account store.AccountID, name, site string) store.Room {
-	r := store.Room{
-		ID: store.NewRoomID(), CustomerID: customer, AccountID: account, Name: name, HomeSite: site, Made: true,
+func RoomOf(customer store.CustomerID, account store.AccountID, name, site string) conference.Spec {
+	r := conference.Spec{AppControlled: true, Room: store.Room{
+		ID: store.NewRoomID(), CustomerID: customer, AccountID: account, Name: name, HomeSite: site,
 		GuestRole: store.RoleSpeaker, EntrySound: store.SoundNone, ExitSound: store.SoundNone, Keys: map[string]store.Action{},
 		Recording: store.RecordingSettings{Mode: store.RecordOnDemand},
-	}
+	}}
 	if name != "" {
 		r.ID = store.RoomID(uuid.NewSHA1(uuid.NameSpaceOID, []byte(string(account)+" "+site+" "+name)).String())
 	}
@@ -26,15 +28,15 @@ func RoomOf(customer store.CustomerID, account store.AccountID, name, site strin
 
 // AdHoc is what a request wants of an ad-hoc conference. Each field may be empty.
 type AdHoc struct {
-	Name    string                  `json:"Name,omitempty"`
-	Owner   store.AccountID         `json:"Owner,omitempty"` // an account of the call's customer
-	Prompts store.ConferencePrompts `json:"Prompts,omitzero"`
+	Name    string          `json:"Name,omitempty"`
+	Owner   store.AccountID `json:"Owner,omitempty"` // an account of the call's customer
+	Prompts roster.Prompts  `json:"Prompts,omitzero"`
 }
 
 // PairOf is a new room in which a call talks to one other.
-func PairOf(c callinfo.Call, with string) store.Room {
+func PairOf(c callinfo.Call, with string) conference.Spec {
 	r := RoomOf(c.Customer, c.Account, "", c.Node.Site)
-	r.Name, r.Pair, r.MaxParticipants = c.From+" to "+with, true, 2
+	r.Name, r.TwoParty, r.MaxParticipants = c.From+" to "+with, true, 2
 	return r
 }
 

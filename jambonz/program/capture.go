@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,7 +22,7 @@ type Capture struct {
 const maxSequences = 32
 
 // calleeCapture returns nil if a dial does not want its callee's digits.
-func calleeCapture(v *verb.Dial, room store.Room, callee callinfo.Call) *Capture {
+func calleeCapture(v *verb.Dial, room conference.Spec, callee callinfo.Call) *Capture {
 	wanted := v.Capture.Callee
 	if v.Capture.Listed && speaksJambonz(callee) {
 		wanted = v.Capture.Caller

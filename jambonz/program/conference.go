@@ -47,7 +47,7 @@ func (cs *conferences) remain(ctx context.Context, seat *Seat, until time.Time) 
 const bridgeTimeout = 5 * time.Second
 
 // bridge enters a two-party bridge, and reports whether the other party has come in time.
-func (cs *conferences) bridge(ctx context.Context, room store.Room, timeout time.Duration) (*Seat, bool) {
+func (cs *conferences) bridge(ctx context.Context, room conference.Spec, timeout time.Duration) (*Seat, bool) {
 	seat, err := cs.line.Enter(Entry{Room: room, Role: store.RoleModerator})
 	if err != nil {
 		return nil, false

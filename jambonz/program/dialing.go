@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -87,7 +88,7 @@ func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
 }
 
 // ring calls all targets in parallel, until one is bridged with the caller.
-func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room store.Room, seat *Seat) dialed {
+func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room conference.Spec, seat *Seat) dialed {
 	ctx, stop := dl.withTimeout(ctx, cmp.Or(v.Timeout.Duration(), defaultRingTimeout))
 	defer stop()
 	var answered atomic.Bool

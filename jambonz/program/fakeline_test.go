@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -167,7 +168,7 @@ func (l *fakeLine) Enter(e Entry) (*Seat, error) {
 			close(seat.Open)
 		}
 	})
-	if err == nil && e.Room.Pair {
+	if err == nil && e.Room.TwoParty {
 		l.node.bridge(e.Room.ID, seat)
 	}
 	return seat, err
@@ -194,7 +195,7 @@ func (l *fakeLine) leave(entry string, cause store.ReleaseCause) {
 
 func (l *fakeLine) Join() { _ = l.do("Join", "join the parent", nil) }
 
-func (l *fakeLine) Open(control.Command) (room store.Room, in bool, err error) {
+func (l *fakeLine) Open(control.Command) (room conference.Spec, in bool, err error) {
 	err = l.do("Open", "", func() {
 		if room, in = l.entry.Room, l.seat != nil; !in {
 			room = control.RoomOf("customer", "account", "ad hoc", "west")

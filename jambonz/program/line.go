@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -69,7 +70,7 @@ type Line interface {
 	Join()
 	// Open gives the conference that the call is in. Two who talk to one another become one; a call that is in none gets a new
 	// one, which it has yet to enter.
-	Open(control.Command) (room store.Room, in bool, err error)
+	Open(control.Command) (room conference.Spec, in bool, err error)
 	// Mute, Hold and Record are in force in the call's conference when they return. Mute and Record also hold for later ones.
 	Mute(on bool) error
 	Hold(on bool) error
@@ -106,7 +107,7 @@ type Farewell struct {
 
 // Entry is how a call comes into a conference.
 type Entry struct {
-	Room   store.Room
+	Room   conference.Spec
 	Role   store.Role
 	Muted  bool
 	Traits roster.Traits
@@ -128,7 +129,7 @@ func NewSeat() *Seat {
 
 // Ring asks to call somebody.
 type Ring struct {
-	Room       store.Room
+	Room       conference.Spec
 	To         verb.Target
 	Shown      string   // the number that is to be shown, if the account may
 	Trusted    []string // SIP hosts that may be called

@@ -9,10 +9,10 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/media/prompt"
-	"github.com/conclave-voice/conclave/store"
 )
 
 // queues implements the verbs enqueue and dequeue.
@@ -207,7 +207,7 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 }
 
 // claimNext waits for the agent's turn, claims a caller, and returns the room of their bridge. It returns nil when ctx is done.
-func (qs *queues) claimNext(ctx context.Context, me callinfo.Call, v *verb.Dequeue) (*store.Room, queueing.Place) {
+func (qs *queues) claimNext(ctx context.Context, me callinfo.Call, v *verb.Dequeue) (*conference.Spec, queueing.Place) {
 	for ; ctx.Err() == nil; qs.sleep(ctx, control.GlanceTime/2) {
 		q := qs.config.Board.Glance(me.Account, v.Name)
 		turn := slices.IndexFunc(q.Agents, func(p queueing.Place) bool { return p.Call == me.Known })

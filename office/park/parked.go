@@ -40,7 +40,7 @@ type Claim struct {
 // Claimed is the outcome of a Claim. Its JSON is the format between nodes.
 type Claimed struct {
 	// Room is the bridge that the retriever must join now, or nil.
-	Room *store.Room `json:"Room,omitempty"`
+	Room *conference.Spec `json:"Room,omitempty"`
 	// Taken is set if another retriever was first. Without either, the call has ended, or is changing its node or its focus.
 	Taken bool `json:"Taken,omitzero"`
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -39,7 +40,7 @@ func (a *Application) keepAbsentee(absent queueing.Absentee) {
 }
 
 // newBridge returns a room whose calls the queue's account pays for.
-func (a *Application) newBridge(queue store.Group) store.Room {
+func (a *Application) newBridge(queue store.Group) conference.Spec {
 	return outbound.TwoPartyRoom(store.Account{ID: queue.AccountID, CustomerID: queue.CustomerID}, queue.Name, a.node.Place.Site)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/ivr"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sip/screening"
@@ -173,7 +174,7 @@ func (d *dialIn) joinRoomOfNumber() {
 func (d *dialIn) open(room *store.Room, role store.Role) bool {
 	c := d.call
 	c.Row.CustomerID = room.CustomerID
-	d.member.SetRoom(room, role)
+	d.member.SetRoom(&conference.Spec{Room: *room}, role)
 	c.Audio.Fetch(room.CustomerID)
 	now := c.Now()
 	if _, open := room.Schedule.Open(now); open {

@@ -43,7 +43,7 @@ func (e *Evacuator) Sweep(ctx context.Context) {
 	failed := map[store.ConferenceID]bool{}
 	for _, c := range e.Host.Conferences() {
 		// A conference that began without the site's quorum stays on this node until it ends.
-		if c.Leaving() || c.Alone() || !e.Draining() && e.Locator.Stays(*c.Room(), c.Row().Kind) {
+		if c.Leaving() || c.Alone() || !e.Draining() && e.Locator.Stays(c.Room().Room, c.Row().Kind) {
 			continue
 		}
 		g.Go(func() error {
@@ -73,7 +73,7 @@ func (e *Evacuator) move(ctx context.Context, c *conference.Conference) error {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
 	row := c.Row()
-	to, err := e.Locator.MoveAway(ctx, *c.Room(), row.Kind, row.Epoch)
+	to, err := e.Locator.MoveAway(ctx, c.Room().Room, row.Kind, row.Epoch)
 	if err != nil {
 		return err
 	}

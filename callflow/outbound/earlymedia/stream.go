@@ -42,11 +42,11 @@ type Service struct {
 
 // Play lets the party who waits in a room hear the early media of a call, until stop is called. It does nothing in a room without a
 // ringback tone. Call it before the leg dials, and stop on the same goroutine.
-func (s Service) Play(c *call.Call, room store.Room) (stop func()) {
+func (s Service) Play(c *call.Call, room conference.Spec) (stop func()) {
 	if !conference.PolicyOf(room).Ringback || !room.Music {
 		return func() {}
 	}
-	st := &stream{service: s, node: c.Node, room: room, call: c.Row.ID, lines: map[store.Place]*link.Line{}}
+	st := &stream{service: s, node: c.Node, room: room.Room, call: c.Row.ID, lines: map[store.Place]*link.Line{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	var offering sync.WaitGroup
 	st.prepare = sync.OnceFunc(func() {

@@ -1,0 +1,27 @@
+package roster
+
+import "github.com/conclave-voice/conclave/store"
+
+// Spec describes the conference that a call joins: that of a stored room, a two-party bridge, or an ad-hoc conference. The last two have
+// a room's settings, but are not stored. Its JSON is the format between nodes.
+type Spec struct {
+	store.Room
+	// TwoParty marks a bridge. Its first party is the moderator; the second is at the number in Calls, or else at Forward.
+	TwoParty bool             `json:"Pair,omitzero"`
+	Forward  store.Forwarding `json:"Forward,omitzero"`
+	// AppControlled is set if a customer application has created it.
+	AppControlled bool `json:"Made,omitzero"`
+	// Opener is the call that an ad-hoc conference was made from. Such a conference ends when one caller is left.
+	Opener store.CallID `json:"Opener,omitzero"`
+	// Billed is set if AccountID pays for each participant's time in it.
+	Billed  bool    `json:"Billed,omitzero"`
+	Prompts Prompts `json:"Prompts,omitzero"`
+}
+
+// Prompts are the names of the customer's prompts that an ad-hoc conference plays. Each may be empty.
+type Prompts struct {
+	Welcome string `json:"Welcome,omitempty"` // to each participant who joins
+	Join    string `json:"Join,omitempty"`    // to all, when somebody joins
+	Leave   string `json:"Leave,omitempty"`   // to all, when somebody leaves
+	Music   string `json:"Music,omitempty"`   // to a participant who is alone or on hold
+}
