@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/browser/calllink"
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -155,7 +156,7 @@ func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to str
 	n, err := h.findNumber(ctx, to)
 	var owner store.CustomerID
 	if err == nil {
-		owner, err = calllink.Owner(ctx, h.directory, n)
+		owner, err = calllink.Owner(ctx, h.directory, dialplan.HandlerOf(n))
 	}
 	if problem.Status(err) == http.StatusNotFound || errors.Is(err, store.ErrNotFound) || err == nil && owner != customer {
 		err = problem.New(http.StatusUnprocessableEntity, "to %q: write one of the customer's own access numbers, users or groups", to)

@@ -45,7 +45,7 @@ func benchmarkStays(b *testing.B, db *sqlstore.Store, accounts int) {
 	b.ResetTimer()
 	atOnce(b, func(i int) (err error) {
 		w := worlds[i%accounts]
-		stays[i], err = node.AuthorizeStay(b.Context(), w.participant(), w.number, w.room.Name)
+		stays[i], err = node.AuthorizeStay(b.Context(), w.participant(), dialled(w.number), w.room.Name)
 		return err
 	})
 	authorized := b.Elapsed()

@@ -236,7 +236,7 @@ func (s *Stay) Enter(ctx context.Context, p store.Participant) error {
 		session.ID = leg.ID // see Service.sessions
 		g, err = s.service.ask(ctx, session, s.Account)
 	} else {
-		err = s.service.price(ctx, &p, s.Account, store.AccessNumber{})
+		err = s.service.price(ctx, &p, s.Account, Dialled{})
 	}
 	if err != nil {
 		return err

@@ -90,7 +90,7 @@ func (w *world) crowd(t *testing.T, node string, begun, refused *atomic.Int64) {
 				for range stays {
 					p := w.participant()
 					p.Ingress, p.Incarnation, p.JoinedAt = run.Place, run.Incarnation, at.Add(time.Duration(rand.IntN(600))*time.Second)
-					stay, err := service.AuthorizeStay(t.Context(), p, w.number, "board")
+					stay, err := service.AuthorizeStay(t.Context(), p, dialled(w.number), "board")
 					if errors.Is(err, store.ErrInsufficientFunds) {
 						refused.Add(1)
 						continue

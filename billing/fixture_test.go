@@ -223,7 +223,7 @@ func (w *world) participant() store.Participant {
 }
 
 func (w *world) join() (*Stay, error) {
-	return w.service.AuthorizeStay(context.Background(), w.participant(), w.number, w.room.Name)
+	return w.service.AuthorizeStay(context.Background(), w.participant(), dialled(w.number), w.room.Name)
 }
 
 func (w *world) xdrs() []store.XDR {
@@ -256,3 +256,5 @@ func (w *world) balanced(stays int) {
 		w.t.Errorf("%d records of %d stays, cost %s, balance from %s to %s", len(all), stays, cost, w.account.Balance, a.Balance)
 	}
 }
+
+func dialled(n store.AccessNumber) Dialled { return Dialled{n.Number, n.CustomerID} }

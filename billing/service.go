@@ -108,6 +108,12 @@ func (s *Service) AuthorizeNumber(ctx context.Context, called telephone.Number) 
 // DecidesExternally reports whether a RADIUS server authorizes stays, and not the tariffs.
 func (s *Service) DecidesExternally() bool { return s.external.Decide }
 
+// Dialled is the number by which a caller has reached a room.
+type Dialled struct {
+	Number     string
+	CustomerID store.CustomerID // if it is reserved for one
+}
+
 // AuthorizeStay checks that the room's account may use the access number and has the funds. It reserves the first share, and
 // records the participant with its rate and currency filled in.
 //
@@ -115,7 +121,7 @@ func (s *Service) DecidesExternally() bool { return s.external.Decide }
 // will wait for the moderator; conferencing is then charged from the call of Opens on, unless the tariff charges for waiting.
 //
 // It returns one of the refusals, or a database error. The returned stay must be ended by Settle or Void.
-func (s *Service) AuthorizeStay(ctx context.Context, p store.Participant, n store.AccessNumber, roomName string) (*Stay, error) {
+func (s *Service) AuthorizeStay(ctx context.Context, p store.Participant, n Dialled, roomName string) (*Stay, error) {
 	account, err := s.confirmed(ctx, p.AccountID, func(ctx context.Context, account store.Account) error {
 		if n.CustomerID != "" && n.CustomerID != account.CustomerID {
 			return ErrNotAllowed
@@ -167,7 +173,7 @@ func (s *Service) confirmed(ctx context.Context, id store.AccountID, check func(
 
 // price fills in what the account pays by. One that has no rate for calls that come in pays
 // nothing for them.
-func (s *Service) price(ctx context.Context, p *store.Participant, account store.Account, n store.AccessNumber) (err error) {
+func (s *Service) price(ctx context.Context, p *store.Participant, account store.Account, n Dialled) (err error) {
 	p.Rate, err = s.rateFor(ctx, account, store.ServiceConferencing, n.Number, p.Called, p.JoinedAt)
 	if errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%w: its tariff has no rate for conferencing by %s", ErrNotAllowed, n.Number)

@@ -57,7 +57,7 @@ func TestRateByEitherFormOfTheNumber(t *testing.T) {
 	} {
 		p := w.participant()
 		p.Called = c.called
-		stay, err := w.service.AuthorizeStay(t.Context(), p, store.AccessNumber{Number: c.listed}, w.room.Name)
+		stay, err := w.service.AuthorizeStay(t.Context(), p, Dialled{Number: c.listed}, w.room.Name)
 		w.must(err)
 		if stay.Participant.Rate.Prefix != c.prefix {
 			t.Errorf("listed as %s, called as %s: the rate of %q", c.listed, c.called, stay.Participant.Rate.Prefix)
@@ -120,12 +120,12 @@ func TestRefusals(t *testing.T) {
 	}
 	foreign := w.number
 	foreign.CustomerID = store.NewCustomerID()
-	if _, err := w.service.AuthorizeStay(ctx, w.participant(), foreign, ""); !errors.Is(err, ErrNotAllowed) {
+	if _, err := w.service.AuthorizeStay(ctx, w.participant(), dialled(foreign), ""); !errors.Is(err, ErrNotAllowed) {
 		t.Errorf("another customer's number: %v", err)
 	}
 	nobody := w.participant()
 	nobody.AccountID = store.NewAccountID()
-	if _, err := w.service.AuthorizeStay(ctx, nobody, w.number, ""); !errors.Is(err, store.ErrNotFound) {
+	if _, err := w.service.AuthorizeStay(ctx, nobody, dialled(w.number), ""); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("no account: %v", err)
 	}
 	w.must(w.db.SetAccountLimits(ctx, store.Scope{}, w.account.ID, 10_000, 0, true))
@@ -135,7 +135,7 @@ func TestRefusals(t *testing.T) {
 	w.must(w.db.SetAccountLimits(ctx, store.Scope{}, w.account.ID, 10_000, 0, false))
 	own := w.number
 	own.CustomerID = w.account.CustomerID
-	s, err := w.service.AuthorizeStay(ctx, w.participant(), own, "")
+	s, err := w.service.AuthorizeStay(ctx, w.participant(), dialled(own), "")
 	if err != nil || s.MaxDuration() != time.Minute {
 		t.Fatalf("the first interval on credit, on the customer's own number: %v", err)
 	}
@@ -340,7 +340,7 @@ func TestTheVoiceCallIsChargedApart(t *testing.T) {
 		Price: store.Price{PerMinute: 20_000, First: time.Minute, Next: time.Minute}}))
 	p := w.participant()
 	p.Leg.Since = began.Add(-20 * time.Second)
-	s, err := w.service.AuthorizeStay(t.Context(), p, w.number, "board")
+	s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), "board")
 	w.must(err)
 	var warned []time.Duration
 	for a := (Action{}); a.Kind != End; w.clock.Advance(time.Second) {

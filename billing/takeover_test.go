@@ -158,7 +158,7 @@ func TestTheVoiceCallOfALostStay(t *testing.T) {
 			w.must(w.db.PutRate(t.Context(), store.Rate{TariffID: w.account.TariffID, Service: store.ServiceIncoming, Price: byMinute.Price}))
 			p := w.participant()
 			p.Leg.Since = began
-			s, err := w.service.AuthorizeStay(t.Context(), p, w.number, "board")
+			s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), "board")
 			w.must(err)
 			state := s.State(w.clock.Now())
 			first(w, s)

@@ -117,7 +117,7 @@ func TestAMissedStayChargesOnlyItsVoiceCall(t *testing.T) {
 	w.clock.Advance(5 * time.Minute)
 	p := w.participant()
 	p.JoinedAt, p.Leg.Since = w.clock.Now(), answered
-	s, err := w.service.AuthorizeStay(t.Context(), p, w.number, "board")
+	s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), "board")
 	w.must(err)
 	x := s.Missed(answered.Add(10*time.Second), store.CauseHangup)
 	w.stop()

@@ -21,7 +21,7 @@ func waiting(t *testing.T, rate store.Rate, balance money.Amount, free bool) (*w
 	w.must(err)
 	p := w.participant()
 	p.Waited = store.StillWaits
-	s, err := w.service.AuthorizeStay(t.Context(), p, w.number, w.room.Name)
+	s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), w.room.Name)
 	w.must(err)
 	return w, s
 }
@@ -183,7 +183,7 @@ func TestWaitingByAPaidCall(t *testing.T) {
 			w.must(w.db.PutRate(t.Context(), calls))
 			p := w.participant()
 			p.Waited, p.Leg.Since = store.StillWaits, p.JoinedAt
-			s, err := w.service.AuthorizeStay(t.Context(), p, w.number, w.room.Name)
+			s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), w.room.Name)
 			w.must(err)
 			kind, after := pass(t, w, s, c.waits+time.Hour*time.Duration(map[bool]int{true: 1}[c.talks == 0]))
 			if c.talks > 0 {

@@ -109,7 +109,7 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	}
 	c.Party.Asserted = isAsserted(action, fromTrusted, c.Party.User)
 	e.identifyRelayed(c, in)
-	c.Step("number", call.OK, string(c.Number.Application))
+	c.Step("number", call.OK, string(c.Target.Application))
 	return nil
 }
 
@@ -177,13 +177,13 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	switch {
 	case target.Kind == dialplan.OwnRoom:
 		c.Row.To = target.Name
-	case target.Kind == dialplan.Service && target.AccessNumber.CustomerID != "":
+	case target.Kind == dialplan.Service && target.Handler.CustomerID != "":
 		c.Row.From, c.Row.To = c.Party.User, target.Name
-	case target.Kind == dialplan.OwnNumber && r.User != nil && target.AccessNumber.CustomerID != r.Customer:
+	case target.Kind == dialplan.OwnNumber && r.User != nil && target.Handler.CustomerID != r.Customer:
 		c.Party.Outside = e.callerIDOf(ctx, r)
-		call.ShowAsGuest(c, target.AccessNumber.CustomerID)
+		call.ShowAsGuest(c, target.Handler.CustomerID)
 	}
-	c.Number = target.AccessNumber
+	c.Target = target.Handler
 	return nil, nil
 }
 
@@ -250,7 +250,7 @@ func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, 
 		payer := cmp.Or(target.User.AccountID, target.Group.AccountID)
 		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName())}
 	}
-	c.Number = store.AccessNumber{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
+	c.Target = dialplan.Handler{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
 	return e.Dialer.Gate.Check(ctx, account, target)
 }
 

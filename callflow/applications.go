@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/internal/contain"
@@ -64,7 +65,7 @@ func (a *applications) service(code string) (store.Application, bool) {
 	return app, found
 }
 
-func (a *applications) factoryOf(number store.AccessNumber) (call.Factory, error) {
+func (a *applications) factoryOf(number dialplan.Handler) (call.Factory, error) {
 	if f := a.factories[number.Application]; f != nil {
 		return f, nil
 	}
@@ -87,7 +88,7 @@ func (a *applications) restore(c *call.Call, cp *call.Checkpoint, in *outbound.I
 	if in != nil {
 		return a.greet(c, in)
 	}
-	factory, err := a.factoryOf(c.Number)
+	factory, err := a.factoryOf(c.Target)
 	if err != nil {
 		return err
 	}

@@ -212,10 +212,10 @@ func (e *Engine) dispatch(ctx context.Context, c *call.Call, in *signaling.Invit
 	if rejection := e.admit(ctx, c, in); rejection != nil {
 		return call.Acceptance{}, rejection
 	}
-	if c.Number.Application == store.ApplicationProgram {
+	if c.Target.Application == store.ApplicationProgram {
 		call.Disclose(c, in)
 	}
-	factory, err := e.apps.factoryOf(c.Number)
+	factory, err := e.apps.factoryOf(c.Target)
 	if err != nil {
 		return call.Acceptance{}, &call.Rejection{Status: 503, Cause: store.CauseError, Step: "application", Detail: err.Error()}
 	}

@@ -44,7 +44,7 @@ func (n *testNode) registerUserSettings(trail forwardcodes.Trail) error {
 type tracingMailbox struct{ call.NopPart }
 
 func (m tracingMailbox) Accept(_ context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
-	c.Step("mailbox", call.OK, "mailbox of "+c.Number.Feature.Argument+", "+c.Party.Diversions[0].Reason)
+	c.Step("mailbox", call.OK, "mailbox of "+c.Target.Feature.Argument+", "+c.Party.Diversions[0].Reason)
 	return call.Acceptance{App: m}, nil
 }
 

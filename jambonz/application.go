@@ -75,7 +75,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	}
 	ctx, cancel := a.node.StoreContext(ctx)
 	defer cancel()
-	app, err := a.config.Catalogue.Application(ctx, store.Scope{}, string(c.Number.ApplicationID))
+	app, err := a.config.Catalogue.Application(ctx, store.Scope{}, string(c.Target.ApplicationID))
 	if err != nil {
 		c.Log().Warn("loading the number's application failed", "error", err)
 		return call.Acceptance{}, &call.Rejection{

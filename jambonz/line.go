@@ -47,7 +47,7 @@ func (l line) Call() callinfo.Call { return *l.call.Live() }
 func (l line) Invite() callinfo.Invite { return *cmp.Or(l.call.Party.Invite, &callinfo.Invite{}) }
 
 // Language does not change during a controlled call.
-func (l line) Language() string { return l.call.Number.Language }
+func (l line) Language() string { return l.call.Target.Language }
 
 func (l line) Steerable() error {
 	return l.inTurn(func() error {

@@ -30,7 +30,7 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 	}
 	state.Payload, state.Capture, state.Watched = r.Payload, r.Capture, r.Watched
 	state.Payload.From, state.Payload.To = call.Readable(r.Payload.From), call.Readable(r.Payload.To) // they go into checkpoints
-	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Number.Language
+	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Target.Language
 	err := l.inTurn(func() error {
 		l.member.AwaitPeer()
 		in.Room.Forward.AudioCodec = c.Audio.Codec()

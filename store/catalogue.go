@@ -157,8 +157,6 @@ type AccessNumber struct {
 	Language   string     `json:"Language"` // BCP 47, selects the prompts: "en"
 	// Languages are offered to the caller, by the keys 1, 2 and so on; fewer than two: there is no choice.
 	Languages []string `json:"Languages,omitempty"`
-	// Chosen is the one that a caller has chosen; not kept.
-	Chosen string `json:"Chosen,omitempty"`
 	// EarlyMedia has callers hear the prompts, and key in the code, before the call is
 	// answered, which it is when they go into the room.
 	EarlyMedia    bool          `json:"EarlyMedia,omitzero"`
@@ -166,8 +164,6 @@ type AccessNumber struct {
 	ApplicationID ApplicationID `json:"ApplicationID,omitzero"` // of ApplicationProgram
 	// ShowsWithheld lets the customer read its callers' withheld numbers in the records, as the payer of a toll-free number may.
 	ShowsWithheld bool `json:"ShowsWithheld,omitzero"`
-	// Feature is set by the dial plan for a feature code, and is not stored. Forwarding.AccountID is then the dialling account.
-	Feature FeatureCall `json:"Feature,omitzero"`
 }
 
 // RuleAction is how a call-handling rule authorizes the calls it matches.

@@ -78,7 +78,7 @@ func (c *caller) join(r *run, answered time.Time) {
 	for lived && errors.Is(err, store.ErrClosed) {
 		lived = r.do(func() {
 			p := c.participant(r, answered)
-			if stay, err = r.service.AuthorizeStay(context.Background(), p, c.account.number, c.account.room.Name); errors.Is(err, store.ErrClosed) {
+			if stay, err = r.service.AuthorizeStay(context.Background(), p, billing.Dialled{Number: c.account.number.Number}, c.account.room.Name); errors.Is(err, store.ErrClosed) {
 				c.account.end(p.ConferenceID)
 			}
 		})

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
@@ -103,7 +104,8 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 	} else if err != nil {
 		return c.StoreFailed("room", err)
 	}
-	c.Number, c.Row.To = directory.NumberOf(room)
+	target := dialplan.RoomTarget(room)
+	c.Target, c.Row.To = target.Handler, target.Name
 	name := in.From().Display
 	token := header(in, linkHeader)
 	switch {

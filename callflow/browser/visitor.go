@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -31,7 +32,7 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 		store.Confirm(ctx, func(ctx context.Context) (refused bool) {
 			if record, err = s.recordOf(ctx, link); err == nil {
 				link.To = cmp.Or(record.To, link.To)
-				c.Number, err = s.targetOf(ctx, link)
+				c.Target, err = s.targetOf(ctx, link)
 			}
 			return errors.Is(err, joinlink.ErrInvalid)
 		})
@@ -76,7 +77,7 @@ func limitsOf(l store.CallLink, from netip.Addr) []concurrency.Limit {
 }
 
 // targetOf returns joinlink.ErrInvalid if the link is revoked, or its target is no longer the customer's.
-func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n store.AccessNumber, err error) {
+func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n dialplan.Handler, err error) {
 	version, err := calllink.Version(ctx, s.config.Directory, link.Customer)
 	if err != nil {
 		return n, err
@@ -97,17 +98,17 @@ func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n store.Acc
 	}
 	gone := errors.Is(err, store.ErrNotFound) || errors.Is(err, billing.ErrUnknownNumber)
 	if gone || err == nil && (id != link.Target || owner != link.Customer) {
-		return store.AccessNumber{}, joinlink.ErrInvalid
+		return dialplan.Handler{}, joinlink.ErrInvalid
 	}
 	return n, err
 }
 
-func (s *Service) numberOf(ctx context.Context, link calllink.Link) (_ store.AccessNumber, id string, _ error) {
+func (s *Service) numberOf(ctx context.Context, link calllink.Link) (_ dialplan.Handler, id string, _ error) {
 	n, err := s.node.Billing.AuthorizeNumber(ctx, s.node.Country.Read(link.To))
-	return n, string(n.ID), err
+	return dialplan.HandlerOf(n), string(n.ID), err
 }
 
-func (s *Service) userOf(ctx context.Context, link calllink.Link) (n store.AccessNumber, id string, _ error) {
+func (s *Service) userOf(ctx context.Context, link calllink.Link) (n dialplan.Handler, id string, _ error) {
 	names := s.config.Directory
 	user, err := names.SIPUser(ctx, names.Realm, link.To)
 	if err != nil {
@@ -118,15 +119,15 @@ func (s *Service) userOf(ctx context.Context, link calllink.Link) (n store.Acces
 }
 
 // groupOf forwards to the group's id, for its name may have spaces.
-func (s *Service) groupOf(ctx context.Context, link calllink.Link) (_ store.AccessNumber, id string, _ error) {
+func (s *Service) groupOf(ctx context.Context, link calllink.Link) (_ dialplan.Handler, id string, _ error) {
 	names := s.config.Directory
 	g, err := names.Group(ctx, link.Customer, link.Target)
 	return forwarded(link.To, g.CustomerID, g.AccountID, names.AddressOf(link.Target)), string(g.ID), err
 }
 
-// forwarded returns a number that is forwarded to a contact, at the cost of an account.
-func forwarded(name string, customer store.CustomerID, account store.AccountID, contact string) store.AccessNumber {
-	return store.AccessNumber{
+// forwarded returns the handler that forwards a call to a contact, at the cost of an account.
+func forwarded(name string, customer store.CustomerID, account store.AccountID, contact string) dialplan.Handler {
+	return dialplan.Handler{
 		Number: name, Application: store.ApplicationForward, CustomerID: customer,
 		Forwarding: store.Forwarding{AccountID: account, Contact: contact},
 	}

@@ -24,7 +24,7 @@ func (c *Call) Peer() leg.Peer {
 	p := session.Peer{Host: source.Addr()}
 	if c.Party.Trusted {
 		p.Patience = leg.UnheardTime
-		if c.Number.EarlyMedia {
+		if c.Target.EarlyMedia {
 			p.Patience += earlyMediaTime
 		}
 	}
@@ -54,7 +54,7 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 		c.Reject(in, rejection)
 		return false
 	}
-	if a.EarlyMedia || c.Number.EarlyMedia && in.Offer() != nil {
+	if a.EarlyMedia || c.Target.EarlyMedia && in.Offer() != nil {
 		if err := c.Leg.Progress(in, description); err != nil {
 			c.cancelled(err)
 			return false

@@ -66,12 +66,12 @@ func (a *Audio) Prompts(ids ...prompt.ID) (sounds []mixer.Sound) {
 // Library returns the prompts of the access number and of the paying customer or, until that is known, the number's owner.
 func (a *Audio) Library() *prompt.Library {
 	c := a.call
-	return c.Node.Prompts.For(c.Number.Number, string(cmp.Or(c.Payer.Customer, c.Number.CustomerID)))
+	return c.Node.Prompts.For(c.Target.Number, string(cmp.Or(c.Payer.Customer, c.Target.CustomerID)))
 }
 
 // Language returns the language that the caller has chosen, or else the payer's, or else the access number's.
 func (a *Audio) Language() string {
-	return cmp.Or(a.call.Number.Chosen, a.call.Payer.Language, a.call.Number.Language)
+	return cmp.Or(a.call.Target.Chosen, a.call.Payer.Language, a.call.Target.Language)
 }
 
 // Fetch loads a customer's own prompts. If that fails, the caller hears the system's.

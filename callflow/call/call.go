@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
@@ -26,7 +27,7 @@ var ErrEnded = errors.New("the call has ended")
 type Call struct {
 	Base
 	Party     Party
-	Number    store.AccessNumber // that was called; the zero value for an outbound call
+	Target    dialplan.Handler // the zero value for an outbound call
 	Payer     Payer
 	Audio     Audio
 	Charge    Charge

@@ -32,7 +32,7 @@ func TestHowFarAnSDPIsBelieved(t *testing.T) {
 		want           time.Duration
 	}{{false, false, 0}, {false, true, 0}, {true, false, leg.UnheardTime}, {true, true, leg.UnheardTime + earlyMediaTime}} {
 		c := newTestCall(store.Call{Source: "127.0.0.1:5062"})
-		c.Party.Trusted, c.Number.EarlyMedia = test.trusted, test.early
+		c.Party.Trusted, c.Target.EarlyMedia = test.trusted, test.early
 		p := c.Peer()
 		if p.Patience != test.want || p.Host != netip.MustParseAddr("127.0.0.1") {
 			t.Errorf("%+v: %+v", test, p)

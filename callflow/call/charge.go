@@ -58,7 +58,7 @@ func (ch *Charge) AuthorizeInbound(ctx context.Context, answerWithin time.Durati
 		}
 	}
 	p := ch.Participant(store.NewParticipantID())
-	p.Called, p.JoinedAt = c.Number.Number, c.Now().Add(answerWithin)
+	p.Called, p.JoinedAt = c.Target.Number, c.Now().Add(answerWithin)
 	if c.Answered() {
 		p.JoinedAt = c.answeredAt
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -27,7 +28,7 @@ type Snapshot struct {
 	leg.State
 	Call     store.Call         `json:"Call"`
 	Steps    int64              `json:"Steps"` // of its trace
-	Number   store.AccessNumber `json:"Number"`
+	Target   dialplan.Handler   `json:"Number"`
 	Hops     int                `json:"Hops"`
 	Stay     *billing.StayState `json:"Stay,omitempty"`
 	Leaving  store.ReleaseCause `json:"Leaving,omitempty"` // set while the call is being released
@@ -148,7 +149,7 @@ func compress(text []byte) ([]byte, error) {
 func (c *Call) snapshot(st leg.State) Snapshot {
 	n, now := c.Node, c.Now()
 	s := Snapshot{
-		State: st, Call: c.Row, Steps: c.trace.seq, Number: c.Number,
+		State: st, Call: c.Row, Steps: c.trace.seq, Target: c.Target,
 		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User, Login: c.Party.Login,
 		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside,
 		Run: n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
@@ -203,7 +204,7 @@ func (r Replication) lastAlive(s *Snapshot, now time.Time) time.Time {
 // Restore recreates a call of another node. Restore its parts and its application, and then call Failover.Resume.
 func (n *Node) Restore(cp *Checkpoint) *Call {
 	c := n.Continue(cp.Call, cp.Steps)
-	c.Number, c.Party = cp.Number, Party{
+	c.Target, c.Party = cp.Target, Party{
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
 		Login: cp.Login,
 	}

@@ -51,8 +51,8 @@ func (c *Call) view() *callinfo.Call {
 	v := &callinfo.Call{
 		ID: row.ID, Known: row.ID, Direction: row.Direction, From: row.From, To: row.To, Name: c.Party.Name, SIPCallID: row.SIPCallID,
 		Verstat:  c.Party.Verstat,
-		Customer: cmp.Or(row.CustomerID, c.Payer.Customer, c.Number.CustomerID),
-		Account:  cmp.Or(c.Payer.Account, c.Number.Forwarding.AccountID),
+		Customer: cmp.Or(row.CustomerID, c.Payer.Customer, c.Target.CustomerID),
+		Account:  cmp.Or(c.Payer.Account, c.Target.Forwarding.AccountID),
 		Status:   callinfo.Ringing, SIPStatus: row.SIPStatus, StartedAt: row.StartedAt, AnsweredAt: row.AnsweredAt.UTC(), Node: row.Node,
 	}
 	if stay := c.Charge.Stay; stay != nil && stay.Participant.AccountID != v.Account && !fault.Planted(fault.PayerNotOwner) {

@@ -105,8 +105,8 @@ func (c *Call) Identity() store.CallerIdentity {
 			id.Number, id.Asserted = "+"+p.Outside, true
 		}
 	}
-	if c.Number.ID != "" {
-		id.Outside = cmp.Or(id.Outside, c.Number.Number)
+	if c.Target.ID != "" {
+		id.Outside = cmp.Or(id.Outside, c.Target.Number)
 	}
 	return id
 }
@@ -117,10 +117,10 @@ func (c *Call) Forwarded() store.CallerIdentity {
 	if s := c.Party.IMS; s != nil && s.Customer == c.Payer.Customer { // another customer must not call in the served user's name
 		id.IMS = s
 	}
-	if c.Number.ID == "" { // a SIP user has dialled the target itself
+	if c.Target.ID == "" { // a SIP user has dialled the target itself
 		return id
 	}
-	return identity.Diverted(id, c.Node.Country.Read("+"+c.Number.Number).String(), identity.Unconditional)
+	return identity.Diverted(id, c.Node.Country.Read("+"+c.Target.Number).String(), identity.Unconditional)
 }
 
 // CallerID returns the caller ID that a customer's SIP phones get for this call, whose party is known as name. An inbound
@@ -133,7 +133,7 @@ func (c *Call) CallerID(name string, customer store.CustomerID) string {
 	if claimed, err := lookUpClaimed(c, name); err == nil && (!claimed.ours || claimed.owner == customer) {
 		return name
 	}
-	return cmp.Or(c.Party.User, c.Number.Number)
+	return cmp.Or(c.Party.User, c.Target.Number)
 }
 
 // claimedNumber is a caller's number that has been looked up. A caller who joins or moves has no audio while it waits for the database.

@@ -22,5 +22,5 @@ func ShowAsGuest(c *Call, of store.CustomerID) {
 func concealed(c *Call) bool {
 	own := !c.Outgoing() && c.Party.Customer != "" && !c.Row.Guest
 	// A customer must not unmask its callers by passing them on to a number that shows them.
-	return c.Row.Withheld && !own && (!c.Number.ShowsWithheld || c.Peer().Internal)
+	return c.Row.Withheld && !own && (!c.Target.ShowsWithheld || c.Peer().Internal)
 }

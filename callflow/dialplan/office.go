@@ -35,7 +35,7 @@ func (p plan) member(name string) (t Target, found bool) {
 	}
 	g, found := p.Office.Group(name)
 	if t = (Target{Kind: Group, Name: g.Name, Group: g}); g.Kind == store.GroupQueue {
-		t.AccessNumber = store.AccessNumber{
+		t.Handler = Handler{
 			Number: "queue", Application: store.ApplicationQueue, CustomerID: g.CustomerID, Feature: store.FeatureCall{Argument: string(g.ID)},
 			Forwarding: store.Forwarding{AccountID: g.AccountID},
 		}
@@ -64,10 +64,10 @@ func (p plan) feature(name string, call store.FeatureCall) (Target, error) {
 	if c.Application == "" {
 		return p.shortcut(name, call)
 	}
-	number := store.AccessNumber{
+	number := Handler{
 		Number: name, Application: c.Application, CustomerID: p.Customer, Feature: call, Forwarding: store.Forwarding{AccountID: p.Account},
 	}
-	return Target{Kind: Service, Name: name, AccessNumber: number}, nil
+	return Target{Kind: Service, Name: name, Handler: number}, nil
 }
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }

@@ -92,7 +92,7 @@ func TestResolveInAnOffice(t *testing.T) {
 		}
 		target, err := Resolve(r, catalogue{})
 		got := string(target.Kind) + " " + target.Name
-		if f := target.AccessNumber.Feature; target.IsFeature() {
+		if f := target.Handler.Feature; target.IsFeature() {
 			got = string(f.Feature) + " " + f.Argument
 		}
 		if got = strings.TrimSpace(got); got != c.want || !errors.Is(err, c.err) {

@@ -112,14 +112,14 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	}
 	if p.Origin == FromPhone || p.Origin == FromNetwork {
 		if app, found := p.facts.Service(name); found {
-			return Target{Kind: Service, Name: name, AccessNumber: store.AccessNumber{Number: name, Application: app}}, nil
+			return Target{Kind: Service, Name: name, Handler: Handler{Number: name, Application: app}}, nil
 		}
 	}
 	if p.Origin == FromNetwork {
 		return Target{}, unknown(name)
 	}
 	if room, found := p.facts.Room(name); found && room.AccountID == p.Account {
-		return roomTarget(room), nil
+		return RoomTarget(room), nil
 	}
 	if t, err := p.user(name); err == nil {
 		return t, nil
@@ -127,8 +127,8 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	call, custom, isCode := p.code(name)
 	if p.Origin == FromPhone && !(isCode && custom) {
 		if app, found := p.facts.PhonesApplication(p.Account); found {
-			anything := store.AccessNumber{Number: name, Application: store.ApplicationProgram, ApplicationID: app, CustomerID: p.Customer}
-			return Target{Kind: Service, Name: name, AccessNumber: anything}, nil
+			anything := Handler{Number: name, Application: store.ApplicationProgram, ApplicationID: app, CustomerID: p.Customer}
+			return Target{Kind: Service, Name: name, Handler: anything}, nil
 		}
 	}
 	switch {
@@ -154,18 +154,19 @@ func (p plan) admitted(id store.RoomID, number string) (Target, error) {
 		return Target{}, unknown(string(id))
 	}
 	if number == "" {
-		return roomTarget(room), nil
+		return RoomTarget(room), nil
 	}
 	t, err := p.ownNumber(p.facts.Country().Read(number))
-	t.AccessNumber.RoomID, t.Room = room.ID, room
+	t.Handler.RoomID, t.Room = room.ID, room
 	return t, err
 }
 
-func roomTarget(room store.Room) Target {
-	straight := store.AccessNumber{
+// RoomTarget returns the target of a caller who has addressed a room itself.
+func RoomTarget(room store.Room) Target {
+	straight := Handler{
 		Application: store.ApplicationConference, CodeSpace: room.CodeSpace, RoomID: room.ID, Language: room.Language,
 	}
-	return Target{Kind: OwnRoom, Name: "room " + room.Name, AccessNumber: straight, Room: room}
+	return Target{Kind: OwnRoom, Name: "room " + room.Name, Handler: straight, Room: room}
 }
 
 // uri resolves a URI that names its host on purpose.
@@ -237,7 +238,7 @@ func (p plan) ownNumber(n telephone.Number) (Target, error) {
 	if foreign && p.User != nil && !p.User.CallsOut {
 		return Target{}, ErrNotGranted
 	}
-	return Target{Kind: OwnNumber, Name: own.Number, AccessNumber: own, Foreign: foreign}, nil
+	return Target{Kind: OwnNumber, Name: own.Number, Handler: HandlerOf(own), Foreign: foreign}, nil
 }
 
 // outside resolves a number that is not ours as it was read.

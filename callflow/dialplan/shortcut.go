@@ -50,4 +50,4 @@ func (t Target) Dialable(dialled string) string {
 }
 
 // IsFeature reports whether the target is the application behind a feature code.
-func (t Target) IsFeature() bool { return t.AccessNumber.Feature.Feature != "" }
+func (t Target) IsFeature() bool { return t.Handler.Feature.Feature != "" }

@@ -27,11 +27,11 @@ type Target struct {
 	// Name is the callee in records and traces: the digits of a number, a user name, a SIP URI, or "room NAME".
 	Name string
 
-	// AccessNumber leads to the application of a Service, an OwnNumber, an OwnRoom or a queue. It is a stored one only for an OwnNumber.
-	AccessNumber store.AccessNumber
-	Room         store.Room
-	User         store.SIPUser
-	Group        store.Group
+	// Handler answers a call to a Service, an OwnNumber, an OwnRoom or a queue.
+	Handler Handler
+	Room    store.Room
+	User    store.SIPUser
+	Group   store.Group
 	// URI is that of a SIPHost. For a referral it is also set if the URI names a number.
 	URI    string
 	Routes []routing.Way // of a Carrier
@@ -81,10 +81,10 @@ func (t Target) String() string {
 func (t Target) describe() string {
 	switch t.Kind {
 	case Service:
-		if c, known := t.AccessNumber.Feature.Feature.Describe(); known {
+		if c, known := t.Handler.Feature.Feature.Describe(); known {
 			return fmt.Sprintf("%s is the feature %s (%s)", t.Name, c.Feature, c.Label)
 		}
-		return fmt.Sprintf("%s goes to the application %q", t.Name, t.AccessNumber.Application)
+		return fmt.Sprintf("%s goes to the application %q", t.Name, t.Handler.Application)
 	case SIPUser:
 		return "the phones of the SIP user " + t.Name + " ring"
 	case Group:
@@ -93,7 +93,7 @@ func (t Target) describe() string {
 		if t.Foreign {
 			return t.Name + " is a number of another customer, and no carrier is used"
 		}
-		return fmt.Sprintf("%s is one of our own numbers (%s), and no carrier is used", t.Name, t.AccessNumber.Application)
+		return fmt.Sprintf("%s is one of our own numbers (%s), and no carrier is used", t.Name, t.Handler.Application)
 	case OwnRoom:
 		return "the call goes straight into the " + t.Name
 	case SIPHost:

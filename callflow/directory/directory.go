@@ -59,10 +59,3 @@ func (d Directory) RoomAt(ctx context.Context, id, user string) (store.Room, boo
 	u, err := d.SIPUser(ctx, d.Realm, user)
 	return room, err == nil && u.AccountID == room.AccountID
 }
-
-// NumberOf returns an access number that leads straight to a room, for a caller who has addressed the room itself, and
-// the called party that the call's records show.
-func NumberOf(room store.Room) (number store.AccessNumber, called string) {
-	number = store.AccessNumber{Application: store.ApplicationConference, CodeSpace: room.CodeSpace, RoomID: room.ID, Language: room.Language}
-	return number, "room " + room.Name
-}

@@ -104,7 +104,7 @@ func (e *end) Handle(event call.Event) bool {
 	}
 	e.call.Node.Tasks.Go("hairpin", func() {
 		other.call.Do(func() {
-			if cmp.Or(other.call.Payer.Customer, other.call.Number.CustomerID) == customer { // no other customer learns of its users
+			if cmp.Or(other.call.Payer.Customer, other.call.Target.CustomerID) == customer { // no other customer learns of its users
 				member.Of(other.call).Identity.Represent(party)
 			}
 		})

@@ -46,7 +46,7 @@ func New(realm string, calls custody.Calls) *Service {
 // Dial connects an outbound call to one of our own numbers or rooms, and returns as leg.Leg.Dial does.
 func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, caller store.CallerIdentity, hops int) error {
 	r := signaling.DialRequest{
-		Target: "sip:" + url.PathEscape(cmp.Or(to.AccessNumber.Number, "room")) + "@internal.invalid",
+		Target: "sip:" + url.PathEscape(cmp.Or(to.Handler.Number, "room")) + "@internal.invalid",
 		Flow:   &signaling.Flow{Network: signaling.Internal, Remote: c.Leg.Media().Addr()},
 		From:   signaling.Party{User: caller.Number}, CallID: rand.Text(),
 	}
@@ -78,9 +78,9 @@ func (s *Service) Admit(c *call.Call, invite *signaling.Invite) *call.Rejection 
 	e.peer = in.from
 	e.hasDialog.Set()
 	s.identify(c, in)
-	c.Number, c.Row.To = in.to.AccessNumber, in.to.Name
-	c.Number.EarlyMedia = false // a room that has called passes no DTMF on before the answer
-	c.Step("number", call.OK, string(c.Number.Application))
+	c.Target, c.Row.To = in.to.Handler, in.to.Name
+	c.Target.EarlyMedia = false // a room that has called passes no DTMF on before the answer
+	c.Step("number", call.OK, string(c.Target.Application))
 	return nil
 }
 
@@ -100,7 +100,7 @@ func (s *Service) identify(c *call.Call, in *invitation) {
 	c.Row.From, c.Row.Withheld = cmp.Or(from, call.Anonymous), id.Withheld || from == ""
 	c.Party = call.Party{
 		Name: id.Name, Asserted: id.Asserted, User: id.User, Customer: id.Customer, Outside: id.Outside, Verstat: id.Verstat,
-		Diversions: id.Diversions, Headers: id.Headers, Hops: in.hops / 2, Local: in.customer == in.to.AccessNumber.CustomerID,
+		Diversions: id.Diversions, Headers: id.Headers, Hops: in.hops / 2, Local: in.customer == in.to.Handler.CustomerID,
 	}
 	switch number := c.Node.Country.Read(from); {
 	case id.User != "":

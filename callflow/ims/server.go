@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -123,9 +124,10 @@ func (s Server) serve(ctx context.Context, c *call.Call, session *store.IMSSessi
 		return nil
 	}
 	c.Step(step, call.OK, "terminating for "+cmp.Or(user.Username, session.Number))
-	if c.Number = found.number; user.Username != "" {
+	c.Target = dialplan.HandlerOf(found.number)
+	if user.Username != "" {
 		// Without the number's id, the call that continues to the user does not count as diverted.
-		c.Number = store.AccessNumber{
+		c.Target = dialplan.Handler{
 			Number: cmp.Or(session.Number, user.Username), Application: store.ApplicationForward, Language: found.number.Language,
 			Forwarding: store.Forwarding{
 				AccountID: cmp.Or(found.number.Forwarding.AccountID, user.AccountID), Contact: s.Directory.AddressOf(user.Username),

@@ -107,7 +107,7 @@ func (m *Member) giveUp() {
 	if m.peer = (peerWait{}); m.Latest().Connected {
 		return
 	}
-	switch dialled := m.call.Number.ID == "" && !m.call.Outgoing(); {
+	switch dialled := m.call.Target.ID == "" && !m.call.Outgoing(); {
 	case failure.Cause == store.CauseHangup: // the callee has answered, and has hung up before it had joined
 		m.call.Answer()
 	case failure.Cause == store.CauseOutage && dialled: // it is about the caller's own account

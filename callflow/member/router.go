@@ -188,7 +188,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 func (r *router) admission(where sites.Assignment) conference.Admission {
 	m, c := r.member, r.member.call
 	a := conference.Admission{
-		Room: *m.room, Caller: m.name(), Language: c.Number.Language, Chosen: c.Number.Chosen,
+		Room: *m.room, Caller: m.name(), Language: c.Target.Language, Chosen: c.Target.Chosen,
 		Kind: where.Kind, Epoch: where.Epoch, Run: where.Run, Alone: where.Alone,
 	}
 	if m.Policy().TwoParty {
@@ -328,7 +328,7 @@ func (r *router) authorize(
 			return err
 		}
 	default:
-		stay, err := c.Node.Billing.AuthorizeStay(ctx, p, c.Number, m.room.Name)
+		stay, err := c.Node.Billing.AuthorizeStay(ctx, p, billing.Dialled{Number: c.Target.Number, CustomerID: c.Target.CustomerID}, m.room.Name)
 		if err != nil {
 			return err
 		}

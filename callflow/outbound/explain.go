@@ -45,7 +45,7 @@ func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, erro
 	if q.Forwarding && q.User != "" && target.User.Username == q.User {
 		return target, errToItself
 	}
-	if feature := target.AccessNumber.Feature; feature.Feature == store.FeatureLeaveMessage {
+	if feature := target.Handler.Feature; feature.Feature == store.FeatureLeaveMessage {
 		if _, found := d.config.Directory.Colleague(ctx, r.Customer, feature.Argument); !found {
 			return target, fmt.Errorf("%w mailbox %.64q: write the name or extension of a SIP user", store.ErrInvalid, feature.Argument)
 		}

@@ -134,11 +134,11 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	in.shown.IMS = session
 	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom
 	if inside {
-		if owner := target.AccessNumber.CustomerID; in.Caller.User != "" && owner != account.CustomerID { // the phone may claim any name
+		if owner := target.Handler.CustomerID; in.Caller.User != "" && owner != account.CustomerID { // the phone may claim any name
 			user, _ := d.config.Directory.User(ctx, in.Caller.User)
 			in.Caller.Name = user.Name
 		}
-		in.Caller = identity.Inside(in.Caller, cmp.Or(target.AccessNumber.CustomerID, target.Room.CustomerID), payer)
+		in.Caller = identity.Inside(in.Caller, cmp.Or(target.Handler.CustomerID, target.Room.CustomerID), payer)
 	}
 	in.customize(inside)
 	return err

@@ -51,7 +51,7 @@ func (in Invitation) hasPassed(t dialplan.Target) bool {
 		return slices.Contains(in.passed.users, t.Name)
 	}
 	// A number without a fixed target, such as a menu, may send the call elsewhere the second time.
-	return t.AccessNumber.Forwarding.Contact != "" && slices.ContainsFunc(in.Caller.Diversions, func(d store.Diversion) bool {
+	return t.Handler.Forwarding.Contact != "" && slices.ContainsFunc(in.Caller.Diversions, func(d store.Diversion) bool {
 		return d.Reason == identity.Unconditional && strings.TrimPrefix(d.Number, "+") == t.Name
 	})
 }

@@ -74,7 +74,7 @@ func (d *Dialer) transferee(
 		}
 	}
 	// Outside the customer, a number that is not the payer's is presented only for a diverted call. Any name stands for the payer there.
-	if id.Asserted && to.IsNumber() && cmp.Or(to.AccessNumber.CustomerID, to.Room.CustomerID) != payer {
+	if id.Asserted && to.IsNumber() && cmp.Or(to.Handler.CustomerID, to.Room.CustomerID) != payer {
 		id = identity.Diverted(id, "transferor", identity.Deflection)
 	}
 	return id

@@ -132,7 +132,7 @@ func (s *Service) giveUp(ctx context.Context, c *call.Call, r Replacement) Repla
 		return Replaced{Refusal: refusalOf(err), Next: m.Room(), Conference: m.Conference()}
 	}
 	a := r.Attempt
-	if a.To = c.Number.Number; m.Policy().Refer == conference.ReferManages {
+	if a.To = c.Target.Number; m.Policy().Refer == conference.ReferManages {
 		a.Into = m.Room().ID // empty before the access code
 	}
 	if !a.Dials() {

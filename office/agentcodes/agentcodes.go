@@ -22,7 +22,7 @@ type Application struct {
 
 // Accept refuses a user who is not an agent of any queue that the code selects.
 func (a Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
-	c.Row.CustomerID = c.Number.CustomerID
+	c.Row.CustomerID = c.Target.CustomerID
 	s := &session{app: a, call: c}
 	switch err := s.selectQueues(ctx); {
 	case errors.Is(err, store.ErrNotFound):
@@ -55,10 +55,10 @@ func (s *session) selectQueues(ctx context.Context) (err error) {
 	ctx, cancel := c.Node.StoreContext(ctx)
 	defer cancel()
 	var customer store.CustomerID
-	if s.agent, customer = names.User(ctx, c.Party.User); customer != c.Number.CustomerID {
+	if s.agent, customer = names.User(ctx, c.Party.User); customer != c.Target.CustomerID {
 		return fmt.Errorf("read SIP user %q: %w", c.Party.User, store.ErrNotFound)
 	}
-	if key := strings.TrimSuffix(c.Number.Feature.Argument, "#"); key != "" {
+	if key := strings.TrimSuffix(c.Target.Feature.Argument, "#"); key != "" {
 		s.queues = make([]store.Group, 1)
 		s.queues[0], err = names.Group(ctx, customer, key)
 	} else {
@@ -76,7 +76,7 @@ func (s *session) selectQueues(ctx context.Context) (err error) {
 func (s *session) Start() {
 	c := s.call
 	in, change, tone := true, "logged in to ", prompt.ToneJoin
-	if c.Number.Feature.Feature == store.FeatureAgentLogout {
+	if c.Target.Feature.Feature == store.FeatureAgentLogout {
 		in, change, tone = false, "logged out of ", prompt.ToneLeave
 	}
 	for _, queue := range s.queues {

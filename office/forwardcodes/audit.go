@@ -19,7 +19,7 @@ type Trail interface {
 
 // fields returns the user's settings under their names in the API.
 func (s *session) fields() map[string]string {
-	settings, customer := s.app.settings, s.call.Number.CustomerID
+	settings, customer := s.app.settings, s.call.Target.CustomerID
 	to := func(when dialplan.ForwardCondition) string { return settings.Destination(customer, s.user, when) }
 	return map[string]string{
 		"always": to(dialplan.ForwardAlways), "busy": to(dialplan.ForwardBusy), "noAnswer": to(dialplan.ForwardNoAnswer),
@@ -31,8 +31,8 @@ func (s *session) fields() map[string]string {
 func (s *session) audit() {
 	c, after := s.call, s.fields()
 	e := store.TrailEntry{
-		ID: store.NewTrailID(), At: c.Now().UTC(), CustomerID: c.Number.CustomerID, Node: c.Node.Place, Operation: "edit-forwarding",
-		By:     store.Author{Name: s.user.Username, CustomerID: c.Number.CustomerID},
+		ID: store.NewTrailID(), At: c.Now().UTC(), CustomerID: c.Target.CustomerID, Node: c.Node.Place, Operation: "edit-forwarding",
+		By:     store.Author{Name: s.user.Username, CustomerID: c.Target.CustomerID},
 		Object: store.Object{Kind: "sip-user", ID: s.user.Address(), Name: s.user.Username},
 	}
 	if source, err := netip.ParseAddrPort(c.Row.Source); err == nil {

@@ -41,7 +41,7 @@ func New(settings *forwarding.Settings, dialer *outbound.Dialer, directory direc
 
 // Accept takes every call, because the dial plan sends only those of SIP users here.
 func (a *Application) Accept(_ context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
-	c.Row.CustomerID = c.Number.CustomerID
+	c.Row.CustomerID = c.Target.CustomerID
 	return call.Acceptance{App: a.newSession(c)}, nil
 }
 
@@ -71,13 +71,13 @@ func (s *session) Start() {
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
 	var customer store.CustomerID
-	if s.user, customer = s.app.directory.User(ctx, c.Party.User); customer != c.Number.CustomerID {
+	if s.user, customer = s.app.directory.User(ctx, c.Party.User); customer != c.Target.CustomerID {
 		c.Step("forwarding", call.Failed, "the SIP user cannot be read, or has been removed")
 		c.Release(store.CauseError, prompt.ServiceError)
 		return
 	}
 	s.before = s.fields()
-	dialled := c.Number.Feature
+	dialled := c.Target.Feature
 	rule, to := switches[dialled.Feature], strings.TrimSuffix(dialled.Argument, "#")
 	switch {
 	case dialled.Feature == store.FeatureDoNotDisturb:
@@ -123,12 +123,12 @@ func (s *session) forward(dialled string) error {
 		c.Step("forwarding", call.Refused, call.Readable(dialled)+": "+err.Error())
 		return err
 	}
-	to, when := target.Dialable(dialled), switches[c.Number.Feature.Feature].when
+	to, when := target.Dialable(dialled), switches[c.Target.Feature.Feature].when
 	confirmation := []prompt.ID{prompt.ForwardingOn}
 	if digits := strings.TrimPrefix(dialled, "+"); strings.Trim(digits, "0123456789*#") == "" {
 		confirmation = append(append(confirmation, prompt.ForwardingTo), c.Audio.Library().Keys(digits)...)
 	}
-	s.finish(s.app.settings.Forward(c.Number.CustomerID, s.user, when, to), string(when)+" to "+to, confirmation...)
+	s.finish(s.app.settings.Forward(c.Target.CustomerID, s.user, when, to), string(when)+" to "+to, confirmation...)
 	return nil
 }
 

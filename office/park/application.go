@@ -35,7 +35,7 @@ func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory) *A
 
 // Accept parks a call that was transferred or forwarded to a slot. A phone that dials the slot retrieves the call.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
-	c.Row.CustomerID = c.Number.CustomerID
+	c.Row.CustomerID = c.Target.CustomerID
 	setPayer(c)
 	if c.Peer().Internal {
 		return a.park(ctx, c)
@@ -56,11 +56,11 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 }
 
 func setPayer(c *call.Call) {
-	c.Payer = call.Payer{Customer: c.Number.CustomerID, Account: c.Number.Forwarding.AccountID}
+	c.Payer = call.Payer{Customer: c.Target.CustomerID, Account: c.Target.Forwarding.AccountID}
 }
 
 func slotOf(c *call.Call) activity.Party {
-	return activity.Party{Customer: c.Number.CustomerID, Name: activity.Slot(c.Number.Feature.Argument)}
+	return activity.Party{Customer: c.Target.CustomerID, Name: activity.Slot(c.Target.Feature.Argument)}
 }
 
 func reject(status int, detail string) *call.Rejection {
@@ -81,7 +81,7 @@ func (a *Application) park(ctx context.Context, c *call.Call) (call.Acceptance, 
 		return call.Acceptance{}, reject(486, "the slot is occupied")
 	}
 	hairpin.Declare(c, roster.UseWaiting)
-	c.Step("park", call.OK, strings.TrimSpace("slot "+c.Number.Feature.Argument+" "+p.state.Parker))
+	c.Step("park", call.OK, strings.TrimSpace("slot "+c.Target.Feature.Argument+" "+p.state.Parker))
 	return call.Acceptance{App: call.Music{Call: c}}, nil
 }
 
@@ -116,7 +116,7 @@ func (a *Application) parkerOf(c *call.Call) string {
 func (a *Application) settings(c *call.Call) store.Office {
 	ctx, cancel := a.node.StoreContext(context.Background())
 	defer cancel()
-	o := a.directory.Settings(ctx, c.Number.CustomerID)
+	o := a.directory.Settings(ctx, c.Target.CustomerID)
 	o.ParkTime, o.RingTime = cmp.Or(o.ParkTime, store.DefaultParkTime), cmp.Or(o.RingTime, store.DefaultRingTime)
 	return o
 }

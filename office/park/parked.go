@@ -70,7 +70,7 @@ func (p *parked) publish() {
 }
 
 func (p *parked) Describe(v *callinfo.Call) {
-	v.Slot, _ = strconv.Atoi(p.call.Number.Feature.Argument) // the dial plan allows one digit
+	v.Slot, _ = strconv.Atoi(p.call.Target.Feature.Argument) // the dial plan allows one digit
 	v.Remote, v.RemoteName = p.state.Number, p.state.Name
 	if other := hairpin.Other(p.call); other != nil && other.Live() != nil {
 		v.Bridge = callinfo.BridgeOf(*other.Live())

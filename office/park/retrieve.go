@@ -35,7 +35,7 @@ func (a *Application) retrieve(ctx context.Context, c *call.Call) (call.Acceptan
 		r := &retriever{app: a, call: c}
 		return call.Acceptance{App: r, Confirm: r.claim}, nil
 	}
-	own := a.node.Activity.Of(activity.Party{Customer: c.Number.CustomerID, Name: c.Party.User})
+	own := a.node.Activity.Of(activity.Party{Customer: c.Target.CustomerID, Name: c.Party.User})
 	if slices.ContainsFunc(own, func(d activity.Dialog) bool { return d.Holds }) {
 		return call.Acceptance{App: consultation{call: c}}, nil
 	}

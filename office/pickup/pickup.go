@@ -28,17 +28,17 @@ func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory) *A
 
 // Accept takes a ringing call only when the picker's media is agreed, so that a bad offer stops no phone from ringing.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
-	c.Row.CustomerID = c.Number.CustomerID
+	c.Row.CustomerID = c.Target.CustomerID
 	ctx, cancel := a.node.StoreContext(ctx)
 	defer cancel()
-	if err := a.node.Billing.MayCallFree(ctx, c.Number.Forwarding.AccountID); err != nil {
+	if err := a.node.Billing.MayCallFree(ctx, c.Target.Forwarding.AccountID); err != nil {
 		return call.Acceptance{}, reject(outbound.StatusOf(err), err.Error())
 	}
 	s, rejection := a.selectionOf(ctx, c)
 	if rejection != nil {
 		return call.Acceptance{}, rejection
 	}
-	ringing := replaces.Narrow(c, a.node.Activity.OfCustomer(c.Number.CustomerID))
+	ringing := replaces.Narrow(c, a.node.Activity.OfCustomer(c.Target.CustomerID))
 	ringing = slices.DeleteFunc(ringing, func(d activity.Dialog) bool { return !d.Ringing() || !s.user(d.Name) })
 	if len(ringing) == 0 && !replaces.Named(c) {
 		return call.Acceptance{}, reject(404, "no call rings there").WithWarning("No call is ringing there.")
@@ -62,7 +62,7 @@ type selection struct {
 }
 
 func (a *Application) selectionOf(ctx context.Context, c *call.Call) (selection, *call.Rejection) {
-	customer, dialled := c.Number.CustomerID, c.Number.Feature
+	customer, dialled := c.Target.CustomerID, c.Target.Feature
 	if dialled.Feature == store.FeatureGroupPickup {
 		return a.pickupGroupOf(ctx, c.Party.User)
 	}

@@ -43,7 +43,7 @@ func (a *Application) Run(ctx context.Context) error {
 
 // Accept puts a call at the end of its queue. It refuses it as busy if the queue is full, and the dialer then calls the fallback.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
-	c.Row.CustomerID = c.Number.CustomerID
+	c.Row.CustomerID = c.Target.CustomerID
 	queue, err := a.queueOf(ctx, c)
 	if err != nil {
 		return call.Acceptance{}, c.StoreFailed("queue", err)
@@ -102,11 +102,11 @@ func (*Application) Stop()                                                 {}
 func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, error) {
 	ctx, cancel := a.node.StoreContext(ctx)
 	defer cancel()
-	return a.directory.Group(ctx, c.Number.CustomerID, string(queueID(c)))
+	return a.directory.Group(ctx, c.Target.CustomerID, string(queueID(c)))
 }
 
-func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Number.Feature.Argument) }
+func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Target.Feature.Argument) }
 
 func setPayer(c *call.Call) {
-	c.Payer = call.Payer{Customer: c.Number.CustomerID, Account: c.Number.Forwarding.AccountID}
+	c.Payer = call.Payer{Customer: c.Target.CustomerID, Account: c.Target.Forwarding.AccountID}
 }

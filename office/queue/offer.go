@@ -132,5 +132,5 @@ func (w *waiting) offerEnded(o *offer) {
 		w.missed[agent.Username] = w.call.Now()
 	}
 	w.publish()
-	w.app.dispatcher.notice(w.call.Number.CustomerID)
+	w.app.dispatcher.notice(w.call.Target.CustomerID)
 }

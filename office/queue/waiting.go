@@ -51,7 +51,7 @@ func (a *Application) enqueue(c *call.Call, s state) {
 	w := &waiting{app: a, call: c, state: s, missed: map[string]time.Time{}, announceAt: c.Now().Add(firstAnnouncement)}
 	c.Attach(w)
 	if s.Overflow == nil {
-		a.dispatcher.add(c.Number.CustomerID, c.Row.ID, w)
+		a.dispatcher.add(c.Target.CustomerID, c.Row.ID, w)
 		w.publish()
 	}
 }
@@ -62,7 +62,7 @@ func (w *waiting) publish() { w.call.Node.Activity.Set(w.entry()) }
 func (w *waiting) entry() activity.Dialog {
 	c := w.call
 	return activity.Dialog{
-		Party: activity.Party{Customer: c.Number.CustomerID, Name: activity.Queue(queueID(c))}, Call: c.Row.ID, Called: true, Answered: true,
+		Party: activity.Party{Customer: c.Target.CustomerID, Name: activity.Queue(queueID(c))}, Call: c.Row.ID, Called: true, Answered: true,
 		Offered: w.state.IsClaimed() || w.offer != nil && w.offer.rings, Since: w.state.Since, Remote: w.state.Number, RemoteName: w.state.Name,
 	}
 }
@@ -70,7 +70,7 @@ func (w *waiting) entry() activity.Dialog {
 // leaveLine may be called more than once.
 func (w *waiting) leaveLine() {
 	w.cancelOffer()
-	w.app.dispatcher.remove(w.call.Number.CustomerID, w.call.Row.ID, w)
+	w.app.dispatcher.remove(w.call.Target.CustomerID, w.call.Row.ID, w)
 	w.call.Node.Activity.Remove(w.call.Row.ID)
 }
 

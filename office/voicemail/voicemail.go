@@ -43,7 +43,7 @@ type Visit struct {
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	ctx, cancel := c.Node.StoreContext(ctx)
 	defer cancel()
-	customer, feature := c.Number.CustomerID, c.Number.Feature
+	customer, feature := c.Target.CustomerID, c.Target.Feature
 	c.Row.CustomerID = customer
 	name := cmp.Or(feature.Argument, c.Party.User)
 	user, found := a.Directory.Colleague(ctx, customer, name)
@@ -75,7 +75,7 @@ func (a *Application) callerOf(ctx context.Context, c *call.Call, colleague stri
 	if c.Row.Withheld {
 		return mailbox.Caller{}
 	}
-	if user, customer := a.Directory.User(ctx, colleague); customer == c.Number.CustomerID {
+	if user, customer := a.Directory.User(ctx, colleague); customer == c.Target.CustomerID {
 		return mailbox.Caller{Number: user.Username, Name: user.Name, Extension: user.Extension}
 	}
 	return mailbox.Caller{Number: c.Row.From, Name: c.Party.Name}

@@ -66,17 +66,17 @@ func (f *forwarder) authorize(m *member.Member) error {
 	c := f.call
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	account, err := f.app.catalogue.Account(ctx, store.Scope{}, c.Number.Forwarding.AccountID)
+	account, err := f.app.catalogue.Account(ctx, store.Scope{}, c.Target.Forwarding.AccountID)
 	if err != nil {
 		return err
 	}
-	room := outbound.TwoPartyRoom(account, c.Number.Number, c.Node.Place.Site)
-	room.Forward, room.Language = c.Number.Forwarding, c.Number.Language
+	room := outbound.TwoPartyRoom(account, c.Target.Number, c.Node.Place.Site)
+	room.Forward, room.Language = c.Target.Forwarding, c.Target.Language
 	number := room.Forward.Number()
 	if number != "" {
 		room.Calls, room.Forward.Contact = []string{number}, ""
 	}
-	dialled := number != "" && c.Number.ID == "" // by a SIP user
+	dialled := number != "" && c.Target.ID == "" // by a SIP user
 	if dialled {
 		room.Name = c.Party.User + " to +" + number
 	}

@@ -48,8 +48,8 @@ func New(node *call.Node, dialer *outbound.Dialer, catalogue directory.Catalogue
 // Accept rejects every call: with 480 if the caller will be called back, and otherwise with 403.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	rejection := &call.Rejection{Status: 403, Step: "callback"}
-	c.Row.CustomerID = c.Number.CustomerID
-	switch phone, err := servedPhone(ctx, a.phones, c.Number, a.node.Country.Read(c.Row.From).Key()); {
+	c.Row.CustomerID = c.Target.CustomerID
+	switch phone, err := servedPhone(ctx, a.phones, c.Target, a.node.Country.Read(c.Row.From).Key()); {
 	case errors.Is(err, store.ErrNotFound):
 		rejection.Detail = "the caller's phone is not listed for this number"
 	case err != nil:
@@ -72,7 +72,7 @@ func (a *Application) Restore(*call.Call, *call.Checkpoint) (call.App, error) {
 
 // servedPhone finds a phone among those that a callback number serves: its customer's or, for a shared number, those that an operator
 // has granted. A customer's own list does not count there, because it could name anybody's phone.
-func servedPhone(ctx context.Context, phones Phones, called store.AccessNumber, caller string) (store.CallbackPhone, error) {
+func servedPhone(ctx context.Context, phones Phones, called dialplan.Handler, caller string) (store.CallbackPhone, error) {
 	if fault.Planted(fault.CallbackTaken) {
 		return phones.CallbackPhone(ctx, store.Scope{}, caller)
 	}

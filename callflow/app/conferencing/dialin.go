@@ -49,11 +49,11 @@ func (d *dialIn) Save() any {
 
 func (d *dialIn) Start() {
 	c := d.call
-	c.Audio.Fetch(c.Number.CustomerID)
+	c.Audio.Fetch(c.Target.CustomerID)
 	switch offered := d.languages(); {
 	case len(offered) > 1:
 		d.Run(dialogue.NewLanguages(offered))
-	case c.Number.RoomID == "":
+	case c.Target.RoomID == "":
 		d.code = dialogue.New(d.app.menu)
 		d.Run(d.code)
 	default:
@@ -99,7 +99,7 @@ func (d *dialIn) perform(e dialogue.Effect) {
 
 // languages returns the number's languages that have a prompt to offer them. The others keep their digits.
 func (d *dialIn) languages() (offered []dialogue.Language) {
-	for i, tag := range d.call.Number.Languages {
+	for i, tag := range d.call.Target.Languages {
 		if d.call.Audio.Library().Speaks(tag, prompt.ChooseLanguage) {
 			offered = append(offered, dialogue.Language{Key: '1' + byte(i), Tag: tag})
 		}
@@ -123,10 +123,10 @@ func (d *dialIn) offer(languages []dialogue.Language) {
 // choose continues in the chosen language, if any. digit may be the beginning of the access code.
 func (d *dialIn) choose(chosen []dialogue.Language, digit string) {
 	c := d.call
-	c.Number.Languages = nil // nobody is asked twice, even after a failover
+	c.Target.Languages = nil // nobody is asked twice, even after a failover
 	if len(chosen) > 0 {
-		c.Number.Chosen = chosen[0].Tag
-		c.Step("language", call.OK, c.Number.Chosen)
+		c.Target.Chosen = chosen[0].Tag
+		c.Step("language", call.OK, c.Target.Chosen)
 	}
 	d.Stop()
 	if d.Start(); digit != "" && d.Running() {
@@ -136,10 +136,10 @@ func (d *dialIn) choose(chosen []dialogue.Language, digit string) {
 
 func (d *dialIn) lookUp(code string) {
 	c := d.call
-	if !d.app.codes.Throttle(c, c.Number.CodeSpace) {
+	if !d.app.codes.Throttle(c, c.Target.CodeSpace) {
 		return // the node stops, and the next one asks again
 	}
-	match, found, err := d.app.codes.Find(c, c.Number.CodeSpace, code, "")
+	match, found, err := d.app.codes.Find(c, c.Target.CodeSpace, code, "")
 	switch {
 	case err != nil:
 		c.Log().Error("access code lookup failed", "error", err)
@@ -158,7 +158,7 @@ func (d *dialIn) joinRoomOfNumber() {
 	c := d.call
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	room, err := d.app.codes.Catalogue.Room(ctx, store.Scope{}, c.Number.RoomID)
+	room, err := d.app.codes.Catalogue.Room(ctx, store.Scope{}, c.Target.RoomID)
 	if err != nil {
 		c.Log().Error("reading the room of the access number failed", "error", err)
 		c.Release(store.CauseError, prompt.ServiceError)

@@ -11,6 +11,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -93,7 +94,7 @@ func Version(ctx context.Context, c Catalogue, customer store.CustomerID) (int, 
 }
 
 // Owner returns the customer of an access number or of its dedicated room. It is empty for a shared number.
-func Owner(ctx context.Context, c Catalogue, n store.AccessNumber) (store.CustomerID, error) {
+func Owner(ctx context.Context, c Catalogue, n dialplan.Handler) (store.CustomerID, error) {
 	if n.CustomerID != "" || n.RoomID == "" {
 		return n.CustomerID, nil
 	}

@@ -139,7 +139,7 @@ func (m *meter) begin(payer store.AccountID) error {
 	if c.Charge.Stay == nil {
 		return errNoStay
 	}
-	p, accessNumber := c.Charge.Participant(store.NewParticipantID()), c.Number.Number
+	p, accessNumber := c.Charge.Participant(store.NewParticipantID()), c.Target.Number
 	p.AccountID, p.JoinedAt = payer, c.Now()
 	if in.Joined() {
 		p.Focus, p.Epoch = in.Assignment().Focus, in.Assignment().Epoch

@@ -53,8 +53,8 @@ func (s Service) Offered(c *call.Call) {
 
 // callsUser reports whether a SIP user has dialled a colleague or a group.
 func callsUser(c *call.Call) bool {
-	to := c.Number.Forwarding
-	return c.Party.User != "" && c.Number.ID == "" && to.Contact != "" && to.Number() == ""
+	to := c.Target.Forwarding
+	return c.Party.User != "" && c.Target.ID == "" && to.Contact != "" && to.Number() == ""
 }
 
 // Codecs returns the names of the codecs that a caller has offered, or nil if its call has no video.

@@ -126,7 +126,7 @@ func (m *meter) begin(since time.Time) {
 	}
 	p := c.Charge.Participant(store.NewParticipantID())
 	p.AccountID, p.RoomID, p.Focus, p.Epoch, p.JoinedAt = room.AccountID, room.ID, where.Focus, where.Epoch, since
-	accessNumber := c.Number.Number
+	accessNumber := c.Target.Number
 	if policy := m.member.Policy(); policy.TwoParty || policy.SeparateStays {
 		accessNumber = ""
 	}
