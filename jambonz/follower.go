@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -156,7 +157,7 @@ func (f *follower) follow() (unfinished bool) {
 	node := f.app.node
 	data, _ := json.Marshal(f.saved) // it was JSON before
 	deadline := node.Clock.Now().Add(followTimeout)
-	for pause := firstFollowPause; f.ctx.Err() == nil; pause = min(2*pause, lastFollowPause) {
+	for n := 1; f.ctx.Err() == nil; n++ {
 		_, err := f.app.Board().Do(f.ctx, control.Command{Verb: control.Reattend, Data: data})
 		if err == nil {
 			return false
@@ -165,12 +166,7 @@ func (f *follower) follow() (unfinished bool) {
 			node.Logger.Info("an audio stream has not followed its conference", "conference", f.saved.Conference, "error", err)
 			return false
 		}
-		timer := node.Clock.NewTimer(pause)
-		select {
-		case <-timer.Chan():
-		case <-f.ctx.Done():
-			timer.Stop()
-		}
+		pacing.Sleep(f.ctx, node.Clock, pacing.Backoff(firstFollowPause, lastFollowPause, n))
 	}
 	return true
 }

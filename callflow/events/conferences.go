@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -67,7 +68,7 @@ func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
 		wanted := h.SpeakersWanted()
 		if wanted == nil {
 			before = nil
-			h.sleep(ctx, wishesEvery)
+			pacing.Sleep(ctx, h.config.Clock, wishesEvery)
 			continue
 		}
 		now := map[store.ConferenceID]map[store.ParticipantID]bool{}
@@ -77,7 +78,7 @@ func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
 			}
 		}
 		before = now
-		h.sleep(ctx, speakersEvery)
+		pacing.Sleep(ctx, h.config.Clock, speakersEvery)
 	}
 	return nil
 }

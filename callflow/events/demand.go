@@ -5,6 +5,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // unreadPause replaces batchPause while the site has no readers.
@@ -47,7 +49,7 @@ func (h *Hub) noteReader() {
 
 // gather waits between two batches. Without readers it waits longer, unless one arrives.
 func (h *Hub) gather(ctx context.Context) {
-	if h.sleep(ctx, batchPause); h.cluster == nil || h.demand.holds(h.config.Clock.Now()) {
+	if pacing.Sleep(ctx, h.config.Clock, batchPause); h.cluster == nil || h.demand.holds(h.config.Clock.Now()) {
 		return
 	}
 	timer := h.config.Clock.NewTimer(unreadPause)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -37,7 +38,7 @@ func (h *Hub) Fetch(ctx context.Context, ask Ask) Page {
 
 // keepWishing repeats what the readers of this node want, for nodes that have come or were out of reach.
 func (h *Hub) keepWishing() {
-	for h.sleep(h.open, wishEvery); h.open.Err() == nil; h.sleep(h.open, wishEvery) {
+	for pacing.Sleep(h.open, h.config.Clock, wishEvery); h.open.Err() == nil; pacing.Sleep(h.open, h.config.Clock, wishEvery) {
 		if w, any := h.wishOfReaders(); any {
 			h.followSites()
 			h.wishEverywhere(w)
@@ -78,7 +79,7 @@ func (h *Hub) follow(site string, into *log) {
 	for turn := rand.N(1 << 16); h.open.Err() == nil; {
 		nodes := h.cluster.Nodes(site)
 		if len(nodes) == 0 {
-			h.sleep(h.open, retryPause)
+			pacing.Sleep(h.open, h.config.Clock, retryPause)
 			continue
 		}
 		page, err := h.fetch(nodes[turn%len(nodes)], Ask{Place: into.end(), Since: since, Wait: true})
@@ -86,7 +87,7 @@ func (h *Hub) follow(site string, into *log) {
 			turn++
 		}
 		if err != nil || page.Era == "" {
-			h.sleep(h.open, retryPause/4)
+			pacing.Sleep(h.open, h.config.Clock, retryPause/4)
 			continue
 		}
 		into.add(page.Place, page.Events, cmp.Or(page.Gap, since))

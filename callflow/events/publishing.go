@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -152,15 +153,6 @@ func (h *Hub) order(ctx context.Context, serial uint64, batch []*Event) {
 			return
 		}
 		h.config.Logger.Debug("publishing events to the site's Raft log failed; retrying", "error", err)
-		h.sleep(ctx, retryPause)
-	}
-}
-
-func (h *Hub) sleep(ctx context.Context, d time.Duration) {
-	timer := h.config.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.Chan():
-	case <-ctx.Done():
+		pacing.Sleep(ctx, h.config.Clock, retryPause)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -219,7 +220,7 @@ func (s *Service) finishTurn(t *turn, err error) {
 		s.forget(sub)
 	case sub.ending == "":
 		s.node.Logger.Debug("NOTIFY failed; it will be repeated", "user", sub.User, "event", sub.pkg.Event(), "error", err)
-		s.table.paused[sub] = now.Add(min(minPause<<sub.failures, maxPause))
+		s.table.paused[sub] = now.Add(pacing.Backoff(minPause, maxPause, int(sub.failures)+1))
 		sub.failures = min(sub.failures+1, 8)
 		sub.outOfOrder = refused && refusal.Status == 500 // RFC 3261 section 12.2.2
 	}

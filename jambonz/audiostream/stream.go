@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
@@ -142,9 +143,7 @@ func (s *Stream) read(ctx context.Context) error {
 			return brokenOff{fmt.Errorf("audio stream failed: %w", err)}
 		}
 		if wait := speed.delay(size, time.Now()); wait > 0 {
-			select {
-			case <-time.After(wait):
-			case <-ctx.Done():
+			if !pacing.SleepReal(ctx, wait) {
 				return nil
 			}
 		}

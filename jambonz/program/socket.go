@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/socket"
 )
 
@@ -91,7 +92,7 @@ func (p *socketPeer) close(elsewhere bool) {
 
 // keepOpen reconnects with backoff. After the application has closed the socket on purpose, it waits for the next request.
 func (p *socketPeer) keepOpen() {
-	for pause := firstPause; p.ctx.Err() == nil; pause = min(2*pause, lastPause) {
+	for failures := 1; p.ctx.Err() == nil; failures++ {
 		l, err := p.open()
 		if !p.opened(l, err) {
 			return
@@ -99,7 +100,7 @@ func (p *socketPeer) keepOpen() {
 		if err == nil {
 			began := p.client.now()
 			if err = p.read(l); p.client.now().Sub(began) > lastPause {
-				pause = firstPause
+				failures = 1
 			}
 			p.opened(nil, nil)
 			close(l.broken)
@@ -115,7 +116,7 @@ func (p *socketPeer) keepOpen() {
 			case <-p.ctx.Done():
 			}
 		}
-		p.client.sleep(p.ctx, pause)
+		p.client.sleep(p.ctx, pacing.Backoff(firstPause, lastPause, failures))
 	}
 }
 

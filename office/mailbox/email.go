@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/store"
@@ -79,9 +80,7 @@ func (e *Emailer) Run(ctx context.Context, boxes *Mailboxes) error {
 		}
 		err := e.send(ctx, boxes, d)
 		for errors.Is(err, ErrAddressUnchecked) && e.config.Clock.Since(d.message.At) < emailLifetime {
-			select {
-			case <-e.config.Clock.After(emailRetry):
-			case <-ctx.Done():
+			if !pacing.Sleep(ctx, e.config.Clock, emailRetry) {
 				return nil
 			}
 			err = e.send(ctx, boxes, d)

@@ -1,9 +1,7 @@
 package officesync
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"sync"
@@ -12,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
@@ -89,9 +88,9 @@ func (d *dialogs) plan() map[dialogFeed]bool {
 
 // relayOf selects the relay for a site by rendezvous hashing, so that a node which comes or goes changes few relays.
 func relayOf(site string, local []certs.Identity) (relay certs.Identity) {
-	var best [sha256.Size]byte
+	var best uint64
 	for _, node := range local {
-		if score := sha256.Sum256([]byte(site + "/" + node.Node)); bytes.Compare(score[:], best[:]) > 0 {
+		if score := rendezvous.ScoreSHA(site + "/" + node.Node); score > best {
 			relay, best = node, score
 		}
 	}

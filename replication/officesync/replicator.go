@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -68,8 +69,5 @@ func pace[T any](ctx context.Context, c Config, after feed.Cursor, page feed.Pag
 		}
 		pause = min(max(minBatchPause, time.Duration(len(c.View.Reported()))*batchPausePerNode), maxBatchPause)
 	}
-	select {
-	case <-c.Clock.After(pause):
-	case <-ctx.Done():
-	}
+	pacing.Sleep(ctx, c.Clock, pause)
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -84,9 +86,7 @@ func (s *Strays) isElsewhere(ctx context.Context, t *serverTx) bool {
 		if t.method != "INVITE" && t.method != "UPDATE" || e.dialogs.find(r.CallID, r.LocalTag) != nil {
 			return false
 		}
-		select {
-		case <-e.config.Clock.After(strayAskInterval):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, e.config.Clock, strayAskInterval) {
 			return false
 		}
 	}
@@ -101,9 +101,7 @@ func (s *Strays) await(ctx context.Context, t *serverTx) *Dialog {
 		if d := e.dialogs.find(t.callID, t.to.param("tag")); d != nil || !arriving {
 			return d
 		}
-		select {
-		case <-e.config.Clock.After(strayPollInterval):
-		case <-ctx.Done():
+		if !pacing.Sleep(ctx, e.config.Clock, strayPollInterval) {
 			return nil
 		}
 	}

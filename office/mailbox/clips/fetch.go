@@ -1,15 +1,15 @@
 package clips
 
 import (
-	"bytes"
+	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -78,14 +78,14 @@ func (s *Store) shouldHold(id ID) bool {
 
 // rank sorts nodes: those of this site first, and then by rendezvous hashing, on which all nodes agree.
 func (s *Store) rank(id ID, nodes []store.Place) []store.Place {
-	key := func(n store.Place) []byte {
-		sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %s", id, n.Site, n.Node))
-		if n.Site == s.Self.Site {
-			return append([]byte{0}, sum[:]...)
+	key := func(n store.Place) uint64 {
+		score := rendezvous.ScoreSHA(fmt.Sprintf("%s %s %s", id, n.Site, n.Node)) >> 1
+		if n.Site != s.Self.Site {
+			score |= 1 << 63
 		}
-		return append([]byte{1}, sum[:]...)
+		return score
 	}
-	slices.SortFunc(nodes, func(a, b store.Place) int { return bytes.Compare(key(a), key(b)) })
+	slices.SortFunc(nodes, func(a, b store.Place) int { return cmp.Compare(key(a), key(b)) })
 	return nodes
 }
 
